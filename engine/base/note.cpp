@@ -91,7 +91,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Note>> kNames = {
     "transaction topic refused",
     "transaction began",
     "transaction ended",
-    "transaction answered"};
+    "transaction answered",
+    "unstable from"};
 
 struct Hasher {
   std::uint64_t hash;

@@ -42,7 +42,7 @@ using Note = std::variant<
     note::EndTold, note::SegmentCompacted, note::CompactionRefused,
     note::TransactionCoordinatorLoaded, note::TransactionCoordinatorUnloaded,
     note::TransactionChanged, note::TransactionJoined, note::TransactionTopicRefused,
-    note::TransactionBegan, note::TransactionEnded, note::TransactionAnswered>;
+    note::TransactionBegan, note::TransactionEnded, note::TransactionAnswered, note::UnstableFrom>;
 
 // "appended", "became leader", ...: what scenarios, reports and run files call the note.
 [[nodiscard]] std::string_view note_name(const Note& note);

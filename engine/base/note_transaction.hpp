@@ -1,5 +1,5 @@
 #pragma once
-// Notes of transactions: of their coordinator (engine/transaction), of the partitions that they
+// Notes of transactions: of their coordinator (engine/txn), of the partitions that they
 // write to, and of the producer. note.hpp says what notes are.
 //
 // A transactional id is told by its hash (TransactionRef). Its transactions follow each other; with
@@ -99,6 +99,19 @@ struct TransactionEnded {
     v("partition", partition), v("producer", producer), v("epoch", epoch), v("first", first),
         v("marker", marker), v("outcome", outcome), v("coordinator epoch", coordinator_epoch),
         v("role", role);
+  }
+};
+
+// The replica's last stable offset is the lesser of `first` and its high watermark from now on.
+// `first` begins the oldest transaction that is open, or whose marker is not below the high
+// watermark; -1: there is none, as after ReplicaOpened.
+struct UnstableFrom {
+  PartitionRef partition;
+  Offset first;
+  ProducerId producer;  // of that transaction
+  template <class V>
+  void fields(V&& v) const {
+    v("partition", partition), v("first", first), v("producer", producer);
   }
 };
 

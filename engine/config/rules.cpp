@@ -318,6 +318,15 @@ constexpr std::array<RuleInfo, kRuleCount> kTable = {{
      "A partition takes a marker again that it has already, since a coordinator that got no answer "
      "sends it once more.",
      "KAFKA-19999"},
+    {Rule::kFenceOldCoordinator, "fence-old-coordinator",
+     "A partition refuses a producer's marker when it has one from a later coordinator.", "KIP-98"},
+    {Rule::kTellAbortedTransactions, "tell-aborted-transactions",
+     "A fetch tells a read_committed consumer which transactions among its records were aborted.",
+     "KIP-98"},
+    {Rule::kCompactByCommittedRecords, "compact-by-committed-records",
+     "Compaction removes aborted records, and lets none of them supersede an older record of its "
+     "key.",
+     "KIP-98"},
     {Rule::kStoreDecisionFirst, "store-decision-first",
      "A coordinator tells partitions to commit or abort when that decision is replicated; the next "
      "coordinator might decide otherwise.",
@@ -339,9 +348,15 @@ constexpr std::array<RuleInfo, kRuleCount> kTable = {{
      "KIP-98"},
     {Rule::kOffsetsWaitForTransaction, "offsets-wait-for-transaction",
      "Offsets that were committed within a transaction count for the group when the transaction "
-     "has "
-     "committed, and are forgotten when it has aborted.",
+     "has committed, and are forgotten when it has aborted.",
      "KIP-98"},
+    {Rule::kRefuseUnstableOffsets, "refuse-unstable-offsets",
+     "A consumer that asks for stable offsets waits while an open transaction has committed one "
+     "for the partition; it would read again what that transaction has processed.",
+     "KIP-447"},
+    {Rule::kCheckMemberInTransaction, "check-member-in-transaction",
+     "Offsets in a transaction are taken from a member of the group's present generation only.",
+     "KIP-447"},
     {Rule::kRestartAllSequences, "restart-all-sequences",
      "With a new epoch a producer's sequences begin at 0 in every partition, also where nothing "
      "was on its way.",

@@ -113,6 +113,9 @@ enum class Rule : std::uint8_t {
   kVerifyTransactions,         // a batch waits until the coordinator knows of its transaction
   kRememberUnverified,         // ... and the batches behind a refused one are refused, too
   kRepeatMarkers,              // a marker that is there already may come again
+  kFenceOldCoordinator,        // TRANSACTION_COORDINATOR_FENCED
+  kTellAbortedTransactions,    // read_committed consumers learn what to leave out
+  kCompactByCommittedRecords,  // an aborted record supersedes no other
   // transactions: their coordinator
   kStoreDecisionFirst,         // partitions are told what is replicated
   kEndTransactionOfOwnEpoch,   // PRODUCER_FENCED for a late EndTxn
@@ -120,6 +123,8 @@ enum class Rule : std::uint8_t {
   kFinishDecidedTransactions,  // a new coordinator tells partitions what the old one decided
   kAbortOverdueTransactions,   // transaction.timeout.ms
   kOffsetsWaitForTransaction,  // a group's offsets count when their transaction has committed
+  kRefuseUnstableOffsets,      // UNSTABLE_OFFSET_COMMIT
+  kCheckMemberInTransaction,   // TxnOffsetCommit names its generation
   // transactions: producers
   kRestartAllSequences,  // a new epoch begins at 0 in every partition
   kCount,

@@ -132,6 +132,18 @@ Batch snapshot_footer_batch(BatchOptions options, std::int64_t unix_ms) {
   return control_batch(ControlType::kSnapshotFooter, value, options, unix_ms);
 }
 
+std::optional<Marker> marker_of(const Batch& batch) {
+  if (!batch.is_control() || !batch.has_producer_id()) return std::nullopt;
+  RecordReader reader(batch);
+  RecordView record;
+  if (!reader.next(record) || !record.key || !record.value) return std::nullopt;
+  const std::optional<ControlType> type = control_type(*record.key);
+  if (type != ControlType::kAbort && type != ControlType::kCommit) return std::nullopt;
+  const Result<EndTransactionMarker> value = parse_end_transaction(*record.value);
+  if (!value) return std::nullopt;
+  return Marker{*type, value.value().coordinator_epoch};
+}
+
 Result<EndTransactionMarker> parse_end_transaction(ByteView value) {
   std::size_t at = 0;
   std::int16_t version = 0;

@@ -50,6 +50,15 @@ struct SnapshotHeader {
                                           std::int64_t unix_ms);
 [[nodiscard]] Batch snapshot_footer_batch(BatchOptions options, std::int64_t unix_ms);
 
+// What the control batch of a transaction says.
+struct Marker {
+  ControlType type = ControlType::kAbort;  // or kCommit
+  std::int32_t coordinator_epoch = 0;
+  [[nodiscard]] bool commits() const { return type == ControlType::kCommit; }
+};
+// Empty for any other batch, for a damaged one, and for one that compaction has emptied.
+[[nodiscard]] std::optional<Marker> marker_of(const Batch& batch);
+
 [[nodiscard]] Result<EndTransactionMarker> parse_end_transaction(ByteView value);
 [[nodiscard]] Result<LeaderChange> parse_leader_change(ByteView value);
 [[nodiscard]] Result<SnapshotHeader> parse_snapshot_header(ByteView value);

@@ -30,15 +30,17 @@ enum class Lane : std::uint8_t {
   kQuorumFetch,
   kControl,
   kBootstrap,
-  kForward,  // what a broker asks of the controller for its clients
-  kGroup,    // what a member asks of its group's coordinator
+  kForward,      // what a broker asks of the controller for its clients
+  kGroup,        // what a member asks of its group's coordinator
+  kTransaction,  // what producers and partition leaders ask of a transaction coordinator
+  kMarker,       // what a transaction coordinator tells partition leaders
 };
 
 // Which of a node's listeners. A node that has only one has the same endpoint at both.
 enum class Door : std::uint8_t { kBroker, kController };
 [[nodiscard]] constexpr Door door_of(Lane lane) {
   const bool broker = lane == Lane::kMain || lane == Lane::kFetch || lane == Lane::kBootstrap ||
-                      lane == Lane::kGroup;
+                      lane == Lane::kGroup || lane == Lane::kTransaction || lane == Lane::kMarker;
   return broker ? Door::kBroker : Door::kController;
 }
 

@@ -31,7 +31,7 @@ constexpr NoteSet traffic_notes() {
                      ProducerIdAssigned, BatchSent, BatchAcked, Delivered, BatchRecovered,
                      ErrorInjected, OffsetCommitted, CommitAcked, PositionFromCommit, EndTold,
                      SegmentCompacted, CompactionRefused, TransactionChanged, TransactionJoined,
-                     TransactionBegan, TransactionEnded, TransactionAnswered>();
+                     TransactionBegan, TransactionEnded, TransactionAnswered, UnstableFrom>();
 }
 static_assert((telling_notes() ^ traffic_notes()) == NoteSet::all(),
               "each kind of note is in exactly one of the two");

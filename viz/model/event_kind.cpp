@@ -85,7 +85,7 @@ constexpr KindTable kinds_of_notes() {
       RebalanceCompleted, MemberJoined, PartitionAssigned, PartitionRevoked>(table,
                                                                              EventKind::kGroup);
   put<TransactionCoordinatorLoaded, TransactionCoordinatorUnloaded, TransactionChanged,
-      TransactionJoined, TransactionBegan, TransactionEnded, TransactionAnswered>(
+      TransactionJoined, TransactionBegan, TransactionEnded, TransactionAnswered, UnstableFrom>(
       table, EventKind::kTransaction);
   put<BecameLeader, EpochStarted>(table, EventKind::kLead);
   put<BecameFollower>(table, EventKind::kFollow);

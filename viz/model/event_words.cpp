@@ -402,6 +402,11 @@ struct NoteWords {
     return fmt::format("{} {} in {} at {}", writer(n.producer, n.epoch), ended(n.outcome),
                        of(n.partition), n.marker.value());
   }
+  std::string operator()(const note::UnstableFrom& n) const {
+    if (n.first < Offset(0)) return fmt::format("no transaction is open in {}", of(n.partition));
+    return fmt::format("the last stable offset of {} stays at {} for producer {}", of(n.partition),
+                       n.first.value(), n.producer.value());
+  }
   std::string operator()(const note::TransactionAnswered& n) const {
     return fmt::format("{} {}", writer(n.producer, n.epoch), ended(n.outcome));
   }
