@@ -215,6 +215,9 @@ void transaction_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "logarium.transaction.version", c.logarium_transaction_version, Range{0, 2},
         "Kafka's feature transaction.version: with 2 each transaction has a producer epoch of its "
         "own, and partitions join it with their first batch (KIP-890).");
+  field(v, "logarium.transaction.first.epoch", c.logarium_transaction_first_epoch, Range{0, 32'765},
+        "Producer epoch with which a new transactional id begins. A high one lets a short test "
+        "reach the last epoch, where the producer id changes.");
 }
 
 // Kafka's coarser units of a default; the finer one wins when both are given. Error: its value,

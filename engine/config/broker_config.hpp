@@ -96,6 +96,7 @@ struct BrokerConfig {
   std::int64_t transaction_state_log_min_isr = 2;
   std::int64_t transaction_state_log_segment_bytes = 100LL * 1024 * 1024;
   std::int64_t logarium_transaction_version = 2;
+  std::int64_t logarium_transaction_first_epoch = 0;
   // log
   std::int64_t log_flush_offset_checkpoint_interval_ms = 60'000;
   std::int64_t log_flush_start_offset_checkpoint_interval_ms = 60'000;
