@@ -25,6 +25,8 @@ namespace workload {
 
 class History;
 class GroupHistory;
+class TransactionHistory;
+struct CopyHistory;
 
 // Applications number their commands below this; whoever owns the world (a scenario's admin
 // actions) numbers the commands it gives to a client directly from here on.
@@ -77,6 +79,10 @@ class Application {
   [[nodiscard]] virtual const History* history() const { return nullptr; }
   // What it owned and committed as a member of a consumer group; null for all others.
   [[nodiscard]] virtual const GroupHistory* group_history() const { return nullptr; }
+  // What became of its transactions; null for applications that make none.
+  [[nodiscard]] virtual const TransactionHistory* transaction_history() const { return nullptr; }
+  // Which input each of its outputs was made from; null for all but copiers.
+  [[nodiscard]] virtual const CopyHistory* copy_history() const { return nullptr; }
   [[nodiscard]] virtual std::unique_ptr<Application> clone() const = 0;
   virtual void describe(StateVisitor& v) const = 0;
   // Position of its random stream; part of the run's digest.
