@@ -76,8 +76,7 @@ std::string obstacle_text(const note::CompactionRefused& n) {
     case note::CompactionObstacle::kDamage:
       return fmt::format("the batch at offset {} is damaged", n.offset.value());
     case note::CompactionObstacle::kTransactions:
-      return fmt::format("a transaction wrote at offset {}, and transactions are not built yet",
-                         n.offset.value());
+      return fmt::format("a transaction wrote at offset {}", n.offset.value());
     case note::CompactionObstacle::kTooManyKeys:
       return fmt::format(
           "the batch at offset {} has more keys than log.cleaner.dedupe.buffer.size has room for",

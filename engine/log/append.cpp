@@ -70,8 +70,11 @@ Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role 
   segment.size += static_cast<std::int64_t>(batch.size_bytes());
   const std::uint64_t write = next_write_++;
   const bool hashed = identity_.config->hash_chain;
-  tail_.push(batch, position, write, role, hashed ? Tail::Hashes::kKept : Tail::Hashes::kNone);
-  producers_.append(batch);
+  const TransactionStep step = producers_.append(batch);
+  if (step.aborted) segment.aborted.add(*step.aborted);
+  if (batch.is_transactional()) verifications_.appended(batch);
+  tail_.push(batch, position, write, role, hashed ? Tail::Hashes::kKept : Tail::Hashes::kNone,
+             step.first.value_or(Offset(-1)));
   pending_end_ = batch.next_offset();
   FileOp& op = ctx.issue(FileOpKind::kWrite, cookie_of(identity_.slot, What::kWrite, write));
   op.file = segment.file;
@@ -90,6 +93,7 @@ void Log::written(StepContext& ctx, std::uint64_t write) {
     ctx.note(note::Appended{identity_.partition, batch.base_offset, log_end_,
                             batch.partition_leader_epoch, entry->role,
                             identity_.config->hash_chain ? batch.content() : 0, entry->chain});
+    if (batch.is_transactional()) note_transaction(ctx, *entry);
     moved = true;
   }
   if (!moved) return;
@@ -124,11 +128,17 @@ SequenceCheck Log::check_producer(const protocol::Batch& batch) const {
       rules.on(Rule::kIdempotentSequences) && rules.on(Rule::kBeginAtSequenceZero)) {
     return protocol::ErrorCode::kOutOfOrderSequenceNumber;
   }
+  // The same where the first batch was refused while its coordinator was asked (KAFKA-14920).
+  if (batch.is_transactional() && !producers_.producers().contains(batch.producer_id) &&
+      verifications_.overtakes(batch) && rules.on(Rule::kRememberUnverified)) {
+    return protocol::ErrorCode::kOutOfOrderSequenceNumber;
+  }
   return producers_.check(batch, rules);
 }
 
 void Log::expire_producers(WallTime now) {
   producers_.expire(now.unix_ms(), identity_.config->producer_id_expiration_ms);
+  verifications_.expire(now.unix_ms() - identity_.config->producer_id_expiration_ms);
 }
 
 // ---- segments -----------------------------------------------------------------------------------
@@ -248,6 +258,7 @@ bool Log::set_high_watermark(StepContext& ctx, const HighWatermarkUpdate& update
   high_watermark_ = clamped;
   ctx.note(note::HighWatermarkMoved{identity_.partition, clamped, update.leader_epoch, update.role,
                                     tail_.chain_at(clamped).value_or(0)});
+  update_stable_offset(ctx);
   if (identity_.config->tail_unreplicated_bytes > 0) trim_tail();
   return true;
 }

@@ -7,6 +7,7 @@
 #include "engine/base/state_visitor.hpp"
 #include "engine/log/io.hpp"
 #include "engine/log/paths.hpp"
+#include "engine/protocol/control.hpp"
 
 namespace logarium::log {
 namespace {
@@ -17,8 +18,11 @@ constexpr Duration kCleanRest = milliseconds(3);
 
 bool is_last_of_producer(const ProducerState& producers, const protocol::Batch& batch) {
   const auto at = producers.producers().find(batch.producer_id);
-  return at != producers.producers().end() && at->second.count > 0 &&
-         at->second.last().last_offset == batch.last_offset();
+  if (at == producers.producers().end()) return false;
+  const ProducerEntry& entry = at->second;
+  // Without a batch in its newest epoch, only a marker tells that epoch.
+  if (entry.count == 0) return batch.is_control() && batch.producer_epoch == entry.epoch;
+  return entry.last().last_offset == batch.last_offset();
 }
 
 }  // namespace
@@ -40,6 +44,7 @@ void Cleaner::fail(note::CompactionObstacle kind, Offset at) {
 
 void Cleaner::start(StepContext& ctx, const View& view) {
   ENSURE(pass_.first_dirty < pass_.end);
+  transactions_ = CleanedTransactions(view.segments.aborted(Offset(0), pass_.end));
   scan(ctx, view, view.segments.find(pass_.first_dirty), pass_.first_dirty);
 }
 
@@ -65,12 +70,11 @@ void Cleaner::on_io(StepContext& ctx, const View& view, const IoDone& done) {
   if (op != Op::kRead) return;
   for (const Scanner::Found& found : scanner_.feed(done.data)) {
     const protocol::Batch& batch = found.batch;
-    if (batch.is_control() || batch.is_transactional()) {
-      return fail(note::CompactionObstacle::kTransactions, batch.base_offset);
-    }
     if (phase_ == Phase::kMapping) {
-      map(batch);
+      map(view.identity.rules, batch);
       if (mapped_end_ > Offset(0)) return copy_group(ctx, view, 0);  // the map is full
+    } else if (batch.is_control()) {
+      copy_marker(view, batch);
     } else {
       copy(view, batch);
     }
@@ -107,8 +111,9 @@ void Cleaner::segment_read(StepContext& ctx, const View& view) {
   end_copy(ctx, view);
 }
 
-void Cleaner::map(const protocol::Batch& batch) {
-  if (batch.next_offset() <= pass_.first_dirty) return;
+void Cleaner::map(const Rules& rules, const protocol::Batch& batch) {
+  if (batch.next_offset() <= pass_.first_dirty || batch.is_control()) return;
+  if (transactions_.aborted(batch) != nullptr && rules.on(Rule::kCompactByCommittedRecords)) return;
   protocol::RecordReader reader(batch);
   protocol::RecordView record;
   while (reader.next(record)) {
@@ -187,12 +192,14 @@ void Cleaner::copy(const View& view, const protocol::Batch& batch) {
   const Identity& identity = view.identity;
   protocol::RecordReader reader(batch);
   protocol::RecordView record;
+  transactions_.batch_read(batch);
+  const bool aborted = transactions_.aborted(batch) != nullptr;
   kept_.clear();
   std::int64_t left = 0;
   bool tombstones = false;
   while (reader.next(record)) {
     if (!record.key) ++copy_.without_key;
-    const bool keep = keeps(identity, batch, record);
+    const bool keep = !aborted && keeps(identity, batch, record);
     kept_.push_back(keep);
     if (!keep) continue;
     ++left;
@@ -212,9 +219,32 @@ void Cleaner::copy(const View& view, const protocol::Batch& batch) {
   dropped_.reset();
   std::optional<std::int64_t> horizon = batch.delete_horizon();
   const bool stamped = tombstones && !horizon;
-  if (stamped) horizon = pass_.now_ms + identity.config->delete_retention_ms;
+  if (stamped) horizon = horizon_of(identity);
   if (left == all && !stamped) return put(identity, batch);
   put(identity, protocol::retain_records(batch, kept_, horizon));
+}
+
+void Cleaner::copy_marker(const View& view, const protocol::Batch& batch) {
+  const Identity& identity = view.identity;
+  dropped_.reset();
+  if (transactions_.marker_read(batch)) {
+    if (const auto* aborted = transactions_.aborted(batch)) copy_.segment.aborted.add(*aborted);
+    return put(identity, batch);
+  }
+  const std::optional<std::int64_t> horizon = batch.delete_horizon();
+  if (!horizon && batch.record_count == 1 && protocol::marker_of(batch)) {
+    return put(identity, protocol::retain_records(batch, {true}, horizon_of(identity)));
+  }
+  if ((horizon && pass_.now_ms < *horizon) || is_last_of_producer(view.producers, batch)) {
+    return put(identity, batch);
+  }
+  // It is not emptied where it ends a segment: a replica that lags could not tell what it said.
+  dropped_ = batch;
+  copy_.lost_markers = true;
+}
+
+std::int64_t Cleaner::horizon_of(const Identity& identity) const {
+  return pass_.now_ms + std::min(identity.config->delete_retention_ms, INT64_MAX / 2);
 }
 
 void Cleaner::put(const Identity& identity, const protocol::Batch& batch) {

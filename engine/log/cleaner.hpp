@@ -3,7 +3,7 @@
 // its old offset.
 //
 //   kMapping --> kCopying --> kSyncing --> kCopied -- go_on() --> kCopying ... --> kDone
-//   damage, a transaction or too many keys in one batch --> kFailed
+//   damage or too many keys in one batch --> kFailed
 //
 // Mapping notes the last offset of each key in [first_dirty, end); what lies below was compacted
 // before, so that each key stands there once. Copying then reads the log from its first segment on
@@ -11,13 +11,15 @@
 // place of those. The last batch of each file stays, if need be without records: a segment ends
 // where the next one begins, and gaps are within segments only.
 //
-// Not for logs with transactions: whose markers may go, it does not know.
+// Aborted records go at once and supersede nothing. A marker stays while a batch of its transaction
+// does, and then for delete.retention.ms, as a tombstone.
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "engine/base/node.hpp"
+#include "engine/log/cleaned_transactions.hpp"
 #include "engine/log/config.hpp"
 #include "engine/log/key_map.hpp"
 #include "engine/log/producer_state.hpp"
@@ -47,6 +49,7 @@ class Cleaner {
     Segment segment;
     Offset next;
     std::int64_t records = 0, removed = 0, without_key = 0, bytes_before = 0;
+    bool lost_markers = false;
   };
 
   Cleaner(const Pass& pass, std::uint32_t generation);
@@ -85,12 +88,15 @@ class Cleaner {
   void scan(StepContext& ctx, const View& view, std::size_t segment, Offset from);
   void go_on_reading(StepContext& ctx, const View& view);
   void segment_read(StepContext& ctx, const View& view);
-  void map(const protocol::Batch& batch);
+  void map(const Rules& rules, const protocol::Batch& batch);
   void copy_group(StepContext& ctx, const View& view, std::size_t first);
   void end_copy(StepContext& ctx, const View& view);
   void copy(const View& view, const protocol::Batch& batch);
+  void copy_marker(const View& view, const protocol::Batch& batch);
   [[nodiscard]] bool keeps(const Identity& identity, const protocol::Batch& batch,
                            const protocol::RecordView& record) const;
+  // When a tombstone or a marker may go that this pass is the first to find needless.
+  [[nodiscard]] std::int64_t horizon_of(const Identity& identity) const;
   void put(const Identity& identity, const protocol::Batch& batch);
   void write(StepContext& ctx, const Identity& identity);
   void fail(note::CompactionObstacle kind, Offset at);
@@ -100,6 +106,7 @@ class Cleaner {
   std::uint32_t generation_ = 0;
   Phase phase_ = Phase::kMapping;
   KeyMap keys_;
+  CleanedTransactions transactions_;
   Offset mapped_end_;
   std::size_t segment_ = 0;  // being read
   Scanner scanner_;

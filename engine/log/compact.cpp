@@ -39,7 +39,7 @@ std::optional<Log::Dirt> Log::dirt(WallTime now) const {
   const std::int64_t now_ms = now.unix_ms();
   for (std::size_t i = first; i + 1 < segments_.size(); ++i) {
     const Segment& segment = segments_[i];
-    if (segments_[i + 1].base > std::min(high_watermark_, log_end_)) break;
+    if (segments_[i + 1].base > std::min(last_stable_offset(), log_end_)) break;
     if (config.min_compaction_lag_ms > 0 &&
         segment.max_timestamp_ms > now_ms - config.min_compaction_lag_ms) {
       break;
@@ -108,13 +108,23 @@ void Log::swap_in(StepContext& ctx, Cleaner::Copy copy) {
     return file_path(identity_.directory, offset, suffix);
   };
   const std::string swap = swap_path(identity_.directory, {base, copy.next});
+  const auto drop_snapshots_from = [&](Offset from) {
+    std::erase_if(snapshots_, [&](Offset at) {
+      if (at < from || at >= copy.next) return false;
+      remove_path(ctx, tolerant, path(at, kSnapshotSuffix));
+      return true;
+    });
+  };
+  // An older snapshot may have a transaction open whose marker is gone now.
+  if (copy.lost_markers) drop_snapshots_from(Offset(0));
   rename_path(ctx, step, path(base, kCleanedSuffix), swap);
   sync_directory(ctx, step, identity_.directory);
   for (std::size_t i = copy.first; i < copy.first + copy.count; ++i) {
     const Segment& old = segments_[i];
     close_file(ctx, tolerant, old.file);
-    remove_path(ctx, tolerant, path(old.base, kIndexSuffix));
-    remove_path(ctx, tolerant, path(old.base, kTimeIndexSuffix));
+    for (const std::string_view index : suffixes_of(old).subspan(1)) {
+      remove_path(ctx, tolerant, path(old.base, index));
+    }
     // Also the one whose name is taken next: a live host removes large files beside its other work.
     remove_path(ctx, tolerant, path(old.base, kLogSuffix));
   }
@@ -126,11 +136,7 @@ void Log::swap_in(StepContext& ctx, Cleaner::Copy copy) {
   segments_.replace(copy.first, copy.count, std::move(copy.segment));
   write_indexes(ctx, identity_, segments_[copy.first]);
   // Producers are known at the start of each segment that there is.
-  std::erase_if(snapshots_, [&](Offset at) {
-    if (at <= base || at >= copy.next) return false;
-    remove_path(ctx, tolerant, path(at, kSnapshotSuffix));
-    return true;
-  });
+  drop_snapshots_from(base + 1);
   flusher_.touch_directory();
   tail_.drop_below(copy.next);
   ++generation_;  // the old files are closed to whoever reads them

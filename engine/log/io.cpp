@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/log/checkpoint.hpp"
 #include "engine/log/paths.hpp"
 
 namespace logarium::log {
@@ -120,19 +121,29 @@ void write_whole(StepContext& ctx, Cookie cookie, std::string path, Bytes conten
   ctx.issue(op);
 }
 
-void write_indexes(StepContext& ctx, const Identity& identity, const Segment& segment) {
+void write_indexes(StepContext& ctx, const Identity& identity, Segment& segment) {
   const Cookie step = cookie_of(identity.slot, What::kStep);
+  // Recovery cannot tell that this one is short or missing: it is durable before the others exist.
+  if (!segment.aborted.empty() || segment.has_aborted_file) {
+    replace_file(ctx, {file_path(identity.directory, segment.base, kAbortedSuffix),
+                       segment.aborted.encode(), step, step});
+    segment.has_aborted_file = true;
+  }
   write_whole(ctx, step, file_path(identity.directory, segment.base, kIndexSuffix),
               segment.encode_index());
   write_whole(ctx, step, file_path(identity.directory, segment.base, kTimeIndexSuffix),
               segment.encode_times());
 }
 
+std::span<const std::string_view> suffixes_of(const Segment& segment) {
+  static constexpr std::array kSuffixes{kLogSuffix, kIndexSuffix, kTimeIndexSuffix, kAbortedSuffix};
+  return {kSuffixes.data(), kSuffixes.size() - (segment.has_aborted_file ? 0U : 1U)};
+}
+
 void remove_segment_files(StepContext& ctx, const Identity& identity, const Segment& segment) {
   const Cookie tolerant = cookie_of(identity.slot, What::kTolerant);
   close_file(ctx, tolerant, segment.file);
-  constexpr std::array<std::string_view, 3> kSuffixes{kLogSuffix, kIndexSuffix, kTimeIndexSuffix};
-  for (const std::string_view suffix : kSuffixes) {
+  for (const std::string_view suffix : suffixes_of(segment)) {
     remove_path(ctx, tolerant, file_path(identity.directory, segment.base, suffix));
   }
 }

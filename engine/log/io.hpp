@@ -2,7 +2,9 @@
 // The `what` of a log's cookies, and the file operations it issues more than once.
 
 #include <cstdint>
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "engine/base/node.hpp"
 #include "engine/log/config.hpp"
@@ -57,8 +59,10 @@ void rename_path(StepContext& ctx, Cookie cookie, std::string from, std::string 
 void sync_directory(StepContext& ctx, Cookie cookie, std::string path);
 // Opens, empties, writes, syncs and closes a file: one that recovery can do without.
 void write_whole(StepContext& ctx, Cookie cookie, std::string path, Bytes content);
-// .index and .timeindex of a segment that is not active any more, or at a clean close.
-void write_indexes(StepContext& ctx, const Identity& identity, const Segment& segment);
+// The indexes of a segment that is not active any more, or at a clean close.
+void write_indexes(StepContext& ctx, const Identity& identity, Segment& segment);
+// The suffixes of the files that a segment may have, that of its records first.
+[[nodiscard]] std::span<const std::string_view> suffixes_of(const Segment& segment);
 // Closes a segment's file and removes all its files at once.
 void remove_segment_files(StepContext& ctx, const Identity& identity, const Segment& segment);
 

@@ -128,6 +128,8 @@ void Log::emit_opened(StepContext& ctx) {
   ctx.note(
       note::ReplicaOpened{identity_.partition, log_start_, log_end_, high_watermark_, chain()});
   ctx.note(note::Synced{identity_.partition, flusher_.synced_end()});
+  noted_unstable_ = Offset(-1);
+  note_open_transactions(ctx);
   events_.push_back(Opened{log_start_, log_end_, high_watermark_});
 }
 
@@ -280,6 +282,7 @@ void Log::describe(StateVisitor& v) const {
   visit(v, "tail", tail_);
   visit(v, "epochs", epochs_);
   visit(v, "producers", producers_);
+  visit(v, "verifications", verifications_);
   visit(v, "snapshots", snapshots_);
   visit(v, "flusher", flusher_);
   visit(v, "deleter", deleter_);

@@ -39,6 +39,7 @@
 #include "engine/log/recovery.hpp"
 #include "engine/log/segments.hpp"
 #include "engine/log/tail.hpp"
+#include "engine/log/verifications.hpp"
 
 namespace logarium::log {
 
@@ -100,6 +101,13 @@ class Log {
   // may start anywhere, its records may have been deleted; at offset 0 there were none.
   [[nodiscard]] SequenceCheck check_producer(const protocol::Batch& batch) const;
   void expire_producers(WallTime now);
+  // To be taken before the coordinator is asked about a transaction's first batch. Empty when the
+  // log can tell by itself: the transaction is open here, or its epoch is fenced.
+  [[nodiscard]] std::optional<Guard> guard(const Opening& opening, WallTime now);
+  // Of a batch of a transaction: INVALID_PRODUCER_EPOCH, or INVALID_TXN_STATE when the transaction
+  // has ended since `guard` was taken.
+  [[nodiscard]] protocol::ErrorCode check_transaction(const protocol::Batch& batch,
+                                                      std::optional<Guard> guard) const;
 
   // ---- read ---------------------------------------------------------------------------------
   // From memory at once when the batches are in the tail, else by Read operations; one answer
@@ -122,8 +130,8 @@ class Log {
   // For recovery-point-offset-checkpoint: everything below is synced.
   [[nodiscard]] Offset recovery_point() const { return flusher_.synced_end(); }
   [[nodiscard]] Offset high_watermark() const { return high_watermark_; }
-  // Equals the high watermark while there are no transactions.
-  [[nodiscard]] Offset last_stable_offset() const { return high_watermark_; }
+  // LSO: all transactions below have their markers below the high watermark.
+  [[nodiscard]] Offset last_stable_offset() const;
   // Base offset of the segment that holds `offset`; tells a delayed fetch that its offset lies on
   // an older segment.
   [[nodiscard]] Offset segment_base(Offset offset) const;
@@ -181,7 +189,7 @@ class Log {
   void roll(StepContext& ctx);
 
   // ---- compaction -------------------------------------------------------------------------------
-  // What there is to compact: whole segments below the active one and the high watermark.
+  // What there is to compact: whole segments below the active one and the last stable offset.
   struct Dirt {
     Offset from, to;
     std::int64_t millionths = 0;  // share of the bytes below `to` that was never compacted
@@ -223,6 +231,11 @@ class Log {
   void add_only_segment(StepContext& ctx, Offset base);
   void finish_active(StepContext& ctx);
   void written(StepContext& ctx, std::uint64_t write);
+  void note_transaction(StepContext& ctx, const TailEntry& entry);
+  // The producers were found anew.
+  void note_open_transactions(StepContext& ctx);
+  void update_stable_offset(StepContext& ctx);
+  void end_truncation(StepContext& ctx);
   void trim_tail();
   void flush_if_due(StepContext& ctx);
   void report_end(Offset end);
@@ -256,6 +269,8 @@ class Log {
   Tail tail_;
   EpochCache epochs_;
   ProducerState producers_;
+  Verifications verifications_;
+  Offset noted_unstable_{-1};      // as the last note UnstableFrom had it
   std::vector<Offset> snapshots_;  // producer snapshot files, ascending
   Flusher flusher_;
   Deleter deleter_;

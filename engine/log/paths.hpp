@@ -13,6 +13,7 @@ namespace logarium::log {
 inline constexpr std::string_view kLogSuffix = ".log";
 inline constexpr std::string_view kIndexSuffix = ".index";
 inline constexpr std::string_view kTimeIndexSuffix = ".timeindex";
+inline constexpr std::string_view kAbortedSuffix = ".txnindex";
 inline constexpr std::string_view kSnapshotSuffix = ".snapshot";
 inline constexpr std::string_view kDeletedSuffix = ".deleted";
 inline constexpr std::string_view kTemporarySuffix = ".tmp";
@@ -22,6 +23,10 @@ inline constexpr std::string_view kCleanedSuffix = ".log.cleaned";
 inline constexpr std::string_view kEraseSuffix = "-delete";
 inline constexpr std::string_view kEpochCheckpoint = "leader-epoch-checkpoint";
 inline constexpr std::string_view kPartitionMetadata = "partition.metadata";
+
+[[nodiscard]] constexpr bool is_index_suffix(std::string_view suffix) {
+  return suffix == kIndexSuffix || suffix == kTimeIndexSuffix || suffix == kAbortedSuffix;
+}
 
 // Offsets beyond this are taken for damage wherever they are read, so that sums never overflow.
 inline constexpr std::int64_t kOffsetMax = INT64_MAX / 2;

@@ -1,11 +1,13 @@
 #include "engine/log/producer_state.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/log/big_endian.hpp"
+#include "engine/protocol/control.hpp"
 
 namespace logarium::log {
 namespace {
@@ -61,8 +63,12 @@ SequenceCheck ProducerState::check(const protocol::Batch& batch, const Rules& ru
   const auto it = producers_.find(batch.producer_id);
   if (it == producers_.end()) return SequenceOk{};
   const ProducerEntry& entry = it->second;
-  if (batch.producer_epoch < entry.epoch) return ErrorCode::kInvalidProducerEpoch;
-  if (batch.producer_epoch > entry.epoch) {
+  if (batch.producer_epoch < entry.epoch) {
+    if (rules.on(Rule::kFenceOldProducerEpoch)) return ErrorCode::kInvalidProducerEpoch;
+    return SequenceOk{};
+  }
+  if (entry.transaction_first && !batch.is_transactional()) return ErrorCode::kInvalidTxnState;
+  if (batch.producer_epoch > entry.epoch || entry.count == 0) {
     if (batch.base_sequence != Sequence(0)) return ErrorCode::kOutOfOrderSequenceNumber;
     return SequenceOk{};
   }
@@ -73,29 +79,74 @@ SequenceCheck ProducerState::check(const protocol::Batch& batch, const Rules& ru
       return SequenceDuplicate{known.first_offset(), known.timestamp_ms};
     }
   }
-  if (entry.count == 0) return SequenceOk{};
   if (batch.base_sequence != advanced(entry.last().last_sequence, 1)) {
     return ErrorCode::kOutOfOrderSequenceNumber;
   }
   return SequenceOk{};
 }
 
-void ProducerState::append(const protocol::Batch& batch) {
-  if (!batch.has_producer_id()) return;
+ErrorCode ProducerState::check(const NewMarker& marker, const Rules& rules) const {
+  const auto it = producers_.find(marker.producer);
+  if (it == producers_.end()) return ErrorCode::kNone;
+  const ProducerEntry& entry = it->second;
+  if (marker.epoch < entry.epoch) return ErrorCode::kInvalidProducerEpoch;
+  // KIP-1228: this marker is here already. An open transaction is the next one, and not its to end.
+  const bool repeated = marker.bumps_epoch && marker.epoch == entry.epoch;
+  if (repeated && (entry.transaction_first || !rules.on(Rule::kRepeatMarkers))) {
+    return ErrorCode::kInvalidProducerEpoch;
+  }
+  if (marker.coordinator_epoch < entry.coordinator_epoch && rules.on(Rule::kFenceOldCoordinator)) {
+    return ErrorCode::kTransactionCoordinatorFenced;
+  }
+  return ErrorCode::kNone;
+}
+
+bool ProducerState::fenced(ProducerId producer, ProducerEpoch epoch, const Rules& rules) const {
+  const auto it = producers_.find(producer);
+  return it != producers_.end() && epoch < it->second.epoch &&
+         rules.on(Rule::kFenceOldProducerEpoch);
+}
+
+bool ProducerState::in_transaction(ProducerId producer, ProducerEpoch epoch) const {
+  const auto it = producers_.find(producer);
+  return it != producers_.end() && it->second.epoch == epoch && it->second.transaction_first;
+}
+
+TransactionStep ProducerState::append(const protocol::Batch& batch) {
+  if (!batch.has_producer_id()) return {};
   ProducerEntry& entry = producers_[batch.producer_id];
   if (batch.producer_epoch != entry.epoch) {
     entry.epoch = batch.producer_epoch;
     entry.count = 0;
   }
-  if (batch.is_control()) {
-    entry.last_timestamp_ms = batch.max_timestamp;
-    return;
-  }
+  if (batch.is_transactional()) transactions_end_ = batch.next_offset();
+  if (batch.is_control()) return end_transaction(entry, batch);
   entry.add(
       {batch.last_sequence(), batch.last_offset_delta, batch.last_offset(), batch.max_timestamp});
+  if (!batch.is_transactional()) return {};
+  if (!entry.transaction_first) {
+    entry.transaction_first = batch.base_offset;
+    unstable_.begin({batch.base_offset, batch.producer_id});
+  }
+  return {entry.transaction_first, std::nullopt};
+}
+
+TransactionStep ProducerState::end_transaction(ProducerEntry& entry, const protocol::Batch& batch) {
+  entry.last_timestamp_ms = batch.max_timestamp;
+  const auto marker = protocol::marker_of(batch);
+  if (!marker) return {};
+  entry.coordinator_epoch = std::max(marker->coordinator_epoch, 0);
+  const std::optional<Offset> first = std::exchange(entry.transaction_first, std::nullopt);
+  if (!first) return {};
+  unstable_.end({*first, batch.producer_id}, batch.base_offset);
+  if (marker->commits()) return {first, std::nullopt};
+  const auto& open = unstable_.open();
+  const Offset stable = open.empty() ? batch.next_offset() : open.begin()->first;
+  return {first, AbortedTransaction{batch.producer_id, *first, batch.base_offset, stable}};
 }
 
 bool ProducerState::reaches(Offset end) const {
+  if (transactions_end_ > end) return true;
   return std::any_of(producers_.begin(), producers_.end(), [end](const auto& p) {
     return p.second.count > 0 && p.second.last().last_offset >= end;
   });
@@ -131,7 +182,7 @@ Bytes ProducerState::encode() const {
   return Bytes(std::move(out));
 }
 
-Result<ProducerState> ProducerState::decode(ByteView bytes) {
+Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
   if (bytes.size() < kEntriesAt + 4) return Error{"a producer snapshot has at least 10 bytes"};
   if (get_big_endian<std::int16_t>(bytes, 0) != kSnapshotVersion) {
     return Error{"expected producer snapshot version 1"};
@@ -160,12 +211,23 @@ Result<ProducerState> ProducerState::decode(ByteView bytes) {
     entry.last_timestamp_ms = last.timestamp_ms;
     entry.coordinator_epoch = get_big_endian<std::int32_t>(bytes, at + 34);
     const auto first = get_big_endian<std::int64_t>(bytes, at + 38);
-    if (first >= 0) entry.transaction_first = Offset(first);
-    state.producers_[ProducerId(get_big_endian<std::int64_t>(bytes, at))] = entry;
+    const ProducerId producer(get_big_endian<std::int64_t>(bytes, at));
+    if (first >= 0) {
+      entry.transaction_first = Offset(first);
+      state.unstable_.begin({Offset(first), producer});
+    }
+    if (first >= 0 || entry.coordinator_epoch >= 0) state.transactions_end_ = end;
+    if (!state.producers_.emplace(producer, entry).second) {
+      return Error{"the producer snapshot names a producer twice"};
+    }
   }
   return state;
 }
 
-void ProducerState::describe(StateVisitor& v) const { visit(v, "producers", producers_); }
+void ProducerState::describe(StateVisitor& v) const {
+  visit(v, "producers", producers_);
+  visit(v, "unstable", unstable_);
+  visit(v, "transactions end", transactions_end_);
+}
 
 }  // namespace logarium::log

@@ -2,7 +2,8 @@
 // ProducerState: what a partition remembers of each idempotent producer: its epoch and its last
 // five batches. It tells duplicates and gaps (KIP-98). Rebuilt from the log after an unclean stop;
 // snapshots at segment rolls and at a clean close bound the rebuilding.
-// Transactions are not handled yet: their fields are kept so that a snapshot keeps its shape.
+// Of a transactional producer it also knows where its open transaction began, and which
+// coordinator wrote its last marker.
 
 #include <array>
 #include <cstdint>
@@ -15,6 +16,8 @@
 #include "engine/base/ids.hpp"
 #include "engine/base/result.hpp"
 #include "engine/config/rules.hpp"
+#include "engine/log/aborted_index.hpp"
+#include "engine/log/unstable.hpp"
 #include "engine/protocol/batch.hpp"
 #include "engine/protocol/error_code.hpp"
 
@@ -61,28 +64,55 @@ struct SequenceDuplicate {
 };
 using SequenceCheck = std::variant<SequenceOk, SequenceDuplicate, protocol::ErrorCode>;
 
+// A marker that a coordinator, or an administrator, wants appended.
+struct NewMarker {
+  ProducerId producer;
+  ProducerEpoch epoch;
+  std::int32_t coordinator_epoch = 0;
+  bool bumps_epoch = false;  // transaction.version 2: `epoch` is that of the next transaction
+};
+
+// What a batch means for its producer's transaction.
+struct TransactionStep {
+  std::optional<Offset> first;                // of the transaction that it belongs to or ends
+  std::optional<AbortedTransaction> aborted;  // for the index
+};
+
 class ProducerState {
  public:
   // INVALID_PRODUCER_EPOCH for an older epoch; OUT_OF_ORDER_SEQUENCE_NUMBER for a gap, or a new
   // epoch of a known producer that does not start at 0. An unknown producer may start anywhere.
+  // INVALID_TXN_STATE for a batch outside the transaction that its producer has open.
   [[nodiscard]] SequenceCheck check(const protocol::Batch& batch, const Rules& rules) const;
+  // INVALID_PRODUCER_EPOCH for the marker of an earlier transaction; TRANSACTION_COORDINATOR_FENCED
+  // for that of an earlier coordinator.
+  [[nodiscard]] protocol::ErrorCode check(const NewMarker& marker, const Rules& rules) const;
+  // Whether a newer epoch of the producer is known.
+  [[nodiscard]] bool fenced(ProducerId producer, ProducerEpoch epoch, const Rules& rules) const;
+  [[nodiscard]] bool in_transaction(ProducerId producer, ProducerEpoch epoch) const;
   // Takes note of a batch that is appended (or replayed). Batches without a producer are ignored.
-  void append(const protocol::Batch& batch);
+  TransactionStep append(const protocol::Batch& batch);
+  void committed_to(Offset high_watermark) { unstable_.committed_to(high_watermark); }
   // Whether a known batch reaches `end` or beyond, so that cutting there changes this state.
   [[nodiscard]] bool reaches(Offset end) const;
   // Forgets producers idle for longer than `expiration_ms`, except within a transaction.
   void expire(std::int64_t now_ms, std::int64_t expiration_ms);
-  void clear() { producers_.clear(); }
+  void clear() { *this = {}; }
 
   [[nodiscard]] const std::map<ProducerId, ProducerEntry>& producers() const { return producers_; }
+  [[nodiscard]] const Unstable& unstable() const { return unstable_; }
   // Kafka's snapshot file: version 1, CRC-32C, one entry with its last batch per producer.
   [[nodiscard]] Bytes encode() const;
-  [[nodiscard]] static Result<ProducerState> decode(ByteView bytes);
-  bool operator==(const ProducerState&) const = default;
+  // `end`: the offset at which the snapshot was taken.
+  [[nodiscard]] static Result<ProducerState> decode(ByteView bytes, Offset end);
   void describe(StateVisitor& v) const;
 
  private:
+  TransactionStep end_transaction(ProducerEntry& entry, const protocol::Batch& batch);
+
   std::map<ProducerId, ProducerEntry> producers_;
+  Unstable unstable_;
+  Offset transactions_end_;  // no batch or marker of a transaction ends above
 };
 
 }  // namespace logarium::log

@@ -119,8 +119,7 @@ void Recovery::listed(StepContext& ctx, const Identity& identity,
     // Left behind by a deletion or a replacement that a crash interrupted.
     const bool leftover = name.ends_with(kDeletedSuffix) || name.ends_with(kTemporarySuffix) ||
                           name.ends_with(kCleanedSuffix);
-    const bool orphan = parsed &&
-                        (parsed->suffix == kIndexSuffix || parsed->suffix == kTimeIndexSuffix) &&
+    const bool orphan = parsed && is_index_suffix(parsed->suffix) &&
                         !contains(names, name.substr(0, 20) + std::string(kLogSuffix));
     if (leftover || orphan) {
       remove_path(ctx, tolerant, identity.directory + "/" + name);
@@ -170,6 +169,9 @@ void Recovery::load_segments(StepContext& ctx, const Identity& identity,
     const auto listed_file = [&](std::string_view suffix) {
       return contains(names, path(suffix).substr(identity.directory.size() + 1));
     };
+    segment.has_aborted_file = listed_file(kAbortedSuffix);
+    if (segment.has_aborted_file)
+      load(ctx, identity, {PartKind::kAborted, number, {}}, path(kAbortedSuffix));
     const bool indexed = listed_file(kIndexSuffix) && listed_file(kTimeIndexSuffix);
     if (!indexed) {
       const bool recovers = identity.rules.on(Rule::kRecoverUncleanLog);
@@ -239,6 +241,11 @@ void Recovery::use(const Identity& identity, const Part& part, const Bytes& data
     case PartKind::kTimes:
       sound = log_.segments[part.segment].decode_times(data.view());
       break;
+    case PartKind::kAborted: {
+      Segment& segment = log_.segments[part.segment];
+      sound = segment.aborted.decode(data.view(), segment.base);
+      break;
+    }
     case PartKind::kEpochs: {
       auto decoded = EpochCache::decode(text_of(data.view()));
       epochs_damaged_ = !decoded.ok();
@@ -310,8 +317,8 @@ void Recovery::choose_snapshot(StepContext& ctx, const Identity& identity) {
 }
 
 void Recovery::snapshot_read(StepContext& ctx, const Identity& identity, const Bytes& data) {
-  auto decoded = ProducerState::decode(data.view());
   const Offset at = log_.snapshots.back();
+  auto decoded = ProducerState::decode(data.view(), at);
   if (!decoded.ok()) {
     remove_path(ctx, cookie_of(identity.slot, What::kTolerant),
                 file_path(identity.directory, at, kSnapshotSuffix));
@@ -355,6 +362,7 @@ void Recovery::scan_segment(StepContext& ctx, const Identity& identity) {
       return finish(ctx, identity);
     }
     if (identity.rules.on(Rule::kVerifyBatchCrc) && !cutting_) crc = Scanner::Crc::kVerify;
+    if (!cutting_) segment.aborted = {};
     // A cut that leaves the producers alone needs the part after the last index entry only.
     from = segment.cut_index(cutting_ ? end_limit_ : segment.base);
     const bool whole = !cutting_ || (!keep_producers_ && replay_from_ <= segment.base);
@@ -400,8 +408,11 @@ void Recovery::take_batch(StepContext& ctx, const Identity& identity, const Scan
                                        identity.config->index_interval_bytes);
   }
   if (phase_ == Phase::kTail) return;
-  if (!keep_producers_ && batch.base_offset >= replay_from_) log_.producers.append(batch);
+  const bool replayed = !keep_producers_ && batch.base_offset >= replay_from_;
+  const TransactionStep step = replayed ? log_.producers.append(batch) : TransactionStep{};
+  log_.producers.committed_to(options_.high_watermark);
   if (!rebuilding() || cutting_) return;
+  if (step.aborted) log_.segments[segment_].aborted.add(*step.aborted);
   log_.chain = chain_after(log_.chain, batch);
   ctx.note(note::BatchRecovered{identity.partition, batch.base_offset, batch.next_offset(),
                                 batch.partition_leader_epoch, batch.content()});

@@ -66,7 +66,7 @@ class Recovery {
     kDone,
     kFailed,
   };
-  enum class PartKind : std::uint8_t { kLog, kHead, kIndex, kTimes, kEpochs, kSnapshot };
+  enum class PartKind : std::uint8_t { kLog, kHead, kIndex, kTimes, kAborted, kEpochs, kSnapshot };
   // A file, or its head, that is being loaded.
   struct Part {
     PartKind kind = PartKind::kLog;

@@ -1,7 +1,6 @@
 // Log: everything that removes batches from its start.
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 
 #include "engine/log/io.hpp"
@@ -71,9 +70,8 @@ void Log::delete_first_segment(StepContext& ctx, note::DeleteCause cause) {
                                 wall_of_ms(segment.max_timestamp_ms)});
   const Cookie tolerant = cookie_of(identity_.slot, What::kTolerant);
   close_file(ctx, tolerant, segment.file);
-  constexpr std::array<std::string_view, 3> kSuffixes{kLogSuffix, kIndexSuffix, kTimeIndexSuffix};
   const Duration delay = milliseconds(identity_.config->file_delete_delay_ms);
-  for (const std::string_view suffix : kSuffixes) {
+  for (const std::string_view suffix : suffixes_of(segment)) {
     FileOp rename;
     rename.kind = FileOpKind::kRename;
     // Recovery can do without indexes, but would find the old records again, and then a gap.

@@ -5,27 +5,9 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/log/big_endian.hpp"
+#include "engine/log/prefix_length.hpp"
 
 namespace logarium::log {
-namespace {
-
-// Number of leading entries for which `holds` is true; it is true for a prefix only. O(log n).
-template <class Entries, class Predicate>
-std::size_t prefix_length(const Entries& entries, Predicate holds) {
-  std::size_t low = 0;
-  std::size_t high = entries.size();
-  while (low < high) {
-    const std::size_t middle = low + (high - low) / 2;
-    if (holds(entries[middle])) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low;
-}
-
-}  // namespace
 
 WallTime wall_of_ms(std::int64_t unix_ms) {
   constexpr std::int64_t kMax = INT64_MAX / 1'000'000;
@@ -175,6 +157,7 @@ void Segment::describe(StateVisitor& v) const {
   visit(v, "since index", since_index);
   visit(v, "index", index);
   visit(v, "times", times);
+  if (!aborted.empty()) visit(v, "aborted", aborted);
 }
 
 std::size_t Segments::find(Offset offset) const {
@@ -198,6 +181,14 @@ void Segments::remove_first(std::size_t n) {
 
 Offset Segments::upper_bound(std::size_t i, Offset end) const {
   return i + 1 < list_.size() ? list_[i + 1].base : end;
+}
+
+std::vector<AbortedTransaction> Segments::aborted(Offset from, Offset to) const {
+  std::vector<AbortedTransaction> found;
+  for (std::size_t i = find(from); i < list_.size(); ++i) {
+    if (list_[i].aborted.collect(from, to, found)) break;
+  }
+  return found;
 }
 
 std::int64_t Segments::size_bytes() const {

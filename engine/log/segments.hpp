@@ -11,6 +11,7 @@
 #include "engine/base/ids.hpp"
 #include "engine/base/io.hpp"
 #include "engine/base/time.hpp"
+#include "engine/log/aborted_index.hpp"
 #include "engine/protocol/batch.hpp"
 
 namespace logarium {
@@ -49,6 +50,8 @@ struct Segment {
   std::int64_t since_index = 0;  // bytes since the last index entry
   ChunkedVector<IndexEntry> index;
   ChunkedVector<TimeEntry> times;
+  AbortedIndex aborted;
+  bool has_aborted_file = false;  // only segments with abort markers get one
 
   // Takes note of a batch at `position`, with an index entry every `interval` bytes. Does not
   // change `size`.
@@ -93,6 +96,8 @@ class Segments {
   void resize(std::size_t n) { list_.resize(n); }
   // Where segment i ends: the base of the next one, or `end` for the active one.
   [[nodiscard]] Offset upper_bound(std::size_t i, Offset end) const;
+  // The aborted transactions that overlap [from, to). REQUIRES: !empty().
+  [[nodiscard]] std::vector<AbortedTransaction> aborted(Offset from, Offset to) const;
   [[nodiscard]] std::int64_t size_bytes() const;
   void describe(StateVisitor& v) const;
 

@@ -40,11 +40,11 @@ void Tail::reset(Offset start, std::uint64_t chain) {
 }
 
 void Tail::push(const protocol::Batch& batch, std::int64_t position, std::uint64_t write,
-                note::Role role, Hashes hashes) {
+                note::Role role, Hashes hashes, Offset transaction_first) {
   ENSURE(entries_.empty() || batch.base_offset >= entries_.back().batch.next_offset());
   const std::uint64_t before = entries_.empty() ? start_chain_ : entries_.back().chain;
   const std::uint64_t chain = hashes == Hashes::kKept ? chain_after(before, batch) : 0;
-  entries_.push_back({batch, position, write, chain, role});
+  entries_.push_back({batch, position, write, chain, role, transaction_first});
   bytes_ += static_cast<std::int64_t>(batch.size_bytes());
 }
 

@@ -28,6 +28,7 @@ struct TailEntry {
   std::uint64_t write = 0;    // number of its write operation
   std::uint64_t chain = 0;    // hash chain up to and with this batch
   note::Role role = note::Role::kFollower;
+  Offset transaction_first{-1};  // of the transaction that the batch belongs to or ends
   void describe(StateVisitor& v) const;
 };
 
@@ -39,7 +40,7 @@ class Tail {
   // where compaction removed what stood between.
   enum class Hashes : std::uint8_t { kNone, kKept };
   void push(const protocol::Batch& batch, std::int64_t position, std::uint64_t write,
-            note::Role role, Hashes hashes = Hashes::kKept);
+            note::Role role, Hashes hashes = Hashes::kKept, Offset transaction_first = Offset(-1));
   // Write number `write` is done. Calls next_written() then tell what became readable.
   void done(std::uint64_t write);
   // The next entry, in order, whose write and all before it are done; null when there is none.

@@ -53,6 +53,12 @@ void Log::truncate_to(StepContext& ctx, Offset offset, note::TruncateCause cause
   lower_end(ctx, end, cause);
   if (!cut || !restore_producers(end)) return cut_by_reading(ctx, end);
   cut_active(ctx, *cut);
+  end_truncation(ctx);
+}
+
+void Log::end_truncation(StepContext& ctx) {
+  verifications_.clear();
+  note_open_transactions(ctx);
   events_.push_back(TruncateDone{log_end_});
 }
 
@@ -71,6 +77,7 @@ void Log::lower_end(StepContext& ctx, Offset end, note::TruncateCause cause) {
   }
   if (epochs_.truncate_from_end(end)) persist_epochs(ctx);
   compacted_end_ = std::min(compacted_end_, end);
+  segments_.active().aborted.truncate(end);
   flusher_.truncate(end);
   drop_snapshots_above(ctx, end);
   // Below the high watermark: legal for a follower of an unclean leader, an alarm otherwise.
@@ -132,7 +139,7 @@ void Log::finish_cut(StepContext& ctx, RecoveredLog found) {
     if (latest && latest->start > found.log_end) assign_epoch_start(ctx, latest->epoch);
   }
   state_ = State::kReady;
-  events_.push_back(TruncateDone{log_end_});
+  end_truncation(ctx);
 }
 
 void Log::truncate_fully_and_start_at(StepContext& ctx, Offset offset, note::TruncateCause cause) {
@@ -152,7 +159,7 @@ void Log::truncate_fully_and_start_at(StepContext& ctx, Offset offset, note::Tru
         note::HighWatermarkMoved{identity_.partition, offset, epoch, note::Role::kFollower, 0});
   }
   ctx.note(note::Synced{identity_.partition, offset});
-  events_.push_back(TruncateDone{log_end_});
+  end_truncation(ctx);
 }
 
 void Log::start_over(StepContext& ctx, Offset offset) {

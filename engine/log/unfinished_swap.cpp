@@ -13,8 +13,7 @@ namespace {
 bool is_replaced(const std::string& name, const SwapName& swap) {
   const auto parsed = parse_offset_name(name);
   return parsed && parsed->base >= swap.base && parsed->base < swap.end &&
-         (parsed->suffix == kLogSuffix || parsed->suffix == kIndexSuffix ||
-          parsed->suffix == kTimeIndexSuffix);
+         (parsed->suffix == kLogSuffix || is_index_suffix(parsed->suffix));
 }
 
 }  // namespace

@@ -34,7 +34,8 @@ std::optional<Refusal> check_header(const Batch& batch, const Config& config, co
   if (batch.has_producer_id() && batch.base_sequence < Sequence(0)) {
     return refused(ErrorCode::kInvalidRecord);
   }
-  if (batch.is_transactional()) return refused(ErrorCode::kInvalidTxnState);
+  if (batch.is_transactional() && !batch.has_producer_id())
+    return refused(ErrorCode::kInvalidRecord);
   if (size > config.segment_bytes) return refused(ErrorCode::kRecordListTooLarge);
   return std::nullopt;
 }
@@ -110,6 +111,7 @@ Batch recompressed(const Batch& batch, protocol::Codec codec) {
   options.producer_id = batch.producer_id;
   options.producer_epoch = batch.producer_epoch;
   options.base_sequence = batch.base_sequence;
+  if (batch.is_transactional()) options.kind = protocol::BatchOptions::Kind::kTransactional;
   protocol::BatchBuilder builder(options);
   protocol::RecordReader reader(batch);
   protocol::RecordView record;

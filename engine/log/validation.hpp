@@ -19,9 +19,9 @@ namespace logarium::log {
 struct Refusal {
   // CORRUPT_MESSAGE for bytes that are no sound v2 batch, INVALID_RECORD for an older format, a
   // base offset other than 0, an empty batch, offsets that do not fit its count, control records,
-  // a producer without sequence, damaged records or (in a compacted topic) one without a key,
-  // INVALID_TXN_STATE for transactional records, MESSAGE_TOO_LARGE above max.message.bytes,
-  // RECORD_LIST_TOO_LARGE above segment.bytes, INVALID_TIMESTAMP for records outside
+  // a producer without sequence, a transaction without producer, damaged records or (in a compacted
+  // topic) one without a key, MESSAGE_TOO_LARGE above max.message.bytes, RECORD_LIST_TOO_LARGE
+  // above segment.bytes, INVALID_TIMESTAMP for records outside
   // message.timestamp.before/after.max.ms (KIP-937; only with CreateTime) and for batches that
   // claim LogAppendTime.
   protocol::ErrorCode error = protocol::ErrorCode::kNone;

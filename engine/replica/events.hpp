@@ -66,7 +66,28 @@ struct LocalRead {
   protocol::ErrorCode error = protocol::ErrorCode::kNone;
 };
 
+// A transaction's marker is appended at `offset`; a CommittedTo tells when it counts.
+struct MarkerAppended {
+  PartitionRef partition;
+  ProducerId producer;
+  Offset offset;
+  bool commits = false;
+};
+
+// ---- transactions -------------------------------------------------------------------------------
+
+// Batches wait for their coordinator's word that these partitions are in the transaction (KIP-890).
+// The owner answers once, with Manager::verified.
+struct VerificationWanted {
+  std::uint64_t ticket = 0;
+  std::string transactional_id;
+  ProducerId producer;
+  ProducerEpoch epoch;
+  bool adds = false;  // transaction.version 2: the coordinator is to add them
+  std::vector<TopicPartition> partitions;
+};
+
 using Event = std::variant<Recovered, DirectoryFailed, Closed, LeadershipGained, LeadershipLost,
-                           CommittedTo, LocalRead>;
+                           CommittedTo, LocalRead, MarkerAppended, VerificationWanted>;
 
 }  // namespace logarium::replica

@@ -12,6 +12,25 @@ namespace logarium::replica {
 
 using protocol::ErrorCode;
 
+namespace {
+
+// For a read_committed consumer the records come with the transactions that it must leave out.
+void put_records(const Env& env, Slot slot, protocol::Records records,
+                 protocol::FetchResponse::PartitionData& part) {
+  const auto transactional = [](const protocol::Batch& batch) { return batch.is_transactional(); };
+  if (part.aborted_transactions && std::any_of(records.begin(), records.end(), transactional) &&
+      env.setup.rules.on(Rule::kTellAbortedTransactions)) {
+    const log::Segments& segments = env.replicas.get(slot).log().segments();
+    for (const auto& one :
+         segments.aborted(records.front().base_offset, records.back().next_offset())) {
+      part.aborted_transactions->push_back({one.producer.value(), one.first.value()});
+    }
+  }
+  part.records = std::move(records);
+}
+
+}  // namespace
+
 void Fetches::collect(Env& env, SessionAt at) {
   Session& session = sessions_.get(at);
   Serving& serving = *session.serving;
@@ -98,7 +117,7 @@ bool Fetches::collect_one(Env& env, SessionAt at, const Finding& finding, std::i
     }
     if (data != nullptr) {
       budget -= static_cast<std::int64_t>(protocol::size_bytes(data->batches));
-      part.records = std::move(data->batches);
+      put_records(env, *interest.slot, std::move(data->batches), part);
     } else if (pending != nullptr) {
       // What the disk will give is not known yet; it counts as all that may be read.
       budget -= std::clamp<std::int64_t>(budget, 0, interest.max_bytes);
@@ -146,7 +165,7 @@ void Fetches::on_read(Env& env, Slot slot, log::ReadDone done) {
   --serving.reads;
   auto& part = serving.part(read.part);
   if (done.status == log::ReadStatus::kOk) {
-    part.records = std::move(done.batches);
+    put_records(env, slot, std::move(done.batches), part);
   } else if (done.status == log::ReadStatus::kCorrupt) {
     part.error_code = ErrorCode::kCorruptMessage;
   }

@@ -34,7 +34,8 @@ bool stale(const Env& env, const Reader& reader) {
 Offset bound_for(const Rules& rules, const Partition& partition, const Reader& reader) {
   // Consumers see what is committed, or a later leader might show them something else.
   if (reader.replica || !rules.on(Rule::kReadBelowHighWatermark)) return partition.log_end();
-  return reader.read_committed ? partition.log().last_stable_offset() : partition.high_watermark();
+  const bool stable = reader.read_committed && rules.on(Rule::kReadBelowLastStableOffset);
+  return stable ? partition.log().last_stable_offset() : partition.high_watermark();
 }
 
 ErrorCode position(const Env& env, const Partition& partition, const Session& session,

@@ -73,17 +73,17 @@ void InternalPartitions::stop(Env& env) {
 
 std::variant<log::Appended, ErrorCode> InternalPartitions::append(Env& env, PartitionRef ref,
                                                                   LeaderEpoch epoch,
-                                                                  protocol::Batch batch) {
+                                                                  protocol::Batch batch,
+                                                                  std::optional<log::Guard> guard) {
   const auto slot = led_in(env, ref, epoch);
   if (!slot) return ErrorCode::kNotLeaderOrFollower;
   Partition& partition = env.replicas.touch(*slot);
-  if (env.setup.rules.on(Rule::kMinIsrBeforeAppend) &&
-      count(partition.leading().isr().committed()) < partition.effective_min_isr()) {
-    return ErrorCode::kNotEnoughReplicas;
-  }
+  if (partition.too_few_in_sync(env.setup)) return ErrorCode::kNotEnoughReplicas;
   const auto wrong =
       log::admit(batch, *partition.topic().log, env.port.step.wall(), env.setup.rules);
   if (wrong) return wrong->error;
+  const ErrorCode outdated = partition.log().check_transaction(batch, guard);
+  if (outdated != ErrorCode::kNone) return outdated;
   return partition.log().append_as_leader(env.port.step, std::move(batch), epoch);
 }
 

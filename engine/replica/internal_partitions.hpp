@@ -23,7 +23,8 @@ class InternalPartitions {
   // See Manager::append_local and Manager::read_local. One read brings offsets.load.buffer.size
   // bytes, unless its first batch is larger.
   std::variant<log::Appended, protocol::ErrorCode> append(Env& env, PartitionRef ref,
-                                                          LeaderEpoch epoch, protocol::Batch batch);
+                                                          LeaderEpoch epoch, protocol::Batch batch,
+                                                          std::optional<log::Guard> guard);
   void read(Env& env, PartitionRef ref, LeaderEpoch epoch, Offset from);
 
   // The partition changed. REQUIRES: its topic is internal.

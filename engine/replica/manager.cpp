@@ -5,6 +5,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/api_key.hpp"
+#include "engine/replica/describe_producers.hpp"
 #include "engine/replica/manager_state.hpp"
 
 namespace logarium::replica {
@@ -85,6 +86,12 @@ void Manager::handle(rpc::Port& port, const rpc::Request& request) {
     case ApiKey::kProduce:
       state_->produces.handle(env, request);
       break;
+    case ApiKey::kWriteTxnMarkers:
+      state_->produces.write_markers(env, request);
+      break;
+    case ApiKey::kDescribeProducers:
+      describe_producers(env, request);
+      break;
     case ApiKey::kFetch:
       state_->fetches.handle(env, request);
       break;
@@ -103,11 +110,27 @@ void Manager::handle(rpc::Port& port, const rpc::Request& request) {
   state_->settle(env);
 }
 
+void Manager::verified(rpc::Port& port, std::uint64_t ticket,
+                       const std::vector<protocol::ErrorCode>& errors) {
+  Env env = state_->env(port);
+  state_->produces.verified(env, ticket, errors);
+  state_->settle(env);
+}
+
+std::optional<log::Guard> Manager::guard_local(rpc::Port& port, PartitionRef partition,
+                                               ProducerId producer, ProducerEpoch epoch,
+                                               Joining joining) {
+  const auto slot = state_->replicas.find(partition);
+  if (!slot) return std::nullopt;
+  return state_->replicas.quiet(*slot).guard(state_->env(port).scene(),
+                                             {producer, epoch, Sequence(0), joining});
+}
+
 std::variant<log::Appended, protocol::ErrorCode> Manager::append_local(rpc::Port& port,
                                                                        LocalAppend append) {
   Env env = state_->env(port);
   const auto result = state_->internal_partitions.append(env, append.partition, append.epoch,
-                                                         std::move(append.batch));
+                                                         std::move(append.batch), append.guard);
   state_->settle(env);
   return result;
 }

@@ -43,6 +43,7 @@ using ImageRef = std::shared_ptr<const Image>;
 namespace logarium::replica {
 
 class Partition;
+using log::Joining;
 
 struct Options {
   NodeId self;
@@ -79,21 +80,31 @@ class Manager {
                       const metadata::Delta& delta);
 
   // Produce, Fetch (not of the metadata partition), ListOffsets, OffsetForLeaderEpoch,
-  // DeleteRecords. Each is answered through the port once, now or in a later step.
+  // DeleteRecords, WriteTxnMarkers, DescribeProducers. Each is answered through the port once, now
+  // or in a later step.
   void handle(rpc::Port& port, const rpc::Request& request);
+  // The answer to VerificationWanted: the coordinator's error for each of its partitions, or
+  // COORDINATOR_NOT_AVAILABLE or NETWORK_EXCEPTION.
+  void verified(rpc::Port& port, std::uint64_t ticket,
+                const std::vector<protocol::ErrorCode>& errors);
 
   // ---- internal partitions, for the coordinators of this process --------------------------------
-  // REQUIRES of both: the partition's topic is internal (metadata::is_internal).
+  // REQUIRES of all: the partition's topic is internal (metadata::is_internal).
   struct LocalAppend {
     PartitionRef partition;
     LeaderEpoch epoch;
-    protocol::Batch batch;  // of records without a producer id, based at 0
+    protocol::Batch batch;  // based at 0; of a transaction with sequence 0, else without producer
+    std::optional<log::Guard> guard{};  // of guard_local
   };
+  // As Partition::guard. When it is empty, the append must follow in the same step.
+  [[nodiscard]] std::optional<log::Guard> guard_local(rpc::Port& port, PartitionRef partition,
+                                                      ProducerId producer, ProducerEpoch epoch,
+                                                      Joining joining);
   // Appends with the checks of acks=all. The place is told at once, before the write is done; that
   // the batch is committed is told by a CommittedTo whose end is not below its `next`. Errors:
   // NOT_LEADER_OR_FOLLOWER unless LeadershipGained named this epoch last, NOT_ENOUGH_REPLICAS below
-  // min.insync.replicas, and what log::admit refuses, such as MESSAGE_TOO_LARGE. Then nothing was
-  // appended.
+  // min.insync.replicas, and what log::admit and Log::check_transaction refuse, such as
+  // MESSAGE_TOO_LARGE. Then nothing was appended.
   [[nodiscard]] std::variant<log::Appended, protocol::ErrorCode> append_local(rpc::Port& port,
                                                                               LocalAppend append);
   // Reads from `from` towards the log end; from the log start when `from` lies below it. Answered

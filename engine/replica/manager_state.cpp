@@ -9,6 +9,7 @@ namespace logarium::replica {
 // ---- from partitions to whoever waits for them --------------------------------------------------
 
 void Manager::State::settle(Env& env) {
+  while (produces.has_events()) events.push_back(produces.next_event());
   while (Partition* partition = replicas.next_touched()) {
     const Slot slot = partition->slot();
     while (partition->log().has_events()) take_log_event(env, slot, *partition);

@@ -122,7 +122,7 @@ std::optional<log::Ticket> Offsets::look(Env& env, Slot slot, const Asked& asked
       }
       answer.offset = bound.value();
       answer.leader_epoch = partition.leader_epoch()->value();
-      tell();
+      if (bound == partition.high_watermark()) tell();  // an open transaction hides the end
       return std::nullopt;
     case kEarliest:
     case kEarliestLocal: {

@@ -181,6 +181,18 @@ ErrorCode Partition::check(const Setup& setup, std::optional<LeaderEpoch> curren
   return log_.ready() ? ErrorCode::kNone : ErrorCode::kNotLeaderOrFollower;
 }
 
+bool Partition::too_few_in_sync(const Setup& setup) const {
+  return setup.rules.on(Rule::kMinIsrBeforeAppend) && leader() != nullptr &&
+         count(leading().isr().committed()) < effective_min_isr();
+}
+
+std::optional<log::Guard> Partition::guard(const Scene& scene, const log::Opening& opening) {
+  const bool verifies = scene.setup.config->transaction_partition_verification_enable &&
+                        scene.setup.rules.on(Rule::kVerifyTransactions);
+  if (opening.joining == log::Joining::kByClient && !verifies) return std::nullopt;
+  return log_.guard(opening, scene.step.wall());
+}
+
 // ---- leader -------------------------------------------------------------------------------------
 
 void Partition::follower_fetched(const Scene& scene, const Leader::FollowerFetch& fetch) {

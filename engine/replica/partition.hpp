@@ -81,6 +81,10 @@ class Partition {
   // Offline, not the leader, or the request's leader epoch is not this one's (KIP-320).
   [[nodiscard]] protocol::ErrorCode check(const Setup& setup, std::optional<LeaderEpoch> current,
                                           Serves serves) const;
+  // With too few replicas in sync an acks=all write could not be kept, so it is refused up front.
+  [[nodiscard]] bool too_few_in_sync(const Setup& setup) const;
+  // As Log::guard; empty too when this broker does not verify transactions.
+  [[nodiscard]] std::optional<log::Guard> guard(const Scene& scene, const log::Opening& opening);
 
   // ---- leader ----------------------------------------------------------------------------------
   // A follower asked for everything from `fetch.offset` on. May propose it for the ISR and move

@@ -11,7 +11,6 @@ namespace logarium::replica {
 using protocol::ErrorCode;
 
 namespace {
-constexpr std::int16_t kAcksAll = -1;
 constexpr std::int16_t kZstdProduceVersion = 7;  // KIP-110
 }  // namespace
 
@@ -40,7 +39,9 @@ void Produces::handle(Env& env, const rpc::Request& request) {
       if (place.error != ErrorCode::kNone) {
         end(env, operation, part, place.error);
       } else if (data.records && !data.records->empty()) {
-        append(env, operation, part, *data.records);
+        if (data.records->front().is_transactional()) screen(env, asked, operation, part);
+        if (part.guard) operation.asked = request.body;
+        if (!part.done && !part.guard) append(env, operation, part, *data.records);
       } else {
         end(env, operation, part, ErrorCode::kInvalidRecord);
       }
@@ -48,18 +49,22 @@ void Produces::handle(Env& env, const rpc::Request& request) {
       operation.parts.push_back(part);
     }
   }
-  if (operation.remaining == 0 || operation.acks == 0) {
+  start(env, std::move(operation), milliseconds(asked.timeout_ms));
+}
+
+void Produces::start(Env& env, Operation operation, Duration timeout) {
+  if (operation.remaining == 0) {
     answer(env, operation);
     return;
   }
   const std::uint64_t id = next_operation_++;
   for (std::uint32_t i = 0; i < operation.parts.size(); ++i) {
-    if (!operation.parts[i].done) wait(env.setup, id, operation, i);
+    if (!operation.parts[i].done && !operation.parts[i].guard) wait(env.setup, id, operation, i);
   }
-  operation.until = env.now() + milliseconds(asked.timeout_ms);
+  if (operation.asked && !operation.writes_markers()) ask_coordinator(env, id, operation);
+  operation.until = env.now() + timeout;
   if (env.setup.rules.on(Rule::kExpireWaitingProduces)) {
-    operation.deadline =
-        env.port.step.arm(milliseconds(asked.timeout_ms), cookie(What::kProduceDeadline, 0, id));
+    operation.deadline = env.port.step.arm(timeout, cookie(What::kProduceDeadline, 0, id));
   }
   operations_.emplace(id, std::move(operation));
 }
@@ -97,12 +102,8 @@ ErrorCode Produces::append_to(Env& env, Partition& partition, Operation& operati
                                        : Partition::Serves::kAnyReplica;
   const ErrorCode door = partition.check(env.setup, std::nullopt, serves);
   if (door != ErrorCode::kNone) return door;
-  const bool leads = partition.leader() != nullptr;
-  // With too few replicas in sync an acks=all write could not be kept, so it is refused up front.
-  if (env.setup.rules.on(Rule::kMinIsrBeforeAppend) && acks == kAcksAll && leads &&
-      count(partition.leading().isr().committed()) < partition.effective_min_isr()) {
+  if (acks == kAcksAll && partition.too_few_in_sync(env.setup))
     return ErrorCode::kNotEnoughReplicas;
-  }
   const auto wrong =
       log::admit(batch, *partition.topic().log, env.port.step.wall(), env.setup.rules);
   if (wrong) {
@@ -117,6 +118,8 @@ ErrorCode Produces::append_to(Env& env, Partition& partition, Operation& operati
     part.next = duplicate->base_offset + (batch.last_offset_delta + 1LL);
     return ErrorCode::kNone;
   }
+  const ErrorCode outdated = partition.log().check_transaction(batch, part.guard);
+  if (outdated != ErrorCode::kNone) return outdated;
   const log::Appended appended =
       partition.log().append_as_leader(env.port.step, std::move(batch), *partition.leader_epoch());
   part.base = appended.base;
@@ -161,13 +164,17 @@ void Produces::end(Env& env, Operation& operation, Part& part, ErrorCode error) 
   if (error != ErrorCode::kNone) {
     hint_leader(env, part.ref, operation.listener, answered, operation.response);
   }
-  if (operation.acks == 0 || !part.slot) return;
+  if (operation.acks == 0 || !part.slot || operation.writes_markers()) return;
   env.port.step.note(note::ProduceAnswered{part.ref, part.base, part.next,
                                            static_cast<std::int16_t>(error), operation.acks});
 }
 
 void Produces::answer(Env& env, Operation& operation) {
   env.port.step.timers().cancel(operation.deadline);
+  if (operation.writes_markers()) {
+    env.port.answer(operation.request, answer_to_markers(operation));
+    return;
+  }
   if (operation.acks != 0) {
     env.port.answer(operation.request,
                     std::make_shared<protocol::ProduceResponse>(std::move(operation.response)));
@@ -289,7 +296,7 @@ std::size_t Produces::overdue(Instant now) const {
 
 void Produces::Part::describe(StateVisitor& v) const {
   visit(v, "partition", ref), visit(v, "base", base), visit(v, "next", next);
-  visit(v, "done", done);
+  visit(v, "done", done), visit(v, "guard", guard);
 }
 void Produces::Operation::describe(StateVisitor& v) const {
   visit(v, "request", request), visit(v, "acks", acks), visit(v, "parts", parts);

@@ -6,6 +6,9 @@
 //
 // A request that times out or whose leader steps down is answered with an error, but its records
 // stay in the log and may yet be committed.
+//
+// Transactions (produce_transactions.cpp): a transaction's first batch in a partition waits for its
+// coordinator before it is appended. Markers are appended and answered as with acks=all.
 
 #include <cstdint>
 #include <map>
@@ -13,14 +16,21 @@
 
 #include "engine/base/ring.hpp"
 #include "engine/log/validation.hpp"
+#include "engine/protocol/control.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "engine/replica/env.hpp"
+#include "engine/replica/events.hpp"
 
 namespace logarium::replica {
 
 class Produces {
  public:
   void handle(Env& env, const rpc::Request& request);
+  void write_markers(Env& env, const rpc::Request& request);
+  // See Manager::verified.
+  void verified(Env& env, std::uint64_t ticket, const std::vector<protocol::ErrorCode>& errors);
+  [[nodiscard]] bool has_events() const { return !events_.empty(); }
+  [[nodiscard]] Event next_event() { return events_.pop_front(); }
   // The partition's log end, high watermark or role changed.
   void on_change(Env& env, Slot slot, const Partition& partition, Changes changes);
   // The partition is gone from this broker: all that wait for it fail.
@@ -33,6 +43,8 @@ class Produces {
   void describe(StateVisitor& v) const;
 
  private:
+  static constexpr std::int16_t kAcksAll = -1;
+
   // One partition of a request.
   struct Part {
     std::uint32_t topic_at = 0, partition_at = 0;  // its place in the response
@@ -40,6 +52,7 @@ class Produces {
     PartitionRef ref;
     Offset base{}, next{};
     bool done = false;
+    std::optional<log::Guard> guard{};  // the coordinator is, or was, asked about it
     void describe(StateVisitor& v) const;
   };
   struct Operation {
@@ -48,10 +61,14 @@ class Produces {
     std::int16_t version = 0;
     std::int16_t acks = 0;
     protocol::ProduceResponse response;  // filled as the parts end
+    // Of WriteTxnMarkers, whose answer is made of `response`; of Produce while its batches wait.
+    MessageRef asked;
+    std::optional<std::pair<ProducerId, ProducerEpoch>> writer;  // of all its transactional batches
     std::vector<Part> parts;
     std::size_t remaining = 0;
     TimerHandle deadline;
     Instant until{0};  // the request's own timeout
+    [[nodiscard]] bool writes_markers() const;
     void describe(StateVisitor& v) const;
   };
   struct Wait {
@@ -65,6 +82,15 @@ class Produces {
     void describe(StateVisitor& v) const;
   };
 
+  // Answers at once, or keeps the operation until its parts have ended.
+  void start(Env& env, Operation operation, Duration timeout);
+  // Ends the part or gives it a guard, unless its batch may be appended at once.
+  static void screen(Env& env, const protocol::ProduceRequest& asked, Operation& operation,
+                     Part& part);
+  void ask_coordinator(const Env& env, std::uint64_t id, const Operation& operation);
+  protocol::ErrorCode append_marker(Env& env, const log::NewMarker& marker,
+                                    protocol::ControlType type, Part& part);
+  [[nodiscard]] static MessageRef answer_to_markers(const Operation& operation);
   void append(Env& env, Operation& operation, Part& part, const protocol::Records& records);
   static protocol::ErrorCode append_to(Env& env, Partition& partition, Operation& operation,
                                        Part& part, const protocol::Records& records);
@@ -91,6 +117,7 @@ class Produces {
   Operations operations_;
   std::uint64_t next_operation_ = 1;
   std::vector<Queues> queues_;  // by slot
+  Ring<Event> events_;
 };
 
 }  // namespace logarium::replica

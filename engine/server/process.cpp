@@ -514,7 +514,7 @@ void Process::on_replicas(rpc::Port& port, const replica::Event& event) {
                  [&](const replica::LeadershipGained&) { groups_->take(around, event); },
                  [&](const replica::LeadershipLost&) { groups_->take(around, event); },
                  [&](const replica::CommittedTo&) { groups_->take(around, event); },
-                 [&](const replica::LocalRead&) { groups_->take(around, event); },
+                 [&](const auto&) { groups_->take(around, event); },
              },
              event);
 }

@@ -17,6 +17,7 @@ void WriteTxnMarkersRequest::WritableTxnMarker::describe(V& v, M& m) {
   v("TransactionResult", m.transaction_result, since(0));
   v("Topics", m.topics, since(0));
   v("CoordinatorEpoch", m.coordinator_epoch, since(0));
+  v("TransactionVersion", m.transaction_version, since(2));
 }
 
 template <class V, class M>

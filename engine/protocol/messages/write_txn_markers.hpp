@@ -12,7 +12,7 @@ namespace logarium::protocol {
 
 struct WriteTxnMarkersRequest final
     : Wire<WriteTxnMarkersRequest, ApiKey::kWriteTxnMarkers, Message::Direction::kRequest> {
-  static constexpr VersionRange kVersions{0, 1};
+  static constexpr VersionRange kVersions{0, 2};
   static constexpr std::int16_t kFlexibleFrom = 1;
 
   struct WritableTxnMarkerTopic {
@@ -30,6 +30,7 @@ struct WriteTxnMarkersRequest final
     bool transaction_result = false;
     std::vector<WritableTxnMarkerTopic> topics = {};
     std::int32_t coordinator_epoch = 0;
+    std::int8_t transaction_version = 0;  // KIP-1228
 
     bool operator==(const WritableTxnMarker&) const = default;
     template <class V, class M>
@@ -44,7 +45,7 @@ struct WriteTxnMarkersRequest final
 
 struct WriteTxnMarkersResponse final
     : Wire<WriteTxnMarkersResponse, ApiKey::kWriteTxnMarkers, Message::Direction::kResponse> {
-  static constexpr VersionRange kVersions{0, 1};
+  static constexpr VersionRange kVersions{0, 2};
   static constexpr std::int16_t kFlexibleFrom = 1;
 
   struct WritableTxnMarkerPartitionResult {

@@ -270,21 +270,18 @@ TEST_CASE("a consumer is not given batches without records where others follow")
   CHECK(host.read(request)->front().record_count == 0);
 }
 
-TEST_CASE("what holds transactions or damage is not compacted, and says so") {
+TEST_CASE("what holds damage is not compacted, and says so") {
   LogHost host(compacted());
   host.create();
-  protocol::BatchOptions transactional{.producer_id = ProducerId(1),
-                                       .producer_epoch = ProducerEpoch(0),
-                                       .base_sequence = Sequence(0)};
-  transactional.kind = protocol::BatchOptions::Kind::kTransactional;
-  put(host, {{"a", "1"}}, transactional);
+  put(host, {{"a", "1"}});
   put(host, {{"a", std::string(390, '.')}});
   put(host, {{"a", "3"}});
+  host.disk().flip("t-0/00000000000000000000.log", 66, std::byte{1});
   REQUIRE(compact(host));
   CHECK_FALSE(host->has_dirt());
   const auto refused = host.noted<note::CompactionRefused>();
   REQUIRE(refused.size() == 1);
-  CHECK(refused.front().obstacle == note::CompactionObstacle::kTransactions);
+  CHECK(refused.front().obstacle == note::CompactionObstacle::kDamage);
   CHECK(records_of(host).size() == 3);
 }
 

@@ -77,7 +77,7 @@ TEST_CASE("a snapshot keeps each producer's last batch and is refused when damag
   state.append(batch_of(3, 2, 2, 103));
   const Bytes bytes = state.encode();
   CHECK(bytes.size() == 10 + 46);
-  const auto read = ProducerState::decode(bytes.view());
+  const auto read = ProducerState::decode(bytes.view(), Offset(100));
   REQUIRE(read.ok());
   const log::ProducerEntry& entry = read.value().producers().at(ProducerId(5));
   CHECK(entry.count == 1);
@@ -85,7 +85,7 @@ TEST_CASE("a snapshot keeps each producer's last batch and is refused when damag
   for (std::size_t i = 0; i < bytes.size(); ++i) {
     std::vector<std::byte> damaged(bytes.view().begin(), bytes.view().end());
     damaged[i] ^= std::byte{1};
-    CHECK_FALSE(ProducerState::decode(damaged).ok());
+    CHECK_FALSE(ProducerState::decode(damaged, Offset(100)).ok());
   }
 }
 

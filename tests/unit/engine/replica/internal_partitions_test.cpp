@@ -20,6 +20,8 @@ ClusterSpec internal_topic() {
 struct InWords {
   std::string operator()(const Recovered&) const { return "recovered"; }
   std::string operator()(const DirectoryFailed&) const { return "directory failed"; }
+  std::string operator()(const MarkerAppended&) const { return "marker"; }
+  std::string operator()(const VerificationWanted&) const { return "verification"; }
   std::string operator()(const Closed&) const { return "closed"; }
   std::string operator()(const LeadershipGained& gained) const {
     return "gained in " + std::to_string(gained.epoch.value());
