@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/coordinator/state_topic.hpp"
 #include "engine/group/outbox.hpp"
 #include "engine/protocol/batch.hpp"
 #include "engine/protocol/error_code.hpp"
@@ -14,7 +15,8 @@
 namespace logarium::group {
 
 // One record each. REQUIRES: there are some.
-[[nodiscard]] protocol::Batch batch_of(const std::vector<Change>& changes);
+[[nodiscard]] protocol::Batch batch_of(const std::vector<Change>& changes,
+                                       std::optional<InTransaction> transaction = std::nullopt);
 // With their offsets. What cannot be read, and records of kinds that are not known here, are left
 // out.
 [[nodiscard]] std::vector<std::pair<Offset, Change>> changes_of(const protocol::Batch& batch);
@@ -23,10 +25,7 @@ namespace logarium::group {
 // False for tombstones.
 [[nodiscard]] bool has_value(const Change& change);
 
-// The partition of the offsets topic that a group lives in: Java's hash of its id.
-[[nodiscard]] PartitionIndex partition_for(std::string_view group_id, std::int32_t partitions);
-
-// What a client is told when its records could not be written or committed.
-[[nodiscard]] protocol::ErrorCode client_error(protocol::ErrorCode append_error);
+using coordinator::client_error;
+using coordinator::partition_for;
 
 }  // namespace logarium::group

@@ -28,6 +28,7 @@ bool Coordinator::serves(ApiKey key) {
     case ApiKey::kHeartbeat:
     case ApiKey::kLeaveGroup:
     case ApiKey::kOffsetCommit:
+    case ApiKey::kTxnOffsetCommit:
     case ApiKey::kOffsetFetch:
     case ApiKey::kOffsetDelete:
     case ApiKey::kDescribeGroups:
@@ -53,6 +54,8 @@ void Coordinator::handle(StepContext& step, const Call& call) {
       return leave(step, call);
     case ApiKey::kOffsetCommit:
       return commit_offsets(step, call);
+    case ApiKey::kTxnOffsetCommit:
+      return commit_in_transaction(step, call);
     case ApiKey::kOffsetFetch:
       return fetch_offsets(call);
     case ApiKey::kOffsetDelete:
@@ -78,6 +81,11 @@ Coordinator::Place Coordinator::place_of(const std::string& group_id) {
   if (at == shards_.end()) return {nullptr, ErrorCode::kNotCoordinator};
   if (at->second.loading()) return {nullptr, ErrorCode::kCoordinatorLoadInProgress};
   return {&at->second, ErrorCode::kNone};
+}
+
+std::optional<PartitionIndex> Coordinator::home_of(const std::string& group_id) {
+  const Place place = place_of(group_id);
+  return place.shard == nullptr ? std::nullopt : std::optional(place.shard->partition());
 }
 
 void Coordinator::answer_error(const Call& call, ErrorCode error) {
@@ -188,13 +196,20 @@ void Coordinator::loaded(StepContext& step, const Loaded& read) {
     return;
   }
   Shard& shard = at->second;
-  for (const protocol::Batch& batch : read.batches) shard.replay(batch, next_group_, image_.get());
+  for (const protocol::Batch& batch : read.batches) {
+    shard.replay(scene(step, read.partition), batch, next_group_);
+  }
   if (read.next < read.log_end) {
     events_.push_back(event::Read{read.partition, read.epoch, read.next});
     return;
   }
   shard.loaded(scene(step, read.partition));
   flush(step, shard);
+}
+
+void Coordinator::marker_appended(PartitionIndex partition, const OffsetTable::Marker& marker) {
+  const auto at = shards_.find(partition);
+  if (at != shards_.end()) at->second.marker_appended(marker);
 }
 
 void Coordinator::committed_to(StepContext& step, PartitionIndex partition, Offset end) {

@@ -18,6 +18,7 @@
 
 #include "engine/base/node.hpp"
 #include "engine/base/ring.hpp"
+#include "engine/coordinator/state_topic.hpp"
 #include "engine/group/call.hpp"
 #include "engine/group/config.hpp"
 #include "engine/group/shard.hpp"
@@ -31,7 +32,7 @@ struct Delta;
 
 namespace logarium::group {
 
-inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
+using coordinator::kOffsetsTopic;
 
 class Coordinator {
  public:
@@ -45,26 +46,22 @@ class Coordinator {
   void metadata_applied(const std::shared_ptr<const metadata::Image>& image,
                         const metadata::Delta& delta);
 
+  // ---- transactions ----------------------------------------------------------------------------
+  // The group's partition of the offsets topic; empty unless it is served here now.
+  [[nodiscard]] std::optional<PartitionIndex> home_of(const std::string& group_id);
+  // Answers a TxnOffsetCommit with an error, as its version knows it.
+  void refuse_in_transaction(const Call& call, protocol::ErrorCode error);
+  // To be told before the marker is committed.
+  void marker_appended(PartitionIndex partition, const OffsetTable::Marker& marker);
+
   // ---- partitions of the offsets topic ---------------------------------------------------------
   // Also told when this broker leads on in a new epoch.
   void leadership_gained(StepContext& step, const PartitionRef& partition, LeaderEpoch epoch);
   void leadership_lost(StepContext& step, PartitionIndex partition);
   void committed_to(StepContext& step, PartitionIndex partition, Offset end);
-  // The answer to event::Read.
-  struct Loaded {
-    PartitionIndex partition;
-    LeaderEpoch epoch;
-    const std::vector<protocol::Batch>& batches;
-    Offset next, log_end;
-    protocol::ErrorCode error = protocol::ErrorCode::kNone;
-  };
+  using Loaded = coordinator::Loaded;
   void loaded(StepContext& step, const Loaded& read);
-  // The answer to event::Append, whose first record went to `base`.
-  struct Appended {
-    PartitionIndex partition;
-    std::optional<Offset> base;
-    protocol::ErrorCode error = protocol::ErrorCode::kNone;
-  };
+  using Appended = coordinator::Appended;
   void appended(StepContext& step, const Appended& outcome);
 
   [[nodiscard]] std::optional<Event> next_event();
@@ -106,6 +103,8 @@ class Coordinator {
   using AskedGroup = protocol::OffsetFetchRequest::OffsetFetchRequestGroup;
   using ToldGroup = protocol::OffsetFetchResponse::OffsetFetchResponseGroup;
   [[nodiscard]] ToldGroup offsets_of(const AskedGroup& asked, bool require_stable);
+  // transactional_offsets.cpp
+  void commit_in_transaction(StepContext& step, const Call& call);
   // group_requests.cpp
   void describe_groups(const Call& call);
   void list_groups(const Call& call);

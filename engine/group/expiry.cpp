@@ -56,8 +56,8 @@ void Coordinator::expire_group(Shard& shard, const std::string& id, bool idle,
   bool all = true;
   if (const OffsetTable::Offsets* offsets = shard.offsets().of(id)) {
     for (const auto& [topic, entry] : *offsets) {
-      if (!entry.latest) continue;
-      if (expires(topic.topic, *entry.latest)) {
+      if (!entry.exists()) continue;
+      if (entry.pending == 0 && expires(topic.topic, *entry.latest)) {
         forget(write, id, topic, note::ForgetCause::kExpired);
       } else {
         all = false;
@@ -99,7 +99,7 @@ void Coordinator::drop_topics(const std::map<std::string, Uuid>& topics) {
       Write write{{}, NothingFollows{}};
       for (const auto& [topic, entry] : offsets) {
         const auto gone = topics.find(topic.topic);
-        if (gone == topics.end() || !entry.latest) continue;
+        if (gone == topics.end() || !entry.exists()) continue;
         write.changes.push_back(
             OffsetCommitRecord{{id, topic.topic, topic.partition.value()}, std::nullopt});
         write.notes.emplace_back(note::OffsetForgotten{

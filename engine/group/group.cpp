@@ -132,6 +132,13 @@ Group::Left Group::leave(const Scene& scene, const Leaving& leaving) {
   return left;
 }
 
+ErrorCode Group::admit(const std::string& member, const std::optional<std::string>& instance,
+                       std::int32_t generation) const {
+  const ErrorCode wrong = check_member(member, instance);
+  if (wrong != ErrorCode::kNone) return wrong;
+  return generation == generation_ ? ErrorCode::kNone : ErrorCode::kIllegalGeneration;
+}
+
 ErrorCode Group::admit_commit(const Scene& scene, const protocol::OffsetCommitRequest& request) {
   const std::int32_t generation = request.generation_id_or_member_epoch;
   // Offsets of an administrator, or of a consumer that assigns partitions to itself.
@@ -141,9 +148,8 @@ ErrorCode Group::admit_commit(const Scene& scene, const protocol::OffsetCommitRe
     return state_ == State::kEmpty ? ErrorCode::kNone : ErrorCode::kUnknownMemberId;
   }
   if (!scene.config.rules.on(Rule::kCommitInCurrentGeneration)) return ErrorCode::kNone;
-  const ErrorCode wrong = check_member(request.member_id, request.group_instance_id);
+  const ErrorCode wrong = admit(request.member_id, request.group_instance_id, generation);
   if (wrong != ErrorCode::kNone) return wrong;
-  if (generation != generation_) return ErrorCode::kIllegalGeneration;
   // The member knows the generation, but not yet what it owns there.
   if (state_ == State::kCompletingRebalance) return ErrorCode::kRebalanceInProgress;
   renew_session(scene, *members_.find(request.member_id));

@@ -69,6 +69,10 @@ class Group {
   using Leaving = std::vector<protocol::LeaveGroupRequest::MemberIdentity>;
   using Left = std::vector<protocol::LeaveGroupResponse::MemberResponse>;
   [[nodiscard]] Left leave(const Scene& scene, const Leaving& leaving);
+  // Whether this is a member, and of the current generation.
+  [[nodiscard]] protocol::ErrorCode admit(const std::string& member,
+                                          const std::optional<std::string>& instance,
+                                          std::int32_t generation) const;
   // Whether these offsets may be committed now; keeps the member's session alive.
   [[nodiscard]] protocol::ErrorCode admit_commit(const Scene& scene,
                                                  const protocol::OffsetCommitRequest& request);

@@ -110,7 +110,7 @@ void Coordinator::delete_groups(StepContext& step, const Call& call) {
     Write write{{}, result};
     if (const OffsetTable::Offsets* offsets = place.shard->offsets().of(id)) {
       for (const auto& [partition, entry] : *offsets) {
-        if (entry.latest) forget(write, id, partition, note::ForgetCause::kDeleted);
+        if (entry.exists()) forget(write, id, partition, note::ForgetCause::kDeleted);
       }
     }
     remove_group(write, *place.shard, id);

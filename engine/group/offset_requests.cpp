@@ -123,16 +123,18 @@ namespace {
 
 using ToldPartition = OffsetFetchResponse::OffsetFetchResponsePartitions;
 
-// An offset that is not committed yet could be taken back by a failover: who wants stable ones
-// comes again.
-ToldPartition told(std::int32_t partition, const OffsetTable::Entry* entry, bool require_stable) {
+// An offset that is not committed yet could be taken back by a failover, and a transaction may
+// yet move it (KIP-447): who wants stable ones comes again.
+ToldPartition told(std::int32_t partition, const OffsetTable::Entry* entry, bool require_stable,
+                   const Rules& rules) {
   ToldPartition told;
   told.partition_index = partition;
   told.committed_offset = -1;
   told.committed_leader_epoch = -1;
   told.metadata = std::string();
   if (entry == nullptr) return told;
-  if (require_stable && entry->latest != entry->committed) {
+  const bool pending = entry->pending > 0 && rules.on(Rule::kRefuseUnstableOffsets);
+  if (require_stable && (pending || entry->latest != entry->committed)) {
     told.error_code = protocol::ErrorCode::kUnstableOffsetCommit;
   } else if (entry->committed) {
     told.committed_offset = entry->committed->offset;
@@ -182,7 +184,7 @@ Coordinator::ToldGroup Coordinator::offsets_of(const AskedGroup& asked, bool req
           if (at != offsets->end() && !is_of_former_topic(at->second, topic.topic_id))
             entry = &at->second;
         }
-        answered.partitions.push_back(told(partition, entry, require_stable));
+        answered.partitions.push_back(told(partition, entry, require_stable, config_.rules));
         if (known == nullptr && !topic.topic_id.is_zero()) {
           answered.partitions.back().error_code = ErrorCode::kUnknownTopicId;
         }
@@ -200,7 +202,7 @@ Coordinator::ToldGroup Coordinator::offsets_of(const AskedGroup& asked, bool req
       if (known != nullptr) answered.topic_id = known->id;
     }
     group.topics.back().partitions.push_back(
-        told(partition.partition.value(), &entry, require_stable));
+        told(partition.partition.value(), &entry, require_stable, config_.rules));
   }
   return group;
 }

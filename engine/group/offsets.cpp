@@ -8,22 +8,65 @@ namespace logarium::group {
 
 void OffsetTable::apply(Offset at, const OffsetCommitKey& key, ValueRef value) {
   const TopicPartition partition{key.topic, PartitionIndex(key.partition)};
-  groups_[key.group][partition].latest = value;
+  Entry& entry = groups_[key.group][partition];
+  entry.latest = value;
+  entry.latest_at = at;
   uncommitted_.push_back(Change{at, key.group, partition, std::move(value)});
 }
 
-void OffsetTable::committed_to(Offset end) {
+void OffsetTable::add_pending(ProducerId producer, Offset at, const OffsetCommitKey& key,
+                              ValueRef value) {
+  const TopicPartition partition{key.topic, PartitionIndex(key.partition)};
+  ++groups_[key.group][partition].pending;
+  pending_[producer].push_back(Change{at, key.group, partition, std::move(value)});
+}
+
+std::vector<OffsetTable::Settled> OffsetTable::committed_to(Offset end) {
   while (!uncommitted_.empty() && uncommitted_.front().at < end) {
-    Change change = uncommitted_.pop_front();
-    const auto group = groups_.find(change.group);
-    if (group == groups_.end()) continue;
-    const auto entry = group->second.find(change.partition);
-    if (entry == group->second.end()) continue;
-    entry->second.committed = std::move(change.value);
-    if (entry->second.committed || entry->second.latest) continue;
-    group->second.erase(entry);
-    if (group->second.empty()) groups_.erase(group);
+    const Change change = uncommitted_.pop_front();
+    Entry& entry = groups_.at(change.group).at(change.partition);
+    entry.committed = change.value;
+    entry.committed_at = change.at;
+    if (!change.value) erase_if_empty(change);
   }
+  std::vector<Settled> settled;
+  while (!markers_.empty() && markers_.begin()->first < end) {
+    settle(markers_.begin()->second, settled);
+    markers_.erase(markers_.begin());
+  }
+  return settled;
+}
+
+void OffsetTable::settle(const Marker& marker, std::vector<Settled>& settled) {
+  const auto pending = pending_.find(marker.producer);
+  if (pending == pending_.end()) return;
+  Ring<Change>& changes = pending->second;
+  while (!changes.empty() && changes.front().at < marker.at) {
+    Change change = changes.pop_front();
+    Entry& entry = groups_.at(change.group).at(change.partition);
+    --entry.pending;
+    if (!marker.commits || change.at < entry.committed_at) {
+      erase_if_empty(change);
+      continue;
+    }
+    entry.committed = change.value;
+    entry.committed_at = change.at;
+    if (change.at > entry.latest_at) {
+      entry.latest = change.value;
+      entry.latest_at = change.at;
+    }
+    settled.push_back({marker.at, std::move(change)});
+  }
+  if (changes.empty()) pending_.erase(pending);
+}
+
+// An entry stays as long as a record of it is uncommitted or pending.
+void OffsetTable::erase_if_empty(const Change& change) {
+  Offsets& offsets = groups_.at(change.group);
+  const Entry& entry = offsets.at(change.partition);
+  if (entry.exists() || entry.committed_at != entry.latest_at) return;
+  offsets.erase(change.partition);
+  if (offsets.empty()) groups_.erase(change.group);
 }
 
 const OffsetTable::Offsets* OffsetTable::of(const std::string& group) const {
@@ -34,10 +77,12 @@ const OffsetTable::Offsets* OffsetTable::of(const std::string& group) const {
 void OffsetTable::Entry::describe(StateVisitor& v) const {
   const auto offset = [](const ValueRef& value) { return value ? value->offset : -1; };
   visit(v, "latest", offset(latest)), visit(v, "committed", offset(committed));
+  visit(v, "pending", pending);
 }
 
 void OffsetTable::describe(StateVisitor& v) const {
   visit(v, "groups", groups_), visit(v, "uncommitted", uncommitted_.size());
+  visit(v, "markers", markers_.size());
 }
 
 }  // namespace logarium::group

@@ -75,12 +75,19 @@ struct DeletedGroup {
 using Follows = std::variant<NothingFollows, ReplyFollows, AssignmentFollows, RejoinFollows,
                              RemovalFollows, CompletionFollows, DeletedGroup>;
 
+// The producer whose transaction some offsets belong to.
+struct InTransaction {
+  ProducerId producer;
+  ProducerEpoch epoch;
+};
+
 // Without changes, what follows waits for the writes before it: nobody is told of a decision that a
 // failover could take back.
 struct Write {
   std::vector<Change> changes;
   Follows follows;
-  std::vector<Note> notes{};  // what the changes mean, told when they are appended
+  std::vector<Note> notes{};                   // what the changes mean, told when they are appended
+  std::optional<InTransaction> transaction{};  // then all changes are offsets with a value
 };
 
 struct Outbox {

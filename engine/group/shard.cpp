@@ -5,6 +5,8 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/group/changes.hpp"
+#include "engine/metadata/image.hpp"
+#include "engine/protocol/control.hpp"
 #include "engine/protocol/error_response.hpp"
 
 namespace logarium::group {
@@ -13,8 +15,12 @@ using protocol::ErrorCode;
 
 // ---- loading ------------------------------------------------------------------------------------
 
-void Shard::replay(const protocol::Batch& batch, GroupNumber& next_group,
-                   const metadata::Image* image) {
+void Shard::replay(const Scene& scene, const protocol::Batch& batch, GroupNumber& next_group) {
+  if (const std::optional<protocol::Marker> marker = protocol::marker_of(batch)) {
+    return marker_appended({batch.base_offset, batch.producer_id, marker->commits()});
+  }
+  std::optional<InTransaction> transaction;
+  if (batch.is_transactional()) transaction = {batch.producer_id, batch.producer_epoch};
   for (auto& [at, change] : changes_of(batch)) {
     if (auto* group = std::get_if<GroupMetadataRecord>(&change)) {
       restore(std::move(*group), next_group);
@@ -31,7 +37,7 @@ void Shard::replay(const protocol::Batch& batch, GroupNumber& next_group,
       erase(id);
       make_consumers(id, next_group);
     }
-    apply(at, std::move(change), image);
+    apply(scene, at, std::move(change), transaction);
   }
 }
 
@@ -46,7 +52,7 @@ void Shard::restore(GroupMetadataRecord change, GroupNumber& next_group) {
 
 void Shard::loaded(const Scene& scene) {
   loading_ = false;
-  offsets_.committed_to(committed_);
+  commit_offsets(scene);
   std::size_t offsets = 0;
   for (const auto& [id, of_group] : offsets_.all()) offsets += of_group.size();
   scene.step.note(note::GroupCoordinatorLoaded{
@@ -126,7 +132,7 @@ void Shard::erase(const std::string& id) {
 // ---- writes -------------------------------------------------------------------------------------
 
 void Shard::send(Write write, Ring<Event>& events) {
-  events.push_back(event::Append{partition(), epoch_, batch_of(write.changes)});
+  events.push_back(event::Append{partition(), epoch_, batch_of(write.changes, write.transaction)});
   sent_.push_back(std::move(write));
 }
 
@@ -140,18 +146,22 @@ void Shard::follow(const Scene& scene, Follows follows) {
 }
 
 // A classic group's own record says what its members know already; all else takes effect now.
-void Shard::apply(Offset at, Change change, const metadata::Image* image) {
+void Shard::apply(const Scene& scene, Offset at, Change change,
+                  std::optional<InTransaction> transaction) {
   if (auto* offset = std::get_if<OffsetCommitRecord>(&change)) {
     auto value = offset->value
                      ? std::make_shared<const OffsetCommitValue>(std::move(*offset->value))
                      : nullptr;
+    if (transaction && value && scene.config.rules.on(Rule::kOffsetsWaitForTransaction)) {
+      return offsets_.add_pending(transaction->producer, at, offset->key, std::move(value));
+    }
     offsets_.apply(at, offset->key, std::move(value));
   } else if (const auto* group = std::get_if<GroupMetadataRecord>(&change)) {
     if (!group->value) erase(group->key.group);
   } else if (ConsumerGroup* consumers = find_consumers(group_of(change))) {
     const auto* epoch = std::get_if<GroupEpochRecord>(&change);
     if (epoch != nullptr && !epoch->value) return erase_consumers(epoch->key.group);
-    consumers->apply(std::move(change), image);
+    consumers->apply(std::move(change), scene.image);
   }
 }
 
@@ -183,7 +193,7 @@ void Shard::appended(const Scene& scene, std::optional<Offset> base, ErrorCode e
         ends ? gone->die(scene) : gone->end(scene);
       }
     }
-    apply(at, std::move(change), scene.image);
+    apply(scene, at, std::move(change), write.transaction);
     at += 1;
   }
   end_ = at;
@@ -200,10 +210,24 @@ void Shard::appended(const Scene& scene, std::optional<Offset> base, ErrorCode e
   if (first) arm_commit_timeout(scene);
 }
 
+// A transaction's offsets are noted when they count. They have no generation: the log keeps none,
+// and the group may have a later one by then.
+void Shard::commit_offsets(const Scene& scene) {
+  for (const auto& [marker, change] : offsets_.committed_to(committed_)) {
+    const metadata::Topic* topic = scene.image->topic(change.partition.topic);
+    if (marker < inherited_ || topic == nullptr) continue;
+    scene.step.note(note::OffsetCommitted{group_ref(change.group),
+                                          {topic->id, change.partition.partition},
+                                          Offset(change.value->offset),
+                                          Generation(-1)});
+  }
+}
+
 void Shard::committed_to(const Scene& scene, Offset end) {
   committed_ = end;
+  if (!inherited_) inherited_ = end;
   if (loading_) return;
-  offsets_.committed_to(end);
+  commit_offsets(scene);
   bool moved = false;
   while (!waiting_.empty() && waiting_.front().end <= end) {
     Waiting done = waiting_.pop_front();

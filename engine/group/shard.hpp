@@ -27,8 +27,7 @@ class Shard {
 
   // ---- loading ---------------------------------------------------------------------------------
   // Takes in what a batch of the partition says. Records that cannot be read are passed over.
-  // `image` may be null.
-  void replay(const protocol::Batch& batch, GroupNumber& next_group, const metadata::Image* image);
+  void replay(const Scene& scene, const protocol::Batch& batch, GroupNumber& next_group);
   void loaded(const Scene& scene);
   // The same broker leads on, perhaps after another one had led in vain. REQUIRES: !loading().
   void lead_on(const Scene& scene, LeaderEpoch epoch);
@@ -57,6 +56,7 @@ class Shard {
   void follow(const Scene& scene, Follows follows);
   // The outcome of the oldest Append. `base` is empty when it was refused.
   void appended(const Scene& scene, std::optional<Offset> base, protocol::ErrorCode error);
+  void marker_appended(const OffsetTable::Marker& marker) { offsets_.end_transaction(marker); }
   void committed_to(const Scene& scene, Offset end);
   // The oldest write has waited for too long.
   void on_commit_timeout(const Scene& scene);
@@ -71,7 +71,9 @@ class Shard {
     Instant deadline;
     Follows follows;
   };
-  void apply(Offset at, Change change, const metadata::Image* image);
+  void apply(const Scene& scene, Offset at, Change change,
+             std::optional<InTransaction> transaction);
+  void commit_offsets(const Scene& scene);
   void restore(GroupMetadataRecord change, GroupNumber& next_group);
   void succeed(const Scene& scene, Follows& follows);
   void fail(const Scene& scene, Follows& follows, protocol::ErrorCode why);
@@ -82,8 +84,9 @@ class Shard {
   PartitionRef partition_;
   LeaderEpoch epoch_;
   bool loading_ = true;
-  Offset committed_;  // everything below
-  Offset end_;        // of what this coordinator has written
+  Offset committed_;                 // everything below
+  std::optional<Offset> inherited_;  // what was committed when this broker began to lead
+  Offset end_;                       // of what this coordinator has written
   std::map<std::string, Group> groups_;
   std::map<std::string, ConsumerGroup> consumers_;
   std::map<GroupNumber, std::string> numbers_;

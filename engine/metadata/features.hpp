@@ -2,8 +2,8 @@
 // Features: behaviour that a whole cluster agrees on by a level in its metadata log (KIP-584). What
 // is here is what this program knows: the levels it can work at, told in ApiVersions, and the ones
 // that a new cluster begins with. Of Kafka 4.0's features some are missing: there are no share
-// groups and no transactions yet (transaction.version), and the voters are those of the
-// configuration (kraft.version 0, which Kafka does not tell either).
+// groups, and the voters are those of the configuration (kraft.version 0, which Kafka does not tell
+// either).
 
 #include <cstdint>
 #include <string_view>
@@ -24,6 +24,11 @@ inline constexpr std::int16_t kElrVersionLevel = 1;
 // level, also one whose log does not say so.
 inline constexpr std::string_view kGroupVersion = "group.version";
 inline constexpr std::int16_t kGroupVersionLevel = 1;
+
+// KIP-890. Its level is not in the metadata log either: each broker tells that of its config
+// logarium.transaction.version, and serves clients of all levels.
+inline constexpr std::string_view kTransactionVersion = "transaction.version";
+inline constexpr std::int16_t kTransactionVersionMax = 2;
 
 struct SupportedFeature {
   std::string_view name;

@@ -5,9 +5,10 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "engine/group/coordinator.hpp"
+#include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"
 #include "engine/server/asks.hpp"
+#include "engine/txn/records.hpp"
 
 namespace logarium::server {
 
@@ -65,20 +66,23 @@ void AutoTopics::on_reply(rpc::Port& port, const rpc::Reply& reply) {
 
 void AutoTopics::tell_refusal(rpc::Port& port, const CreateTopicsResponse& response) {
   for (const auto& topic : response.topics) {
-    if (topic.name != group::kOffsetsTopic) continue;
+    if (!metadata::is_internal(topic.name)) continue;
     const bool there = topic.error_code == ErrorCode::kTopicAlreadyExists;
     const ErrorCode reason = there ? ErrorCode::kNone : topic.error_code;
-    if (reason != ErrorCode::kNone && reason != told_) {
+    const ErrorCode before = std::exchange(told_[topic.name], reason);
+    if (reason == ErrorCode::kNone || reason == before) continue;
+    if (topic.name == coordinator::kOffsetsTopic) {
       port.step.note(note::OffsetsTopicRefused{static_cast<std::int16_t>(reason)});
+    } else if (topic.name == txn::kStateTopic) {
+      port.step.note(note::TransactionTopicRefused{static_cast<std::int16_t>(reason)});
     }
-    told_ = reason;
   }
 }
 
 void AutoTopics::describe(StateVisitor& v) const {
   visit(v, "controller", controller_);
   visit(v, "names", names_.size());
-  visit(v, "told", static_cast<std::int16_t>(told_));
+  visit(v, "told", told_);
   v.open_list("requests", requests_.size());
   for (const auto& [id, names] : requests_) {
     v.open_struct("");

@@ -43,7 +43,7 @@ class AutoTopics {
  private:
   using Wanted = protocol::CreateTopicsRequest::CreatableTopic;
   void ask(rpc::Port& port, std::vector<Wanted> topics);
-  // Notes when the offsets topic is refused, once for each reason.
+  // Notes when a coordinator's topic is refused, once for each reason.
   void tell_refusal(rpc::Port& port, const protocol::CreateTopicsResponse& response);
 
   std::int32_t partitions_;
@@ -52,7 +52,7 @@ class AutoTopics {
   std::map<std::uint64_t, std::vector<std::string>> requests_;  // in flight
   std::set<std::string> names_;                                 // of all of them
   std::uint64_t next_request_ = 1;
-  protocol::ErrorCode told_ = protocol::ErrorCode::kNone;  // why there is no offsets topic
+  std::map<std::string, protocol::ErrorCode> told_;  // why a coordinator has no topic
 };
 
 }  // namespace logarium::server

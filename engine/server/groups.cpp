@@ -5,6 +5,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/protocol/messages/txn_offset_commit.hpp"
 
 namespace logarium::server {
 namespace {
@@ -30,129 +31,93 @@ group::Config config_of(const BrokerConfig& config, const Rules& rules) {
           .rules = rules};
 }
 
+StateTopic::Making offsets_topic(const BrokerConfig& config) {
+  return {.name = std::string(group::kOffsetsTopic),
+          .partitions = static_cast<std::int32_t>(config.offsets_topic_num_partitions),
+          .replication_factor = static_cast<std::int16_t>(config.offsets_topic_replication_factor),
+          .configs = {{"cleanup.policy", "compact"},
+                      {"compression.type", "producer"},
+                      {"segment.bytes", std::to_string(config.offsets_topic_segment_bytes)}}};
+}
+
+// From this version on no AddOffsetsToTxn comes before TxnOffsetCommit (KIP-890).
+constexpr std::int16_t kOffsetsJoinFrom = 5;
+
 }  // namespace
 
 Groups::Groups(const BrokerConfig& config, const Rules& rules)
-    : coordinator_(config_of(config, rules)),
-      making_{static_cast<std::int32_t>(config.offsets_topic_num_partitions),
-              static_cast<std::int16_t>(config.offsets_topic_replication_factor),
-              config.offsets_topic_segment_bytes} {}
+    : coordinator_(config_of(config, rules)), topic_(offsets_topic(config)) {}
 
-void Groups::provide_topic(rpc::Port& port, AutoTopics& topics) const {
-  if (topic_) return;
-  topics.create_internal(port, std::string(group::kOffsetsTopic), making_.partitions,
-                         making_.replication_factor,
-                         {{"cleanup.policy", "compact"},
-                          {"compression.type", "producer"},
-                          {"segment.bytes", std::to_string(making_.segment_bytes)}});
+void Groups::handle(const Surroundings& with, const rpc::Request& request, Verifier& verifier) {
+  const group::Call call = call_of(with.port, request);
+  if (protocol::is<protocol::TxnOffsetCommitRequest>(*call.body)) {
+    commit_in_transaction(with, call, verifier);
+  } else {
+    coordinator_.handle(with.port.step, call);
+  }
+  topic_.carry(with, coordinator_);
 }
 
-void Groups::handle(const Surroundings& with, const rpc::Request& request) {
-  const std::string host = with.port.inbound.peer_host(request.connection);
-  coordinator_.handle(with.port.step,
-                      {.id = group::CallId(request.id.value()),
-                       .body = request.body,
-                       .version = request.api_version,
-                       .client_id = request.client_id ? *request.client_id : std::string(),
-                       .client_host = host.empty() ? host : "/" + host});
-  carry(with);
+void Groups::commit_in_transaction(const Surroundings& with, const group::Call& call,
+                                   Verifier& verifier) {
+  const auto& request = protocol::as<protocol::TxnOffsetCommitRequest>(call.body);
+  if (request.producer_id < 0 || request.producer_epoch < 0) {
+    return coordinator_.refuse_in_transaction(call, protocol::ErrorCode::kInvalidProducerIdMapping);
+  }
+  const std::optional<PartitionIndex> home = coordinator_.home_of(request.group_id);
+  if (!home) return coordinator_.handle(with.port.step, call);
+  const ProducerId producer(request.producer_id);
+  const ProducerEpoch epoch(request.producer_epoch);
+  const bool adds = call.version >= kOffsetsJoinFrom;
+  const auto joining = adds ? replica::Joining::kWithFirstBatch : replica::Joining::kByClient;
+  const auto guard =
+      with.replicas.guard_local(with.port, topic_.ref(*home), producer, epoch, joining);
+  if (!guard) return coordinator_.handle(with.port.step, call);
+  unverified_.emplace(call.id.value(), Unverified{call, *guard});
+  verifier.ask(with.port, Verifier::Asker::kGroups,
+               {.ticket = call.id.value(),
+                .transactional_id = request.transactional_id,
+                .producer = producer,
+                .epoch = epoch,
+                .adds = adds,
+                .partitions = {{std::string(group::kOffsetsTopic), *home}}});
+}
+
+void Groups::verified(const Surroundings& with, const Verifier::Verdict& verdict) {
+  ENSURE(verdict.errors.size() == 1);
+  const Unverified waited = std::move(unverified_.at(verdict.ticket));
+  unverified_.erase(verdict.ticket);
+  if (verdict.errors.front() == protocol::ErrorCode::kNone) {
+    coordinator_.handle(with.port.step, waited.call);
+  } else {
+    coordinator_.refuse_in_transaction(waited.call, verdict.errors.front());
+  }
+  topic_.carry(with, coordinator_, waited.guard);
 }
 
 void Groups::on_timer(const Surroundings& with, Cookie cookie) {
   coordinator_.on_timer(with.port.step, cookie);
-  carry(with);
+  topic_.carry(with, coordinator_);
 }
 
 void Groups::metadata_applied(const Surroundings& with, const metadata::ImageRef& image,
                               const metadata::Delta& delta) {
-  const metadata::Topic* topic = image->topic(std::string(group::kOffsetsTopic));
-  topic_ = topic == nullptr ? std::nullopt : std::optional(topic->id);
+  topic_.metadata_applied(*image);
   coordinator_.metadata_applied(image, delta);
-  carry(with);
+  topic_.carry(with, coordinator_);
 }
-
-// ---- the offsets topic --------------------------------------------------------------------------
 
 void Groups::take(const Surroundings& with, const replica::Event& event) {
-  if (const auto* gained = std::get_if<replica::LeadershipGained>(&event)) {
-    take(with, *gained);
-  } else if (const auto* lost = std::get_if<replica::LeadershipLost>(&event)) {
-    take(with, *lost);
-  } else if (const auto* committed = std::get_if<replica::CommittedTo>(&event)) {
-    take(with, *committed);
-  } else {
-    take(with, std::get<replica::LocalRead>(event));
-  }
-}
-
-bool Groups::leads(PartitionRef partition) const {
-  const auto at = leading_.find(partition.partition);
-  return at != leading_.end() && at->second == partition.topic;
-}
-
-void Groups::take(const Surroundings& with, const replica::LeadershipGained& gained) {
-  if (topic_ != gained.partition.topic) return;
-  leading_[gained.partition.partition] = gained.partition.topic;
-  coordinator_.leadership_gained(with.port.step, gained.partition, gained.epoch);
-  carry(with);
-}
-
-void Groups::take(const Surroundings& with, const replica::LeadershipLost& lost) {
-  // The topic may have been deleted and made again meanwhile, under another id.
-  if (!leads(lost.partition)) return;
-  coordinator_.leadership_lost(with.port.step, lost.partition.partition);
-  carry(with);
-  leading_.erase(lost.partition.partition);
-}
-
-void Groups::take(const Surroundings& with, const replica::CommittedTo& committed) {
-  if (!leads(committed.partition)) return;
-  coordinator_.committed_to(with.port.step, committed.partition.partition, committed.end);
-  carry(with);
-}
-
-void Groups::take(const Surroundings& with, const replica::LocalRead& read) {
-  if (!leads(read.partition)) return;
-  coordinator_.loaded(with.port.step, {.partition = read.partition.partition,
-                                       .epoch = read.epoch,
-                                       .batches = read.batches,
-                                       .next = read.next,
-                                       .log_end = read.log_end,
-                                       .error = read.error});
-  carry(with);
-}
-
-// ---- what the coordinator wants -----------------------------------------------------------------
-
-void Groups::carry(const Surroundings& with) {
-  while (auto event = coordinator_.next_event()) {
-    if (auto* answer = std::get_if<group::event::Answer>(&*event)) {
-      with.port.answer(rpc::RequestId(answer->call.value()), std::move(answer->response));
-    } else if (auto* records = std::get_if<group::event::Append>(&*event)) {
-      append(with, *records);
-    } else {
-      const auto& read = std::get<group::event::Read>(*event);
-      with.replicas.read_local(with.port, {leading_.at(read.partition), read.partition}, read.epoch,
-                               read.from);
-    }
-  }
-}
-
-void Groups::append(const Surroundings& with, group::event::Append& append) {
-  const PartitionRef partition{leading_.at(append.partition), append.partition};
-  const auto outcome =
-      with.replicas.append_local(with.port, {partition, append.epoch, std::move(append.batch)});
-  group::Coordinator::Appended told{.partition = append.partition, .base = std::nullopt};
-  if (const auto* written = std::get_if<log::Appended>(&outcome)) {
-    told.base = written->base;
-  } else {
-    told.error = std::get<protocol::ErrorCode>(outcome);
-  }
-  coordinator_.appended(with.port.step, told);
+  const auto* marker = std::get_if<replica::MarkerAppended>(&event);
+  if (marker == nullptr) return topic_.take(with, coordinator_, event);
+  if (!topic_.leads(marker->partition)) return;
+  coordinator_.marker_appended(marker->partition.partition,
+                               {marker->offset, marker->producer, marker->commits});
 }
 
 void Groups::describe(StateVisitor& v) const {
-  visit(v, "coordinator", coordinator_), visit(v, "leading", leading_);
+  visit(v, "coordinator", coordinator_), visit(v, "unverified", unverified_.size());
+  topic_.describe(v);
 }
 
 }  // namespace logarium::server

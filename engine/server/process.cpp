@@ -5,7 +5,6 @@
 
 #include "engine/base/state_visitor.hpp"
 #include "engine/log/config.hpp"
-#include "engine/protocol/error_response.hpp"
 #include "engine/server/asks.hpp"
 
 namespace logarium::server {
@@ -113,6 +112,9 @@ void Process::timer_fired(rpc::Port& port) {
     case Machine::kReplica:
       replicas_->on_timer(port, cookie);
       return;
+    case Machine::kTransaction:
+      transactions_->on_timer({port, *replicas_}, cookie, producer_ids_);
+      return;
     case Machine::kGroup:
       groups_->on_timer({port, *replicas_}, cookie);
       return;
@@ -140,6 +142,9 @@ void Process::handler_timer_fired(rpc::Port& port, Cookie cookie) {
       return;
     case HandlerAsk::kDirectories:
       directories_.on_timer(port);
+      return;
+    case HandlerAsk::kVerify:
+      verifier_.on_timer(port);
       return;
     case HandlerAsk::kAutoCreate:  // arms none
       break;
@@ -211,6 +216,10 @@ bool Process::drain_machines(rpc::Port& port) {
       return true;
     }
   }
+  if (auto verdict = verifier_.next_verdict()) {
+    on_verdict(port, *verdict);
+    return true;
+  }
   if (lifecycle_) {
     if (auto event = lifecycle_->next_event()) {
       on_lifecycle(port, *event);
@@ -235,6 +244,9 @@ void Process::route(rpc::Port& port, const rpc::Reply& reply) {
     case Machine::kLifecycle:
       lifecycle_->on_reply(port, reply);
       return;
+    case Machine::kTransaction:
+      transactions_->on_reply({port, *replicas_}, reply);
+      return;
     case Machine::kHandler:
       route_to_handler(port, reply);
       return;
@@ -251,6 +263,9 @@ void Process::route_to_handler(rpc::Port& port, const rpc::Reply& reply) {
     case HandlerAsk::kProducerIds:
       producer_ids_.on_reply(port, reply);
       return;
+    case HandlerAsk::kVerify:
+      verifier_.on_reply(port, reply);
+      return;
     case HandlerAsk::kAutoCreate:
       auto_topics_.on_reply(port, reply);
       return;
@@ -259,115 +274,6 @@ void Process::route_to_handler(rpc::Port& port, const rpc::Reply& reply) {
       return;
   }
   ENSURE(false && "a reply to a handler that asks nothing");
-}
-
-// A broker opens its listeners when the controller has unfenced it (Kafka: BrokerServer.startup).
-// Before, it knows the cluster as it was, or none, and whoever asked it would rely on that.
-bool Process::listens(std::uint16_t listener) const {
-  if (listener >= setup_->listeners.size()) return false;
-  const bool to_controller = setup_->listeners[listener].serves.controller;
-  if (to_controller && setup_->roles.controller) return true;
-  return lifecycle_ && lifecycle_->serves();
-}
-
-// What the listener serves at which the request came; a machine of this process may ask anything.
-Roles Process::roles_for(const rpc::Request& request) const {
-  if (request.connection == ConnectionId{}) return setup_->roles;
-  if (request.listener >= setup_->listeners.size()) return {};
-  const Roles serves = setup_->listeners[request.listener].serves;
-  return {serves.broker && setup_->roles.broker, serves.controller && setup_->roles.controller};
-}
-
-// A Fetch of the metadata log goes to the quorum, and what a broker would forward stays here when
-// this very process is the active controller.
-Answerer Process::answerer_for(const rpc::Request& request) const {
-  const auto key = static_cast<protocol::ApiKey>(request.body->api_key());
-  const Roles roles = roles_for(request);
-  const Answerer answerer = answerer_of(key, roles);
-  if (!serves_version(key, request.api_version)) return Answerer::kNobody;
-  if (!quorum_) {
-    const bool any_time = answerer == Answerer::kHandlers || answerer == Answerer::kMetadata;
-    return any_time ? answerer : Answerer::kNobody;
-  }
-  if (key == protocol::ApiKey::kFetch && roles.controller &&
-      raft::Quorum::is_metadata_fetch(*request.body)) {
-    return Answerer::kQuorum;
-  }
-  if (answerer != Answerer::kForward || !setup_->roles.controller) return answerer;
-  // What this process forwards to itself is refused while its controller is not active, and tried
-  // again: forwarded once more it would come back at once, over and over.
-  const bool forwarded = request.connection == ConnectionId{};
-  if (!quorum_->active_epoch() && !forwarded) return answerer;
-  return key == protocol::ApiKey::kDescribeQuorum ? Answerer::kQuorum : Answerer::kController;
-}
-
-HandlerContext Process::context_for(const rpc::Request& request) const {
-  const bool named = request.connection != ConnectionId{} || setup_->listeners.size() == 1;
-  return {.setup = *setup_,
-          .image = loader_.published(),
-          .controller = quorum_ ? quorum_->leader() : std::nullopt,
-          .serves = roles_for(request),
-          .listener = named && request.listener < setup_->listeners.size()
-                          ? std::string_view(setup_->listeners[request.listener].name)
-                          : std::string_view()};
-}
-
-// The host wants an error in place of what the handlers would say. Where there is none (acks=0),
-// the connection is closed, as Kafka does.
-void Process::answer_with_error(rpc::Port& port, const rpc::Request& request) {
-  const std::int16_t error = *request.injected_error;
-  port.step.note(note::ErrorInjected{request.body->api_key(), error});
-  MessageRef response = protocol::error_response(*request.body, request.api_version,
-                                                 static_cast<protocol::ErrorCode>(error));
-  if (response == nullptr) {
-    inbound_.close(port.step, request.id);
-  } else {
-    port.answer(request.id, std::move(response));
-  }
-}
-
-void Process::handle(rpc::Port& port, const rpc::Request& request) {
-  const Answerer answerer = answerer_for(request);
-  if (request.injected_error && answerer != Answerer::kNobody) {
-    answer_with_error(port, request);
-    return;
-  }
-  switch (answerer) {
-    case Answerer::kNobody:
-      port.step.note(note::RequestRefused{request.body->api_key(), request.api_version});
-      inbound_.close(port.step, request.id);
-      return;
-    case Answerer::kHandlers:
-      port.answer(request.id, answer(context_for(request), request));
-      if (groups_ && finds_group_coordinator(*request.body)) {
-        groups_->provide_topic(port, auto_topics_);
-      }
-      return;
-    case Answerer::kMetadata: {
-      MetadataAnswers::Answer made = metadata_.answer(context_for(request), request);
-      port.answer(request.id, std::move(made.response));
-      if (!made.to_create.empty()) auto_topics_.create(port, made.to_create);
-      return;
-    }
-    case Answerer::kQuorum:
-      quorum_->handle(port, request);
-      return;
-    case Answerer::kController:
-      controller_->handle(port, request);
-      return;
-    case Answerer::kForward:
-      forwarder_.forward(port, request);
-      return;
-    case Answerer::kReplicas:
-      replicas_->handle(port, request);
-      return;
-    case Answerer::kProducerIds:
-      producer_ids_.handle(port, request);
-      return;
-    case Answerer::kGroups:
-      groups_->handle({port, *replicas_}, request);
-      return;
-  }
 }
 
 void Process::on_identity(rpc::Port& port, const IdentityFile::Outcome& outcome) {
@@ -403,6 +309,7 @@ void Process::on_identity(rpc::Port& port, const IdentityFile::Outcome& outcome)
                                      .listeners = listener_names(*setup_),
                                      .directory = setup_->config.broker.logarium_log_directory});
   groups_.emplace(setup_->config.broker, setup_->rules);
+  transactions_.emplace(setup_->config.broker, setup_->rules);
   lifecycle_.emplace(*setup_);
   replicas_->start(port);
 }
@@ -475,6 +382,8 @@ void Process::publish(rpc::Port& port) {
   }
   replicas_->apply_metadata(port, news->image, *news->delta);
   groups_->metadata_applied({port, *replicas_}, news->image, *news->delta);
+  transactions_->metadata_applied({port, *replicas_}, news->image);
+  verifier_.metadata_applied(news->image);
   directories_.metadata_applied(port, *news->delta);
   lifecycle_->metadata_applied(port, news->image->position().next);
 }
@@ -500,7 +409,10 @@ void Process::on_controller(rpc::Port& port, controller::Event& event) {
 }
 
 void Process::on_replicas(rpc::Port& port, const replica::Event& event) {
-  const Groups::Surroundings around{port, *replicas_};
+  const auto tell_coordinators = [&] {
+    groups_->take({port, *replicas_}, event);
+    transactions_->take({port, *replicas_}, event);
+  };
   std::visit(EachOf{
                  [&](const replica::Recovered& e) {
                    directories_.set_directory(e.directory);
@@ -511,12 +423,27 @@ void Process::on_replicas(rpc::Port& port, const replica::Event& event) {
                    exit(port, {.clean = false, .reason = e.reason});
                  },
                  [&](const replica::Closed&) { stop_quorum(port); },
-                 [&](const replica::LeadershipGained&) { groups_->take(around, event); },
-                 [&](const replica::LeadershipLost&) { groups_->take(around, event); },
-                 [&](const replica::CommittedTo&) { groups_->take(around, event); },
-                 [&](const auto&) { groups_->take(around, event); },
+                 [&](const replica::LeadershipGained&) { tell_coordinators(); },
+                 [&](const replica::LeadershipLost&) { tell_coordinators(); },
+                 [&](const replica::CommittedTo&) { tell_coordinators(); },
+                 [&](const replica::LocalRead&) { tell_coordinators(); },
+                 [&](const replica::MarkerAppended&) { tell_coordinators(); },
+                 [&](const replica::VerificationWanted& wanted) {
+                   verifier_.ask(port, Verifier::Asker::kReplicas, wanted);
+                 },
              },
              event);
+}
+
+void Process::on_verdict(rpc::Port& port, const Verifier::Verdict& verdict) {
+  switch (verdict.asker) {
+    case Verifier::Asker::kReplicas:
+      replicas_->verified(port, verdict.ticket, verdict.errors);
+      return;
+    case Verifier::Asker::kGroups:
+      groups_->verified({port, *replicas_}, verdict);
+      return;
+  }
 }
 
 void Process::on_lifecycle(rpc::Port& port, BrokerLifecycle::Event event) {
@@ -579,6 +506,8 @@ void Process::describe(StateVisitor& v) const {
   visit(v, "controller", controller_);
   visit(v, "replicas", replicas_);
   visit(v, "groups", groups_);
+  visit(v, "transactions", transactions_);
+  visit(v, "verifier", verifier_);
   visit(v, "lifecycle", lifecycle_);
   visit(v, "stopping", stopping_);
 }

@@ -22,6 +22,8 @@
 #include "engine/server/loader.hpp"
 #include "engine/server/producer_ids.hpp"
 #include "engine/server/setup.hpp"
+#include "engine/server/transactions.hpp"
+#include "engine/server/verifier.hpp"
 
 namespace logarium::server {
 
@@ -44,6 +46,9 @@ class Process {
   }
   [[nodiscard]] const group::Coordinator* groups() const {
     return groups_ ? &groups_->coordinator() : nullptr;
+  }
+  [[nodiscard]] const txn::Coordinator* transactions() const {
+    return transactions_ ? &transactions_->coordinator() : nullptr;
   }
   [[nodiscard]] const BrokerLifecycle* lifecycle() const {
     return lifecycle_ ? &*lifecycle_ : nullptr;
@@ -76,6 +81,8 @@ class Process {
   bool drain_machines(rpc::Port& port);
   void route(rpc::Port& port, const rpc::Reply& reply);
   void route_to_handler(rpc::Port& port, const rpc::Reply& reply);
+  // process_requests.cpp
+  void provide_topics(rpc::Port& port, const Message& request);
   void handle(rpc::Port& port, const rpc::Request& request);
   void answer_with_error(rpc::Port& port, const rpc::Request& request);
   [[nodiscard]] Roles roles_for(const rpc::Request& request) const;
@@ -87,6 +94,7 @@ class Process {
   void on_committed(rpc::Port& port, const protocol::Batch& batch);
   void on_controller(rpc::Port& port, controller::Event& event);
   void on_replicas(rpc::Port& port, const replica::Event& event);
+  void on_verdict(rpc::Port& port, const Verifier::Verdict& verdict);
   void on_lifecycle(rpc::Port& port, BrokerLifecycle::Event event);
   void loaded(rpc::Port& port, const Result<>& result);
   void publish(rpc::Port& port);
@@ -108,10 +116,12 @@ class Process {
   AutoTopics auto_topics_;
   ProducerIds producer_ids_;
   DirectoryAssigner directories_;
+  Verifier verifier_;
   std::optional<raft::Quorum> quorum_;
   std::optional<controller::Controller> controller_;
   std::optional<replica::Manager> replicas_;
   std::optional<Groups> groups_;
+  std::optional<Transactions> transactions_;
   std::optional<BrokerLifecycle> lifecycle_;
   Stopping stopping_ = Stopping::kNo;
 };

@@ -26,18 +26,18 @@ void ProducerIds::set_controller(rpc::Port& port, std::optional<NodeId> controll
 }
 
 void ProducerIds::handle(rpc::Port& port, const rpc::Request& request) {
-  const auto& body = protocol::as<protocol::InitProducerIdRequest>(request.body);
-  if (body.transactional_id) {
-    // Transactions have no coordinator here yet.
-    port.answer(request.id, refuse(protocol::ErrorCode::kCoordinatorNotAvailable));
-    return;
-  }
   if (waiting_.size() >= kWaitingMax) {
     port.answer(request.id, refuse(protocol::ErrorCode::kCoordinatorLoadInProgress));
     return;
   }
   waiting_.push_back(request.id);
   serve(port);
+}
+
+std::optional<ProducerId> ProducerIds::take(rpc::Port& port) {
+  if (next_ < end_) return ProducerId(next_++);
+  ask_for_block(port);
+  return std::nullopt;
 }
 
 void ProducerIds::serve(rpc::Port& port) {

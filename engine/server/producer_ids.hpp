@@ -21,6 +21,8 @@ class ProducerIds {
 
   // Answers an InitProducerId request without a transactional id, now or when a block has come.
   void handle(rpc::Port& port, const rpc::Request& request);
+  // An id for the transaction coordinator. Empty when there is none: a block is asked for then.
+  [[nodiscard]] std::optional<ProducerId> take(rpc::Port& port);
   void on_reply(rpc::Port& port, const rpc::Reply& reply);
   void on_timer(rpc::Port& port);
   void describe(StateVisitor& v) const;

@@ -64,6 +64,9 @@ const replica::Manager* ServerNode::replicas() const {
 const group::Coordinator* ServerNode::groups() const {
   return process_ ? process_->groups() : nullptr;
 }
+const txn::Coordinator* ServerNode::transactions() const {
+  return process_ ? process_->transactions() : nullptr;
+}
 const BrokerLifecycle* ServerNode::lifecycle() const {
   return process_ ? process_->lifecycle() : nullptr;
 }

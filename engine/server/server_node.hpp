@@ -16,6 +16,9 @@ namespace logarium {
 namespace controller {
 class Controller;
 }
+namespace txn {
+class Coordinator;
+}
 namespace group {
 class Coordinator;
 }
@@ -55,6 +58,7 @@ class ServerNode : public Node {
   [[nodiscard]] const controller::Controller* controller() const;
   [[nodiscard]] const replica::Manager* replicas() const;
   [[nodiscard]] const group::Coordinator* groups() const;
+  [[nodiscard]] const txn::Coordinator* transactions() const;
   [[nodiscard]] const BrokerLifecycle* lifecycle() const;
   // The committed metadata this process acts by; null before the first.
   [[nodiscard]] std::shared_ptr<const metadata::Image> image() const;

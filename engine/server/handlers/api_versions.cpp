@@ -56,6 +56,10 @@ void add_features(const HandlerContext& context, std::int16_t version,
   response.supported_features.push_back({std::string(metadata::kGroupVersion),
                                          metadata::kGroupVersionLevel,
                                          metadata::kGroupVersionLevel});
+  const std::string transactions(metadata::kTransactionVersion);
+  if (version >= kMinimumZero) {
+    response.supported_features.push_back({transactions, 0, metadata::kTransactionVersionMax});
+  }
   if (!context.image) return;
   response.finalized_features_epoch = context.image->position().next.value() - 1;
   for (const auto& [name, level] : context.image->features()) {
@@ -64,6 +68,9 @@ void add_features(const HandlerContext& context, std::int16_t version,
   response.finalized_features.push_back({std::string(metadata::kGroupVersion),
                                          metadata::kGroupVersionLevel,
                                          metadata::kGroupVersionLevel});
+  const auto chosen =
+      static_cast<std::int16_t>(context.setup.config.broker.logarium_transaction_version);
+  if (chosen != 0) response.finalized_features.push_back({transactions, chosen, chosen});
 }
 
 }  // namespace

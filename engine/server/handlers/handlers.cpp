@@ -23,14 +23,23 @@ Answerer on_broker(ApiKey key) {
     case ApiKey::kListOffsets:
     case ApiKey::kOffsetForLeaderEpoch:
     case ApiKey::kDeleteRecords:
+    case ApiKey::kWriteTxnMarkers:
+    case ApiKey::kDescribeProducers:
       return Answerer::kReplicas;
     case ApiKey::kInitProducerId:
       return Answerer::kProducerIds;
+    case ApiKey::kAddPartitionsToTxn:
+    case ApiKey::kAddOffsetsToTxn:
+    case ApiKey::kEndTxn:
+    case ApiKey::kDescribeTransactions:
+    case ApiKey::kListTransactions:
+      return Answerer::kTransactions;
     case ApiKey::kJoinGroup:
     case ApiKey::kSyncGroup:
     case ApiKey::kHeartbeat:
     case ApiKey::kLeaveGroup:
     case ApiKey::kOffsetCommit:
+    case ApiKey::kTxnOffsetCommit:
     case ApiKey::kOffsetFetch:
     case ApiKey::kOffsetDelete:
     case ApiKey::kDescribeGroups:

@@ -36,7 +36,8 @@ enum class Answerer : std::uint8_t {
   kForward,     // passed on to the active controller
   kReplicas,    // replica::Manager
   kProducerIds,
-  kGroups,  // group::Coordinator
+  kGroups,        // group::Coordinator
+  kTransactions,  // txn::Coordinator
 };
 [[nodiscard]] Answerer answerer_of(protocol::ApiKey key, Roles roles);
 // Whether a server handles this version. ApiVersions is answered whatever its version (KIP-511);
@@ -53,8 +54,8 @@ enum class Answerer : std::uint8_t {
                                                  const rpc::Request& request);
 [[nodiscard]] MessageRef answer_find_coordinator(const HandlerContext& context,
                                                  const rpc::Request& request);
-// Whether somebody looks for the coordinator of a group.
-[[nodiscard]] bool finds_group_coordinator(const Message& request);
+// The topic of the coordinator that a FindCoordinator looks for; empty for anything else.
+[[nodiscard]] std::string_view coordinator_topic(const Message& request);
 [[nodiscard]] MessageRef answer_describe_topic_partitions(const HandlerContext& context,
                                                           const rpc::Request& request);
 [[nodiscard]] MessageRef answer_describe_configs(const HandlerContext& context,

@@ -1,0 +1,137 @@
+// Which machine of a process answers a request.
+
+#include <utility>
+
+#include "engine/protocol/error_response.hpp"
+#include "engine/protocol/messages/add_offsets_to_txn.hpp"
+#include "engine/protocol/messages/init_producer_id.hpp"
+#include "engine/server/process.hpp"
+
+namespace logarium::server {
+
+// A broker opens its listeners when the controller has unfenced it (Kafka: BrokerServer.startup).
+// Before, it knows the cluster as it was, or none, and whoever asked it would rely on that.
+bool Process::listens(std::uint16_t listener) const {
+  if (listener >= setup_->listeners.size()) return false;
+  const bool to_controller = setup_->listeners[listener].serves.controller;
+  if (to_controller && setup_->roles.controller) return true;
+  return lifecycle_ && lifecycle_->serves();
+}
+
+// What the listener serves at which the request came; a machine of this process may ask anything.
+Roles Process::roles_for(const rpc::Request& request) const {
+  if (request.connection == ConnectionId{}) return setup_->roles;
+  if (request.listener >= setup_->listeners.size()) return {};
+  const Roles serves = setup_->listeners[request.listener].serves;
+  return {serves.broker && setup_->roles.broker, serves.controller && setup_->roles.controller};
+}
+
+// A Fetch of the metadata log goes to the quorum, and what a broker would forward stays here when
+// this very process is the active controller.
+Answerer Process::answerer_for(const rpc::Request& request) const {
+  const auto key = static_cast<protocol::ApiKey>(request.body->api_key());
+  const Roles roles = roles_for(request);
+  const Answerer answerer = answerer_of(key, roles);
+  if (!serves_version(key, request.api_version)) return Answerer::kNobody;
+  if (!quorum_) {
+    const bool any_time = answerer == Answerer::kHandlers || answerer == Answerer::kMetadata;
+    return any_time ? answerer : Answerer::kNobody;
+  }
+  if (key == protocol::ApiKey::kFetch && roles.controller &&
+      raft::Quorum::is_metadata_fetch(*request.body)) {
+    return Answerer::kQuorum;
+  }
+  if (answerer == Answerer::kProducerIds &&
+      protocol::as<protocol::InitProducerIdRequest>(request.body).transactional_id) {
+    return Answerer::kTransactions;
+  }
+  if (answerer != Answerer::kForward || !setup_->roles.controller) return answerer;
+  // What this process forwards to itself is refused while its controller is not active, and tried
+  // again: forwarded once more it would come back at once, over and over.
+  const bool forwarded = request.connection == ConnectionId{};
+  if (!quorum_->active_epoch() && !forwarded) return answerer;
+  return key == protocol::ApiKey::kDescribeQuorum ? Answerer::kQuorum : Answerer::kController;
+}
+
+HandlerContext Process::context_for(const rpc::Request& request) const {
+  const bool named = request.connection != ConnectionId{} || setup_->listeners.size() == 1;
+  return {.setup = *setup_,
+          .image = loader_.published(),
+          .controller = quorum_ ? quorum_->leader() : std::nullopt,
+          .serves = roles_for(request),
+          .listener = named && request.listener < setup_->listeners.size()
+                          ? std::string_view(setup_->listeners[request.listener].name)
+                          : std::string_view()};
+}
+
+// The host wants an error in place of what the handlers would say. Where there is none (acks=0),
+// the connection is closed, as Kafka does.
+void Process::answer_with_error(rpc::Port& port, const rpc::Request& request) {
+  const std::int16_t error = *request.injected_error;
+  port.step.note(note::ErrorInjected{request.body->api_key(), error});
+  MessageRef response = protocol::error_response(*request.body, request.api_version,
+                                                 static_cast<protocol::ErrorCode>(error));
+  if (response == nullptr) {
+    inbound_.close(port.step, request.id);
+  } else {
+    port.answer(request.id, std::move(response));
+  }
+}
+
+void Process::handle(rpc::Port& port, const rpc::Request& request) {
+  const Answerer answerer = answerer_for(request);
+  if (request.injected_error && answerer != Answerer::kNobody) {
+    answer_with_error(port, request);
+    return;
+  }
+  switch (answerer) {
+    case Answerer::kNobody:
+      port.step.note(note::RequestRefused{request.body->api_key(), request.api_version});
+      inbound_.close(port.step, request.id);
+      return;
+    case Answerer::kHandlers:
+      port.answer(request.id, answer(context_for(request), request));
+      provide_topics(port, *request.body);
+      return;
+    case Answerer::kMetadata: {
+      MetadataAnswers::Answer made = metadata_.answer(context_for(request), request);
+      port.answer(request.id, std::move(made.response));
+      if (!made.to_create.empty()) auto_topics_.create(port, made.to_create);
+      return;
+    }
+    case Answerer::kQuorum:
+      quorum_->handle(port, request);
+      return;
+    case Answerer::kController:
+      controller_->handle(port, request);
+      return;
+    case Answerer::kForward:
+      forwarder_.forward(port, request);
+      return;
+    case Answerer::kReplicas:
+      replicas_->handle(port, request);
+      return;
+    case Answerer::kProducerIds:
+      producer_ids_.handle(port, request);
+      return;
+    case Answerer::kGroups:
+      groups_->handle({port, *replicas_}, request, verifier_);
+      return;
+    case Answerer::kTransactions:
+      transactions_->handle({port, *replicas_}, request, producer_ids_);
+      provide_topics(port, *request.body);
+      return;
+  }
+}
+
+// A coordinator's topic is created when somebody first needs it.
+void Process::provide_topics(rpc::Port& port, const Message& request) {
+  if (!replicas_) return;
+  const std::string_view topic = coordinator_topic(request);
+  if (topic == txn::kStateTopic) transactions_->provide_topic(port, auto_topics_);
+  if (topic == group::kOffsetsTopic || protocol::is<protocol::AddOffsetsToTxnRequest>(request)) {
+    groups_->provide_topic(port, auto_topics_);
+  }
+}
+
+}  // namespace logarium::server
