@@ -234,6 +234,16 @@ void House::commit_all() {
   step([&](StepContext& s) { coordinator_.committed_to(s, kPartition, committed_); });
 }
 
+void House::mark(ProducerId producer, protocol::ControlType type) {
+  const protocol::BatchOptions options{
+      .base_offset = end_, .producer_id = producer, .producer_epoch = ProducerEpoch(0)};
+  log_.push_back(protocol::end_transaction_batch(type, {}, options, now_.wall.unix_ms()));
+  coordinator_.marker_appended(kPartition,
+                               {end_, producer, type == protocol::ControlType::kCommit});
+  end_ += 1;
+  if (!held_) commit_all();
+}
+
 void House::fail_over() {
   core_.timers = {};
   coordinator_ = Coordinator(config_);

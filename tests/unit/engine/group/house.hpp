@@ -12,6 +12,7 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/metadata/records.hpp"
+#include "engine/protocol/control.hpp"
 
 namespace logarium::group {
 
@@ -76,6 +77,8 @@ class House {
   // Writes are committed at once unless held back.
   void hold_commits() { held_ = true; }
   void commit_all();
+  // Appends the marker of a producer's transaction.
+  void mark(ProducerId producer, protocol::ControlType type);
   void refuse_appends(protocol::ErrorCode error) { refuse_ = error; }
   // The coordinator is gone; another reads the log and goes on.
   void fail_over();
