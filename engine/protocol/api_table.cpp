@@ -156,23 +156,22 @@ Table group_apis() {
 }
 
 Table transaction_apis() {
-  constexpr Served kLater = Served::kNotYet;
   return {
       entry<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
-          "Adds partitions to a transaction, or tells whether they are in it.", {0, 5}, kLater),
+          "Adds partitions to a transaction, or tells whether they are in it.", {0, 5}),
       entry<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>(
-          "A transaction is going to commit offsets of a group.", {0, 4}, kLater),
-      entry<EndTxnRequest, EndTxnResponse>("Commits or aborts a transaction.", {0, 5}, kLater),
+          "A transaction is going to commit offsets of a group.", {0, 4}),
+      entry<EndTxnRequest, EndTxnResponse>("Commits or aborts a transaction.", {0, 5}),
       entry<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
-          "A transaction coordinator ends transactions in partitions.", {1, 1}, kLater),
+          "A transaction coordinator ends transactions in partitions.", {1, 2}),
       entry<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(
-          "Stores how far a group has read, within a transaction.", {0, 5}, kLater),
+          "Stores how far a group has read, within a transaction.", {0, 5}),
       entry<DescribeProducersRequest, DescribeProducersResponse>(
-          "The producers that partitions know, and their open transactions.", {0, 0}, kLater),
+          "The producers that partitions know, and their open transactions.", {0, 0}),
       entry<DescribeTransactionsRequest, DescribeTransactionsResponse>(
-          "State and partitions of transactions.", {0, 0}, kLater),
+          "State and partitions of transactions.", {0, 0}),
       entry<ListTransactionsRequest, ListTransactionsResponse>(
-          "The transactions that a broker coordinates.", {0, 2}, kLater),
+          "The transactions that a broker coordinates.", {0, 2}),
   };
 }
 
