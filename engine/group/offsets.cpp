@@ -24,7 +24,7 @@ void OffsetTable::add_pending(ProducerId producer, Offset at, const OffsetCommit
 std::vector<OffsetTable::Settled> OffsetTable::committed_to(Offset end) {
   while (!uncommitted_.empty() && uncommitted_.front().at < end) {
     const Change change = uncommitted_.pop_front();
-    Entry& entry = groups_.at(change.group).at(change.partition);
+    Entry& entry = groups_[change.group][change.partition];
     entry.committed = change.value;
     entry.committed_at = change.at;
     if (!change.value) erase_if_empty(change);
@@ -64,7 +64,7 @@ void OffsetTable::settle(const Marker& marker, std::vector<Settled>& settled) {
 void OffsetTable::erase_if_empty(const Change& change) {
   Offsets& offsets = groups_.at(change.group);
   const Entry& entry = offsets.at(change.partition);
-  if (entry.exists() || entry.committed_at != entry.latest_at) return;
+  if (entry.exists() || entry.committed_at < entry.latest_at) return;
   offsets.erase(change.partition);
   if (offsets.empty()) groups_.erase(change.group);
 }

@@ -8,6 +8,7 @@
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/delete_groups.hpp"
 #include "engine/protocol/messages/list_groups.hpp"
+#include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "tests/unit/engine/group/house.hpp"
 
 namespace logarium::group {
@@ -109,6 +110,25 @@ ConsumerGroupDescribeResponse::DescribedGroup described(House& house) {
 std::string state(House& house) { return described(house).group_state; }
 
 }  // namespace
+
+TEST_CASE("a transaction commits offsets in its member's current epoch only") {
+  House house;
+  Reader reader(house, "a");
+  REQUIRE(reader.join() == ErrorCode::kNone);
+  const auto commit_in = [&](const std::string& member, std::int32_t epoch) {
+    auto request = std::make_shared<protocol::TxnOffsetCommitRequest>();
+    request->group_id = "readers";
+    request->member_id = member;
+    request->generation_id = epoch;
+    request->topics = {{"orders", {{.committed_offset = 5}}}};
+    const auto* told = house.answer<protocol::TxnOffsetCommitResponse>(house.ask(request, 5));
+    REQUIRE(told != nullptr);
+    return told->topics.at(0).partitions.at(0).error_code;
+  };
+  CHECK(commit_in("a", reader.epoch()) == ErrorCode::kNone);
+  CHECK(commit_in("a", reader.epoch() - 1) == ErrorCode::kIllegalGeneration);
+  CHECK(commit_in("b", reader.epoch()) == ErrorCode::kUnknownMemberId);
+}
 
 TEST_CASE("the first consumer gets all partitions with its first heartbeat") {
   House house;

@@ -156,7 +156,7 @@ TEST_CASE("what a producer may not send is refused with Kafka's error") {
   CHECK(changed([](Batch& b) { b.base_offset = Offset(7); }) == ErrorCode::kInvalidRecord);
   CHECK(changed([](Batch& b) { b.attributes |= Batch::kControlBit; }) == ErrorCode::kInvalidRecord);
   CHECK(changed([](Batch& b) { b.attributes |= Batch::kTransactionalBit; }) ==
-        ErrorCode::kInvalidTxnState);
+        ErrorCode::kTransactionalIdAuthorizationFailed);
   CHECK(changed([](Batch& b) { b.producer_id = ProducerId(4); }) == ErrorCode::kInvalidRecord);
   CHECK(changed([](Batch& b) { b.attributes |= 5; }) == ErrorCode::kCorruptMessage);
   CHECK(changed([](Batch& b) { b.attributes |= Batch::kAppendTimeBit; }) ==

@@ -204,10 +204,11 @@ std::vector<std::uint8_t> feature_tags(std::int16_t version, std::uint8_t epoch)
   constexpr std::string_view kMetadata = "metadata.version";
   constexpr std::string_view kElr = "eligible.leader.replicas.version";
   constexpr std::string_view kGroup = "group.version";
+  constexpr std::string_view kTransaction = "transaction.version";
   const bool zero = version >= 4;
   std::vector<std::uint8_t> bytes{3};  // three tags
-  bytes.insert(bytes.end(), {0, static_cast<std::uint8_t>(zero ? 80 : 42)});
-  bytes.push_back(zero ? 4 : 3);  // one more than there are
+  bytes.insert(bytes.end(), {0, static_cast<std::uint8_t>(zero ? 105 : 42)});
+  bytes.push_back(zero ? 5 : 3);  // one more than there are
   add_text(bytes, kMetadata);
   bytes.insert(bytes.end(), {0, 25, 0, 25, 0});
   if (zero) {
@@ -216,14 +217,20 @@ std::vector<std::uint8_t> feature_tags(std::int16_t version, std::uint8_t epoch)
   }
   add_text(bytes, kGroup);
   bytes.insert(bytes.end(), {0, 1, 0, 1, 0});
+  if (zero) {
+    add_text(bytes, kTransaction);
+    bytes.insert(bytes.end(), {0, 0, 0, 2, 0});
+  }
   bytes.insert(bytes.end(), {1, 8, 0, 0, 0, 0, 0, 0, 0, epoch});
-  bytes.insert(bytes.end(), {2, 80, 4});
+  bytes.insert(bytes.end(), {2, 105, 5});
   add_text(bytes, kElr);
   bytes.insert(bytes.end(), {0, 1, 0, 1, 0});
   add_text(bytes, kMetadata);
   bytes.insert(bytes.end(), {0, 25, 0, 25, 0});
   add_text(bytes, kGroup);
   bytes.insert(bytes.end(), {0, 1, 0, 1, 0});
+  add_text(bytes, kTransaction);
+  bytes.insert(bytes.end(), {0, 2, 0, 2, 0});
   return bytes;
 }
 
@@ -267,7 +274,7 @@ TEST_CASE("features are told while the metadata is not known yet, but none agree
   servers.stop(1);  // the only voter
   const auto told = servers.connect(2).call<ApiVersionsResponse>(ask_versions(), 4);
   REQUIRE(told != nullptr);
-  CHECK(told->supported_features.size() == 3);
+  CHECK(told->supported_features.size() == 4);
   CHECK(told->finalized_features.empty());
   CHECK(told->finalized_features_epoch == -1);
 }
