@@ -124,11 +124,20 @@ TransactionStep ProducerState::append(const protocol::Batch& batch) {
   entry.add(
       {batch.last_sequence(), batch.last_offset_delta, batch.last_offset(), batch.max_timestamp});
   if (!batch.is_transactional()) return {};
-  if (!entry.transaction_first) {
-    entry.transaction_first = batch.base_offset;
-    unstable_.begin({batch.base_offset, batch.producer_id});
-  }
+  if (!entry.transaction_first) begin_transaction(entry, {batch.base_offset, batch.producer_id});
   return {entry.transaction_first, std::nullopt};
+}
+
+const Unstable& ProducerState::unstable() const {
+  static const Unstable kNone;
+  return unstable_ ? *unstable_ : kNone;
+}
+
+void ProducerState::begin_transaction(ProducerEntry& entry,
+                                      const Unstable::Transaction& transaction) {
+  entry.transaction_first = transaction.first;
+  if (!unstable_) unstable_.put({});
+  unstable_->begin(transaction);
 }
 
 TransactionStep ProducerState::end_transaction(ProducerEntry& entry, const protocol::Batch& batch) {
@@ -138,9 +147,9 @@ TransactionStep ProducerState::end_transaction(ProducerEntry& entry, const proto
   entry.coordinator_epoch = std::max(marker->coordinator_epoch, 0);
   const std::optional<Offset> first = std::exchange(entry.transaction_first, std::nullopt);
   if (!first) return {};
-  unstable_.end({*first, batch.producer_id}, batch.base_offset);
+  unstable_->end({*first, batch.producer_id}, batch.base_offset);
   if (marker->commits()) return {first, std::nullopt};
-  const auto& open = unstable_.open();
+  const auto& open = unstable_->open();
   const Offset stable = open.empty() ? batch.next_offset() : open.begin()->first;
   return {first, AbortedTransaction{batch.producer_id, *first, batch.base_offset, stable}};
 }
@@ -212,10 +221,7 @@ Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
     entry.coordinator_epoch = get_big_endian<std::int32_t>(bytes, at + 34);
     const auto first = get_big_endian<std::int64_t>(bytes, at + 38);
     const ProducerId producer(get_big_endian<std::int64_t>(bytes, at));
-    if (first >= 0) {
-      entry.transaction_first = Offset(first);
-      state.unstable_.begin({Offset(first), producer});
-    }
+    if (first >= 0) state.begin_transaction(entry, {Offset(first), producer});
     if (first >= 0 || entry.coordinator_epoch >= 0) state.transactions_end_ = end;
     if (!state.producers_.emplace(producer, entry).second) {
       return Error{"the producer snapshot names a producer twice"};
@@ -226,7 +232,7 @@ Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
 
 void ProducerState::describe(StateVisitor& v) const {
   visit(v, "producers", producers_);
-  visit(v, "unstable", unstable_);
+  visit(v, "unstable", unstable());
   visit(v, "transactions end", transactions_end_);
 }
 

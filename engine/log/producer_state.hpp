@@ -17,6 +17,7 @@
 #include "engine/base/result.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/log/aborted_index.hpp"
+#include "engine/log/box.hpp"
 #include "engine/log/unstable.hpp"
 #include "engine/protocol/batch.hpp"
 #include "engine/protocol/error_code.hpp"
@@ -92,7 +93,9 @@ class ProducerState {
   [[nodiscard]] bool in_transaction(ProducerId producer, ProducerEpoch epoch) const;
   // Takes note of a batch that is appended (or replayed). Batches without a producer are ignored.
   TransactionStep append(const protocol::Batch& batch);
-  void committed_to(Offset high_watermark) { unstable_.committed_to(high_watermark); }
+  void committed_to(Offset high_watermark) {
+    if (unstable_) unstable_->committed_to(high_watermark);
+  }
   // Whether a known batch reaches `end` or beyond, so that cutting there changes this state.
   [[nodiscard]] bool reaches(Offset end) const;
   // Forgets producers idle for longer than `expiration_ms`, except within a transaction.
@@ -100,7 +103,7 @@ class ProducerState {
   void clear() { *this = {}; }
 
   [[nodiscard]] const std::map<ProducerId, ProducerEntry>& producers() const { return producers_; }
-  [[nodiscard]] const Unstable& unstable() const { return unstable_; }
+  [[nodiscard]] const Unstable& unstable() const;
   // Kafka's snapshot file: version 1, CRC-32C, one entry with its last batch per producer.
   [[nodiscard]] Bytes encode() const;
   // `end`: the offset at which the snapshot was taken.
@@ -108,10 +111,11 @@ class ProducerState {
   void describe(StateVisitor& v) const;
 
  private:
+  void begin_transaction(ProducerEntry& entry, const Unstable::Transaction& transaction);
   TransactionStep end_transaction(ProducerEntry& entry, const protocol::Batch& batch);
 
   std::map<ProducerId, ProducerEntry> producers_;
-  Unstable unstable_;
+  Box<Unstable> unstable_;   // from the first transaction on
   Offset transactions_end_;  // no batch or marker of a transaction ends above
 };
 

@@ -91,6 +91,7 @@ class Cluster {
   std::variant<log::Appended, protocol::ErrorCode> append_local(std::int32_t broker, int epoch,
                                                                 protocol::Batch batch);
   void read_local(std::int32_t broker, int epoch, std::int64_t from);
+  void verified(std::int32_t broker, std::uint64_t ticket, protocol::ErrorCode error);
 
   void run(Duration duration);
   void run_ms(std::int64_t ms) { run(milliseconds(ms)); }

@@ -179,6 +179,10 @@ void Cluster::read_local(std::int32_t id, int epoch, std::int64_t from) {
   });
 }
 
+void Cluster::verified(std::int32_t id, std::uint64_t ticket, ErrorCode error) {
+  step(id, [&](rpc::Port& port) { broker_of(id).manager->verified(port, ticket, {error}); });
+}
+
 MessageRef Cluster::answer(Token token) const {
   const auto at = answers_.find(token);
   return at == answers_.end() ? nullptr : at->second;
