@@ -105,9 +105,13 @@ bool InternalPartitions::look(Env& env, Slot slot, const Led& led, Read& read) {
   Partition& partition = env.replicas.quiet(slot);
   if (partition.log_end() < read.needs) return false;
   read.log_end = partition.log_end();
+  const BrokerConfig& config = *env.setup.config;
+  const std::int64_t buffer_bytes = partition.topic().name == "__transaction_state"
+                                        ? config.transaction_state_log_load_buffer_size
+                                        : config.offsets_load_buffer_size;
   const log::ReadRequest request{.from = std::max(read.from, partition.log_start()),
                                  .limit = read.log_end,
-                                 .max_bytes = env.setup.config->offsets_load_buffer_size};
+                                 .max_bytes = buffer_bytes};
   log::ReadResult result = partition.log().read(env.port.step, request);
   if (const auto* pending = std::get_if<log::ReadPending>(&result)) {
     read.ticket = pending->ticket;

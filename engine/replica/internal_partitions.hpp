@@ -20,7 +20,7 @@ namespace logarium::replica {
 
 class InternalPartitions {
  public:
-  // See Manager::append_local and Manager::read_local. One read brings offsets.load.buffer.size
+  // See Manager::append_local and Manager::read_local. One read brings the topic's load.buffer.size
   // bytes, unless its first batch is larger.
   std::variant<log::Appended, protocol::ErrorCode> append(Env& env, PartitionRef ref,
                                                           LeaderEpoch epoch, protocol::Batch batch,

@@ -15,8 +15,9 @@ namespace {
 // KIP-890: from here on clients know TRANSACTION_ABORTABLE, and leave adding to the leader.
 constexpr std::int16_t kAbortableProduceVersion = 11;
 constexpr std::int16_t kJoiningProduceVersion = 12;
-// WriteTxnMarkers has no timeout of its own; this is the default of a broker's request.timeout.ms.
-constexpr Duration kMarkerTimeout = seconds(30);
+// WriteTxnMarkers has no timeout of its own. A partition that cannot commit must not keep the
+// answer for all others back until the coordinator has given up on it.
+constexpr Duration kMarkerTimeout = seconds(5);
 
 // What a producer is told of its coordinator's error.
 ErrorCode for_producer(ErrorCode error, std::int16_t version) {
