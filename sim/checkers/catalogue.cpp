@@ -53,6 +53,12 @@ constexpr std::array kCatalogue = {
     Entry{kAtLeastOnce, make_at_least_once},
     Entry{kGivenUpFirst, nullptr},
     Entry{kCoordinatorState, make_coordinator_state},
+    Entry{kOneOutcome, make_transaction_outcomes},
+    Entry{kReadCommitted, make_read_committed},
+    Entry{kWithinTransaction, nullptr},
+    Entry{kZombiesFenced, make_producer_epochs},
+    Entry{kExactlyOnce, make_exactly_once},
+    Entry{kRisingEpochs, nullptr},
     Entry{kQuorumLeaderKnown, make_quorum_leader_known},
     Entry{kPartitionLeaderKnown, make_partition_leader_known},
     Entry{kReplicasCatchUp, make_replicas_catch_up},
@@ -60,6 +66,7 @@ constexpr std::array kCatalogue = {
     Entry{kIsrChangeResolves, make_isr_change_resolves},
     Entry{kGroupsSettle, make_groups_at_work},
     Entry{kLagDrains, nullptr},
+    Entry{kTransactionsEnd, make_transactions_end},
     Entry{kNothingParked, make_nothing_parked},
     Entry{kAdminWorkEnds, make_admin_work_ends},
     Entry{kQuietTail, make_quiet_tail},
@@ -77,13 +84,10 @@ constexpr std::array kCatalogue = {
 };
 
 constexpr std::array kUnproved = {
-    Unproved{"R9, R13", "what a read_committed consumer is given",
-             "There are no transactions yet; what read_uncommitted consumers get is proved."},
     Unproved{"R22", "followers begin where their leader does",
              "No rule of the protocol bears on it; unit tests of the checkers let a follower keep "
              "what its leader removed."},
     Unproved{"Q6", "successive voter sets overlap", "The voter set does not change yet."},
-    Unproved{"L8", "transactions end", "There are no transactions yet."},
     Unproved{"L12", "healthy brokers are not fenced",
              "No rule of the protocol bears on it: only a bug in heartbeats would violate it; unit "
              "tests of the checkers let a session expire."},

@@ -20,6 +20,7 @@
 #include "engine/base/note.hpp"
 #include "sim/checkers/group_state.hpp"
 #include "sim/checkers/sends.hpp"
+#include "sim/checkers/transaction_ledger.hpp"
 #include "sim/checkers/verdict.hpp"
 #include "sim/world/types.hpp"
 
@@ -325,11 +326,7 @@ struct Counts {
 class ClusterState {
  public:
   // What a note belongs to.
-  struct At {
-    std::uint64_t event = 0;
-    Instant time;
-    NodeIndex node;
-  };
+  using At = EventAt;
 
   void add_node(NodeIndex node, NodeId id, world::NodeKind kind);
   // Whether a controller that was deposed, and has not heard of it, tells what it has committed.
@@ -353,6 +350,11 @@ class ClusterState {
   [[nodiscard]] const Counts& counts() const { return counts_; }
   [[nodiscard]] const Sends& sends() const { return sends_; }
   [[nodiscard]] const GroupStates& groups() const { return groups_; }
+  [[nodiscard]] const TransactionLedger& transactions() const { return transactions_; }
+  // After apply(), with the same note.
+  void follow_transactions(const world::World& world, const At& at, const Note& note) {
+    transactions_.hear(*this, world, at, note);
+  }
   void introduce_member(NodeIndex node, const std::string& group, const std::string& instance,
                         bool newer) {
     groups_.introduce(node, group, instance, newer);
@@ -381,6 +383,7 @@ class ClusterState {
   Counts counts_;
   Sends sends_;
   GroupStates groups_;
+  TransactionLedger transactions_;
   // The partition that a note was about last, for which all checkers ask, and its place.
   std::optional<PartitionRef> last_ref_;
   std::size_t last_partition_ = 0;

@@ -104,19 +104,21 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     Offset reached = std::max(dealt_with.front().from, records->ghost_start);
     for (const Span& span : dealt_with) {
       const Offset missed_to = std::min(span.from, committed);
-      if (reached < missed_to && missed(*records, {reached, missed_to})) {
+      if (reached < missed_to && missed(state, *records, {reached, missed_to})) {
         tell_missed(c, moment, {reached, missed_to}, *records, findings);
         return;
       }
       reached = std::max(reached, span.to);
     }
-    if (reached < committed && missed(*records, {reached, committed})) {
+    if (reached < committed && missed(state, *records, {reached, committed})) {
       tell_missed(c, moment, {reached, committed}, *records, findings);
     }
   }
   // Whether committed records stand there that no leader took back meanwhile, and no compaction.
-  static bool missed(const PartitionState& records, const Span& span) {
+  static bool missed(const ClusterState& state, const PartitionState& records, const Span& span) {
     for (Offset at = std::max(span.from, records.compacted_below); at < span.to; at += 1) {
+      at = state.transactions().next_visible(records, at);
+      if (at >= span.to) break;
       if (!records.rewritten(at) && entry_at(records.ghost, at) < records.ghost.size()) return true;
     }
     return false;

@@ -11,6 +11,8 @@
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/unavailability.hpp"
+#include "sim/workload/application.hpp"
+#include "sim/workload/transaction_history.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
@@ -120,11 +122,19 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
         if (std::binary_search(read_here->begin(), read_here->end(), record.uid)) continue;
       }
       if (may_be_unread(c.partition, record.offset) || all_leapt(c, record.offset)) continue;
+      if (withheld(c, record.offset)) continue;
       // Whoever read what stood here before is beyond it, but goes back before all is at rest
       // (KIP-320).
       if (there != kNoUid || !check_passed_over(c, record)) unseen.add(record);
     }
     check_unseen(c, unseen);
+  }
+  // From read_committed consumers: it is aborted, or behind an open transaction (T1 and L8 judge).
+  static bool withheld(const Case& c, Offset offset) {
+    const TransactionLedger& ledger = c.state.transactions();
+    if (ledger.of(c.partition).batches.empty()) return false;
+    return !c.partition.cuts.empty() || offset >= ledger.stable_end(c.partition) ||
+           ledger.next_visible(c.partition, offset) > offset;
   }
   // Whether the consumer's position was reset beyond the offset: by its policy, when what it was to
   // read next had been removed (R16 judges whether that was so). Or that of another member of its
@@ -180,6 +190,9 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     for (const ReaderSpan& span : c.reads.readers) {
       const bool runs = c.world.state(span.node) == world::ProcessState::kUp;
       if (!runs || c.world.paused(span.node) || span.first > unseen.last) continue;
+      // Who makes transfers reads only to restore its balances.
+      const auto* own = c.world.application(span.node)->transaction_history();
+      if (own != nullptr && own->accounts()) continue;
       tell(kSeen, moment_of(c.moment, span.node), c.findings,
            {fmt::format("{} acknowledged records of {} were never read", unseen.count,
                         name_of(c.reads.ref)),

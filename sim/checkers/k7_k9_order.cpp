@@ -55,7 +55,7 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
       const PartitionRef ref = history.partitions()[poll.partition];
       if (place.begun && !poll.anew && poll.from != place.next &&
           !jumped(state, {node, ref}, poll.from, place) &&
-          !compacted(state, ref, place.next, poll.from)) {
+          !nothing_between(state, {node, ref}, place.next, poll.from)) {
         tell_jump(ref, place, poll, moment, node, findings);
       }
       place.begun = true;
@@ -63,11 +63,17 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
       place.poll = poll.poll;
     }
   }
-  // Whether what stood between may have been taken by compaction.
-  [[nodiscard]] static bool compacted(const ClusterState& state, PartitionRef ref, Offset from,
-                                      Offset to) {
-    const PartitionState* partition = state.find(ref);
-    return partition != nullptr && from < to && to <= partition->compacted_below;
+  // Whether nothing between was for this consumer: compaction may have taken it, or it is markers
+  // and aborted records. Which those were before a cut is not known any more.
+  [[nodiscard]] static bool nothing_between(const ClusterState& state,
+                                            const std::pair<NodeIndex, PartitionRef>& key,
+                                            Offset from, Offset to) {
+    const PartitionState* partition = state.find(key.second);
+    if (partition == nullptr || to <= from) return false;
+    const TransactionLedger& ledger = state.transactions();
+    if (!ledger.whole() && (partition->deleted || !partition->cuts.empty())) return true;
+    return to <=
+           ledger.next_visible(*partition, std::max(from, partition->compacted_below), key.first);
   }
   // Uses up the consumer's jumps in order until one leads there.
   [[nodiscard]] bool jumped(const ClusterState& state,
@@ -77,7 +83,7 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     if (jumps == jumps_.end()) return false;
     for (std::size_t i = place.jumps_used; i < jumps->second.size(); ++i) {
       const Offset jump = jumps->second[i];
-      if (jump != to && !compacted(state, key.second, jump, to)) continue;
+      if (jump != to && !nothing_between(state, key, jump, to)) continue;
       place.jumps_used = i + 1;
       return true;
     }

@@ -144,7 +144,8 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const PartitionState* records = c.state.find(partition.ref);
       if (records == nullptr || records->deleted || records->misread) continue;
       const Offset next = read_to(c, partition, *records);
-      if (next >= records->ghost_end) continue;
+      const TransactionLedger& ledger = c.state.transactions();
+      if (ledger.next_visible(*records, next) >= ledger.stable_end(*records)) continue;
       if (explained_unavailability(c.state, c.world, *records)) continue;
       const auto last = delivered_.find({c.group.ref, partition.ref});
       const Instant since =

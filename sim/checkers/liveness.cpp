@@ -45,6 +45,9 @@ LivenessBounds LivenessBounds::of(const BrokerConfig& config) {
   bounds.spare =
       milliseconds(config.broker_session_timeout_ms - config.broker_heartbeat_interval_ms);
   bounds.shutdown = bounds.quorum + kShutdownTry;
+  bounds.transaction =
+      bounds.leadership +
+      milliseconds(config.transaction_abort_timed_out_transaction_cleanup_interval_ms);
   return bounds;
 }
 

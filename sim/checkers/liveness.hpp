@@ -40,6 +40,8 @@ struct LivenessBounds {
   Duration spare;
   // One try of a controlled shutdown, once there is a controller to ask.
   Duration shutdown;
+  // From a transaction's timeout to its markers: the coordinator's next check, and leaders.
+  Duration transaction;
 
   [[nodiscard]] static LivenessBounds of(const BrokerConfig& config);
   // By the first server that runs; by Kafka's defaults when none does.

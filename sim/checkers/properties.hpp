@@ -37,10 +37,9 @@ inline constexpr Property kLogShape{
     "R8", "logs are well formed",
     "Offsets of a log increase, leader epochs do not fall, and no batch is of an epoch that the "
     "replica does not know."};
-inline constexpr Property kBounds{
-    "R9", "offsets of a replica are in order",
-    "Log start <= high watermark <= log end, and no checkpointed high watermark was never "
-    "reached."};
+inline constexpr Property kBounds{"R9", "offsets of a replica are in order",
+                                  "Log start <= last stable offset <= high watermark <= log end, "
+                                  "and no checkpointed high watermark was never reached."};
 inline constexpr Property kMonotonicHighWatermark{
     "R10", "the high watermark never falls",
     "Within a leader epoch the high watermark of a leader only rises."};
@@ -53,7 +52,8 @@ inline constexpr Property kQuorumSuperset{
     "The replicas a leader waits for include every member of the committed ISR."};
 inline constexpr Property kReadConsistency{
     "R13", "reads are of committed records",
-    "A consumer gets a committed record at the offset at which it was committed."};
+    "A consumer gets a committed record at the offset at which it was committed; with "
+    "read_committed, below the last stable offset."};
 inline constexpr Property kProducerOrder{
     "R14", "records stand in the order in which they were sent",
     "The batches of an idempotent producer are committed per partition in sending order."};
@@ -145,6 +145,26 @@ inline constexpr Property kCoordinatorState{"G8", "a coordinator knows what its 
                                             "those that the next one will read, and one "
                                             "broker coordinates a group."};
 
+inline constexpr Property kOneOutcome{
+    "T1", "a transaction has one outcome",
+    "All records of a transaction are committed or none is, as its producer asked and was told."};
+inline constexpr Property kReadCommitted{"T2", "read_committed sees committed transactions, whole",
+                                         "A read_committed consumer gets no aborted record, and "
+                                         "the balances of transfers always add up."};
+inline constexpr Property kWithinTransaction{"T3", "each batch stays in its transaction",
+                                             "No batch becomes part of another transaction, or "
+                                             "opens one that its coordinator does not know."};
+inline constexpr Property kZombiesFenced{"T4", "a fenced producer writes no more",
+                                         "Once a producer has a new epoch, no batch or offset that "
+                                         "is written in an older one takes effect."};
+inline constexpr Property kExactlyOnce{
+    "T5", "each input is processed exactly once",
+    "Offsets count when their transaction commits, and each input has one committed output."};
+inline constexpr Property kRisingEpochs{
+    "T6", "epochs of transactions only rise",
+    "A producer's epoch rises one at a time, markers come from ever later coordinators, and no "
+    "producer id is given twice."};
+
 inline constexpr Property kQuorumLeaderKnown{
     "L1", "the quorum finds a leader",
     "After the last fault the metadata quorum soon has a leader that every running server knows."};
@@ -170,6 +190,10 @@ inline constexpr Property kLagDrains{
     "L7", "a group's lag drains",
     "After the last fault the members of a group go on until they have read each partition to its "
     "end."};
+inline constexpr Property kTransactionsEnd{
+    "L8", "transactions end",
+    "After the last fault each transaction ends soon after its timeout at the latest, and the last "
+    "stable offset reaches the high watermark."};
 inline constexpr Property kNothingParked{
     "L9", "nothing waits for ever",
     "No produce request is held for longer than it asked to wait, a cluster at rest holds none, "
@@ -233,6 +257,12 @@ inline constexpr Property kNotesAgree{"F1", "notes agree with the nodes' state",
 [[nodiscard]] std::unique_ptr<Checker> make_at_least_once();
 [[nodiscard]] std::unique_ptr<Checker> make_coordinator_state();
 [[nodiscard]] std::unique_ptr<Checker> make_groups_at_work();
+
+[[nodiscard]] std::unique_ptr<Checker> make_transaction_outcomes();
+[[nodiscard]] std::unique_ptr<Checker> make_read_committed();
+[[nodiscard]] std::unique_ptr<Checker> make_producer_epochs();
+[[nodiscard]] std::unique_ptr<Checker> make_exactly_once();
+[[nodiscard]] std::unique_ptr<Checker> make_transactions_end();
 
 [[nodiscard]] std::unique_ptr<Checker> make_quorum_leader_known();
 [[nodiscard]] std::unique_ptr<Checker> make_partition_leader_known();

@@ -11,7 +11,7 @@
 namespace logarium::checkers {
 namespace {
 
-// Property R9, without the last stable offset (there are no transactions yet).
+// Property R9; the last stable offset is judged in t2_read_committed.cpp.
 class Bounds final : public CheckerOf<Bounds> {
  public:
   [[nodiscard]] Property property() const override { return kBounds; }

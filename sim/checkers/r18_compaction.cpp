@@ -9,12 +9,10 @@
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"
 #include "engine/protocol/records.hpp"
-#include "engine/replica/manager.hpp"
-#include "engine/replica/partition.hpp"
-#include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/client_view.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/record_value.hpp"
 #include "sim/world/world.hpp"
@@ -41,6 +39,7 @@ bool read_records(const world::FileSystem& files, const std::string& path, KeptR
   for (const protocol::Batch& batch :
        protocol::split_batches(file.read(0, file.size()), protocol::Tail::kDropPartial)) {
     if (!batch.readable() || !batch.crc_matches()) return false;
+    if (batch.is_control()) continue;
     protocol::RecordReader reader(batch);
     protocol::RecordView record;
     while (reader.next(record)) {
@@ -54,11 +53,13 @@ bool read_records(const world::FileSystem& files, const std::string& path, KeptR
   return true;
 }
 
-const log::Log* log_of(const world::World& world, NodeIndex node, PartitionRef ref) {
-  const auto* server = dynamic_cast<const server::ServerNode*>(world.node(node));
-  const replica::Manager* manager = server == nullptr ? nullptr : server->replicas();
-  const replica::Partition* partition = manager == nullptr ? nullptr : manager->find(ref);
-  return partition == nullptr ? nullptr : &partition->log();
+// Aborted records say nothing of their keys.
+void drop_aborted(const ClusterState& state, PartitionRef ref, KeptRecords& records) {
+  if (!state.transactions().active()) return;
+  std::erase_if(records, [&](const auto& record) {
+    return state.transactions().outcome_at(*state.find(ref), record.first) ==
+           note::TransactionOutcome::kAborted;
+  });
 }
 
 // Property R18, from the files on the simulated disks: what a cleaner left is compared with what
@@ -140,6 +141,8 @@ class Compaction final : public CheckerOf<Compaction> {
       sound = read_records(files, file_path(directory, base, log::kLogSuffix), into) && sound;
     }
     if (!sound) return;  // a rotten disk; recovery will cut it
+    for (KeptRecords* records : {&before, &later, &after})
+      drop_aborted(state, one.partition, *records);
     std::map<std::uint64_t, Offset> newest;
     for (const KeptRecords* records : {&before, &later}) {
       for (const auto& [offset, record] : *records) {
@@ -212,8 +215,8 @@ class Compaction final : public CheckerOf<Compaction> {
   }
   // What the log says of each key; tombstones are as good as nothing.
   using Values = std::map<std::uint64_t, std::pair<Offset, std::uint64_t>>;
-  [[nodiscard]] bool read_values(const world::World& world, const ReplicaState& replica,
-                                 PartitionRef ref, Values& out) const {
+  [[nodiscard]] bool read_values(const ClusterState& state, const world::World& world,
+                                 const ReplicaState& replica, PartitionRef ref, Values& out) const {
     const log::Log* log = log_of(world, replica.node, ref);
     if (log == nullptr || !log->ready()) return false;
     const std::string& directory = log->identity().directory;
@@ -223,6 +226,7 @@ class Compaction final : public CheckerOf<Compaction> {
     for (const Offset base : segments_in(files, directory, Offset(0))) {
       if (!read_records(files, file_path(directory, base, log::kLogSuffix), records)) return false;
     }
+    drop_aborted(state, ref, records);
     for (const auto& [offset, record] : records) {
       if (!record.key || offset < log->log_start() || gone_.contains({ref, *record.key})) continue;
       if (record.value) {
@@ -239,13 +243,13 @@ class Compaction final : public CheckerOf<Compaction> {
     const ReplicaState* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
     Values of_leader;
     if (leader == nullptr || !partition.legitimate(*leader)) return;
-    if (!read_values(world, *leader, partition.ref, of_leader)) return;
+    if (!read_values(state, world, *leader, partition.ref, of_leader)) return;
     for (const ReplicaState& replica : partition.states) {
       const bool same_log = replica.open && replica.log_end == leader->log_end &&
                             replica.log_start == leader->log_start;
       if (replica.id == leader->id || !same_log || state.node(replica.node).rotten) continue;
       Values own;
-      if (!read_values(world, replica, partition.ref, own) || own == of_leader) continue;
+      if (!read_values(state, world, replica, partition.ref, own) || own == of_leader) continue;
       report(findings, moment_of(moment, replica.node),
              {fmt::format("the compacted logs of {} say different things on {} and {}",
                           name_of(partition.ref), name_of(leader->id), name_of(replica.id)),

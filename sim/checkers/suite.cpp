@@ -125,6 +125,7 @@ void Suite::on_event(const world::World& world, const world::EventView& event) {
     if (state_.outdated(at, note)) continue;
     if (std::holds_alternative<note::MemberJoined>(note)) hear_of_member(world, event.node);
     state_.apply(at, note);
+    state_.follow_transactions(world, at, note);
     if (QuorumMemory::kInterests.has(note.index())) {
       if (auto loss = quorum_memory_.hear(state_, at, note)) findings_.explained(std::move(*loss));
     }

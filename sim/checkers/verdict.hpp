@@ -15,8 +15,8 @@
 namespace logarium::checkers {
 
 // A property: R1..R22 replication and log, Q1..Q5 quorum, C1..C4 controller, G1..G8 consumer
-// groups, L1..L12 liveness, K1.. what clients observe. `meaning` is one sentence a user of Kafka
-// understands.
+// groups, T1..T6 transactions, L1..L12 liveness, K1.. what clients observe. `meaning` is one
+// sentence a user of Kafka understands.
 struct Property {
   std::string_view id;
   std::string_view name;

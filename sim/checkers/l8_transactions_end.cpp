@@ -1,0 +1,127 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "engine/metadata/image.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/coordinator_log.hpp"
+#include "sim/checkers/liveness.hpp"
+#include "sim/checkers/properties.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+// Transactions that are open at the end of a run: for too long (L8), or without their coordinator's
+// knowledge, so that no timeout will end them (T3).
+class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
+ public:
+  [[nodiscard]] Property property() const override { return kTransactionsEnd; }
+  void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
+              Findings& findings) override {
+    const TransactionLedger& ledger = state.transactions();
+    if (!ledger.active() || !ledger.whole()) return;
+    // Whoever waits for a partition without a leader is judged by L2.
+    for (const PartitionState& partition : state.partitions()) {
+      if (!ledger.of(partition).batches.empty() && leader_of(world, partition) == nullptr) return;
+    }
+    const CoordinatorLog log = coordinator_log(state);
+    const Scene scene{world, LivenessBounds::of(world), moment, findings};
+    std::map<ProducerId, const Id*> owners;
+    for (const Id& id : log) {
+      for (const StoredTransaction& record : id.second)
+        owners[record.transaction.producer.id] = &id;
+    }
+    for (const PartitionState& partition : state.partitions()) {
+      for (const auto& [producer, index] : ledger.of(partition).open) {
+        const auto owner = owners.find(producer);
+        if (owner != owners.end())
+          check(scene, partition, ledger.of(partition).brackets[index], *owner->second);
+      }
+    }
+    for (const Id& id : log) check(scene, id);
+  }
+
+ private:
+  using Id = CoordinatorLog::value_type;
+  struct Scene {
+    const world::World& world;
+    LivenessBounds bounds;
+    const Moment& moment;
+    Findings& findings;
+  };
+
+  // Null unless a leader is at work that has committed what it took over: the ghost is up to date.
+  static const server::ServerNode* leader_of(const world::World& world,
+                                             const PartitionState& partition) {
+    const ReplicaState* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
+    const bool at_work = leader != nullptr && partition.legitimate(*leader) &&
+                         partition.ghost_end >= partition.office_end;
+    return at_work ? server_at(world, leader->node) : nullptr;
+  }
+  static Duration bound_of(const Scene& scene, const StoredTransaction& last) {
+    return milliseconds(last.transaction.timeout_ms) + scene.bounds.transaction;
+  }
+
+  void check(const Scene& scene, const PartitionState& partition, const Bracket& bracket,
+             const Id& id) const {
+    const StoredTransaction& last = id.second.back();
+    const server::ServerNode* leader = leader_of(scene.world, partition);
+    const metadata::Topic* topic =
+        leader == nullptr ? nullptr : leader->image()->topic(partition.ref.topic);
+    const bool known =
+        topic == nullptr ||
+        (last.transaction.producer.id == bracket.producer &&
+         last.transaction.partitions.contains({topic->name, partition.ref.partition}));
+    if (!known) {
+      tell(kWithinTransaction, bracket.began, scene.findings,
+           {fmt::format("a transaction of \"{}\" hangs in {} from offset {}: read_committed "
+                        "consumers get no further",
+                        id.first, name_of(partition.ref), bracket.first.value()),
+            "a coordinator that knows of it, and ends it",
+            fmt::format("the coordinator has the state {}, without this partition",
+                        txn::state_name(last.transaction.state)),
+            steps_before(id, bracket.began)});
+    }
+    const Duration bound = bound_of(scene, last);
+    if (!overdue(scene.moment, bracket.began.time, bound)) return;
+    report(scene.findings, moment_of(scene.moment, bracket.began.node),
+           {fmt::format("the last stable offset of {} stays at {}, for a transaction of \"{}\"",
+                        name_of(partition.ref), bracket.first.value(), id.first),
+            fmt::format("{}, the high watermark", partition.ghost_end.value()),
+            lasted_text(scene.moment, bracket.began.time, bound), steps_before(id, last.at)});
+  }
+  void check(const Scene& scene, const Id& id) const {
+    const StoredTransaction& last = id.second.back();
+    const Duration bound = bound_of(scene, last);
+    if (!last.transaction.open() || !overdue(scene.moment, last.at.time, bound)) return;
+    report(scene.findings, moment_of(scene.moment, last.at.node),
+           {fmt::format("the transaction of \"{}\" stays in the state {}", id.first,
+                        txn::state_name(last.transaction.state)),
+            "CompleteCommit or CompleteAbort", lasted_text(scene.moment, last.at.time, bound),
+            steps_before(id, last.at)});
+  }
+
+  // The coordinator's last records up to that event.
+  static Origin steps_before(const Id& id, const EventAt& until) {
+    constexpr std::size_t kStepsTold = 4;
+    std::vector<Cause> causes;
+    for (auto step = id.second.rbegin(); step != id.second.rend() && causes.size() < kStepsTold;
+         ++step) {
+      if (step->at.event > until.event) continue;
+      causes.push_back({step->at.event, step->at.time, step->at.node,
+                        fmt::format("the coordinator stored {} in producer epoch {}",
+                                    txn::state_name(step->transaction.state),
+                                    step->transaction.producer.epoch.value())});
+    }
+    std::reverse(causes.begin(), causes.end());
+    return {std::move(causes)};
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_transactions_end() { return std::make_unique<TransactionsEnd>(); }
+
+}  // namespace logarium::checkers

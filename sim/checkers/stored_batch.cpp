@@ -1,0 +1,64 @@
+#include "sim/checkers/stored_batch.hpp"
+
+#include "engine/log/paths.hpp"
+#include "engine/replica/manager.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+// The first sound batch at or above `base`.
+std::optional<protocol::Batch> batch_from(const world::FileSystem& files, const log::Log& log,
+                                          Offset base) {
+  if (const log::Tail& tail = log.tail(); base >= tail.start()) {
+    const std::size_t at = tail.find(base);
+    return at < tail.entries().size() ? std::optional(tail.entries()[at].batch) : std::nullopt;
+  }
+  const log::Segment& segment = log.segments()[log.segments().find(base)];
+  const auto inode =
+      files.find(log::file_path(log.identity().directory, segment.base, log::kLogSuffix));
+  if (inode == world::FileSystem::kNone) return std::nullopt;
+  const world::File& file = files.file(inode);
+  constexpr auto kHeader = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
+  for (std::int64_t at = segment.position_before(base); at + kHeader <= file.size();) {
+    const auto head = protocol::parse_batch_header(file.read(at, kHeader).view());
+    if (!head) break;
+    const auto size = static_cast<std::int64_t>(head.value().batch_bytes);
+    if (head.value().header.base_offset >= base && at + size <= file.size()) {
+      const protocol::Batch batch(head.value().header, file.read(at + kHeader, size - kHeader));
+      return batch.crc_matches() ? std::optional(batch) : std::nullopt;
+    }
+    at += size;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+const log::Log* log_of(const world::World& world, NodeIndex node, PartitionRef ref) {
+  const server::ServerNode* server = server_at(world, node);
+  const replica::Manager* manager = server == nullptr ? nullptr : server->replicas();
+  const replica::Partition* partition = manager == nullptr ? nullptr : manager->find(ref);
+  return partition == nullptr ? nullptr : &partition->log();
+}
+
+std::optional<protocol::Batch> stored_batch(const world::World& world,
+                                            const PartitionState& partition,
+                                            const LogEntry& entry) {
+  for (const ReplicaState& replica : partition.states) {
+    if (!replica.open || replica.log_end < entry.next) continue;
+    const log::Log* log = log_of(world, replica.node, partition.ref);
+    if (log == nullptr || !log->ready()) continue;
+    auto batch = batch_from(world.files(replica.node), *log, entry.base);
+    if (batch && batch->base_offset == entry.base &&
+        batch->partition_leader_epoch == entry.leader_epoch && batch->content() == entry.content) {
+      return batch;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace logarium::checkers

@@ -1,0 +1,23 @@
+#pragma once
+// The logs of running brokers, and the batches on their simulated disks.
+
+#include <optional>
+
+#include "engine/protocol/batch.hpp"
+#include "sim/checkers/cluster_state.hpp"
+
+namespace logarium::log {
+class Log;
+}
+
+namespace logarium::checkers {
+
+// Null when the node does not run or has no such replica.
+[[nodiscard]] const log::Log* log_of(const world::World& world, NodeIndex node, PartitionRef ref);
+
+// The batch that an entry of the ghost stands for; empty when no running replica has it whole.
+[[nodiscard]] std::optional<protocol::Batch> stored_batch(const world::World& world,
+                                                          const PartitionState& partition,
+                                                          const LogEntry& entry);
+
+}  // namespace logarium::checkers

@@ -1,0 +1,152 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "sim/checkers/properties.hpp"
+#include "sim/checkers/transaction_view.hpp"
+#include "sim/workload/application.hpp"
+#include "sim/workload/balance.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+using note::TransactionOutcome;
+
+// Properties T1 to T3, by what applications meant and what the logs hold: one outcome for all
+// records of a transaction, one transaction before each marker, and balances that add up.
+class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
+ public:
+  [[nodiscard]] Property property() const override { return kOneOutcome; }
+  void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
+              Findings& findings) override {
+    if (!state.transactions().active() || !state.transactions().whole()) return;
+    const std::vector<SeenTransaction> all = seen_transactions(state, world);
+    for (const SeenTransaction& one : all) check_outcome(one, moment, findings);
+    check_brackets(all, findings);
+    check_sums(all, findings);
+    check_audits(world, moment, findings);
+  }
+
+ private:
+  using Piece = SeenTransaction::Piece;
+
+  void check_outcome(const SeenTransaction& one, const Moment& moment, Findings& findings) const {
+    const Piece* committed = one.piece(TransactionOutcome::kCommitted);
+    const Piece* aborted = one.piece(TransactionOutcome::kAborted);
+    const bool acknowledged = one.op->learned == TransactionOutcome::kCommitted;
+    const bool wanted = one.op->asked == workload::TransactionOp::Asked::kCommit &&
+                        one.op->learned != TransactionOutcome::kAborted;
+    const auto where = [](const Piece* piece) { return name_of(piece->partition->ref); };
+    std::int64_t stored = 0;
+    for (const Piece& piece : one.pieces) stored += piece.stored->batch.record_count;
+    if (committed != nullptr && aborted != nullptr) {
+      const Piece* last =
+          committed->bracket->ended.event > aborted->bracket->ended.event ? committed : aborted;
+      report(findings, last->bracket->ended,
+             {one.text() + " is torn", "one outcome for all its records",
+              fmt::format("committed in {}, aborted in {}", where(committed), where(aborted)),
+              one.origin()});
+    } else if (aborted != nullptr && acknowledged) {
+      report(findings, aborted->bracket->ended,
+             {one.text() + " is aborted, and its producer was told that it committed",
+              "a commit marker", "an abort marker in " + where(aborted), one.origin()});
+    } else if (committed != nullptr && !wanted) {
+      report(findings, committed->bracket->ended,
+             {one.text() + " is committed, and its producer had aborted it or not ended it",
+              "an abort marker", "a commit marker in " + where(committed), one.origin()});
+    } else if ((committed != nullptr || acknowledged) && stored < one.op->records &&
+               moment.quiescent) {
+      report(findings,
+             committed != nullptr ? committed->bracket->ended : moment_of(moment, one.node),
+             {one.text() + " is committed without all its records",
+              fmt::format("{} records", one.op->records), fmt::format("{} in the logs", stored),
+              one.origin()});
+    }
+  }
+
+  static void check_brackets(const std::vector<SeenTransaction>& all, Findings& findings) {
+    std::map<std::pair<PartitionRef, Offset>, const SeenTransaction*> owners;
+    for (const SeenTransaction& one : all) {
+      for (const Piece& piece : one.pieces) {
+        const SeenTransaction* other =
+            std::exchange(owners[{piece.partition->ref, piece.bracket->first}], &one);
+        if (other == nullptr || other == &one) continue;
+        tell(kWithinTransaction, piece.stored->committed, findings,
+             {fmt::format("records of {} became part of another transaction in {}", other->text(),
+                          name_of(piece.partition->ref)),
+              "a marker between the records of two transactions",
+              "one marker decides about it and about " + one.text(), other->origin()});
+      }
+    }
+  }
+
+  // The balances of one owner, as a read_committed reader of all partitions has them.
+  struct Books {
+    std::map<std::int32_t, std::int64_t> balances;
+    std::int64_t surplus = 0;
+    bool told = false;
+    void enter(const protocol::Batch& batch, std::int64_t opening) {
+      protocol::RecordReader reader(batch);
+      protocol::RecordView record;
+      while (reader.next(record)) {
+        const auto balance = workload::balance_of(record);
+        if (!balance) continue;
+        std::int64_t& amount = balances.try_emplace(balance->account, opening).first->second;
+        surplus += balance->amount - std::exchange(amount, balance->amount);
+      }
+    }
+  };
+  static void check_sums(const std::vector<SeenTransaction>& all, Findings& findings) {
+    std::multimap<std::uint64_t, std::pair<const SeenTransaction*, const Piece*>> in_order;
+    for (const SeenTransaction& one : all) {
+      const Piece* piece = one.piece(TransactionOutcome::kCommitted);
+      if (piece != nullptr && one.history->accounts())
+        in_order.emplace(piece->stored->written, std::pair(&one, piece));
+    }
+    std::map<std::string, Books> owners;
+    for (const auto& [event, found] : in_order) {
+      const SeenTransaction& one = *found.first;
+      const workload::Accounts& accounts = *one.history->accounts();
+      Books& books = owners[one.history->transactional_id()];
+      for (const Piece& piece : one.pieces) {
+        // A marker that is still on its way will say commit, too.
+        if (piece.bracket->outcome != TransactionOutcome::kAborted)
+          books.enter(piece.stored->batch, accounts.opening);
+      }
+      if (books.surplus == 0 || std::exchange(books.told, true)) continue;
+      tell(kReadCommitted, found.second->bracket->ended, findings,
+           {"the committed balances do not add up after " + one.text(),
+            fmt::format("a sum of {}", accounts.sum()),
+            fmt::format("{}", accounts.sum() + books.surplus), one.origin()});
+    }
+  }
+
+  static void check_audits(const world::World& world, const Moment& moment, Findings& findings) {
+    for (std::uint32_t i = 0; i < world.size(); ++i) {
+      const workload::Application* application = world.application(NodeIndex(i));
+      const auto* history = application == nullptr ? nullptr : application->transaction_history();
+      if (history == nullptr || !history->accounts()) continue;
+      for (const workload::Audit& audit : history->audits()) {
+        if (audit.sum == history->accounts()->sum()) continue;
+        tell(
+            kReadCommitted, moment_of(moment, NodeIndex(i)), findings,
+            {fmt::format("{} read balances with read_committed that do not add up",
+                         world.name(NodeIndex(i))),
+             fmt::format("a sum of {}", history->accounts()->sum()), fmt::format("{}", audit.sum)});
+        break;
+      }
+    }
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_transaction_outcomes() {
+  return std::make_unique<TransactionOutcomes>();
+}
+
+}  // namespace logarium::checkers

@@ -1,0 +1,144 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "engine/log/log.hpp"
+#include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+using note::TransactionOutcome;
+
+// What read_committed consumers are given: nothing aborted (T2) and nothing beyond an undecided
+// transaction (R13). And what each replica would give them: its last stable offset (R9) and its
+// aborted transactions (R19) are those of the ledger.
+class ReadCommitted final : public CheckerOf<ReadCommitted> {
+ public:
+  [[nodiscard]] Property property() const override { return kReadCommitted; }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::Delivered, note::TransactionEnded>();
+  }
+  void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
+               Findings& findings) override {
+    if (const auto* ended = std::get_if<note::TransactionEnded>(&note)) {
+      Offset& last = markers_[{ended->partition, ended->producer}];
+      last = std::max(last, ended->marker);
+      return;
+    }
+    const TransactionLedger& ledger = state.transactions();
+    if (!ledger.reads_committed(at.node) || !ledger.whole()) return;
+    const Read read{std::get<note::Delivered>(note), at};
+    const PartitionState* partition = state.find(read.note.partition);
+    if (partition == nullptr) return;
+    check_decided(ledger.of(*partition), read, findings);
+    if (!judge(state, read, findings)) early_.push_back(read);
+  }
+  void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
+              Findings& findings) override {
+    const TransactionLedger& ledger = state.transactions();
+    if (!ledger.active() || !ledger.whole()) return;
+    for (const Read& read : early_) judge(state, read, findings);
+    for (const PartitionState& partition : state.partitions()) {
+      if (ledger.of(partition).brackets.empty()) continue;
+      for (const ReplicaState& replica : partition.states) {
+        const log::Log* log = log_of(world, replica.node, partition.ref);
+        const bool level = log != nullptr && log->ready() &&
+                           log->pending_end() == partition.ghost_end &&
+                           log->high_watermark() == partition.ghost_end;
+        if (!level || state.node(replica.node).rotten) continue;
+        const Case c{ledger,  partition, *log, replica.id, moment_of(moment, replica.node),
+                     findings};
+        check_stable_offset(c);
+        check_aborted(c);
+      }
+    }
+  }
+
+ private:
+  struct Read {
+    note::Delivered note;
+    ClusterState::At at;
+  };
+  struct Case {
+    const TransactionLedger& ledger;
+    const PartitionState& partition;
+    const log::Log& log;
+    NodeId replica;
+    ClusterState::At at;
+    Findings& findings;
+  };
+
+  // A marker in any log shows that the coordinator has stored its decision.
+  void check_decided(const PartitionLedger& ledger, const Read& read, Findings& findings) const {
+    for (const auto& [producer, index] : ledger.open) {
+      const Offset first = ledger.brackets[index].first;
+      const auto marker = markers_.find({read.note.partition, producer});
+      if (first >= read.note.next || (marker != markers_.end() && marker->second > first)) continue;
+      tell(kReadConsistency, read.at, findings,
+           {fmt::format("a read_committed consumer read offset {} of {}, which was not stable yet",
+                        read.note.next.value() - 1, name_of(read.note.partition)),
+            "records below the last stable offset only",
+            fmt::format("the transaction of producer {} is open from offset {}", producer.value(),
+                        first.value())});
+      return;
+    }
+  }
+  // False while the outcome is not known.
+  bool judge(const ClusterState& state, const Read& read, Findings& findings) const {
+    const PartitionState& partition = *state.find(read.note.partition);
+    const TransactionOutcome outcome = state.transactions().outcome_at(partition, read.note.base);
+    if (outcome == TransactionOutcome::kAborted) {
+      report(
+          findings, read.at,
+          {fmt::format(
+               "a read_committed consumer read offset {} of {}, whose transaction is aborted",
+               read.note.base.value(), name_of(partition.ref)),
+           "records of committed transactions only", "an aborted record", records_of(partition)});
+    }
+    return outcome != TransactionOutcome::kUnknown && read.note.base < partition.ghost_end;
+  }
+
+  static void check_stable_offset(const Case& c) {
+    const Offset expected = c.ledger.stable_end(c.partition);
+    // A replica that began after an open transaction's records knows nothing of it.
+    if (expected == c.log.last_stable_offset() || expected < c.log.log_start()) return;
+    tell(kBounds, c.at, c.findings,
+         {fmt::format("the last stable offset of {} on {} does not fit its transactions",
+                      name_of(c.partition.ref), name_of(c.replica)),
+          fmt::format("{}", expected.value()),
+          fmt::format("{}", c.log.last_stable_offset().value()), records_of(c.partition)});
+  }
+  static void check_aborted(const Case& c) {
+    const Offset from = std::max(c.log.log_start(), c.partition.compacted_below);
+    std::set<Offset> indexed;
+    for (const auto& one : c.log.segments().aborted(from, c.log.log_end()))
+      indexed.insert(one.marker);
+    for (const Bracket& bracket : c.ledger.of(c.partition).brackets) {
+      const bool aborted = bracket.outcome == TransactionOutcome::kAborted;
+      if (bracket.first < from || !bracket.marker || indexed.contains(*bracket.marker) == aborted)
+        continue;
+      tell(kRecovery, c.at, c.findings,
+           {fmt::format("the index of aborted transactions of {} on {} does not fit its log",
+                        name_of(c.partition.ref), name_of(c.replica)),
+            fmt::format("{} entry for the marker at offset {}", aborted ? "an" : "no",
+                        bracket.marker->value()),
+            aborted ? "none" : "one", records_of(c.partition)});
+      return;
+    }
+  }
+
+  std::map<std::pair<PartitionRef, ProducerId>, Offset> markers_;  // the last one in any log
+  ChunkedVector<Read, 32> early_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_read_committed() { return std::make_unique<ReadCommitted>(); }
+
+}  // namespace logarium::checkers

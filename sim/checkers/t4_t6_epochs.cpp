@@ -1,0 +1,129 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "engine/protocol/control.hpp"
+#include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/coordinator_log.hpp"
+#include "sim/checkers/properties.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+// Properties T4 and T6: who has been replaced writes no more, and the numbers that say so only
+// rise.
+class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
+ public:
+  [[nodiscard]] Property property() const override { return kZombiesFenced; }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::ProducerIdAssigned>();
+  }
+  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    assigned_.push_back({std::get<note::ProducerIdAssigned>(note), at});
+  }
+  void at_end(const ClusterState& state, const world::World&, const Moment&,
+              Findings& findings) override {
+    if (!state.transactions().active() || !state.transactions().whole()) return;
+    const Holders holders = check_holders(findings);
+    check_stored(coordinator_log(state), findings);
+    for (const PartitionState& partition : state.partitions()) {
+      check_batches(partition, state.transactions().of(partition), holders, findings);
+      check_markers(partition, state.transactions().of(partition), findings);
+    }
+  }
+
+ private:
+  // Who got each epoch, and when.
+  using Holders = std::map<std::pair<ProducerId, ProducerEpoch>, EventAt>;
+
+  Holders check_holders(Findings& findings) const {
+    Holders holders;
+    for (const auto& [got, at] : assigned_) {
+      if (holders.try_emplace({got.id, got.epoch}, at).first->second.node == at.node) continue;
+      tell(kRisingEpochs, at, findings,
+           {fmt::format("two clients are producer {} in epoch {}", got.id.value(),
+                        got.epoch.value()),
+            "an id and epoch of its own for each", "the same"});
+    }
+    return holders;
+  }
+
+  static void check_stored(const CoordinatorLog& log, Findings& findings) {
+    std::set<ProducerId> used;
+    for (const auto& [id, records] : log) {
+      const txn::Producer* before = nullptr;
+      for (const StoredTransaction& record : records) {
+        const txn::Producer& now = record.transaction.producer;
+        const bool same = before != nullptr && before->id == now.id;
+        const int step = same ? now.epoch.value() - before->epoch.value() : 0;
+        if (!same && !used.insert(now.id).second) {
+          tell(kRisingEpochs, record.at, findings,
+               {fmt::format("\"{}\" got a producer id that was in use before", id), "a new one",
+                fmt::format("{}", now.id.value())});
+        } else if (step < 0 || step > 1) {
+          tell(
+              kRisingEpochs, record.at, findings,
+              {fmt::format("the producer epoch of \"{}\" {}", id, step < 0 ? "went back" : "leapt"),
+               fmt::format("{} or the next one", now.epoch.value() - step),
+               fmt::format("{}", now.epoch.value()), causes_in(*record.home)});
+        }
+        before = &now;
+      }
+    }
+  }
+
+  void check_batches(const PartitionState& partition, const PartitionLedger& ledger,
+                     const Holders& holders, Findings& findings) const {
+    std::map<ProducerId, ProducerEpoch> newest;
+    for (const LedgerBatch& stored : ledger.batches) {
+      const protocol::Batch& batch = stored.batch;
+      if (!batch.is_transactional()) continue;
+      ProducerEpoch known = newest[batch.producer_id] =
+          std::max(newest[batch.producer_id], batch.producer_epoch);
+      // A partition may not know of the new epoch yet; then the batch is aborted.
+      if (!batch.is_control() &&
+          ledger.brackets[stored.bracket].outcome == note::TransactionOutcome::kCommitted) {
+        const auto next = holders.upper_bound({batch.producer_id, batch.producer_epoch});
+        if (next != holders.end() && next->first.first == batch.producer_id &&
+            next->second.event < stored.written)
+          known = next->first.second;
+      }
+      if (known == batch.producer_epoch) continue;
+      report(findings, stored.committed,
+             {fmt::format("producer {} wrote to {} at offset {} after it was fenced",
+                          batch.producer_id.value(), name_of(partition.ref),
+                          batch.base_offset.value()),
+              fmt::format("epoch {} or a later one", known.value()),
+              fmt::format("epoch {}", batch.producer_epoch.value())});
+    }
+  }
+
+  static void check_markers(const PartitionState& partition, const PartitionLedger& ledger,
+                            Findings& findings) {
+    std::map<ProducerId, std::int32_t> newest;
+    for (const LedgerBatch& stored : ledger.batches) {
+      const auto marker = protocol::marker_of(stored.batch);
+      if (!marker) continue;
+      const std::int32_t before =
+          std::exchange(newest[stored.batch.producer_id], marker->coordinator_epoch);
+      if (before <= marker->coordinator_epoch) continue;
+      tell(kRisingEpochs, stored.committed, findings,
+           {fmt::format("a deposed coordinator wrote the marker at offset {} of {}",
+                        stored.batch.base_offset.value(), name_of(partition.ref)),
+            fmt::format("coordinator epoch {} or a later one", before),
+            fmt::format("{}", marker->coordinator_epoch)});
+    }
+  }
+
+  ChunkedVector<std::pair<note::ProducerIdAssigned, EventAt>, 32> assigned_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_producer_epochs() { return std::make_unique<ProducerEpochs>(); }
+
+}  // namespace logarium::checkers

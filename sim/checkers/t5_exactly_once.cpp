@@ -1,0 +1,119 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "sim/checkers/properties.hpp"
+#include "sim/checkers/transaction_view.hpp"
+#include "sim/workload/application.hpp"
+#include "sim/workload/copy_history.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+using note::TransactionOutcome;
+
+// Property T5. The inputs of a group's committed transactions follow each other without gap or
+// overlap, and no member is sent to where only an aborted transaction had got. That each
+// transaction has all its outputs, once, T1 and R15 say.
+class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
+ public:
+  [[nodiscard]] Property property() const override { return kExactlyOnce; }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::PositionFromCommit>();
+  }
+  void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    if (state.transactions().active())
+      positions_.push_back({std::get<note::PositionFromCommit>(note), at});
+  }
+  void at_end(const ClusterState& state, const world::World& world, const Moment&,
+              Findings& findings) override {
+    if (!state.transactions().active() || !state.transactions().whole()) return;
+    const std::vector<SeenTransaction> all = seen_transactions(state, world);
+    std::map<std::pair<GroupRef, PartitionRef>, Inputs> groups;
+    for (const SeenTransaction& one : all) {
+      const workload::CopyHistory* copies = world.application(one.node)->copy_history();
+      if (copies == nullptr) continue;
+      for (const workload::InputRange& range : one.op->inputs)
+        groups[{group_ref(copies->group), range.partition}].add(one, range);
+    }
+    for (const auto& [position, at] : positions_) {
+      const auto inputs = groups.find({position.group, position.partition});
+      if (inputs == groups.end()) continue;
+      const auto end = inputs->second.ends.find(position.offset);
+      if (end == inputs->second.ends.end() || end->second == nullptr) continue;
+      report(findings, at,
+             {fmt::format("a member was told an offset of {} that {} stored and did not commit",
+                          name_of(position.partition), end->second->text()),
+              "offsets of committed transactions only",
+              fmt::format("offset {}", position.offset.value()), end->second->origin()});
+    }
+    for (const auto& [key, inputs] : groups) {
+      const PartitionState* partition = state.find(key.second);
+      if (partition != nullptr && partition->cuts.empty())
+        check(state, *partition, inputs, findings);
+    }
+  }
+
+ private:
+  struct Inputs {
+    Offset first{INT64_MAX};  // of any transaction
+    // Of those that committed or may yet, by where their inputs begin.
+    std::multimap<Offset, std::pair<Offset, const SeenTransaction*>> kept;
+    std::map<Offset, const SeenTransaction*> ends;  // null unless all that end there are aborted
+
+    void add(const SeenTransaction& one, const workload::InputRange& range) {
+      first = std::min(first, range.from);
+      const bool undecided =
+          one.op->asked == workload::TransactionOp::Asked::kCommit &&
+          (one.op->records == 0 || one.piece(TransactionOutcome::kUnknown) != nullptr);
+      if (undecided || one.piece(TransactionOutcome::kCommitted) != nullptr) {
+        kept.emplace(range.from, std::pair(range.next, &one));
+        ends[range.next] = nullptr;
+      } else {
+        ends.try_emplace(range.next, &one);
+      }
+    }
+  };
+
+  void check(const ClusterState& state, const PartitionState& partition, const Inputs& inputs,
+             Findings& findings) const {
+    // What retention or compaction took, nobody had to process.
+    Offset covered = std::max({inputs.first, partition.ghost_start, partition.compacted_below});
+    Offset committed(0);
+    for (const auto& [from, rest] : inputs.kept) {
+      const auto& [next, one] = rest;
+      const Offset missed = state.transactions().next_visible(partition, covered);
+      covered = std::max(covered, next);
+      const SeenTransaction::Piece* piece = one->piece(TransactionOutcome::kCommitted);
+      if (piece == nullptr) continue;
+      if (from < committed || missed < from) {
+        const bool twice = from < committed;
+        report(findings, piece->bracket->ended,
+               {fmt::format("{} {} of {}", one->text(),
+                            twice ? "committed a second output for records"
+                                  : "committed past unprocessed records",
+                            name_of(partition.ref)),
+                "one committed output for each input",
+                fmt::format("{} for offsets {} to {}", twice ? "two" : "none",
+                            (twice ? from : missed).value(),
+                            (twice ? std::min(next, committed) : from).value() - 1),
+                one->origin()});
+        return;
+      }
+      committed = next;
+    }
+  }
+
+  ChunkedVector<std::pair<note::PositionFromCommit, EventAt>, 32> positions_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_exactly_once() { return std::make_unique<ExactlyOnce>(); }
+
+}  // namespace logarium::checkers

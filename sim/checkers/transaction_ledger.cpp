@@ -1,0 +1,168 @@
+#include "sim/checkers/transaction_ledger.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/client/client_node.hpp"
+#include "engine/log/prefix_length.hpp"
+#include "engine/protocol/control.hpp"
+#include "sim/checkers/stored_batch.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::checkers {
+
+using note::TransactionOutcome;
+
+namespace {
+
+void enter(PartitionLedger& ledger, LedgerBatch entry) {
+  const protocol::Batch& batch = entry.batch;
+  if (const auto marker = protocol::marker_of(batch)) {
+    if (const auto open = ledger.open.extract(batch.producer_id)) {
+      Bracket bracket = ledger.brackets[open.mapped()];
+      bracket.marker = batch.base_offset;
+      bracket.outcome =
+          marker->commits() ? TransactionOutcome::kCommitted : TransactionOutcome::kAborted;
+      bracket.ended = entry.committed;
+      ledger.brackets.replace(open.mapped(), bracket);
+    }
+  } else if (batch.is_transactional()) {
+    const auto [open, fresh] = ledger.open.try_emplace(batch.producer_id, ledger.brackets.size());
+    if (fresh) ledger.brackets.push_back({batch.producer_id, batch.base_offset, entry.committed});
+    entry.bracket = open->second;
+  }
+  ledger.batches.push_back(std::move(entry));
+}
+
+}  // namespace
+
+// ---- following the ghosts -----------------------------------------------------------------------
+
+void TransactionLedger::take(const ClusterState& state, const world::World& world,
+                             const EventAt& at, const Note& note) {
+  if (!active()) {
+    state_topic_ = std::get<note::TransactionCoordinatorLoaded>(note).partition.topic;
+    for (const PartitionState& partition : state.partitions()) {
+      edit(partition).read = partition.ghost.size();
+      edit(partition).cuts = partition.cuts.size();
+    }
+    for (std::uint32_t i = 0; i < world.size(); ++i) hear_of_reader(world, NodeIndex(i));
+  } else if (const auto* moved = std::get_if<note::HighWatermarkMoved>(&note)) {
+    follow(*state.find(moved->partition), world, at);
+  } else if (const auto* leads = std::get_if<note::BecameLeader>(&note)) {
+    follow(*state.find(leads->partition), world, at);
+  } else if (const auto* elected = std::get_if<note::PartitionCommitted>(&note)) {
+    follow(*state.find(elected->partition), world, at);
+  } else if (std::holds_alternative<note::PositionReset>(note) ||
+             std::holds_alternative<note::Delivered>(note)) {
+    hear_of_reader(world, at.node);
+  } else if (std::holds_alternative<note::TopicDeleted>(note)) {
+    for (const PartitionState& partition : state.partitions()) {
+      if (!partition.deleted || of(partition).batches.empty()) continue;
+      whole_ = false;
+      edit(partition).open.clear();
+    }
+  }
+}
+
+void TransactionLedger::hear_of_reader(const world::World& world, NodeIndex node) {
+  if (readers_.contains(node)) return;
+  const auto* client = dynamic_cast<const client::ClientNode*>(world.node(node));
+  if (client == nullptr || client->setup() == nullptr) return;
+  readers_.insert(node);
+  const auto* config = std::get_if<ConsumerConfig>(&client->setup()->config);
+  if (config != nullptr && config->isolation_level == "read_committed")
+    committed_readers_.insert(node);
+}
+
+PartitionLedger& TransactionLedger::edit(const PartitionState& partition) {
+  if (partitions_.size() <= partition.index) partitions_.resize(partition.index + 1);
+  return partitions_[partition.index];
+}
+
+void TransactionLedger::follow(const PartitionState& partition, const world::World& world,
+                               const EventAt& at) {
+  if (partition.ref == kMetadataPartition) return;
+  follow_cuts(partition);
+  PartitionLedger& ledger = edit(partition);
+  for (; ledger.read < partition.ghost.size(); ++ledger.read) {
+    const LogEntry& entry = partition.ghost[ledger.read];
+    std::optional<protocol::Batch> batch = stored_batch(world, partition, entry);
+    if (!batch) {
+      // Its replicas are down, and the next note brings it; or it is gone before it was seen here.
+      if (entry.next > std::max(partition.compacted_below, partition.ghost_start)) break;
+      whole_ = whole_ && ledger.batches.empty();
+    } else if (batch->is_transactional() || of_coordinators(partition.ref)) {
+      enter(ledger, {std::move(*batch), at, entry.event});
+    }
+  }
+  if (partition.deleted) ledger.open.clear();
+  if ((partition.misread || partition.deleted) && !ledger.batches.empty()) whole_ = false;
+}
+
+// What stays is entered once more: a transaction whose marker is gone is open again.
+void TransactionLedger::follow_cuts(const PartitionState& partition) {
+  PartitionLedger& ledger = edit(partition);
+  for (; ledger.cuts < partition.cuts.size(); ++ledger.cuts) {
+    const Offset anew = partition.cuts[ledger.cuts].anew;
+    ledger.read = std::min(ledger.read, entries_below(partition.ghost, anew));
+    if (ledger.batches.empty()) continue;
+    whole_ = false;
+    ledger.brackets.clear();
+    ledger.open.clear();
+    for (const LedgerBatch& entry : std::exchange(ledger.batches, {})) {
+      if (entry.batch.next_offset() <= anew) enter(ledger, entry);
+    }
+  }
+}
+
+// ---- questions ----------------------------------------------------------------------------------
+
+const LedgerBatch* PartitionLedger::at(Offset offset) const {
+  const std::size_t below = log::prefix_length(
+      batches, [offset](const LedgerBatch& one) { return one.batch.next_offset() <= offset; });
+  return below < batches.size() && batches[below].batch.base_offset <= offset ? &batches[below]
+                                                                              : nullptr;
+}
+
+const PartitionLedger& TransactionLedger::of(const PartitionState& partition) const {
+  static const PartitionLedger kNothing;
+  return partition.index < partitions_.size() ? partitions_[partition.index] : kNothing;
+}
+
+bool TransactionLedger::any_open() const {
+  return std::any_of(partitions_.begin(), partitions_.end(),
+                     [](const PartitionLedger& one) { return !one.open.empty(); });
+}
+
+TransactionOutcome TransactionLedger::outcome_at(const PartitionState& partition,
+                                                 Offset offset) const {
+  const PartitionLedger& ledger = of(partition);
+  const LedgerBatch* found = ledger.at(offset);
+  if (found == nullptr || !found->batch.is_transactional() || found->batch.is_control()) {
+    return TransactionOutcome::kCommitted;
+  }
+  return ledger.brackets[found->bracket].outcome;
+}
+
+Offset TransactionLedger::stable_end(const PartitionState& partition) const {
+  const PartitionLedger& ledger = of(partition);
+  Offset end = partition.ghost_end;
+  for (const auto& [producer, bracket] : ledger.open)
+    end = std::min(end, ledger.brackets[bracket].first);
+  return end;
+}
+
+Offset TransactionLedger::next_visible(const PartitionState& partition, Offset from,
+                                       std::optional<NodeIndex> reader) const {
+  const bool committed_only = !reader || reads_committed(*reader);
+  while (const LedgerBatch* found = of(partition).at(from)) {
+    const bool aborted =
+        committed_only && outcome_at(partition, from) == TransactionOutcome::kAborted;
+    if (!aborted && !found->batch.is_control()) break;
+    from = found->batch.next_offset();
+  }
+  return from;
+}
+
+}  // namespace logarium::checkers

@@ -1,0 +1,107 @@
+#pragma once
+// TransactionLedger: what the ghosts hold of transactions: their batches and markers, and the
+// records of their coordinators. Batches are read from the replicas' logs when they enter a ghost,
+// so the ledger depends on no broker's opinion of what is open or aborted. It costs nothing before
+// a transaction coordinator exists.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "engine/base/chunked.hpp"
+#include "engine/base/note.hpp"
+#include "engine/protocol/batch.hpp"
+#include "sim/world/types.hpp"
+
+namespace logarium::world {
+class World;
+}
+
+namespace logarium::checkers {
+
+class ClusterState;
+struct PartitionState;
+
+// An event of a run.
+struct EventAt {
+  std::uint64_t event = 0;
+  Instant time;
+  world::NodeIndex node;
+};
+
+// A producer's batches in one partition, from the first one after a marker to the next marker.
+struct Bracket {
+  ProducerId producer;
+  Offset first;
+  EventAt began;
+  std::optional<Offset> marker{};
+  note::TransactionOutcome outcome = note::TransactionOutcome::kUnknown;  // while it is open
+  EventAt ended{};
+};
+
+struct LedgerBatch {
+  protocol::Batch batch;
+  EventAt committed;
+  std::uint64_t written = 0;  // event
+  std::size_t bracket = 0;    // of a transaction's records
+};
+
+struct PartitionLedger {
+  // By offset: those of transactions, markers included; of __transaction_state all.
+  ChunkedVector<LedgerBatch, 64> batches;
+  ChunkedVector<Bracket, 64> brackets;
+  std::map<ProducerId, std::size_t> open;  // among the brackets
+  std::size_t read = 0, cuts = 0;          // of the ghost, taken in
+
+  // Null when no batch of the ledger holds the offset. O(log n).
+  [[nodiscard]] const LedgerBatch* at(Offset offset) const;
+};
+
+class TransactionLedger {
+ public:
+  void hear(const ClusterState& state, const world::World& world, const EventAt& at,
+            const Note& note) {
+    if (active() || std::holds_alternative<note::TransactionCoordinatorLoaded>(note))
+      take(state, world, at, note);
+  }
+
+  [[nodiscard]] bool active() const { return state_topic_.has_value(); }
+  [[nodiscard]] bool of_coordinators(PartitionRef partition) const {
+    return state_topic_ == partition.topic;
+  }
+  // False when committed batches of transactions or of their coordinators are gone: no promise
+  // about transactions holds then. Whether they may be gone, R3 and R4 judge.
+  [[nodiscard]] bool whole() const { return whole_; }
+  [[nodiscard]] const PartitionLedger& of(const PartitionState& partition) const;
+  [[nodiscard]] bool any_open() const;
+  [[nodiscard]] bool reads_committed(world::NodeIndex reader) const {
+    return committed_readers_.contains(reader);
+  }
+
+  // Of the transaction that wrote the record there; kCommitted for what is in none.
+  [[nodiscard]] note::TransactionOutcome outcome_at(const PartitionState& partition,
+                                                    Offset offset) const;
+  // The first offset of an open transaction, or the ghost's end.
+  [[nodiscard]] Offset stable_end(const PartitionState& partition) const;
+  // The first offset from `from` on that the reader does not pass over, as it does markers and,
+  // with read_committed, aborted records. Without a reader: with read_committed.
+  [[nodiscard]] Offset next_visible(const PartitionState& partition, Offset from,
+                                    std::optional<world::NodeIndex> reader = {}) const;
+
+ private:
+  void take(const ClusterState& state, const world::World& world, const EventAt& at,
+            const Note& note);
+  void hear_of_reader(const world::World& world, world::NodeIndex node);
+  PartitionLedger& edit(const PartitionState& partition);
+  void follow(const PartitionState& partition, const world::World& world, const EventAt& at);
+  void follow_cuts(const PartitionState& partition);
+
+  std::optional<Uuid> state_topic_;
+  std::vector<PartitionLedger> partitions_;  // by PartitionState::index
+  std::set<world::NodeIndex> readers_, committed_readers_;
+  bool whole_ = true;
+};
+
+}  // namespace logarium::checkers

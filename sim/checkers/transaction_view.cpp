@@ -1,0 +1,88 @@
+#include "sim/checkers/transaction_view.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "sim/workload/application.hpp"
+#include "sim/workload/record_value.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+constexpr std::size_t kPiecesTold = 4;
+
+// A batch holds records of one transaction: any of them tells which.
+std::optional<workload::Uid> first_uid(const protocol::Batch& batch) {
+  if (!batch.is_transactional() || batch.is_control()) return std::nullopt;
+  protocol::RecordReader reader(batch);
+  protocol::RecordView record;
+  return reader.next(record) ? workload::uid_of(record) : std::nullopt;
+}
+
+}  // namespace
+
+const SeenTransaction::Piece* SeenTransaction::piece(note::TransactionOutcome outcome) const {
+  const auto found = std::find_if(pieces.begin(), pieces.end(), [outcome](const Piece& one) {
+    return one.bracket->outcome == outcome;
+  });
+  return found == pieces.end() ? nullptr : &*found;
+}
+
+std::string SeenTransaction::text() const {
+  return fmt::format("transaction {} of \"{}\"", ordinal, history->transactional_id());
+}
+
+Origin SeenTransaction::origin() const {
+  std::vector<Cause> causes;
+  const auto add = [&causes](const EventAt& at, std::string text) {
+    causes.push_back({at.event, at.time, at.node, std::move(text)});
+  };
+  for (std::size_t i = 0; i < std::min(pieces.size(), kPiecesTold); ++i) {
+    const protocol::Batch& batch = pieces[i].stored->batch;
+    const Bracket& bracket = *pieces[i].bracket;
+    const std::string where = name_of(pieces[i].partition->ref);
+    add(pieces[i].stored->committed,
+        fmt::format("producer {} wrote to {} at offset {}, in epoch {}", batch.producer_id.value(),
+                    where, batch.base_offset.value(), batch.producer_epoch.value()));
+    if (!bracket.marker || (i > 0 && pieces[i - 1].bracket == &bracket)) continue;
+    const bool commits = bracket.outcome == note::TransactionOutcome::kCommitted;
+    add(bracket.ended, fmt::format("the marker at offset {} of {} says {}", bracket.marker->value(),
+                                   where, commits ? "commit" : "abort"));
+  }
+  std::stable_sort(causes.begin(), causes.end(),
+                   [](const Cause& a, const Cause& b) { return a.event < b.event; });
+  return {std::move(causes)};
+}
+
+std::vector<SeenTransaction> seen_transactions(const ClusterState& state,
+                                               const world::World& world) {
+  std::vector<SeenTransaction> all;
+  std::map<workload::Uid, std::size_t> by_last_uid;
+  for (std::uint32_t i = 0; i < world.size(); ++i) {
+    const workload::Application* application = world.application(NodeIndex(i));
+    const auto* history = application == nullptr ? nullptr : application->transaction_history();
+    if (history == nullptr) continue;
+    std::size_t ordinal = 0;
+    const auto add = [&](const workload::TransactionOp& op) {
+      if (op.records > 0) by_last_uid[op.first_uid + op.records - 1] = all.size();
+      all.push_back({NodeIndex(i), history, &op, ++ordinal, {}});
+    };
+    for (const workload::TransactionOp& op : history->ended()) add(op);
+    if (history->open()) add(*history->open());
+  }
+  for (const PartitionState& partition : state.partitions()) {
+    const PartitionLedger& ledger = state.transactions().of(partition);
+    for (const LedgerBatch& stored : ledger.batches) {
+      const auto uid = first_uid(stored.batch);
+      const auto at = uid ? by_last_uid.lower_bound(*uid) : by_last_uid.end();
+      if (at == by_last_uid.end() || all[at->second].op->first_uid > *uid) continue;
+      all[at->second].pieces.push_back({&partition, &stored, &ledger.brackets[stored.bracket]});
+    }
+  }
+  return all;
+}
+
+}  // namespace logarium::checkers

@@ -1,0 +1,37 @@
+#pragma once
+// The transactions that applications made, each with what the logs hold of it. Built at the end of
+// a run, O(history); it points into the run.
+
+#include <string>
+#include <vector>
+
+#include "sim/checkers/base_checker.hpp"
+#include "sim/workload/transaction_history.hpp"
+
+namespace logarium::checkers {
+
+struct SeenTransaction {
+  struct Piece {
+    const PartitionState* partition = nullptr;
+    const LedgerBatch* stored = nullptr;
+    const Bracket* bracket = nullptr;
+  };
+  NodeIndex node;
+  const workload::TransactionHistory* history = nullptr;
+  const workload::TransactionOp* op = nullptr;
+  std::size_t ordinal = 0;    // among those of its application, from 1
+  std::vector<Piece> pieces;  // per partition by offset
+
+  // The first piece with that outcome; null when there is none.
+  [[nodiscard]] const Piece* piece(note::TransactionOutcome outcome) const;
+  // "transaction 17 of \"bank\"".
+  [[nodiscard]] std::string text() const;
+  // Its batches and their markers, oldest first.
+  [[nodiscard]] Origin origin() const;
+};
+
+// By application, in the order in which each made them.
+[[nodiscard]] std::vector<SeenTransaction> seen_transactions(const ClusterState& state,
+                                                             const world::World& world);
+
+}  // namespace logarium::checkers
