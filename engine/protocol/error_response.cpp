@@ -351,10 +351,6 @@ MessageRef refuse(const AddPartitionsToTxnRequest& request, const Why& why) {
     return response;
   }
   response->error_code = why.code;
-  for (const auto& transaction : request.transactions) {
-    response->results_by_transaction.push_back(
-        {transaction.transactional_id, refuse_topics(transaction.topics, why.code)});
-  }
   return response;
 }
 

@@ -30,6 +30,8 @@ def default_of(field):
     if "default" not in field:
         return None
     text = "null" if field["default"] is None else str(field["default"])
+    if isinstance(field["default"], bool):
+        return text.lower()
     if text == "":
         return None
     return str(int(text, 0)) if text[0] in "-0123456789" else text

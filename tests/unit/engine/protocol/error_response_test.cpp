@@ -36,7 +36,8 @@ class Places final : public FieldVisitor {
   std::int64_t throttle_ms = 0;
 
   void number(const FieldInfo& field, std::int64_t& value) override {
-    if (field.name == "ErrorCode") codes[place()].push_back(value);
+    if (field.name == "ErrorCode" || field.name == "PartitionErrorCode")
+      codes[place()].push_back(value);
     if (field.name == "ThrottleTimeMs") throttle_ms = value;
   }
   void text(const FieldInfo&, std::string&) override {}
@@ -75,67 +76,74 @@ struct Expected {
 };
 using Rows = std::vector<Expected>;  // the last one whose `from` has come counts
 
+const Rows kTop = {{0, true, "", ""}};
 // AbstractRequest.getErrorResponse of Kafka 4's request classes.
-const std::map<ApiKey, Rows>& expectations() {
-  static const Rows kTop = {{0, true, "", ""}};
-  static const std::map<ApiKey, Rows> kAll = {
-      {ApiKey::kProduce, {{0, false, "Responses/PartitionResponses", "TopicData/PartitionData"}}},
-      {ApiKey::kFetch,
-       {{0, false, "Responses/Partitions", "Topics/Partitions"},
-        {7, true, "Responses/Partitions", "Topics/Partitions"},
-        {13, true, "", ""}}},
-      {ApiKey::kListOffsets, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
-      {ApiKey::kMetadata, {{0, false, "Topics", "Topics"}, {13, true, "Topics", "Topics"}}},
-      {ApiKey::kOffsetCommit, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
-      {ApiKey::kOffsetFetch,
-       {{0, false, "Topics/Partitions", "Topics/PartitionIndexes"},
-        {2, true, "", ""},
-        {8, false, "Groups", "Groups"}}},
-      {ApiKey::kFindCoordinator,
-       {{0, true, "", ""}, {4, false, "Coordinators", "CoordinatorKeys"}}},
-      {ApiKey::kJoinGroup, kTop},
-      {ApiKey::kHeartbeat, kTop},
-      {ApiKey::kLeaveGroup, kTop},
-      {ApiKey::kSyncGroup, kTop},
-      {ApiKey::kDescribeGroups, {{0, false, "Groups", "Groups"}}},
-      {ApiKey::kListGroups, kTop},
-      {ApiKey::kApiVersions, kTop},
-      {ApiKey::kCreateTopics, {{0, false, "Topics", "Topics"}}},
-      {ApiKey::kDeleteTopics,
-       {{0, false, "Responses", "TopicNames"}, {6, false, "Responses", "Topics"}}},
-      {ApiKey::kDeleteRecords, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
-      {ApiKey::kInitProducerId, kTop},
-      {ApiKey::kOffsetForLeaderEpoch, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
-      {ApiKey::kDescribeConfigs, {{0, false, "Results", "Resources"}}},
-      {ApiKey::kCreatePartitions, {{0, false, "Results", "Topics"}}},
-      {ApiKey::kDeleteGroups, {{0, false, "Results", "GroupsNames"}}},
-      {ApiKey::kElectLeaders,
-       {{0, false, "ReplicaElectionResults/PartitionResult", "TopicPartitions/Partitions"},
-        {1, true, "ReplicaElectionResults/PartitionResult", "TopicPartitions/Partitions"}}},
-      {ApiKey::kIncrementalAlterConfigs, {{0, false, "Responses", "Resources"}}},
-      {ApiKey::kAlterPartitionReassignments,
-       {{0, true, "Responses/Partitions", "Topics/Partitions"}}},
-      {ApiKey::kListPartitionReassignments, kTop},
-      {ApiKey::kOffsetDelete, kTop},
-      {ApiKey::kVote, kTop},
-      {ApiKey::kBeginQuorumEpoch, kTop},
-      {ApiKey::kEndQuorumEpoch, kTop},
-      {ApiKey::kDescribeQuorum, kTop},
-      {ApiKey::kAlterPartition, kTop},
-      {ApiKey::kFetchSnapshot, kTop},
-      {ApiKey::kDescribeCluster, kTop},
-      {ApiKey::kBrokerRegistration, kTop},
-      {ApiKey::kBrokerHeartbeat, kTop},
-      {ApiKey::kUnregisterBroker, kTop},
-      {ApiKey::kAllocateProducerIds, kTop},
-      {ApiKey::kConsumerGroupHeartbeat, kTop},
-      {ApiKey::kConsumerGroupDescribe, {{0, false, "Groups", "GroupIds"}}},
-      {ApiKey::kControllerRegistration, kTop},
-      {ApiKey::kAssignReplicasToDirs, kTop},
-      {ApiKey::kDescribeTopicPartitions, {{0, false, "Topics", "Topics"}}},
-  };
-  return kAll;
-}
+const std::map<ApiKey, Rows> kExpectations = {
+    {ApiKey::kProduce, {{0, false, "Responses/PartitionResponses", "TopicData/PartitionData"}}},
+    {ApiKey::kFetch,
+     {{0, false, "Responses/Partitions", "Topics/Partitions"},
+      {7, true, "Responses/Partitions", "Topics/Partitions"},
+      {13, true, "", ""}}},
+    {ApiKey::kListOffsets, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
+    {ApiKey::kMetadata, {{0, false, "Topics", "Topics"}, {13, true, "Topics", "Topics"}}},
+    {ApiKey::kOffsetCommit, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
+    {ApiKey::kOffsetFetch,
+     {{0, false, "Topics/Partitions", "Topics/PartitionIndexes"},
+      {2, true, "", ""},
+      {8, false, "Groups", "Groups"}}},
+    {ApiKey::kFindCoordinator, {{0, true, "", ""}, {4, false, "Coordinators", "CoordinatorKeys"}}},
+    {ApiKey::kJoinGroup, kTop},
+    {ApiKey::kHeartbeat, kTop},
+    {ApiKey::kLeaveGroup, kTop},
+    {ApiKey::kSyncGroup, kTop},
+    {ApiKey::kDescribeGroups, {{0, false, "Groups", "Groups"}}},
+    {ApiKey::kListGroups, kTop},
+    {ApiKey::kApiVersions, kTop},
+    {ApiKey::kCreateTopics, {{0, false, "Topics", "Topics"}}},
+    {ApiKey::kDeleteTopics,
+     {{0, false, "Responses", "TopicNames"}, {6, false, "Responses", "Topics"}}},
+    {ApiKey::kDeleteRecords, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
+    {ApiKey::kInitProducerId, kTop},
+    {ApiKey::kOffsetForLeaderEpoch, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
+    {ApiKey::kAddPartitionsToTxn,
+     {{0, false, "ResultsByTopicV3AndBelow/ResultsByPartition", "V3AndBelowTopics/Partitions"},
+      {4, true, "", ""}}},
+    {ApiKey::kAddOffsetsToTxn, kTop},
+    {ApiKey::kEndTxn, kTop},
+    {ApiKey::kWriteTxnMarkers,
+     {{0, false, "Markers/Topics/Partitions", "Markers/Topics/PartitionIndexes"}}},
+    {ApiKey::kTxnOffsetCommit, {{0, false, "Topics/Partitions", "Topics/Partitions"}}},
+    {ApiKey::kDescribeProducers, {{0, false, "Topics/Partitions", "Topics/PartitionIndexes"}}},
+    {ApiKey::kDescribeTransactions, {{0, false, "TransactionStates", "TransactionalIds"}}},
+    {ApiKey::kListTransactions, kTop},
+    {ApiKey::kDescribeConfigs, {{0, false, "Results", "Resources"}}},
+    {ApiKey::kCreatePartitions, {{0, false, "Results", "Topics"}}},
+    {ApiKey::kDeleteGroups, {{0, false, "Results", "GroupsNames"}}},
+    {ApiKey::kElectLeaders,
+     {{0, false, "ReplicaElectionResults/PartitionResult", "TopicPartitions/Partitions"},
+      {1, true, "ReplicaElectionResults/PartitionResult", "TopicPartitions/Partitions"}}},
+    {ApiKey::kIncrementalAlterConfigs, {{0, false, "Responses", "Resources"}}},
+    {ApiKey::kAlterPartitionReassignments,
+     {{0, true, "Responses/Partitions", "Topics/Partitions"}}},
+    {ApiKey::kListPartitionReassignments, kTop},
+    {ApiKey::kOffsetDelete, kTop},
+    {ApiKey::kVote, kTop},
+    {ApiKey::kBeginQuorumEpoch, kTop},
+    {ApiKey::kEndQuorumEpoch, kTop},
+    {ApiKey::kDescribeQuorum, kTop},
+    {ApiKey::kAlterPartition, kTop},
+    {ApiKey::kFetchSnapshot, kTop},
+    {ApiKey::kDescribeCluster, kTop},
+    {ApiKey::kBrokerRegistration, kTop},
+    {ApiKey::kBrokerHeartbeat, kTop},
+    {ApiKey::kUnregisterBroker, kTop},
+    {ApiKey::kAllocateProducerIds, kTop},
+    {ApiKey::kConsumerGroupHeartbeat, kTop},
+    {ApiKey::kConsumerGroupDescribe, {{0, false, "Groups", "GroupIds"}}},
+    {ApiKey::kControllerRegistration, kTop},
+    {ApiKey::kAssignReplicasToDirs, kTop},
+    {ApiKey::kDescribeTopicPartitions, {{0, false, "Topics", "Topics"}}},
+};
 
 const Expected& expected_at(const Rows& rows, std::int16_t version) {
   const Expected* found = &rows.front();
@@ -159,7 +167,7 @@ MessageRef through_bytes(const ApiEntry& entry, const MessageRef& response, std:
 
 void check_places(const ApiEntry& entry, const Message& request, const Message& response,
                   std::int16_t version) {
-  const Expected& expected = expected_at(expectations().at(entry.key), version);
+  const Expected& expected = expected_at(kExpectations.at(entry.key), version);
   const Places asked(request, version);
   const Places answered(response, version);
   CHECK(answered.throttle_ms == 0);
@@ -200,7 +208,7 @@ TEST_CASE("every API but Envelope, which no server answers, can be refused") {
   for (const ApiEntry& entry : known_apis()) {
     CAPTURE(entry.name);
     CHECK(has_error_response(entry.key) == (entry.key != ApiKey::kEnvelope));
-    CHECK(has_error_response(entry.key) == expectations().contains(entry.key));
+    CHECK(has_error_response(entry.key) == kExpectations.contains(entry.key));
     if (has_error_response(entry.key)) continue;
     CHECK(error_response(*entry.new_request(), entry.versions.max, kCode) == nullptr);
   }
