@@ -17,7 +17,8 @@ enum class FrameKind : std::uint8_t {
   kEvents,
   kTrouble,
   kTime,
-  kWhole
+  kWhole,
+  kTransactionalId
 };
 
 constexpr std::size_t kFrameHead = 5;
@@ -105,6 +106,12 @@ void FeedWriter::group(std::string_view name) {
   std::vector<std::byte> payload;
   put_text(payload, name);
   frame(static_cast<std::uint8_t>(FrameKind::kGroup), payload);
+}
+
+void FeedWriter::transactional_id(std::string_view name) {
+  std::vector<std::byte> payload;
+  put_text(payload, name);
+  frame(static_cast<std::uint8_t>(FrameKind::kTransactionalId), payload);
 }
 
 void FeedWriter::event(Instant time, std::uint32_t node, const std::vector<Note>& notes,
@@ -207,6 +214,9 @@ Result<FeedItem> FeedReader::read(std::uint8_t kind, ByteView payload) {
     }
     case FrameKind::kGroup:
       out = FeedGroup{fields.text()};
+      break;
+    case FrameKind::kTransactionalId:
+      out = FeedTransactionalId{fields.text()};
       break;
     case FrameKind::kEvents:
       return read_events(payload);

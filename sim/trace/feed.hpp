@@ -1,7 +1,7 @@
 #pragma once
 // Feed: a run that goes on, as a stream of bytes from the program that sees it to the viewer, which
 // is a process of its own. What is not known at the beginning follows when it is: nodes, names of
-// topics and groups. Both ends are of the same version.
+// topics, groups and transactional ids. Both ends are of the same version.
 //
 // The stream begins with kFeedMagic. Then come frames: 4 bytes length (the least significant
 // first), 1 byte kind, and so many bytes.
@@ -34,6 +34,9 @@ struct FeedTopic {
 struct FeedGroup {
   std::string name;
 };
+struct FeedTransactionalId {
+  std::string name;
+};
 // What the source can see of the run now; empty: all is well.
 struct FeedTrouble {
   std::string text;
@@ -45,7 +48,7 @@ struct FeedTime {
 // All that there was to know at the beginning has been said.
 struct FeedWhole {};
 using FeedItem = std::variant<FeedHead, NodeInfo, FeedTopic, FeedGroup, std::vector<Event>,
-                              FeedTrouble, FeedTime, FeedWhole>;
+                              FeedTrouble, FeedTime, FeedWhole, FeedTransactionalId>;
 
 class FeedWriter {
  public:
@@ -56,6 +59,7 @@ class FeedWriter {
   std::uint32_t node(const NodeInfo& node);
   void topic(const Uuid& id, std::string_view name);
   void group(std::string_view name);
+  void transactional_id(std::string_view name);
   // The next event. REQUIRES: the node was named; times never fall.
   void event(Instant time, std::uint32_t node, const std::vector<Note>& notes,
              const InputRecord& input = {});

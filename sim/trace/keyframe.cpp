@@ -86,6 +86,14 @@ void list(C& c, std::vector<T>& values, F&& each) {
     each(value);
   }
 }
+// A map whose values hold their keys.
+template <class C, class K, class T, class F>
+void keyed(C& c, std::map<K, T>& map, K T::*key, F&& each) {
+  std::vector<T> values;
+  for (auto& entry : map) values.push_back(std::move(entry.second));
+  list(c, values, each);
+  for (const T& value : values) map[value.*key] = value;
+}
 template <class C, class T, class F>
 void maybe(C& c, std::optional<T>& value, F&& each) {
   const std::size_t there = c.size(value ? 1 : 0);
@@ -114,9 +122,19 @@ class KeyframeCoder {
       c.field(one.group);
       positions(c, one.offsets);
     });
+    if (kind == KeyframeKind::kWithoutTransactions) return;
+    for (PartitionView& one : view.partitions_) {
+      for (LogView& replica : one.logs) {
+        transactions(c, replica.transactions);
+        maybe(c, replica.cleaned, [&](CleanedRange& range) { cleaned(c, range); });
+      }
+    }
+    keyed(c, view.ids_.by_ref, &TransactionalIdView::ref,
+          [&](TransactionalIdView& one) { transactional_id(c, one, last_node); });
   }
-  // What a view finds its partitions by. False when one comes twice.
+  // What a view finds its partitions and producers by. False when a partition comes twice.
   static bool index(View& view) {
+    for (const auto& [key, id] : view.ids_.by_ref) view.ids_.by_producer[id.producer] = key;
     for (std::size_t i = 0; i < view.partitions_.size(); ++i) {
       const auto [at, fresh] = view.index_.get(view.partitions_[i].ref);
       if (!fresh) return false;
@@ -215,6 +233,47 @@ class KeyframeCoder {
       c.field(range.epoch);
       c.field(range.start);
     });
+  }
+  template <class C>
+  static void cleaned(C& c, CleanedRange& one) {
+    c.field(one.from);
+    c.field(one.to);
+    c.field(one.removed);
+    c.field(one.at);
+  }
+  template <class C>
+  static void transactions(C& c, LogTransactions& all) {
+    flag(c, all.used);
+    if (!all.used) return;
+    const auto range = [&c](TransactionRange& one) {
+      c.field(one.producer);
+      c.field(one.epoch);
+      c.field(one.first);
+      distance(c, one.first, one.marker);
+      flag(c, one.committed);
+      c.field(one.began);
+      flag(c, one.stray);
+    };
+    keyed(c, all.open, &TransactionRange::producer, range);
+    list(c, all.ended, range);
+    keyed(c, all.before_cut, &TransactionRange::producer, range);
+    c.field(all.unstable_from);
+    c.field(all.holder);
+    c.field(all.unstable_since);
+  }
+  template <class C>
+  static void transactional_id(C& c, TransactionalIdView& one, std::int64_t last_node) {
+    c.field(one.ref);
+    c.field(one.producer);
+    c.field(one.epoch);
+    c.field(one.state);
+    c.field(one.since);
+    c.limited(one.coordinator, last_node);
+    flag(c, one.current);
+    c.field(one.partitions);
+    std::vector<PartitionRef> joined(one.joined.begin(), one.joined.end());
+    list(c, joined, [&](PartitionRef& each) { ref(c, each); });
+    one.joined.insert(joined.begin(), joined.end());
   }
   template <class C>
   static void fault(C& c, FaultView& one, std::int64_t last_node) {

@@ -10,7 +10,8 @@
 //
 // Format 2 had no senders of messages, no lost ones, no sides of link faults and no summary, and
 // its keyframes are not used: its views are folded from the beginning. The keyframes of format 3
-// have no offsets of consumer groups; they are used where the run has no groups.
+// have no offsets of consumer groups; they are used where the run has no groups. Keyframes and
+// summary of formats 3 and 4 end before what they would say of transactions and compaction.
 //
 // A writer writes beside the final name and renames at the end, so that there is never half a run
 // file. A reader believes nothing: foreign, damaged or newer files give an Error.
@@ -30,9 +31,10 @@
 namespace logarium::trace {
 
 inline constexpr std::int32_t kApplicationId = 0x4c4f4752;  // "LOGR" in the database's header
-inline constexpr std::int32_t kFormatVersion = 4;
+inline constexpr std::int32_t kFormatVersion = 5;
 inline constexpr std::int32_t kOldestFormat = 2;      // that is still read
 inline constexpr std::int32_t kFormatWithGroups = 4;  // whose views have what groups committed
+inline constexpr std::int32_t kFormatWithTransactions = 5;
 
 // What a file of that format does not tell and the newest does; empty for the newest.
 [[nodiscard]] std::string lacks_of(std::int32_t format);

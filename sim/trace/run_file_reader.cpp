@@ -149,6 +149,12 @@ Result<std::vector<ChunkPlace>> read_places(const Database& database, std::uint6
   return out;
 }
 
+KeyframeKind keyframe_kind(std::int32_t format) {
+  if (format < kFormatWithGroups) return KeyframeKind::kWithoutGroups;
+  return format < kFormatWithTransactions ? KeyframeKind::kWithoutTransactions
+                                          : KeyframeKind::kWhole;
+}
+
 }  // namespace
 
 std::string lacks_of(std::int32_t format) {
@@ -271,9 +277,8 @@ Result<View> RunFileReader::keyframe(std::size_t index) const {
   if (index == 0) return View(state_->info.nodes);
   const Result<Chunk> found = chunk(index);
   if (!found) return found.error();
-  const bool whole = state_->format >= kFormatWithGroups;
-  Result<View> view = decode_keyframe(found.value().keyframe, state_->info.nodes,
-                                      whole ? KeyframeKind::kWhole : KeyframeKind::kWithoutGroups);
+  Result<View> view =
+      decode_keyframe(found.value().keyframe, state_->info.nodes, keyframe_kind(state_->format));
   if (!view) return at(state_->path, view.error().message);
   if (view.value().event() + 1 != found.value().first) {
     return at(state_->path,
@@ -293,7 +298,8 @@ Result<std::shared_ptr<const Summary>> RunFileReader::summary() const {
   if (static_cast<std::int64_t>(hash_bytes(bytes)) != row.value().number(0)) {
     return at(state_->path, "damaged: its index");
   }
-  Result<Summary> read = decode_summary(bytes, state_->info.nodes.size());
+  Result<Summary> read =
+      decode_summary(bytes, state_->info.nodes.size(), keyframe_kind(state_->format));
   if (!read) return at(state_->path, read.error().message);
   if (read.value().events != state_->info.events) {
     return at(state_->path, "damaged: its index is of other events");

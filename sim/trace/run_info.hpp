@@ -19,8 +19,9 @@ struct RunInfo {
   std::string fingerprint;  // of the sources that ran it
   std::vector<NodeInfo> nodes;
   // Known at the end.
-  std::map<Uuid, std::string> topics;  // names, as far as the run knew them
-  std::vector<std::string> groups;     // names of consumer groups that no scenario tells
+  std::map<Uuid, std::string> topics;          // names, as far as the run knew them
+  std::vector<std::string> groups;             // names of consumer groups that no scenario tells
+  std::vector<std::string> transactional_ids;  // the same
   std::string verdict;
   std::uint64_t digest = 0;
   std::uint64_t events = 0;

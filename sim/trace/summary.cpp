@@ -21,7 +21,7 @@ constexpr NoteSet telling_notes() {
       OffsetsTopicRefused, GroupCoordinatorLoaded, GroupCoordinatorUnloaded, GroupStateChanged,
       RebalanceStarted, RebalanceCompleted, OffsetForgotten, MemberJoined, PartitionAssigned,
       PartitionRevoked, TransactionCoordinatorLoaded, TransactionCoordinatorUnloaded,
-      TransactionTopicRefused>();
+      TransactionTopicRefused, TransactionChanged, TransactionJoined, TransactionAnswered>();
 }
 constexpr NoteSet traffic_notes() {
   using namespace note;
@@ -30,8 +30,8 @@ constexpr NoteSet traffic_notes() {
                      ProduceAnswered, MetadataApplied, SnapshotWritten, AlterPartitionAnswered,
                      ProducerIdAssigned, BatchSent, BatchAcked, Delivered, BatchRecovered,
                      ErrorInjected, OffsetCommitted, CommitAcked, PositionFromCommit, EndTold,
-                     SegmentCompacted, CompactionRefused, TransactionChanged, TransactionJoined,
-                     TransactionBegan, TransactionEnded, TransactionAnswered, UnstableFrom>();
+                     SegmentCompacted, CompactionRefused, TransactionBegan, TransactionEnded,
+                     UnstableFrom>();
 }
 static_assert((telling_notes() ^ traffic_notes()) == NoteSet::all(),
               "each kind of note is in exactly one of the two");
@@ -127,6 +127,17 @@ void add_one(std::vector<std::uint32_t>& bins, std::size_t bin) {
   ++bins[bin];
 }
 
+template <class Told>
+bool tells_of_stray(const Note& note, std::uint32_t node, const View& after) {
+  const auto* told = std::get_if<Told>(&note);
+  if (told == nullptr || told->role != note::Role::kLeader) return false;
+  const PartitionView* partition = after.find(told->partition);
+  const LogView* log = partition == nullptr ? nullptr : partition->log(node);
+  if (log == nullptr) return false;
+  const TransactionRange* range = log->transactions.find(told->producer, told->first);
+  return range != nullptr && range->stray;
+}
+
 }  // namespace
 
 bool is_telling(const Note& note) {
@@ -216,11 +227,20 @@ void SummaryBuilder::add(std::uint64_t number, Instant time, std::uint32_t node,
   while (order_bin() >= Summary::kBinsMax) halve_order();
   add_one(summary_.events_by_order[node], order_bin());
   tell(number, time, node, input, notes, after);
+  find_late_end(number, time, input);
   // A reading costs as much as so many events, so that it is paid for by them.
   ++credit_;
   if (due_ && kEventsPerPart * credit_ >= after.partitions().size() + after.nodes().size()) {
     read(after);
   }
+}
+
+void SummaryBuilder::find_late_end(std::uint64_t number, Instant time, const InputRecord& input) {
+  constexpr std::int16_t kEndTxnKey = 26;  // Kafka's API key
+  if (input.api_key != kEndTxnKey || input.sent == 0) return;
+  const auto last = answers_.find(input.sender);
+  if (last == answers_.end() || last->second.event <= input.sent) return;
+  summary_.late_ends.push_back({number, input.sent, time, last->second.transaction});
 }
 
 void SummaryBuilder::tell(std::uint64_t number, Instant time, std::uint32_t node,
@@ -231,7 +251,12 @@ void SummaryBuilder::tell(std::uint64_t number, Instant time, std::uint32_t node
   Event* told = nullptr;
   for (const Note& note : notes) {
     const bool of_fall = fell && std::holds_alternative<note::HighWatermarkMoved>(note);
-    if (!of_fall && !is_telling(note)) continue;
+    const bool of_stray = tells_of_stray<note::TransactionBegan>(note, node, after) ||
+                          tells_of_stray<note::TransactionEnded>(note, node, after);
+    if (!of_fall && !of_stray && !is_telling(note)) continue;
+    if (const auto* answer = std::get_if<note::TransactionAnswered>(&note)) {
+      answers_[node] = {number, answer->transaction};
+    }
     if (told == nullptr) {
       told = &summary_.highlights.emplace_back();
       told->number = number;

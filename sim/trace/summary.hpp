@@ -9,6 +9,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -52,12 +53,21 @@ struct ReadingsBin {
   Readings low{}, high{};
 };
 
+// An EndTxn request that arrived when its producer had left that transaction behind.
+struct LateEnd {
+  std::uint64_t event = 0, sent = 0;  // where it arrived, and where it was sent
+  Instant time;                       // of its arrival
+  TransactionRef transaction;
+};
+
 struct Summary {
   static constexpr std::size_t kBinsMax = 2048;
   static constexpr std::int64_t kBinNsMin = 1'000'000;
 
-  // Events with those of their notes that stand out (is_telling), without other facts.
+  // Events with those of their notes that stand out (is_telling), without other facts. Also
+  // where a high watermark falls, and where a stray transaction begins or ends on its leader.
   std::vector<Event> highlights;
+  std::vector<LateEnd> late_ends;
   // By time: bin i is [i, i + 1) * bin_ns.
   std::int64_t bin_ns = kBinNsMin;
   std::vector<std::vector<std::uint32_t>> events_by_time;  // [node][bin]
@@ -97,6 +107,7 @@ class SummaryBuilder {
   void tell(std::uint64_t number, Instant time, std::uint32_t node, const InputRecord& input,
             const std::vector<Note>& notes, const View& after);
   void read(const View& view);
+  void find_late_end(std::uint64_t number, Instant time, const InputRecord& input);
 
   Summary summary_;
   Readings latest_{};
@@ -104,10 +115,17 @@ class SummaryBuilder {
   std::uint64_t credit_ = 0;  // events since the last reading, to pay for the next
   bool due_ = true;           // a reading is due
   std::uint64_t falls_ = 0;   // of high watermarks so far
+  struct Answer {
+    std::uint64_t event = 0;
+    TransactionRef transaction;
+  };
+  std::map<std::uint32_t, Answer> answers_;  // the last note::TransactionAnswered, by node
 };
 
 [[nodiscard]] std::vector<std::byte> encode_summary(const Summary& summary);
-// Fails on bytes that encode_summary would not have written for so many nodes.
-[[nodiscard]] Result<Summary> decode_summary(ByteView bytes, std::size_t nodes);
+// Fails on bytes that encode_summary would not have written for so many nodes. `kind`: of the
+// keyframes in the same file.
+[[nodiscard]] Result<Summary> decode_summary(ByteView bytes, std::size_t nodes,
+                                             KeyframeKind kind = KeyframeKind::kWhole);
 
 }  // namespace logarium::trace

@@ -181,23 +181,43 @@ void code(C& c, Summary& summary) {
   }
 }
 
+template <class C>
+void code_late_ends(C& c, std::vector<LateEnd>& all) {
+  std::uint64_t count = all.size();
+  c.number(count);
+  for (std::size_t i = 0; i < count && c.good(); ++i) {
+    LateEnd& one = i < all.size() ? all[i] : all.emplace_back();
+    std::uint64_t transaction = one.transaction.value();
+    c.number(one.event);
+    c.number(one.sent);
+    c.signed_number(one.time.ns);
+    c.number(transaction);
+    one.transaction = TransactionRef(transaction);
+  }
+}
+
 }  // namespace
 
 std::vector<std::byte> encode_summary(const Summary& summary) {
   Summary copy = summary;
   SummaryEncoder encoder;
   code(encoder, copy);
+  code_late_ends(encoder, copy.late_ends);
   return std::move(encoder.bytes);
 }
 
-Result<Summary> decode_summary(ByteView bytes, std::size_t nodes) {
+Result<Summary> decode_summary(ByteView bytes, std::size_t nodes, KeyframeKind kind) {
   Summary out;
   out.events_by_time.resize(nodes);
   out.events_by_order.resize(nodes);
   SummaryDecoder decoder(bytes);
   code(decoder, out);
+  if (kind == KeyframeKind::kWhole) code_late_ends(decoder, out.late_ends);
   bool good = decoder.good() && decoder.at_end() && out.bin_ns > 0 && out.bin_events > 0;
   for (const Event& event : out.highlights) good = good && event.node < nodes;
+  for (const LateEnd& one : out.late_ends) {
+    good = good && one.sent < one.event && one.event <= out.events && one.time.ns >= 0;
+  }
   if (!good) return Error{"damaged: its index"};
   return out;
 }

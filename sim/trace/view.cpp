@@ -30,9 +30,21 @@ bool contains(const std::vector<std::uint32_t>& nodes, std::uint32_t node) {
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
+void trim_cleaned(LogView& log) {
+  if (!log.cleaned) return;
+  log.cleaned->from = std::max(log.cleaned->from, log.log_start);
+  log.cleaned->to = std::min(log.cleaned->to, log.log_end);
+  if (log.cleaned->from >= log.cleaned->to) log.cleaned.reset();
+}
+
 }  // namespace
 
 // ---- parts --------------------------------------------------------------------------------------
+
+Offset LogView::last_stable() const {
+  const Offset from = transactions.unstable_from;
+  return from < Offset(0) ? high_watermark : std::min(from, high_watermark);
+}
 
 void LogView::cut(Offset end) {
   while (!epochs.empty() && epochs.back().start >= end) epochs.pop_back();
@@ -44,6 +56,8 @@ void LogView::drop_below(Offset start) {
   epochs.erase(epochs.begin(), epochs.begin() + static_cast<std::ptrdiff_t>(drop));
   if (!epochs.empty()) epochs.front().start = std::max(epochs.front().start, start);
   if (log_end <= start) epochs.clear();
+  transactions.drop_below(start);
+  trim_cleaned(*this);
 }
 
 void LogView::append(Offset base, LeaderEpoch epoch) {
@@ -174,6 +188,8 @@ struct View::Folder {
     one.leader_epoch = LeaderEpoch(-1);
     one.isr = one.maximal_isr = ReplicaSet(0);
     one.cut(n.log_end);
+    one.transactions.cut(n.log_end);
+    one.transactions.unstable_from = Offset(-1);
     one.log_end = n.log_end;
     one.log_start = n.log_start;
     one.drop_below(n.log_start);
@@ -230,6 +246,8 @@ struct View::Folder {
     LogView& one = log(n.partition);
     one.cut(n.to);
     one.log_end = n.to;
+    one.transactions.cut(n.to);
+    trim_cleaned(one);
     if (n.to > n.from) one.epochs.clear();
     one.synced_end = std::min(one.synced_end, n.to);
     ++self.counts_.truncations;
@@ -251,6 +269,13 @@ struct View::Folder {
     LogView& one = log(n.partition);
     one.isr = n.committed;
     one.maximal_isr = n.maximal;
+  }
+  void operator()(const note::SegmentCompacted& n) const {
+    LogView& one = log(n.partition);
+    const CleanedRange was = one.cleaned.value_or(CleanedRange{n.base, n.next, 0, {}});
+    one.cleaned = CleanedRange{std::min(was.from, n.base), std::max(was.to, n.next),
+                               was.removed + static_cast<std::uint64_t>(n.removed), self.time_};
+    trim_cleaned(one);
   }
   void close_logs() const {
     for (PartitionView& partition : self.partitions_) {
@@ -379,6 +404,31 @@ struct View::Folder {
       const auto at = place_of(one.offsets, n.partition);
       if (at != one.offsets.end() && at->partition == n.partition) one.offsets.erase(at);
     }
+  }
+
+  // ---- transactions
+  void operator()(const note::TransactionCoordinatorLoaded& n) const { self.ids_.load(n); }
+  void operator()(const note::TransactionChanged& n) const {
+    self.ids_.change(n, index, self.time_);
+  }
+  void operator()(const note::TransactionJoined& n) const { self.ids_.join(n); }
+  void operator()(const note::TransactionBegan& n) const {
+    TransactionRange range{n.producer, n.epoch, n.first, Offset(-1), false, self.time_, false};
+    range.stray = n.role == note::Role::kLeader && self.ids_.excludes(n.producer, n.partition);
+    // A copy of the batch, or one that is told again, is as old as the first.
+    for (const LogView& other : self.partition(n.partition).logs) {
+      const TransactionRange* same = other.transactions.find(n.producer, n.first);
+      if (same == nullptr || same->epoch != n.epoch || same->began > range.began) continue;
+      range.began = same->began;
+      range.stray = same->stray;
+    }
+    log(n.partition).transactions.begin(range);
+  }
+  void operator()(const note::TransactionEnded& n) const {
+    log(n.partition).transactions.end(n, self.time_);
+  }
+  void operator()(const note::UnstableFrom& n) const {
+    log(n.partition).transactions.hold(n, self.time_);
   }
 
   // ---- clients

@@ -20,6 +20,7 @@
 #include "engine/base/note.hpp"
 #include "engine/base/result.hpp"
 #include "sim/trace/event.hpp"
+#include "sim/trace/transactions.hpp"
 
 namespace logarium {
 class StateVisitor;
@@ -46,6 +47,14 @@ struct EpochRange {
   void describe(StateVisitor& v) const;
 };
 
+// Compaction has gone over [from, to). It always begins at the log's start, so there is one range.
+struct CleanedRange {
+  Offset from, to;
+  std::uint64_t removed = 0;  // records, by all compactions of the log so far
+  Instant at;                 // of the last
+  void describe(StateVisitor& v) const;
+};
+
 // One replica's log on one node.
 struct LogView {
   std::uint32_t node = 0;
@@ -58,7 +67,11 @@ struct LogView {
   ReplicaSet isr, maximal_isr;  // as the leader sees them
   // In order, the first at or below log_start; none when the log is empty.
   std::vector<EpochRange> epochs;
+  LogTransactions transactions;
+  std::optional<CleanedRange> cleaned;
 
+  // Consumers with isolation.level=read_committed read below it.
+  [[nodiscard]] Offset last_stable() const;
   void cut(Offset end);
   void drop_below(Offset start);
   void append(Offset base, LeaderEpoch epoch);
@@ -208,6 +221,7 @@ class View {
   [[nodiscard]] const std::vector<CommittedView>& committed() const { return committed_; }
   // What the group has committed for the partition; nothing: no offset.
   [[nodiscard]] std::optional<Offset> committed(GroupRef group, PartitionRef partition) const;
+  [[nodiscard]] const TransactionalIds& transactional_ids() const { return ids_; }
   // Null before its first note.
   [[nodiscard]] const PartitionView* find(PartitionRef ref) const;
   // The metadata log, as a partition of its own.
@@ -241,6 +255,7 @@ class View {
   Instant last_fault_;                     // when the last of them began
   CountsView counts_;
   std::vector<CommittedView> committed_;  // by group
+  TransactionalIds ids_;
   FlatMap<PartitionRef, std::size_t> index_;
   std::map<NodeId, std::uint32_t> servers_;
   std::vector<bool> serves_;  // by node
@@ -258,8 +273,9 @@ struct Divergence {
 
 // A view as bytes, and back: what a run file keeps every so often. About 30 bytes for a replica.
 [[nodiscard]] std::vector<std::byte> encode_keyframe(const View& view);
-// Those of run files of format 3 have no offsets of groups.
-enum class KeyframeKind : std::uint8_t { kWithoutGroups, kWhole };
+// Those of run files of format 3 have no offsets of groups; up to format 4, no transactions and no
+// cleaned ranges.
+enum class KeyframeKind : std::uint8_t { kWithoutGroups, kWithoutTransactions, kWhole };
 // Fails on bytes that encode_keyframe would not have written for these nodes.
 [[nodiscard]] Result<View> decode_keyframe(ByteView bytes, const std::vector<NodeInfo>& nodes,
                                            KeyframeKind kind = KeyframeKind::kWhole);

@@ -4,10 +4,60 @@
 #include "sim/trace/view.hpp"
 
 namespace logarium::trace {
+namespace {
+
+// The values hold their keys.
+template <class Map>
+void visit_values(StateVisitor& v, std::string_view name, const Map& map) {
+  v.open_list(name, map.size());
+  for (const auto& entry : map) visit(v, "", entry.second);
+  v.close();
+}
+
+}  // namespace
 
 void EpochRange::describe(StateVisitor& v) const {
   visit(v, "epoch", epoch);
   visit(v, "start", start);
+}
+
+void CleanedRange::describe(StateVisitor& v) const {
+  visit(v, "from", from);
+  visit(v, "to", to);
+  visit(v, "removed", removed);
+  visit(v, "at", at);
+}
+
+void TransactionRange::describe(StateVisitor& v) const {
+  visit(v, "producer", producer);
+  visit(v, "epoch", epoch);
+  visit(v, "first", first);
+  visit(v, "marker", marker);
+  visit(v, "committed", committed);
+  visit(v, "began", began);
+  visit(v, "stray", stray);
+}
+
+void LogTransactions::describe(StateVisitor& v) const {
+  visit(v, "used", used);
+  visit_values(v, "open", open);
+  visit(v, "ended", ended);
+  visit_values(v, "before cut", before_cut);
+  visit(v, "unstable from", unstable_from);
+  visit(v, "holder", holder);
+  visit(v, "unstable since", unstable_since);
+}
+
+void TransactionalIdView::describe(StateVisitor& v) const {
+  visit(v, "ref", ref);
+  visit(v, "producer", producer);
+  visit(v, "epoch", epoch);
+  visit(v, "state", state);
+  visit(v, "since", since);
+  visit(v, "coordinator", coordinator);
+  visit(v, "current", current);
+  visit(v, "partitions", partitions);
+  visit(v, "joined", joined);
 }
 
 void LogView::describe(StateVisitor& v) const {
@@ -23,6 +73,9 @@ void LogView::describe(StateVisitor& v) const {
   visit(v, "isr", isr);
   visit(v, "maximal isr", maximal_isr);
   visit(v, "epochs", epochs);
+  visit(v, "last stable offset", last_stable());
+  visit(v, "transactions", transactions);
+  visit(v, "cleaned", cleaned);
 }
 
 void PartitionView::describe(StateVisitor& v) const {
@@ -127,6 +180,7 @@ void View::describe(StateVisitor& v) const {
   visit(v, "faults", faults_);
   visit(v, "counts", counts_);
   visit(v, "committed", committed_);
+  visit_values(v, "transactional ids", ids_.by_ref);
 }
 
 }  // namespace logarium::trace

@@ -13,6 +13,7 @@
 #include <fstream>
 #include <set>
 
+#include "engine/base/state_json.hpp"
 #include "sim/trace/database.hpp"
 #include "sim/trace/run_file.hpp"
 #include "viz/app/viewer.hpp"
@@ -136,13 +137,37 @@ TEST_CASE("trace info, show and export read a run file of format 2 and say what 
   std::filesystem::remove(out);
 }
 
+TEST_CASE("a run file of format 4 keeps its index, and its keyframes are the fold of its events") {
+  const auto file = trace::RunFileReader::open("tests/golden/run-file/format-4.run");
+  REQUIRE(file.ok());
+  const trace::RunFileReader& run = file.value();
+  CHECK(run.format() == 4);
+  const auto summary = run.summary();
+  REQUIRE(summary.ok());
+  CHECK(summary.value() != nullptr);
+  trace::View folded(run.info().nodes);
+  bool with_groups = false;
+  for (std::size_t i = 0; i < run.chunks(); ++i) {
+    if (run.has_keyframe(i)) {
+      const auto keyframe = run.keyframe(i);
+      REQUIRE(keyframe.ok());
+      CHECK(state_json(keyframe.value()) == state_json(folded));
+      with_groups = with_groups || !folded.committed().empty();
+    }
+    const auto events = run.events(i);
+    REQUIRE(events.ok());
+    for (const trace::Event& event : events.value()) folded.apply(event);
+  }
+  CHECK(with_groups);
+}
+
 TEST_CASE("a run file of a format to come, or of one long gone, is refused with its number") {
   const std::string later = with_format(9);
   const auto file = trace::RunFileReader::open(later);
   REQUIRE_FALSE(file.ok());
   CHECK(contains(file.error().message, later));
   CHECK(contains(file.error().message, "is a run file of format 9"));
-  CHECK(contains(file.error().message, "formats 2 to 4"));
+  CHECK(contains(file.error().message, "formats 2 to 5"));
   CHECK(contains(file.error().message, "a later Logarium wrote it"));
   CHECK_FALSE(viz::open_recorded(later).ok());
   CHECK(run_program("trace show " + later).status == 3);

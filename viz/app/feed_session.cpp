@@ -88,6 +88,9 @@ class FeedGatherer {
     info_.nodes.push_back(std::move(node));
   }
   void take(trace::FeedTopic& topic) { info_.topics[topic.id] = std::move(topic.name); }
+  void take(trace::FeedTransactionalId& id) {
+    info_.transactional_ids.push_back(std::move(id.name));
+  }
   void take(trace::FeedGroup& group) { info_.groups.push_back(std::move(group.name)); }
   void take(std::vector<trace::Event>& events) {
     for (trace::Event& event : events) gatherer_.add(std::move(event));
