@@ -208,10 +208,11 @@ void ClusterAsker::tell_reached(bool reached) {
 void ClusterAsker::ask_offsets(NodeId broker) {
   const std::vector<ClusterObserver::Held> held = cluster_.held_by(broker);
   const auto told = std::make_shared<BrokerOffsets>();
-  const auto left = std::make_shared<int>(3);
-  const auto ask = [&](std::int32_t as, std::int64_t place, auto take) {
+  const auto left = std::make_shared<int>(4);
+  const auto ask = [&](std::int32_t as, std::int64_t place, auto take, std::int8_t isolation = 0) {
     auto request = std::make_shared<ListOffsetsRequest>();
     request->replica_id = as;
+    request->isolation_level = isolation;
     for (const ClusterObserver::Held& one : held) {
       if (as == kConsumer && !one.leads) continue;
       if (request->topics.empty() || request->topics.back().name != one.partition.topic) {
@@ -250,6 +251,9 @@ void ClusterAsker::ask_offsets(NodeId broker) {
     // Where nobody but consumers is answered.
     if (!out.end) out.end = out.committed;
   });
+  constexpr std::int8_t kReadCommitted = 1;
+  const auto stable = [](ReplicaOffsets& out, const auto& one) { out.stable = Offset(one.offset); };
+  ask(kConsumer, kEnd, stable, kReadCommitted);
 }
 
 }  // namespace logarium::attach

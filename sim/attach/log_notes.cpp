@@ -19,6 +19,17 @@ void in_pieces(const SeenEpochs& epochs, Offset from, Offset to, F&& each) {
 }  // namespace
 
 void LogNotes::see(SeenLog& log, const ReplicaOffsets& told, std::vector<Note>& notes) const {
+  if (log.end < Offset(0)) log.unstable = Offset(-1);
+  see_offsets(log, told, notes);
+  if (!told.stable && role == note::Role::kLeader) return;
+  const Offset unstable = told.stable && *told.stable < log.committed ? *told.stable : Offset(-1);
+  if (unstable == log.unstable) return;
+  log.unstable = unstable;
+  notes.emplace_back(note::UnstableFrom{partition, unstable, ProducerId(-1)});
+}
+
+void LogNotes::see_offsets(SeenLog& log, const ReplicaOffsets& told,
+                           std::vector<Note>& notes) const {
   const SeenLog before = log;
   log.end = *told.end;
   log.start = std::min(told.start.value_or(before.start), log.end);

@@ -14,6 +14,8 @@ struct ReplicaOffsets {
   std::optional<Offset> committed;  // the high watermark; leaders tell it
   // In which epochs the first and the last record were written; -1: not told.
   LeaderEpoch first_epoch{-1}, last_epoch{-1};
+  // The last stable offset, asked for after the high watermark; leaders tell it.
+  std::optional<Offset> stable = std::nullopt;
 };
 
 // Where the epochs of a partition's leaders begin, as far as it was seen. All replicas are told of
@@ -28,6 +30,7 @@ using SeenEpochs = std::vector<SeenEpoch>;
 // A replica's log as it was last told of. -1: not known.
 struct SeenLog {
   Offset start{-1}, end{-1}, committed{-1};
+  Offset unstable{-1};  // the last stable offset while it is below the high watermark
 };
 
 // Appends what has changed, and remembers it. REQUIRES: told.end.
@@ -39,6 +42,7 @@ struct LogNotes {
   void see(SeenLog& log, const ReplicaOffsets& told, std::vector<Note>& notes) const;
 
  private:
+  void see_offsets(SeenLog& log, const ReplicaOffsets& told, std::vector<Note>& notes) const;
   void found(const SeenLog& log, std::vector<Note>& notes) const;
   void grown(Offset from, Offset to, std::vector<Note>& notes) const;
 };

@@ -6,6 +6,8 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
+#include "engine/protocol/messages/end_txn.hpp"
+#include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/server/server_node.hpp"
 
 namespace logarium::attach {
@@ -33,6 +35,7 @@ ServedCluster::ServedCluster(std::string name, const std::vector<Server>& server
 void ServedCluster::on_step(Instant now, NodeId id, const server::ServerNode& node,
                             const Input& input, const std::vector<Note>& notes) {
   const std::uint32_t number = *run_.find_server(id);
+  learn_transactional_id(input);
   feed_.event(now, number, notes, trace::record_of(&input));
   bool committed = false;
   bool applied = false;
@@ -56,6 +59,20 @@ void ServedCluster::on_step(Instant now, NodeId id, const server::ServerNode& no
   if (!protocol::is<protocol::ConsumerGroupHeartbeatRequest>(*received->frame.body)) return;
   const auto& beat = protocol::as<protocol::ConsumerGroupHeartbeatRequest>(*received->frame.body);
   if (beat.topic_partitions) see_group(now, id, node, group_ref(beat.group_id));
+}
+
+// Notes have its hash only. A producer that is older than this process does not initialise again.
+void ServedCluster::learn_transactional_id(const Input& input) {
+  const auto* received = std::get_if<Received>(&input);
+  if (received == nullptr || received->frame.body == nullptr) return;
+  const Message& body = *received->frame.body;
+  std::optional<std::string> name;
+  if (protocol::is<protocol::InitProducerIdRequest>(body)) {
+    name = protocol::as<protocol::InitProducerIdRequest>(body).transactional_id;
+  } else if (protocol::is<protocol::EndTxnRequest>(body)) {
+    name = protocol::as<protocol::EndTxnRequest>(body).transactional_id;
+  }
+  if (name && named_.insert(transaction_ref(*name)).second) feed_.transactional_id(*name);
 }
 
 // What was committed before this process began is not noted again, so it is told here.

@@ -41,6 +41,7 @@ class ServedCluster {
 
  private:
   void learn_topics(Instant now, std::uint32_t teller, const metadata::Image& image);
+  void learn_transactional_id(const Input& input);
   void see_group(Instant now, NodeId coordinator, const server::ServerNode& node, GroupRef ref);
   void see(Instant now, NodeId coordinator, const group::Group& group);
   void see(Instant now, NodeId coordinator, const server::ServerNode& node,
@@ -50,6 +51,7 @@ class ServedCluster {
   ObservedRun run_{feed_};
   GroupsObserver groups_{run_, GroupsObserver::Tells::kMembers};
   std::vector<Server> servers_;
+  std::set<TransactionRef> named_;
   std::set<PartitionRef> told_;  // partitions whose committed state was noted
   std::size_t partitions_ = 0;   // of the metadata that was looked at last
 };

@@ -12,6 +12,7 @@
 #include "sim/cli/groups_at.hpp"
 #include "sim/cli/output.hpp"
 #include "sim/cli/place.hpp"
+#include "sim/cli/transactions_at.hpp"
 #include "sim/cli/verbs.hpp"
 #include "sim/run/inspect.hpp"
 #include "sim/run/note_word.hpp"
@@ -80,6 +81,10 @@ std::string log_text(const RunInfo& info, const PartitionView& partition, const 
                                               : "follower",
                                 log.log_start.value(), log.high_watermark.value(),
                                 log.synced_end.value(), log.log_end.value());
+  if (log.transactions.used) out += fmt::format(", last stable {}", log.last_stable().value());
+  if (log.cleaned) {
+    out += fmt::format(", cleaned [{}, {})", log.cleaned->from.value(), log.cleaned->to.value());
+  }
   if (log.leader_epoch >= LeaderEpoch(0)) {
     out += fmt::format(", acts in epoch {}", log.leader_epoch.value());
   }
@@ -93,7 +98,8 @@ std::string log_text(const RunInfo& info, const PartitionView& partition, const 
   return out + "\n";
 }
 
-std::string partition_block(const RunInfo& info, const PartitionView& partition) {
+std::string partition_block(const RunInfo& info, const PartitionView& partition,
+                            const TransactionsAt& transactions) {
   std::string out = "  " + partition_text(info, partition.ref);
   if (partition.ref != kMetadataPartition) {
     out += fmt::format(
@@ -103,7 +109,9 @@ std::string partition_block(const RunInfo& info, const PartitionView& partition)
         replicas_text(partition, partition.elr), partition.deleted ? ", deleted" : "");
   }
   out += "\n";
-  for (const LogView& log : partition.logs) out += log_text(info, partition, log);
+  for (const LogView& log : partition.logs) {
+    out += log_text(info, partition, log) + transactions.open_in(partition, log);
+  }
   return out;
 }
 
@@ -140,10 +148,11 @@ std::string view_text(const RunInfo& info, const View& view, const trace::Event*
   out += "nodes\n";
   for (std::uint32_t i = 0; i < view.nodes().size(); ++i) out += node_text(info, view, i);
   out += "partitions\n";
+  const TransactionsAt transactions(info, view);
   for (const PartitionView& partition : view.partitions()) {
-    out += partition_block(info, partition);
+    out += partition_block(info, partition, transactions);
   }
-  out += groups_text(groups, info, view);
+  out += groups_text(groups, info, view) + transactions.text();
   if (!view.faults().empty()) out += "faults\n";
   for (const trace::FaultView& fault : view.faults()) out += fault_text(info, fault);
   return out;
@@ -201,6 +210,7 @@ std::string view_json(const RunInfo& info, const View& view, const trace::Event*
            json_quoted(run::with_topic_names(to_string(event->notes[i]), info.topics));
   }
   return out + "],\n  \"groups\": " + groups_json(groups, info, view) +
+         ",\n  \"transactions\": " + TransactionsAt(info, view).json() +
          ",\n  \"view\": " + state_json(view);
 }
 

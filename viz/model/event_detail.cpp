@@ -34,9 +34,12 @@ constexpr std::string_view kRoles[] = {"unattached", "prospective", "candidate",
                                        "follower",   "resigned",    "observer"};
 constexpr std::string_view kEnds[] = {"clean", "crash", "power loss", "own fault", "bug"};
 
-// Instants that follow every message, and say nothing of their own.
+// Instants that follow every message, and say nothing of their own. Of transactions the notes
+// say it better.
 bool is_noise(const std::string& field) {
-  return field.starts_with("heard") || field == "caught up" || field == "since";
+  return field.starts_with("heard") || field == "caught up" || field == "since" ||
+         field == "cleaned.at" || field == "cleaned" || field == "last stable offset" ||
+         field.starts_with("transactions");
 }
 
 template <std::size_t n>

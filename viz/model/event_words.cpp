@@ -404,14 +404,15 @@ struct NoteWords {
   }
   std::string operator()(const note::UnstableFrom& n) const {
     if (n.first < Offset(0)) return fmt::format("no transaction is open in {}", of(n.partition));
-    return fmt::format("the last stable offset of {} stays at {} for producer {}", of(n.partition),
-                       n.first.value(), n.producer.value());
+    return fmt::format("the last stable offset of {} stays at {} for {}", of(n.partition),
+                       n.first.value(),
+                       n.producer.value() < 0 ? "a transaction" : labels.producer(n.producer));
   }
   std::string operator()(const note::TransactionAnswered& n) const {
     return fmt::format("{} {}", writer(n.producer, n.epoch), ended(n.outcome));
   }
-  [[nodiscard]] static std::string writer(ProducerId id, ProducerEpoch epoch) {
-    return fmt::format("producer {} of epoch {}", id.value(), epoch.value());
+  [[nodiscard]] std::string writer(ProducerId id, ProducerEpoch epoch) const {
+    return fmt::format("{} (epoch {})", labels.producer(id), epoch.value());
   }
   [[nodiscard]] static std::string_view ended(note::TransactionOutcome outcome) {
     static constexpr std::array<std::string_view, 4> kHow = {

@@ -11,6 +11,7 @@
 
 #include "sim/world/types.hpp"
 #include "viz/model/group_lane.hpp"
+#include "viz/model/transaction_lanes.hpp"
 
 namespace logarium::viz {
 namespace {
@@ -385,6 +386,7 @@ History make_history(const trace::Summary& summary, const Labels& labels, const 
   for (const GroupHistory& one : out.groups) lanes.push_back(make_group_lane(one, summary, labels));
   out.lanes.insert(clients, std::make_move_iterator(lanes.begin()),
                    std::make_move_iterator(lanes.end()));
+  add_transaction_lanes(summary, labels, out);
   return out;
 }
 

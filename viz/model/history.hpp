@@ -14,6 +14,7 @@
 #include "sim/trace/summary.hpp"
 #include "viz/model/group_history.hpp"
 #include "viz/model/labels.hpp"
+#include "viz/model/notables.hpp"
 #include "viz/model/story.hpp"
 
 namespace logarium::viz {
@@ -25,8 +26,9 @@ enum class LaneKind : std::uint8_t {
   kController,  // who is the active one
   kServer,
   kClient,
-  kPartition,  // who leads it
-  kGroup,      // its generations and rebalances
+  kPartition,     // who leads it
+  kGroup,         // its generations and rebalances
+  kTransactions,  // of one transactional id
 };
 
 enum class SpanKind : std::uint8_t {
@@ -43,8 +45,13 @@ enum class SpanKind : std::uint8_t {
   kRebalance,  // they do not
   kNoWrites,   // clients could not write
   kNoReads,    // they could not read
-  kEvents,     // folded events
-  kEvent,      // one event
+  kOpen,       // a transaction that was not decided
+  kCommitted,  // one that was
+  kAborted,
+  kHanging,  // one in a partition's log that no coordinator knows of
+  kMishap,   // a moment: a producer was fenced, or its request came late
+  kEvents,   // folded events
+  kEvent,    // one event
 };
 
 // From one event to another; both ends by number and by time. A planned fault and what clients felt
@@ -57,6 +64,9 @@ struct Stay {
   int row = 0;        // where stays of a lane overlap
   std::string text;
   std::vector<std::string> more{};  // lines that say it in detail
+  // Of a transaction: from this event on its markers were written; 0: it was not decided.
+  std::uint64_t decided = 0;
+  Instant decided_at{};
 };
 
 // How many replicas of a partition were in sync, from one event to another.
@@ -79,10 +89,11 @@ struct LaneHistory {
 };
 
 struct History {
-  // Faults, what clients felt, controller, servers, groups, clients.
+  // Faults, what clients felt, controller, transactional ids, servers, groups, clients.
   std::vector<LaneHistory> lanes;
   std::map<PartitionRef, LaneHistory> partitions;
   std::vector<GroupHistory> groups;
+  std::vector<Notable> of_transactions;  // what stood out in their lanes
 };
 
 // `ready` is when the story's own time began; without it planned faults are left out.

@@ -93,6 +93,22 @@ std::string Labels::member(MemberRef ref) const {
   return at == members_.end() ? fmt::format("?{:08x}", ref.value() >> 32) : briefs_[at->second];
 }
 
+std::string Labels::transactional_id(TransactionRef ref) const {
+  const auto at = ids_.find(ref);
+  return at == ids_.end() ? fmt::format("{:08x}", ref.value() >> 32) : at->second;
+}
+
+std::string Labels::producer(ProducerId id) const {
+  const auto at = producers_.find(id);
+  return at == producers_.end() ? fmt::format("producer id {}", id.value())
+                                : transactional_id(at->second);
+}
+
+std::string Labels::producer(ProducerId id, ProducerEpoch epoch) const {
+  if (!producers_.contains(id)) return fmt::format("{} (epoch {})", producer(id), epoch.value());
+  return fmt::format("{} (producer id {}, epoch {})", producer(id), id.value(), epoch.value());
+}
+
 void Labels::name_settings(std::map<std::string, std::string, std::less<>> settings) {
   settings_ = std::move(settings);
 }

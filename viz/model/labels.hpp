@@ -47,6 +47,14 @@ class Labels {
   void name_member(MemberRef ref, std::uint32_t node);
   [[nodiscard]] std::string member(MemberRef ref) const;
   [[nodiscard]] bool knows(MemberRef ref) const { return members_.contains(ref); }
+  // "bank-1"; the first half of its number where its name is not known.
+  void name_transactional_id(const std::string& name) { ids_[transaction_ref(name)] = name; }
+  [[nodiscard]] std::string transactional_id(TransactionRef ref) const;
+  // The transactional id that had this producer id; "producer id 7" where that is not known.
+  void name_producer(ProducerId producer, TransactionRef ref) { producers_[producer] = ref; }
+  [[nodiscard]] std::string producer(ProducerId id) const;
+  // "bank-1 (producer id 7, epoch 3)".
+  [[nodiscard]] std::string producer(ProducerId id, ProducerEpoch epoch) const;
   // The partition or node that a person means by its name, in full or brief.
   [[nodiscard]] std::optional<PartitionRef> find_partition(std::string_view name,
                                                            const trace::View& view) const;
@@ -76,6 +84,8 @@ class Labels {
   std::map<std::string, std::string> clients_;
   std::map<GroupRef, std::string> groups_;
   std::map<MemberRef, std::uint32_t> members_;
+  std::map<TransactionRef, std::string> ids_;
+  std::map<ProducerId, TransactionRef> producers_;
   std::map<std::string, std::string, std::less<>> settings_;
 };
 

@@ -16,7 +16,7 @@ namespace {
 constexpr std::array<std::string_view, kNotableKinds> kNotableWords = {
     "fault",       "end of a fault", "crash",     "start",      "election",       "controller",
     "quorum role", "ISR change",     "fencing",   "truncation", "high watermark", "storage",
-    "client",      "topic",          "violation", "rebalance"};
+    "client",      "topic",          "violation", "rebalance",  "transaction"};
 
 // What was last committed of a partition.
 struct Committed {

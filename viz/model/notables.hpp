@@ -32,9 +32,10 @@ enum class NotableKind : std::uint8_t {
   kClient,         // a batch was given up, a position was reset
   kTopic,          // created or deleted, a reassignment completed
   kViolation,
-  kRebalance,  // of a consumer group begins
+  kRebalance,    // of a consumer group begins
+  kTransaction,  // it timed out or hangs, its producer was fenced, its request came late
 };
-inline constexpr std::size_t kNotableKinds = 16;
+inline constexpr std::size_t kNotableKinds = 17;
 // "fault", "crash", "election", ...
 [[nodiscard]] std::string_view word(NotableKind kind);
 

@@ -62,6 +62,16 @@ void fill_log(ReplicaLane& lane, const trace::PartitionView& partition, const tr
   }
   lane.summary =
       fmt::format("HW {}  LEO {}", offset_text(log.high_watermark), offset_text(log.log_end));
+  if (!log.transactions.used) return;
+  lane.last_stable = log.last_stable();
+  lane.summary = fmt::format("LSO {}  {}", offset_text(log.last_stable()), lane.summary);
+}
+
+void fill_cleaned(ReplicaLane& lane, const trace::CleanedRange& cleaned, Instant now) {
+  lane.cleaned = cleaned;
+  lane.cleaning = fmt::format(
+      "cleaned [{}, {}): {} removed, last {} ago", cleaned.from.value(), cleaned.to.value(),
+      counted(static_cast<std::int64_t>(cleaned.removed), "record"), how_long(now - cleaned.at));
 }
 
 ReplicaLane make_lane(const trace::View& view, const Labels& labels,
@@ -75,7 +85,11 @@ ReplicaLane make_lane(const trace::View& view, const Labels& labels,
   lane.in_isr = partition.in(partition.isr, id);
   lane.down = !state.up;
   lane.role = role_of(lane, state);
-  if (const trace::LogView* log = partition.log(node)) fill_log(lane, partition, *log);
+  const trace::LogView* log = partition.log(node);
+  if (log == nullptr) return lane;
+  fill_log(lane, partition, *log);
+  if (log->cleaned) fill_cleaned(lane, *log->cleaned, view.time());
+  lane.brackets = make_brackets(view, labels, partition, *log);
   return lane;
 }
 
@@ -150,6 +164,8 @@ std::optional<ReplicasModel> make_replicas(const trace::View& view, const Labels
     if (!lane.known) continue;
     model.from = first ? lane.log_start : std::min(model.from, lane.log_start);
     model.to = first ? lane.log_end : std::max(model.to, lane.log_end);
+    if (first) model.hold = hold_words(view, labels, *partition, *partition->log(lane.node));
+    model.transactional = model.transactional || lane.last_stable.has_value();
     first = false;
     for (const RecordSpan& span : lane.spans) epochs.insert(span.epoch);
   }
@@ -161,6 +177,7 @@ std::optional<ReplicasModel> make_replicas(const trace::View& view, const Labels
 
 std::string dump(const ReplicasModel& model) {
   std::string out = fmt::format("{}  {}\n", model.partition, model.headline);
+  if (!model.hold.who.empty()) out += model.hold.who + "\n" + model.hold.why + "\n";
   for (const ReplicaLane& lane : model.lanes) {
     out += fmt::format("{:6} {:16}", lane.name, lane.role);
     if (!lane.known) {
@@ -184,6 +201,12 @@ std::string dump(const ReplicasModel& model) {
           span.epoch.value() < 0 ? "?" : fmt::format("{}", span.epoch.value());
       out += fmt::format("         epoch {:<4} [{}, {})  {}\n", epoch, span.from.value(),
                          span.to.value(), state);
+    }
+    if (lane.cleaned) out += fmt::format("         {}\n", lane.cleaning);
+    for (const Bracket& bracket : lane.brackets) {
+      // The followers' ended transactions repeat the leader's.
+      if (!bracket.open() && &lane != &model.lanes.front()) continue;
+      out += fmt::format("         {}\n", bracket.detail);
     }
   }
   return out;

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "viz/model/brackets.hpp"
 #include "viz/model/labels.hpp"
 
 namespace logarium::viz {
@@ -42,6 +43,10 @@ struct ReplicaLane {
   std::int64_t unsynced = 0;            // records that a power loss would take
   std::string fetched;  // of a follower: "12 ms ago", when it last asked the leader for records
   std::string lag;      // "3 records, 12 ms": behind, and since when; empty when it is not
+  std::optional<Offset> last_stable;  // of a log that has had transactions
+  std::vector<Bracket> brackets;
+  std::optional<trace::CleanedRange> cleaned;
+  std::string cleaning;  // "cleaned [0, 900): 850 records removed, last 2 s ago"
 };
 
 struct ReplicasModel {
@@ -50,6 +55,8 @@ struct ReplicasModel {
   Offset from, to;                  // of the axis: all logs lie within
   std::vector<ReplicaLane> lanes;   // the leader first, then in assignment order
   std::vector<LeaderEpoch> epochs;  // that occur, ascending; for the legend
+  bool transactional = false;       // a lane has a last stable offset
+  HoldWords hold;                   // of the first lane
 };
 
 // Nothing when the view does not know the partition.

@@ -128,12 +128,16 @@ void RunIndex::State::read_story() {
   for (const std::string& group : story.groups) labels.name_group(group);
   for (const auto& [name, kind] : story.clients) labels.name_clients(name, kind);
   for (const std::string& group : info.groups) labels.name_group(group);
+  for (const std::string& id : story.transactional_ids) labels.name_transactional_id(id);
+  for (const std::string& id : info.transactional_ids) labels.name_transactional_id(id);
   // Clients of a running cluster are known as members of its groups.
   if (!info.groups.empty()) labels.keep_names_of_clients();
   for (const trace::Event& event : summary->highlights) {
     for (const Note& note : event.notes) {
       const auto* joined = std::get_if<note::MemberJoined>(&note);
       if (joined != nullptr) labels.name_member(joined->member, event.node);
+      const auto* changed = std::get_if<note::TransactionChanged>(&note);
+      if (changed != nullptr) labels.name_producer(changed->producer, changed->transaction);
     }
   }
   for (const auto& [id, name] : info.topics) {
@@ -177,6 +181,7 @@ std::uint64_t RunIndex::State::cause_of_loss(const LossCard& card) const {
 
 void RunIndex::State::find_notables() {
   notables = make_notables(*summary, labels);
+  notables.insert(notables.end(), history.of_transactions.begin(), history.of_transactions.end());
   for (const GroupHistory& group : history.groups) {
     for (const run::Rebalance& one : group.rebalances.all()) {
       const GroupHistory::State* state = group.state_at(one.first);

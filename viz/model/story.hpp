@@ -37,6 +37,7 @@ struct Story {
   // the scenario sets. One that differs among them has no value here.
   std::map<std::string, std::string, std::less<>> settings;
   std::map<std::string, std::string> clients;  // "producer" or "consumer", by their own names
+  std::vector<std::string> transactional_ids;  // of its producers
   // How long the run lasted since ready.
   std::optional<Duration> simulated;
 };

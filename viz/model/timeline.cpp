@@ -117,10 +117,11 @@ class TimelineMaker {
       span.from = stay.from;
       span.open = stay.open;
       span.row = stay.row;
+      if (fold(spans, span)) continue;
       span.text = stay.text;
       span.detail = detail_of(stay);
       span.more = stay.more;
-      if (fold(spans, span)) continue;
+      if (stay.decided != 0) span.decided = clip(x(at(stay.decided, stay.decided_at)));
       spans.push_back(std::move(span));
     }
   }
@@ -160,14 +161,19 @@ class TimelineMaker {
                        stay.open ? "the end, " : "", short_time(stay.to) + " s",
                        how_long(stay.to - stay.from));
   }
-  // Narrow ones that begin within the same three pixels are one.
+  static bool ended(const TimeSpan& span) {
+    return span.kind == SpanKind::kCommitted || span.kind == SpanKind::kAborted;
+  }
+  // Narrow ones that begin within the same three pixels are one. An abort among commits shows.
   static bool fold(std::vector<TimeSpan>& spans, const TimeSpan& next) {
     for (auto last = spans.rbegin(); last != spans.rend(); ++last) {
       if (last->row != next.row) continue;
       const bool narrow = next.x1 - next.x0 < kFoldBelow && last->x1 - last->x0 < kFoldBelow &&
                           next.x1 - last->x0 < kFoldBelow && next.kind != SpanKind::kMoment &&
-                          last->kind == next.kind;
+                          (last->kind == next.kind || (ended(*last) && ended(next)));
       if (!narrow) return false;
+      if (next.kind == SpanKind::kAborted) last->kind = next.kind;
+      last->decided.reset();
       last->x1 = std::max(last->x1, next.x1);
       last->last = std::max(last->last, next.last);
       ++last->count;

@@ -47,6 +47,7 @@ struct TimeSpan {
   int row = 0;                      // of a lane where spans overlap, from 0
   std::string detail;               // tooltip: more words, from when to when
   std::vector<std::string> more{};  // further lines of it
+  std::optional<float> decided{};   // of a transaction: from here on its markers were written
 };
 
 // So many replicas of a partition were in sync.

@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "engine/metadata/partition.hpp"
+#include "viz/model/brackets.hpp"
 
 namespace logarium::viz {
 namespace {
@@ -63,6 +64,11 @@ PartitionRow make_row(const trace::View& view, const Labels& labels,
   row.assigned = static_cast<int>(partition.replicas.size());
   row.health = health_of(view, partition, row, min_isr);
   read_logs(view, partition, row);
+  if (const trace::LogView* leading = row.leader ? partition.log(*row.leader) : nullptr) {
+    const HoldWords hold = hold_words(view, labels, partition, *leading);
+    row.held = hold.brief;
+    row.hangs = hold.hangs;
+  }
   return row;
 }
 
@@ -75,6 +81,12 @@ std::string headline(const std::vector<PartitionRow>& rows) {
                                         [](const PartitionRow& row) { return row.unwritable; });
   if (unwritable > 0) {
     out += fmt::format(": {} cannot be written to", unwritable);
+    before = ", ";
+  }
+  const auto hanging =
+      std::count_if(rows.begin(), rows.end(), [](const PartitionRow& row) { return row.hangs; });
+  if (hanging > 0) {
+    out += fmt::format("{}{} with a hanging transaction", before, hanging);
     before = ", ";
   }
   for (const Health health :
@@ -119,6 +131,7 @@ TopicsModel make_topics(const trace::View& view, const Labels& labels,
   }
   std::sort(model.rows.begin(), model.rows.end(), [&labels](const auto& a, const auto& b) {
     if (a.unwritable != b.unwritable) return a.unwritable;
+    if (a.hangs != b.hangs) return a.hangs;
     if (a.health != b.health) return a.health > b.health;
     const std::string first = labels.topic(a.ref.topic);
     const std::string second = labels.topic(b.ref.topic);
@@ -141,6 +154,7 @@ std::string dump(const TopicsModel& model) {
     if (row.behind > 0) out += "  behind " + counted(row.behind, "record");
     if (row.health != Health::kWell) out += fmt::format("  {}", word(row.health));
     if (!row.felt.empty()) out += "  " + row.felt;
+    if (!row.held.empty()) out += "  " + row.held;
     out += "\n";
   }
   return out;

@@ -36,12 +36,15 @@ struct PartitionRow {
   Offset high_watermark, log_end;  // of the leader's log
   std::int64_t behind = 0;         // of the slowest replica
   bool unwritable = false;         // clients cannot write to it
-  std::string felt;  // "no writes for 12 s (under min ISR)"; empty: nothing, or it is not known
+  std::string felt;    // "no writes for 12 s (under min ISR)"; empty: nothing, or it is not known
+  std::string held;    // "LSO 120 held by bank-1 for 2 s"; empty: it is the high watermark
+  bool hangs = false;  // no coordinator knows of the transaction that holds it
 };
 
 struct TopicsModel {
   std::string headline;  // "312 partitions: 3 under-replicated, 1 without a leader"
-  // Those that take no writes first, then the worst, then by name and number.
+  // Those that take no writes first, then those where a transaction hangs, then the worst, then by
+  // name and number.
   std::vector<PartitionRow> rows;
 };
 

@@ -17,7 +17,8 @@ constexpr std::array<std::string_view, kPanels> kExplanations{
     " Solid: committed (below the high watermark, the white flag). Outlined: not yet. "
     "Hatched: the leader has something else there, so it will be truncated. The line below: "
     "what is on disk (fsync); the rest a power failure would take. A click on a record tells who "
-    "has it, and follow what became of it.",
+    "has it, and follow what became of it. Brackets are transactions, from the first record to the "
+    "marker; the orange flag is the last stable offset. Striped: cleaned by compaction.",
     // topics
     "Every partition, those in trouble first. A click shows its replicas. In sync 2 of 3: one"
     " replica is not waited for.",
@@ -28,7 +29,8 @@ constexpr std::array<std::string_view, kPanels> kExplanations{
     "what has "
     "not happened yet is dim. Drag the ruler to move the instant, wheel to zoom, right drag to "
     "pan, middle drag to zoom to a part, Ctrl and drag to mark a range; wheel over the names "
-    "for more lanes.",
+    "for more lanes. A lane txn has the transactions of one id: green committed, pink and low "
+    "aborted, orange not decided; hatched while the markers are written.",
     // events
     "What happened, one line per event. The marked line led to the instant that is shown. "
     "Type a filter with /: kind=ELECT part=orders-0 broker=2 t>12.4 \"text\" & | !",

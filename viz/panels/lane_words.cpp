@@ -32,6 +32,12 @@ class Words {
   void draw() {
     in_sync();
     for (std::size_t i = 0; i < lane_.felt.size(); ++i) felt(lane_.felt[i], i);
+    if (lane_.kind == LaneKind::kTransactions) {
+      // Transactions fill their lane, and what went amiss needs the room more.
+      for (const TimeSpan& mark : lane_.marks) explain(mark);
+      for (const TimeSpan& span : lane_.spans) stay(span);
+      return;
+    }
     for (const TimeSpan& span : lane_.spans) stay(span);
     for (const InSyncSpan& span : lane_.in_sync) count(span);
     for (const TimeSpan& mark : lane_.marks) explain(mark);
@@ -118,16 +124,23 @@ class Words {
                             span.in_sync < span.assigned ? colour::kOrange : colour::kText));
   }
 
-  // An hourglass, and beside it what ran out.
+  // An hourglass, and beside it what ran out; or a cross, and what went amiss.
   void explain(const TimeSpan& mark) {
     const ImVec2 at{row_.min.x + mark.x0, std::round(row_.centre().y)};
     const float r = ui_.px(5);
     ImDrawList& list = ui_.brush.list();
-    list.AddTriangleFilled({at.x - r, at.y - r}, {at.x + r, at.y - r}, at, colour::kOrange);
-    list.AddTriangleFilled({at.x - r, at.y + r}, at, {at.x + r, at.y + r}, colour::kOrange);
+    if (mark.kind == SpanKind::kMishap) {
+      ui_.brush.dot(at, 7, colour::kBackground);
+      ui_.brush.cross(at, 4, colour::kAlarm, 2);
+    } else {
+      list.AddTriangleFilled({at.x - r, at.y - r}, {at.x + r, at.y - r}, at, colour::kOrange);
+      list.AddTriangleFilled({at.x - r, at.y + r}, at, {at.x + r, at.y + r}, colour::kOrange);
+    }
     const Rect height = inset({{0, row_.min.y}, {0, row_.max.y}}, ui_.px(3));
-    static_cast<void>(write({at.x + r, row_.max.x}, height,
-                            mark.text.substr(0, mark.text.find(',')), ui_.px(400)));
+    const bool crowded = lane_.kind == LaneKind::kTransactions;
+    const float end = crowded ? std::min(row_.max.x, at.x + ui_.px(130)) : row_.max.x;
+    static_cast<void>(
+        write({at.x + r, end}, height, mark.text.substr(0, mark.text.find(',')), ui_.px(400)));
     const Rect box{{at.x - r - 1, row_.min.y}, {at.x + r + 1, row_.max.y}};
     if (ui_.thing(fmt::format("timeline/{}/mark-{}", lane_.id, mark.first), box, mark.detail)) {
       out_.emplace_back(

@@ -46,6 +46,7 @@ OffsetScale scale_for(const ReplicasModel& model, float left, float right, float
     if (!lane.known) continue;
     low = std::min(low, lane.log_end.value());
     if (lane.high_watermark >= Offset(0)) low = std::min(low, lane.high_watermark.value());
+    if (lane.last_stable >= Offset(0)) low = std::min(low, lane.last_stable->value());
     for (const RecordSpan& span : lane.spans) {
       if (span.state == RecordState::kDiverging) low = std::min(low, span.from.value());
     }
@@ -78,6 +79,19 @@ void draw_records(Ui& ui, const Rect& box, LeaderEpoch epoch, RecordState state)
   }
 }
 
+void draw_cleaned(Ui& ui, const Rect& box) {
+  if (box.width() <= 0) return;
+  const float stripe = std::max(1.0F, std::round(ui.px(2)));
+  for (float y = box.min.y + stripe; y + stripe <= box.max.y; y += 2 * stripe) {
+    ui.brush.fill({{box.min.x, y}, {box.max.x, y + stripe}}, colour::kPanel);
+  }
+}
+
+void draw_offset_flag(Ui& ui, const Rect& band, float x, float size, Colour ink) {
+  ui.brush.line({x, band.min.y - ui.px(2)}, {x, band.max.y + ui.px(1)}, ink, 2);
+  ui.brush.flag({x, band.min.y}, size, ink);
+}
+
 void draw_spans(Ui& ui, const Rect& band, const ReplicaLane& lane, const OffsetScale& scale,
                 const SpanLook& look) {
   const bool cells = scale.width_of_one() >= ui.px(kCellMin);
@@ -91,6 +105,10 @@ void draw_spans(Ui& ui, const Rect& band, const ReplicaLane& lane, const OffsetS
       draw_cells(ui, box, span, scale);
     } else {
       draw_records(ui, box, span.epoch, span.state);
+    }
+    if (lane.cleaned && lane.cleaned->to.value() > from) {
+      draw_cleaned(ui, {{std::max(box.min.x, scale.x(lane.cleaned->from.value())), box.min.y},
+                        {std::min(box.max.x, scale.x(lane.cleaned->to.value())), box.max.y}});
     }
     if (!look.numbers) continue;
     const std::string text = span.epoch.value() < 0 ? "?" : fmt::format("{}", span.epoch.value());
@@ -109,10 +127,15 @@ void draw_spans(Ui& ui, const Rect& band, const ReplicaLane& lane, const OffsetS
     if (end > scale.left) ui.brush.line({scale.left, y}, {end, y}, colour::kFaint, 2);
   }
   if (lane.high_watermark < Offset(0)) return;
-  const float hw = scale.x(lane.high_watermark.value());
-  if (hw < scale.left || hw > scale.right) return;
-  ui.brush.line({hw, band.min.y - ui.px(2)}, {hw, band.max.y + ui.px(1)}, colour::kText, 2);
-  ui.brush.flag({hw, band.min.y}, look.numbers ? 5.0F : 3.0F, colour::kText);
+  const auto flag = [&](Offset offset, Colour ink) {
+    const float x = scale.x(offset.value());
+    if (x < scale.left || x > scale.right) return;
+    draw_offset_flag(ui, band, x, look.numbers ? 5.0F : 3.0F, ink);
+  };
+  if (lane.last_stable && *lane.last_stable < lane.high_watermark) {
+    flag(*lane.last_stable, colour::kOrange);
+  }
+  flag(lane.high_watermark, colour::kText);
 }
 
 }  // namespace logarium::viz

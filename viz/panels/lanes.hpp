@@ -27,8 +27,9 @@ struct OffsetScale {
   }
 };
 
-// The part of the logs in which the replicas differ: from a little below the lowest end or high
-// watermark up to the last end; at least as many records as fit at `cell` pixels each.
+// The part of the logs in which the replicas differ: from a little below the lowest end, high
+// watermark or last stable offset up to the last end; at least as many records as fit at `cell`
+// pixels each.
 [[nodiscard]] OffsetScale scale_for(const ReplicasModel& model, float left, float right,
                                     float cell);
 
@@ -39,9 +40,12 @@ struct SpanLook {
   bool numbers = true;  // epochs inside of spans
   bool synced = false;  // the line below
 };
-// A log's records in the band, its high watermark as a flag.
+// A log's records in the band, its high watermark and last stable offset as flags.
 void draw_spans(Ui& ui, const Rect& band, const ReplicaLane& lane, const OffsetScale& scale,
                 const SpanLook& look);
+void draw_offset_flag(Ui& ui, const Rect& band, float x, float size, Colour ink);
+// Stripes over records: compaction has thinned them out.
+void draw_cleaned(Ui& ui, const Rect& box);
 // A box that stands for records of one epoch and state.
 void draw_records(Ui& ui, const Rect& box, LeaderEpoch epoch, RecordState state);
 

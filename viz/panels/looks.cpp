@@ -45,7 +45,7 @@ EventLook look_of(EventKind kind) {
     case EventKind::kCommit:
     case EventKind::kRead:
     case EventKind::kReset:
-      return {colour::kOrange, Shape::kRing, "consumer"};
+      return {colour::kOrange, Shape::kRing, "consumer, transaction"};
     case EventKind::kMessage:
     case EventKind::kConnect:
     case EventKind::kCommand:

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "viz/panels/lanes.hpp"
+#include "viz/panels/log_marks.hpp"
 #include "viz/panels/shown.hpp"
 #include "viz/panels/terms.hpp"
 
@@ -47,8 +48,10 @@ void draw_lane_text(Ui& ui, Rect left, Rect right, const ReplicaLane& lane) {
   }
   // Where both ends have no room, the log's end alone.
   const std::string log_end = fmt::format("LEO {}", lane.log_end.value());
+  const std::string stable =
+      lane.last_stable ? lane.summary.substr(0, lane.summary.rfind("  ")) : log_end;
   const std::string_view ends =
-      ui.brush.fitting({lane.summary, log_end}, right.width(), fonts.mono);
+      ui.brush.fitting({lane.summary, stable, log_end}, right.width(), fonts.mono);
   // In a low row the numbers alone.
   if (right.height() < ui.px(34)) {
     ui.text(right, ends, colour::kText, Align::kLeft, fonts.mono);
@@ -118,6 +121,24 @@ void draw_record(Ui& ui, Rect line, const Shown& shown, const UiState& state, Ac
   ui.text(line, inspect(*shown.replicas, offset), colour::kText);
 }
 
+void draw_transaction_legend(Ui& ui, Rect row) {
+  ImFont* small = ui.brush.theme().fonts.small;
+  const auto word = [&](std::string_view text) {
+    ui.text(cut_left(row, ui.brush.width(text, small) + ui.px(10)), text, colour::kFaint,
+            Align::kLeft, small);
+  };
+  const auto bracket = [&](BracketState state, std::string_view text) {
+    draw_bracket(ui, inset(cut_left(row, ui.px(26)), ui.px(3)), state);
+    word(text);
+  };
+  const Rect flag = inset(cut_left(row, ui.px(14)), ui.px(6));
+  draw_offset_flag(ui, flag, flag.centre().x, 4, colour::kOrange);
+  word("LSO");
+  bracket(BracketState::kOpen, "open");
+  bracket(BracketState::kCommitted, "commit");
+  bracket(BracketState::kAborted, "abort");
+}
+
 void draw_legend(Ui& ui, Rect row, const ReplicasModel& model) {
   ImFont* small = ui.brush.theme().fonts.small;
   const auto word = [&](std::string_view text) {
@@ -143,6 +164,27 @@ void draw_legend(Ui& ui, Rect row, const ReplicasModel& model) {
   word("not yet");
   sample(last, RecordState::kDiverging);
   word("to be truncated");
+  if (model.transactional && row.width() >= ui.px(260)) draw_transaction_legend(ui, row);
+}
+
+// Where a lane's records lie. Brackets of transactions need the room below.
+Rect band_in(const Ui& ui, const Rect& cells, const ReplicasModel& model) {
+  float height = std::min(cells.height() - ui.px(12), ui.px(38));
+  float top = std::round(cells.centre().y - height / 2);
+  if (model.transactional) {
+    height = std::min(height, std::round(ui.px(18)));
+    top = std::round(cells.min.y + ui.px(7));
+  }
+  return {{cells.min.x, top}, {cells.max.x, top + height}};
+}
+
+// The selected replica, else the first, that compaction has cleaned; null: none.
+const ReplicaLane* cleaned_lane(const ReplicasModel& model, const UiState& state) {
+  const ReplicaLane* out = nullptr;
+  for (const ReplicaLane& lane : model.lanes) {
+    if (lane.cleaned && (out == nullptr || state.selection.node == lane.node)) out = &lane;
+  }
+  return out;
 }
 
 void draw_lane(Ui& ui, const Rect& row, const Rect& cells, const ReplicaLane& lane,
@@ -156,9 +198,7 @@ void draw_lane(Ui& ui, const Rect& row, const Rect& cells, const ReplicaLane& la
   if (ui.hovers(row)) out.emplace_back(action::HoverOver{{{}, lane.node, {}}});
   draw_lane_text(ui, {row.min, {cells.min.x - ui.px(4), row.max.y}},
                  {{cells.max.x + ui.px(10), row.min.y}, row.max}, lane);
-  const float height = std::min(row.height() - ui.px(12), ui.px(38));
-  const float top = std::round(row.centre().y - height / 2);
-  const Rect band{{cells.min.x, top}, {cells.max.x, top + height}};
+  const Rect band = band_in(ui, cells, *shown.replicas);
   draw_spans(ui, band, lane, scale, {.numbers = true, .synced = true});
   if (ui.thing("replicas/" + lane.name, row)) {
     out.emplace_back(action::SelectNode{lane.node});
@@ -170,11 +210,14 @@ void draw_lane(Ui& ui, const Rect& row, const Rect& cells, const ReplicaLane& la
   if (ui.hovers(band)) {
     ui.set_tooltip(fmt::format(
         "{}, {}: offset {}; log start {}, high watermark {}, log end {}, "
-        "on disk below {}{}",
+        "on disk below {}{}{}{}",
         lane.name, lane.role, scale.at(ui.pointer().at.x), lane.log_start.value(),
         offset_text(lane.high_watermark), lane.log_end.value(), offset_text(lane.synced_end),
+        lane.last_stable ? ", last stable offset " + offset_text(*lane.last_stable) : "",
+        lane.cleaned ? "; " + lane.cleaning : "",
         lane.fetched.empty() ? "" : "; fetched " + lane.fetched));
   }
+  draw_brackets(ui, {{cells.min.x, band.max.y + ui.px(6)}, cells.max}, lane, scale);
 }
 
 }  // namespace
@@ -199,7 +242,15 @@ void draw_replicas(Ui& ui, const Rect& area, const Shown& shown, const UiState& 
   const OffsetScale scale = scale_for(model, left, right, ui.px(11));
   draw_axis(ui, {{left, axis.min.y}, {right, axis.max.y}}, scale);
   const auto count = static_cast<float>(model.lanes.size());
-  const float height = std::floor(std::min(inside.height() / count, ui.px(62)));
+  if (model.transactional) {
+    const bool roomy = inside.height() > ui.px(44) * count + ui.px(32);
+    draw_hold(ui, cut_bottom(inside, ui.px(roomy ? 32 : 16)), model.hold);
+  }
+  if (const ReplicaLane* cleaned = cleaned_lane(model, state)) {
+    draw_whole_log(ui, cut_bottom(inside, ui.px(18)), *cleaned, scale);
+  }
+  const float height =
+      std::floor(std::min(inside.height() / count, ui.px(model.transactional ? 92 : 62)));
   for (const ReplicaLane& lane : model.lanes) {
     const Rect row = cut_top(inside, height);
     draw_lane(ui, row, {{left, row.min.y}, {right, row.max.y}}, lane, scale, shown, state, out);

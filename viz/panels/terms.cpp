@@ -9,6 +9,7 @@ constexpr Term kTerms[] = {
     {"ISR", "in-sync replicas; a record is committed when all of them have it."},
     {"LEO", "log end offset; a replica's next record will get it."},
     {"HW", "high watermark; records below it are committed, and consumers read only these."},
+    {"LSO", "last stable offset; read_committed consumers stop there, at an open transaction."},
     {"ELR",
      "eligible leader replicas; no longer in the ISR, but they have every committed record and may "
      "lead when the ISR is empty."},

@@ -24,6 +24,8 @@ Colour span_colour(const TimeSpan& span) {
     case SpanKind::kNobody:
     case SpanKind::kDown:
     case SpanKind::kNoWrites:
+    case SpanKind::kHanging:
+    case SpanKind::kMishap:
       return colour::kVermillion;
     case SpanKind::kReign:
     case SpanKind::kStable:
@@ -34,7 +36,12 @@ Colour span_colour(const TimeSpan& span) {
     case SpanKind::kStopping:
     case SpanKind::kRebalance:
     case SpanKind::kNoReads:
+    case SpanKind::kOpen:
       return colour::kOrange;
+    case SpanKind::kCommitted:
+      return colour::kGreen;
+    case SpanKind::kAborted:
+      return colour::kPink;
     case SpanKind::kEvents:
     case SpanKind::kEvent:
       return look_of(span.event_kind).colour;
@@ -86,7 +93,7 @@ float distance_to(ImVec2 point, ImVec2 from, ImVec2 to) {
 bool hatched(SpanKind kind) {
   return kind == SpanKind::kFault || kind == SpanKind::kDown || kind == SpanKind::kNobody ||
          kind == SpanKind::kFenced || kind == SpanKind::kRebalance || kind == SpanKind::kNoWrites ||
-         kind == SpanKind::kNoReads;
+         kind == SpanKind::kNoReads || kind == SpanKind::kHanging;
 }
 
 // Everything that drawing one timeline shares.
@@ -203,7 +210,12 @@ void Drawing::lasting(const Rect& row, const Lane& lane, const TimeSpan& span, s
   const Rect box = span_box(ui_, row, lane, span);
   const Colour base = span_colour(span);
   const int alpha = span.dim ? 60 : background ? 70 : span.kind == SpanKind::kPlanned ? 60 : 170;
-  brush.fill(box, colour::with_alpha(base, alpha), 2);
+  Rect body = box;
+  if (span.kind == SpanKind::kAborted) cut_top(body, std::round(box.height() / 3));
+  brush.fill(body, colour::with_alpha(base, alpha), 2);
+  if (span.decided && span.x1 - *span.decided >= kFoldBelow) {
+    brush.hatch({{row.min.x + *span.decided, body.min.y}, body.max}, colour::kBackground, 4);
+  }
   if (hatched(span.kind)) brush.hatch(box, colour::with_alpha(colour::kBackground, 150), 6);
   if (span.kind == SpanKind::kPlanned) brush.outline(box, colour::with_alpha(base, 160), 1, 2);
   const std::string detail = whole_detail(span);

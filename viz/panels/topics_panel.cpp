@@ -42,9 +42,11 @@ HealthLook look_of(Health health) {
 HealthLook look_of(const PartitionRow& row) {
   HealthLook out = look_of(row.health);
   if (row.unwritable) return {"\u2715", colour::kAlarm, row.felt};
+  if (row.hangs) return {"\u25B2", colour::kAlarm, row.held};
   if (!row.felt.empty() && row.health <= Health::kNotPreferred) {
     return {out.glyph, colour::kOrange, row.felt};
   }
+  if (!row.held.empty()) out.state += ", " + row.held;
   return out;
 }
 

@@ -276,3 +276,24 @@ TEST_CASE("offsets of a group are told when they move, and when they are gone") 
   w.look();
   CHECK(w.notes == std::vector<std::string>{"broker-3 offset forgotten"});
 }
+
+TEST_CASE("a leader's last stable offset is seen while it is below the high watermark") {
+  Watched w;
+  w.cluster.metadata(w.now(), three_brokers(1, 0, {1, 2, 3}));
+  const auto last_stable = [&w](std::int64_t committed, std::optional<Offset> stable) {
+    BrokerOffsets told;
+    ReplicaOffsets& one = told[{"orders", PartitionIndex(0)}];
+    one.start = Offset(0);
+    one.end = one.committed = Offset(committed);
+    one.stable = stable;
+    w.cluster.offsets(w.now(), NodeId(1), told);
+    w.look();
+    return w.partition("orders", 0).logs.front().last_stable().value();
+  };
+  // It is asked for later, so it may be ahead.
+  CHECK(last_stable(10, Offset(12)) == 10);
+  CHECK_FALSE(w.partition("orders", 0).logs.front().transactions.used);
+  CHECK(last_stable(20, Offset(14)) == 14);
+  CHECK(last_stable(25, std::nullopt) == 14);
+  CHECK(last_stable(30, Offset(30)) == 30);
+}

@@ -41,6 +41,7 @@ class Course {
                   {"controller-1001", "controller", NodeId(1001)},
                   {"producer-1", "client", NodeId(-1)}};
     info.topics = {{kOrders, "orders"}};
+    info.transactional_ids = {"bank"};
     auto made = RunIndex::make(std::make_shared<test::EventSource>(std::move(info), list_, 8));
     REQUIRE(made.ok());
     return std::move(made).value();
