@@ -63,7 +63,9 @@ struct ClientNode::State {
       : setup(std::move(s)),
         outbound(outbound_options(shared_part(setup->config))),
         metadata(make_metadata(*setup)),
-        machine(make_machine(*setup)) {}
+        machine(make_machine(*setup)) {
+    if (setup->producer) beside.emplace(*setup->producer, setup->rules);
+  }
 
   std::shared_ptr<const ClientSetup> setup;
   NodeCore core;
@@ -71,6 +73,7 @@ struct ClientNode::State {
   rpc::Outbound outbound;
   Metadata metadata;
   MachineVariant machine;
+  std::optional<Producer> beside;  // a consumer
   std::uint64_t metadata_seen = 0;
   bool closing = false;
   bool ended = false;
@@ -82,6 +85,14 @@ struct ClientNode::State {
     ENSURE(std::holds_alternative<M>(machine));
     return *std::get_if<M>(&machine);
   }
+  Producer* find_producer() { return beside ? &*beside : std::get_if<Producer>(&machine); }
+  Producer& the_producer() { return beside ? *beside : as<Producer>(); }
+  // Calls `take` with the machine whose cookie it is.
+  template <class Take>
+  void route(Cookie cookie, const Take& take) {
+    if (beside && cookie.machine == Machine::kProducer) return take(*beside);
+    std::visit(take, machine);
+  }
   void start(Context& c);
   void on_command(Context& c, const CommandInput& input);
   void on_wake(Context& c);
@@ -91,7 +102,7 @@ struct ClientNode::State {
 
 void ClientNode::State::start(Context& c) {
   metadata.start(c.port);
-  if (auto* producer = std::get_if<Producer>(&machine)) producer->start(c);
+  if (auto* producer = find_producer()) producer->start(c);
 }
 
 void ClientNode::State::on_command(Context& c, const CommandInput& input) {
@@ -100,10 +111,13 @@ void ClientNode::State::on_command(Context& c, const CommandInput& input) {
   const auto& command = static_cast<const ClientCommand&>(*input.command);
   switch (command.kind) {
     case CommandKind::kProduce:
-      as<Producer>().produce(c, input.id, std::static_pointer_cast<const Produce>(input.command));
+      the_producer().produce(c, input.id, std::static_pointer_cast<const Produce>(input.command));
       break;
     case CommandKind::kFlush:
-      as<Producer>().flush(c, input.id);
+      the_producer().flush(c, input.id);
+      break;
+    case CommandKind::kTransact:
+      the_producer().transact(c, input.id, std::static_pointer_cast<const Transact>(input.command));
       break;
     case CommandKind::kAssign:
       as<Consumer>().assign(c, input.id, static_cast<const Assign&>(command));
@@ -136,11 +150,11 @@ void ClientNode::State::on_wake(Context& c) {
     outbound.on_timer(c.step(), cookie);
   } else if (cookie.machine == Machine::kProcess) {
     close_timer = TimerHandle{};
-    if (auto* producer = std::get_if<Producer>(&machine)) producer->abort(c);
+    if (auto* producer = find_producer()) producer->abort(c);
     c.step().act(Exit{true, "closed; not everything was delivered in time"});
     ended = true;
   } else if (!metadata.on_timer(c.port, cookie)) {
-    std::visit([&](auto& m) { m.on_timer(c, cookie); }, machine);
+    route(cookie, [&](auto& m) { m.on_timer(c, cookie); });
   }
 }
 
@@ -148,7 +162,7 @@ void ClientNode::State::on_shutdown(Context& c) {
   if (closing) return;
   closing = true;
   close_timer = c.step().arm(setup->close_timeout, Cookie{Machine::kProcess, kCloseTimer, 0, 0});
-  if (auto* producer = std::get_if<Producer>(&machine)) producer->close(c);
+  if (auto* producer = find_producer()) producer->close(c);
   if (auto* consumer = std::get_if<Consumer>(&machine)) consumer->close(c, setup->close_timeout);
 }
 
@@ -157,18 +171,19 @@ void ClientNode::State::drain(Context& c) {
   for (;;) {
     if (auto reply = outbound.next_reply()) {
       if (!metadata.on_reply(c.port, *reply)) {
-        std::visit([&](auto& m) { m.on_reply(c, *reply); }, machine);
+        route(reply->cookie, [&](auto& m) { m.on_reply(c, *reply); });
       }
     } else if (metadata.version() != metadata_seen) {
       metadata_seen = metadata.version();
       std::visit([&](auto& m) { m.on_metadata(c); }, machine);
+      if (beside) beside->on_metadata(c);
     } else {
       break;
     }
   }
   if (!closing || ended) return;
-  const auto* producer = std::get_if<Producer>(&machine);
-  if (producer != nullptr && !producer->idle()) return;
+  const auto* producer = find_producer();
+  if (producer != nullptr && !producer->closed()) return;
   const auto* consumer = std::get_if<Consumer>(&machine);
   if (consumer != nullptr && !consumer->closed()) return;
   c.step().act(Exit{true, "closed"});
@@ -231,7 +246,7 @@ std::vector<std::pair<PartitionRef, Offset>> ClientNode::positions() const {
 
 std::vector<ClientNode::SentBatch> ClientNode::in_flight() const {
   std::vector<SentBatch> out;
-  const auto* producer = state_ ? std::get_if<Producer>(&state_->machine) : nullptr;
+  const auto* producer = state_ ? state_->find_producer() : nullptr;
   if (producer == nullptr) return out;
   const auto add = [&out](const PartitionQueue& queue, const OutBatch& batch) {
     if (batch.attempts == 0 || !batch.built) return;
@@ -258,6 +273,7 @@ void ClientNode::describe(StateVisitor& v) const {
   visit(v, "outbound", state_->outbound);
   visit(v, "metadata", state_->metadata);
   std::visit([&](const auto& m) { visit(v, "machine", m); }, state_->machine);
+  if (state_->beside) visit(v, "producer", *state_->beside);
   visit(v, "metadata seen", state_->metadata_seen);
   visit(v, "closing", state_->closing);
   visit(v, "ended", state_->ended);

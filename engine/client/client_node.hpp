@@ -1,9 +1,9 @@
 #pragma once
-// ClientNode: one client process (a producer, a consumer or an admin client) as a Node. The
-// embedding application calls it through Commands (command.hpp) and gets Answers.
+// ClientNode: one client process (a producer, a consumer, both, or an admin client) as a Node.
+// The embedding application calls it through Commands (command.hpp) and gets Answers.
 //
-// What it does not do: transactions. The process ends at ShutdownRequested after a producer has
-// ended its records, or a member has left its group, at the latest after close_timeout.
+// The process ends at ShutdownRequested after a producer has ended its records and its
+// transaction, and a member has left its group, at the latest after close_timeout.
 
 #include <cstdint>
 #include <memory>
@@ -28,6 +28,13 @@ struct ClientSetup final : NodeSetup {
   std::vector<Endpoint> bootstrap;  // bootstrap.servers, at least one
   Rules rules;
   Duration close_timeout = seconds(30);
+  // A producer beside the consumer of `config`. It shares that one's connections and metadata.
+  std::optional<ProducerConfig> producer;
+
+  // Of its producer, alone or beside a consumer; null without one.
+  [[nodiscard]] const ProducerConfig* producer_config() const {
+    return producer ? &*producer : std::get_if<ProducerConfig>(&config);
+  }
 };
 
 class ClientNode : public Node {

@@ -23,6 +23,15 @@ void add(Digest& d, const SeekTarget& target) {
   d.add(std::int64_t{target.offset_epoch ? target.offset_epoch->value() : -1});
 }
 
+void add(Digest& d, const std::vector<CommittedOffset>& offsets) {
+  for (const CommittedOffset& entry : offsets) {
+    add(d, entry.partition);
+    d.add(entry.next.value());
+    d.add(std::int64_t{entry.epoch ? entry.epoch->value() : -1});
+    d.add(entry.topic.low);
+  }
+}
+
 Digest start(CommandKind kind) {
   Digest d;
   d.add(static_cast<std::uint64_t>(kind));
@@ -94,12 +103,7 @@ std::uint64_t Subscribe::hash() const {
 
 std::uint64_t Commit::hash() const {
   Digest d = start(kind);
-  for (const CommittedOffset& entry : offsets) {
-    add(d, entry.partition);
-    d.add(entry.next.value());
-    d.add(std::int64_t{entry.epoch ? entry.epoch->value() : -1});
-    d.add(entry.topic.low);
-  }
+  add(d, offsets);
   return d.value();
 }
 std::uint64_t CommitResult::hash() const { return mix64(static_cast<std::uint64_t>(error) + 3); }
@@ -134,6 +138,33 @@ std::uint64_t PollResult::hash() const {
   }
   if (group_error != ErrorCode::kNone) d.add(static_cast<std::int64_t>(group_error));
   return d.value();
+}
+
+std::uint64_t Transact::hash() const {
+  Digest d = start(kind);
+  d.add(static_cast<std::uint64_t>(step));
+  add(d, offsets);
+  d.add(std::string_view(group.group_id));
+  d.add(std::int64_t{group.generation});
+  d.add(std::string_view(group.member_id));
+  return d.value();
+}
+
+std::uint64_t TransactResult::hash() const {
+  Digest d;
+  d.add(static_cast<std::uint64_t>(step));
+  d.add(static_cast<std::uint64_t>(failure));
+  d.add(static_cast<std::int64_t>(error));
+  return d.value();
+}
+
+CommandResultRef transact_result(Transact::Step step, TransactResult::Failure failure,
+                                 ErrorCode error) {
+  auto result = std::make_shared<TransactResult>();
+  result->step = step;
+  result->failure = failure;
+  result->error = error;
+  return result;
 }
 
 std::uint64_t AdminCall::hash() const {

@@ -32,6 +32,7 @@ enum class CommandKind : std::uint8_t {
   kSubscribe,
   kCommit,
   kPause,
+  kTransact,
 };
 
 struct ClientCommand : Command {
@@ -217,6 +218,13 @@ struct OwnershipChange {
   std::int32_t generation = -1;
   std::vector<TopicPartition> partitions;
 };
+// A member's place in its group, by which the coordinator fences zombies (KIP-447).
+struct GroupMetadata {
+  std::string group_id;
+  std::int32_t generation = -1;  // or the member's epoch
+  std::string member_id;
+  std::optional<std::string> instance_id;
+};
 struct PollResult final : CommandResult {
   std::vector<PolledBatch> batches;
   std::vector<PollError> errors;
@@ -224,8 +232,47 @@ struct PollResult final : CommandResult {
   std::vector<OwnershipChange> changes;  // in order; with them there are no batches
   // Why the consumer is no member of its group, when it cannot become one by trying on.
   ErrorCode group_error = ErrorCode::kNone;
+  GroupMetadata group;  // in which a member was given these batches; for Transact
   [[nodiscard]] std::uint64_t hash() const override;
 };
+
+// ---- transactions -------------------------------------------------------------------------------
+
+// One step of a producer with a transactional.id, answered by a TransactResult within max.block.ms.
+// One at a time. Such a producer takes records between kBegin and kCommit or kAbort only.
+struct Transact final : ClientCommand {
+  enum class Step : std::uint8_t {
+    // Fences earlier producers of the id and ends their transaction. When it is called again, the
+    // producer gives up all it has, as if it were closed and a new one made.
+    kInit,
+    kBegin,
+    kSendOffsets,  // they count for the group when the transaction commits
+    kCommit,       // after all records are acknowledged
+    kAbort,        // records that were not sent yet fail
+  };
+  explicit Transact(Step s) : ClientCommand(CommandKind::kTransact), step(s) {}
+  Step step;
+  std::vector<CommittedOffset> offsets;  // of kSendOffsets, as `group`
+  GroupMetadata group;
+  [[nodiscard]] std::uint64_t hash() const override;
+};
+struct TransactResult final : CommandResult {
+  // Each with what the application may do next.
+  enum class Failure : std::uint8_t {
+    kNone,
+    kAbortable,  // the transaction cannot commit: kAbort
+    kFenced,     // a newer producer has the id, or the transaction has timed out: kInit
+    kFatal,      // kInit
+    kTimedOut,   // the step goes on: the same step again, or kInit
+    kMisplaced,  // the step does not fit the producer's state, and nothing has changed
+  };
+  Transact::Step step = Transact::Step::kInit;
+  Failure failure = Failure::kNone;
+  ErrorCode error = ErrorCode::kNone;
+  [[nodiscard]] std::uint64_t hash() const override;
+};
+[[nodiscard]] CommandResultRef transact_result(Transact::Step step, TransactResult::Failure failure,
+                                               ErrorCode error);
 
 // ---- admin --------------------------------------------------------------------------------------
 

@@ -17,6 +17,7 @@ Consumer::Consumer(const ConsumerConfig& config, const Rules& rules)
       config,
       GroupSide::Cookies{kFirst, kFirst + 1, {kFirst + 2, kFirst + 3, kFirst + 4, kFirst + 5}},
       rules_);
+  group_->last_place.group_id = config.group_id;
 }
 
 std::optional<std::uint32_t> Consumer::find(const TopicPartition& partition) const {
@@ -250,6 +251,7 @@ void Consumer::answer_poll(Context& c) {
   if (empty && waiting_->deadline > c.now()) return;
   for (PollError& error : errors_) result->errors.push_back(std::move(error));
   errors_.clear();
+  if (group_ && !result->batches.empty()) result->group = group_->last_place;
   c.step().act(Answer{waiting_->id, std::move(result)});
   waiting_.reset();
 }

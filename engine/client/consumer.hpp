@@ -186,6 +186,7 @@ class Consumer {
   void group_answered(Context& c, const rpc::Reply& reply);
   [[nodiscard]] Instant group_deadline(Instant now) const;
   [[nodiscard]] std::shared_ptr<const PollResult> take_changes();
+  void remember_place();
   [[nodiscard]] bool holds_back() const;
   void ask_committed(Context& c, const std::vector<std::uint32_t>& slots);
   void committed_answered(Context& c, const rpc::Reply& reply);

@@ -173,7 +173,16 @@ void Consumer::run_group(Context& c) {
   if (!waiting_ && commits_while_busy()) commit_periodically(c);
   if (g.error == ErrorCode::kNone) g.error = g.member().take_error();
   if (g.error == ErrorCode::kNone) g.error = g.link.take_error();
+  remember_place();
   close_group(c);
+}
+
+void Consumer::remember_place() {
+  const Member& member = group_->member();
+  GroupMetadata& last = group_->last_place;
+  const bool same = last.generation == member.generation() && last.member_id == member.member_id();
+  if (same || member.generation() < 0) return;
+  last = {config_.group_id, member.generation(), member.member_id(), member.instance_id()};
 }
 
 void Consumer::group_answered(Context& c, const rpc::Reply& reply) {

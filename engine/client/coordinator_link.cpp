@@ -13,6 +13,7 @@ using protocol::FindCoordinatorRequest;
 using protocol::FindCoordinatorResponse;
 
 constexpr std::int8_t kGroupKey = 0;
+constexpr std::int8_t kTransactionKey = 1;
 // From this version on the request names several keys, and the answer has one entry for each.
 constexpr std::int16_t kFirstWithKeys = 4;
 
@@ -36,12 +37,13 @@ FindCoordinatorResponse::Coordinator answer_of(const rpc::Reply& reply) {
 }  // namespace
 
 CoordinatorLink::CoordinatorLink(std::string group, const ClientConfig& config, std::uint8_t what,
-                                 const Rules& rules)
+                                 const Rules& rules, Use use)
     : group_(std::move(group)),
       rules_(rules),
       request_timeout_(milliseconds(config.request_timeout_ms)),
       backoff_{milliseconds(config.retry_backoff_ms), milliseconds(config.retry_backoff_max_ms)},
-      what_(what) {}
+      what_(what),
+      use_(use) {}
 
 void CoordinatorLink::find(Context& c) {
   if (node_ || asking_ || retry_at_ > c.now()) return;
@@ -52,10 +54,11 @@ void CoordinatorLink::find(Context& c) {
   }
   auto request = std::make_shared<FindCoordinatorRequest>();
   request->key = group_;
-  request->key_type = kGroupKey;
+  request->key_type = use_ == Use::kTransaction ? kTransactionKey : kGroupKey;
   request->coordinator_keys.push_back(group_);
   asking_ = true;
-  c.port.send(*broker, std::move(request), Cookie{Machine::kConsumer, what_, 0, 0},
+  const Machine owner = use_ == Use::kGroup ? Machine::kConsumer : Machine::kProducer;
+  c.port.send(*broker, std::move(request), Cookie{owner, what_, 0, 0},
               {.timeout = request_timeout_});
 }
 
@@ -73,8 +76,8 @@ void CoordinatorLink::lose(Context& c, ErrorCode told) {
 void CoordinatorLink::send(Context& c, MessageRef request, Cookie cookie, Duration timeout,
                            std::optional<std::int16_t> version) const {
   ENSURE(node_.has_value());
-  c.port.send({*node_, rpc::Lane::kGroup}, std::move(request), cookie,
-              {.timeout = timeout, .version = version});
+  const rpc::Lane lane = use_ == Use::kGroup ? rpc::Lane::kGroup : rpc::Lane::kTransaction;
+  c.port.send({*node_, lane}, std::move(request), cookie, {.timeout = timeout, .version = version});
 }
 
 void CoordinatorLink::send_past(Context& c, MessageRef request, Cookie cookie,

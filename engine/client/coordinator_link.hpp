@@ -1,6 +1,6 @@
 #pragma once
-// CoordinatorLink: finds the broker that coordinates one group, and sends requests to it over a
-// lane of its own, since a JoinGroup may wait there for minutes.
+// CoordinatorLink: finds the broker that coordinates one group or transactional id, and sends
+// requests to it over a lane of its own, since a JoinGroup may wait there for minutes.
 
 #include <cstdint>
 #include <optional>
@@ -15,9 +15,14 @@ namespace logarium::client {
 
 class CoordinatorLink {
  public:
-  // Its requests have the cookie {kConsumer, what}.
+  enum class Use : std::uint8_t {
+    kGroup,                 // a consumer's
+    kTransaction,           // a producer's; `group` is its transactional id
+    kOffsetsOfTransaction,  // a producer's, to a group's coordinator
+  };
+  // Its requests have the cookie {kConsumer or kProducer, what}.
   CoordinatorLink(std::string group, const ClientConfig& config, std::uint8_t what,
-                  const Rules& rules);
+                  const Rules& rules, Use use = Use::kGroup);
 
   // Looks for the coordinator unless it is known or being looked for; honours the pause between
   // attempts.
@@ -48,6 +53,7 @@ class CoordinatorLink {
   Duration request_timeout_;
   Backoff backoff_;
   std::uint8_t what_;
+  Use use_;
   std::optional<NodeId> node_;
   bool asking_ = false;
   std::int32_t failures_ = 0;

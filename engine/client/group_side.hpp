@@ -52,6 +52,10 @@ struct GroupSide {
   ErrorCode error = ErrorCode::kNone;  // told with the next poll's answer
   Instant commit_at{0};                // the next periodic commit
 
+  // The member's last place in the group. One that has lost it must not pass for no member at all,
+  // whose offsets a coordinator takes unchecked.
+  GroupMetadata last_place;
+
   // An orderly stop: the last commit, then the member leaves.
   enum class Closing : std::uint8_t { kNo, kCommitting, kLeaving };
   Closing closing = Closing::kNo;

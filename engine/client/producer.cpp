@@ -23,24 +23,27 @@ Producer::Producer(const ProducerConfig& config, const Rules& rules)
       acks_(config.acks_number()),
       backoff_{milliseconds(config.client.retry_backoff_ms),
                milliseconds(config.client.retry_backoff_max_ms)},
-      codec_(codec_of(config.compression_type)) {}
+      codec_(codec_of(config.compression_type)) {
+  if (!config.transactional_id.empty()) transactions_.emplace(config, rules);
+}
 
 void Producer::start(Context& c) { run(c); }
 
 void Producer::produce(Context& c, CommandId id, std::shared_ptr<const Produce> call) {
   InLine in_line;
   in_line.command = id;
-  const std::size_t topics_before = topics_.size();
-  in_line.topic = topic_index(call->topic);
   in_line.call = std::move(call);
   in_line.deadline = c.now() + milliseconds(config_.max_block_ms);
-  if (closing_ || fatal_) {
-    const ErrorCode error = fatal_ ? *fatal_ : ErrorCode::kInvalidRequest;
+  ErrorCode error = transactions_ ? transactions_->refusal() : ErrorCode::kNone;
+  if (closing_ || fatal_) error = fatal_.value_or(ErrorCode::kInvalidRequest);
+  if (error != ErrorCode::kNone) {
     for (const ProduceRecord& record : in_line.call->records) {
       refuse(c, in_line, record.tag, error);
     }
     return;
   }
+  const std::size_t topics_before = topics_.size();
+  in_line.topic = topic_index(in_line.call->topic);
   if (topics_.size() > topics_before) c.metadata.want(c.port, in_line.call->topic);
   line_.push_back(std::move(in_line));
   run(c);
@@ -54,26 +57,35 @@ void Producer::flush(Context& c, CommandId id) {
 
 void Producer::close(Context& c) {
   closing_ = true;
+  if (transactions_) transactions_->close();
   list_all(c);
   run(c);
 }
 
 void Producer::abort(Context& c) {
   closing_ = true;
+  give_up_all(c, ErrorCode::kRequestTimedOut);
+}
+
+void Producer::refuse_line(Context& c, ErrorCode error) {
   while (!line_.empty()) {
     const InLine in_line = line_.pop_front();
     for (std::size_t i = in_line.next; i < in_line.call->records.size(); ++i) {
-      refuse(c, in_line, in_line.call->records[i].tag, ErrorCode::kRequestTimedOut);
+      refuse(c, in_line, in_line.call->records[i].tag, error);
     }
   }
+}
+
+void Producer::give_up_all(Context& c, ErrorCode error) {
+  refuse_line(c, error);
   for (PartitionQueue& queue : partitions_) {
     while (!queue.on_wire.empty()) {
       OutBatch batch = *queue.take_from_wire(queue.on_wire.front().number);
       batch.maybe_in_log = true;
-      fail(c, queue, batch, ErrorCode::kRequestTimedOut, AdjustSequences::kNo);
+      answer_failed(c, queue, batch, error);
     }
     while (!queue.waiting.empty()) {
-      fail(c, queue, queue.waiting.pop_front(), ErrorCode::kRequestTimedOut, AdjustSequences::kNo);
+      answer_failed(c, queue, queue.waiting.pop_front(), error);
     }
   }
 }
@@ -105,6 +117,7 @@ void Producer::run(Context& c) {
   expire_line(c);
   expire_batches(c);
   admit(c);
+  if (transactions_) run_transactions(c);
   maybe_resolve(c);
   maybe_bump(c);
   ask_for_id(c);
@@ -129,7 +142,7 @@ void Producer::expire_line(Context& c) {
   while (!line_.empty() && line_.front().deadline <= c.now()) {
     const InLine late = line_.pop_front();
     for (std::size_t i = late.next; i < late.call->records.size(); ++i) {
-      refuse(c, late, late.call->records[i].tag, ErrorCode::kRequestTimedOut);
+      reject(c, late, late.call->records[i].tag, ErrorCode::kRequestTimedOut);
     }
   }
 }
@@ -140,6 +153,22 @@ void Producer::refuse(Context& c, const InLine& from, std::uint64_t tag, ErrorCo
   result->error = error;
   result->tags.push_back(tag);
   c.step().act(Answer{from.command, std::move(result)});
+}
+
+void Producer::reject(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error) {
+  refuse(c, from, tag, error);
+  if (transactions_) transactions_->send_failed(c, error);
+}
+
+bool Producer::hurried() const {
+  return closing_ || !flushes_.empty() || (transactions_ && transactions_->committing());
+}
+
+protocol::BatchBuilder Producer::new_builder() const {
+  protocol::BatchOptions options;
+  options.codec = codec_;
+  if (transactions_) options.kind = protocol::BatchOptions::Kind::kTransactional;
+  return protocol::BatchBuilder(options);
 }
 
 std::uint32_t Producer::topic_index(const std::string& name) {
@@ -193,7 +222,7 @@ Producer::Admitted Producer::append(Context& c, const InLine& from, const Produc
         protocol::is_retriable(topic->error)) {
       return Admitted::kWait;
     }
-    refuse(c, from, record.tag, topic->error);
+    reject(c, from, record.tag, topic->error);
     return Admitted::kRefused;
   }
   protocol::NewRecord encoded;
@@ -208,7 +237,7 @@ Producer::Admitted Producer::append(Context& c, const InLine& from, const Produc
   const std::size_t bytes = protocol::BatchBuilder::upper_bound(encoded);
   const auto alone = static_cast<std::int64_t>(bytes + protocol::kBatchHeaderBytes);
   if (alone > config_.max_request_size || alone > config_.buffer_memory) {
-    refuse(c, from, record.tag, ErrorCode::kMessageTooLarge);
+    reject(c, from, record.tag, ErrorCode::kMessageTooLarge);
     return Admitted::kRefused;
   }
   const auto partition = choose(c, from, record, *topic);
@@ -260,13 +289,12 @@ OutBatch* Producer::open_batch(Context& c, std::uint32_t slot, CommandId command
   batch.command = command;
   batch.created = c.now();
   batch.reserved_bytes = reserve;
-  protocol::BatchOptions options;
-  options.codec = codec_;
-  batch.builder = protocol::BatchBuilder(options);
+  batch.builder = new_builder();
+  if (transactions_) transactions_->add(slot, queue);
   add_due(c.now() + milliseconds(config_.linger_ms), slot, batch.number);
   expiry_.push_back({delivery_deadline(batch), slot, batch.number});
   queue.waiting.push_back(std::move(batch));
-  if (config_.linger_ms == 0 || closing_ || !flushes_.empty()) list(c, slot);
+  if (config_.linger_ms == 0 || hurried()) list(c, slot);
   return &queue.waiting.back();
 }
 

@@ -2,10 +2,10 @@
 // Producer: collects records into batches per partition and delivers them: linger and batch.size,
 // buffer.memory, in-flight limit per broker, retries with backoff, request and delivery timeout,
 // acks 0, 1, all, idempotence with sequences and epoch bumps (KIP-98, KIP-360), splitting of
-// batches that are too large.
+// batches that are too large. With a transactional.id it has a TransactionManager.
 //
-// What it does not do: transactions. A call never blocks: a Produce whose records find no metadata
-// or no memory waits in a line, in order, for max.block.ms at most.
+// A call never blocks: a Produce whose records find no metadata or no memory waits in a line,
+// in order, for max.block.ms at most.
 //
 // A batch's way: filling -> (full or linger over) listed in the lane of its leader -> on the wire
 // -> acknowledged, or back to waiting (retry), or failed.
@@ -21,6 +21,7 @@
 #include "engine/client/context.hpp"
 #include "engine/client/partition_queue.hpp"
 #include "engine/client/partitioner.hpp"
+#include "engine/client/transaction_manager.hpp"
 #include "engine/config/client_config.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/protocol/messages/produce.hpp"
@@ -35,6 +36,7 @@ class Producer {
   void produce(Context& c, CommandId id, std::shared_ptr<const Produce> call);
   // Answered once nothing is outstanding; until then nothing lingers.
   void flush(Context& c, CommandId id);
+  void transact(Context& c, CommandId id, const std::shared_ptr<const Transact>& call);
   void on_reply(Context& c, const rpc::Reply& reply);
   void on_timer(Context& c, Cookie cookie);
   // metadata.version() has grown.
@@ -45,6 +47,10 @@ class Producer {
   void abort(Context& c);
   [[nodiscard]] const std::vector<PartitionQueue>& queues() const { return partitions_; }
   [[nodiscard]] bool idle() const { return outstanding_ == 0 && line_.empty(); }
+  // Whether close() has nothing left to do.
+  [[nodiscard]] bool closed() const {
+    return idle() && !(transactions_ && transactions_->in_transaction());
+  }
   void describe(StateVisitor& v) const;
 
  private:
@@ -118,6 +124,13 @@ class Producer {
                                                      const TopicInfo& topic);
   OutBatch* open_batch(Context& c, std::uint32_t slot, CommandId command, std::size_t record_bytes);
   void refuse(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error);
+  // For a record that was taken: its transaction fails with it.
+  void reject(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error);
+  void refuse_line(Context& c, ErrorCode error);
+  void give_up_all(Context& c, ErrorCode error);
+  [[nodiscard]] protocol::BatchBuilder new_builder() const;
+  // Whether nothing lingers.
+  [[nodiscard]] bool hurried() const;
   void expire_line(Context& c);
   std::uint32_t topic_index(const std::string& name);
   std::uint32_t slot_of(std::uint32_t topic, PartitionIndex partition);
@@ -151,6 +164,9 @@ class Producer {
                 std::optional<Offset> base);
   void fail(Context& c, PartitionQueue& queue, const OutBatch& batch, ErrorCode error,
             AdjustSequences adjust);
+  void answer_failed(Context& c, const PartitionQueue& queue, const OutBatch& batch,
+                     ErrorCode error);
+  void doubt(std::uint32_t slot, const OutBatch& batch);
   void release(const OutBatch& batch);
   [[nodiscard]] Instant delivery_deadline(const OutBatch& batch) const;
   void expire_batches(Context& c);
@@ -165,6 +181,12 @@ class Producer {
   void maybe_bump(Context& c);
   void maybe_resolve(Context& c);
   void restart_rewritten();
+
+  // producer_transactions.cpp. REQUIRES: transactions_.
+  void run_transactions(Context& c);
+  void give_up_unsent(Context& c, ErrorCode error);
+  [[nodiscard]] static bool can_retry_in_transaction(const PartitionQueue& queue,
+                                                     const OutBatch& batch, const Verdict& verdict);
 
   ProducerConfig config_;
   Rules rules_;
@@ -192,6 +214,7 @@ class Producer {
   std::vector<std::uint32_t> doubtful_;  // partitions that may have an unresolved sequence
   bool bump_required_ = false;
   std::optional<ErrorCode> fatal_;
+  std::optional<TransactionManager> transactions_;  // with a transactional.id
 
   std::int64_t memory_used_ = 0;
   std::int64_t outstanding_ = 0;  // batches not ended

@@ -70,6 +70,7 @@ void Producer::describe(StateVisitor& v) const {
   visit(v, "doubtful", doubtful_);
   visit(v, "bump required", bump_required_);
   visit(v, "fatal", fatal_);
+  if (transactions_) visit(v, "transactions", *transactions_);
   visit(v, "memory used", memory_used_);
   visit(v, "outstanding", outstanding_);
   visit(v, "next batch", next_batch_);

@@ -12,7 +12,7 @@ constexpr std::int32_t kNoTransactionTimeout = 0x7fffffff;
 }  // namespace
 
 void Producer::ask_for_id(Context& c) {
-  if (may_send() || id_asked_ || fatal_ || c.now() < id_allowed_at_) return;
+  if (transactions_ || may_send() || id_asked_ || fatal_ || c.now() < id_allowed_at_) return;
   const auto peer = c.metadata.any_broker(c.port);
   if (!peer) {
     id_allowed_at_ = c.now() + backoff_.pause(c.step().random(), 1);
@@ -94,7 +94,7 @@ void Producer::maybe_resolve(Context& c) {
       continue;
     }
     queue.unresolved.reset();
-    if (!queue.is_next(queue.next_sequence)) request_bump(queue);
+    if (!transactions_ && !queue.is_next(queue.next_sequence)) request_bump(queue);
     list(c, slot);
   }
   doubtful_ = std::move(still);

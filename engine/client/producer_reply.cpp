@@ -34,6 +34,10 @@ bool refused_before_append(ErrorCode error) {
     case ErrorCode::kUnknownProducerId:
     case ErrorCode::kInvalidProducerEpoch:
     case ErrorCode::kProducerFenced:
+    case ErrorCode::kInvalidTxnState:
+    case ErrorCode::kInvalidProducerIdMapping:
+    case ErrorCode::kTransactionAbortable:
+    case ErrorCode::kConcurrentTransactions:
     case ErrorCode::kTopicAuthorizationFailed:
     case ErrorCode::kClusterAuthorizationFailed:
     case ErrorCode::kInvalidTopicException:
@@ -69,6 +73,10 @@ const ProduceResponse::PartitionProduceResponse* find_answer(const ProduceRespon
 void Producer::on_reply(Context& c, const rpc::Reply& reply) {
   if (reply.cookie.what == kProduceReply) produce_answered(c, reply);
   if (reply.cookie.what == kInitReply) id_answered(c, reply);
+  if (transactions_ && reply.cookie.what >= TransactionManager::kFirstCookie) {
+    transactions_->on_reply(c, reply);
+    if (!idle()) list_all(c);  // their partitions may be in the transaction now
+  }
   run(c);
 }
 
@@ -136,6 +144,7 @@ void Producer::settle(Context& c, const SentBatch& sent, const Verdict& verdict)
   } else {
     // After the last attempt nobody knows whether the sequence was used: it is not given again.
     const bool given_up = batch.attempts > config_.retries;
+    if (transactions_) doubt(sent.slot, batch);
     fail(c, queue, batch, error, given_up ? AdjustSequences::kNo : AdjustSequences::kYes);
   }
   list(c, sent.slot);
@@ -147,6 +156,7 @@ bool Producer::can_retry(Context& c, PartitionQueue& queue, const OutBatch& batc
                          const Verdict& verdict) {
   const bool late = c.now() >= delivery_deadline(batch);
   if (late || fatal_ || batch.attempts > config_.retries) return false;
+  if (transactions_) return can_retry_in_transaction(queue, batch, verdict);
   if (config_.enable_idempotence && verdict.error == ErrorCode::kUnknownProducerId) {
     if (verdict.log_start) request_bump(queue);
     return true;
@@ -196,9 +206,7 @@ void Producer::split(Context& c, std::uint32_t slot, OutBatch batch) {
       part.attempts = batch.attempts;
       part.topic = batch.topic;
       part.full = true;
-      protocol::BatchOptions options;
-      options.codec = codec_;
-      part.builder = protocol::BatchBuilder(options);
+      part.builder = new_builder();
       parts.push_back(std::move(part));
     }
     parts.back().builder.append(copy);
@@ -250,8 +258,8 @@ void Producer::complete(Context& c, PartitionQueue& queue, const OutBatch& batch
   c.step().act(Answer{batch.command, std::move(result)});
 }
 
-void Producer::fail(Context& c, PartitionQueue& queue, const OutBatch& batch, ErrorCode error,
-                    AdjustSequences adjust) {
+void Producer::answer_failed(Context& c, const PartitionQueue& queue, const OutBatch& batch,
+                             ErrorCode error) {
   release(batch);
   const TopicInfo* topic = c.metadata.find(queue.topic);
   const bool unsent = batch.topic.is_zero() && topic != nullptr;
@@ -266,6 +274,12 @@ void Producer::fail(Context& c, PartitionQueue& queue, const OutBatch& batch, Er
     result->certainty = ProduceResult::Certainty::kUnknown;
   result->tags = batch.tags;
   c.step().act(Answer{batch.command, std::move(result)});
+}
+
+void Producer::fail(Context& c, PartitionQueue& queue, const OutBatch& batch, ErrorCode error,
+                    AdjustSequences adjust) {
+  answer_failed(c, queue, batch, error);
+  if (transactions_) return transactions_->send_failed(c, error);
   if (!config_.enable_idempotence || !batch.has_sequence()) return;
   if (is_fatal(error)) {
     fatal_ = error;
@@ -301,13 +315,16 @@ void Producer::expire(Context& c, const Expiry& expiry) {
     if (queue.waiting[i].number == expiry.number) batch = queue.waiting.erase(i);
   }
   ENSURE(batch.has_value());
-  if (batch->has_sequence()) {
-    const Sequence after = advance(batch->built->base_sequence, batch->records());
-    if (!queue.unresolved) doubtful_.push_back(expiry.slot);
-    if (!queue.unresolved || precedes(*queue.unresolved, after)) queue.unresolved = after;
-  }
+  if (batch->has_sequence()) doubt(expiry.slot, *batch);
   fail(c, queue, *batch, ErrorCode::kRequestTimedOut, AdjustSequences::kNo);
   list(c, expiry.slot);
+}
+
+void Producer::doubt(std::uint32_t slot, const OutBatch& batch) {
+  PartitionQueue& queue = partitions_[slot];
+  const Sequence after = advance(batch.built->base_sequence, batch.records());
+  if (!queue.unresolved) doubtful_.push_back(slot);
+  if (!queue.unresolved || precedes(*queue.unresolved, after)) queue.unresolved = after;
 }
 
 void Producer::finish_flushes(Context& c) {

@@ -83,7 +83,7 @@ bool Producer::sendable(const PartitionQueue& queue, Instant now) const {
   if (config_.max_in_flight_requests_per_connection == 1 && !queue.on_wire.empty()) return false;
   if (config_.enable_idempotence && !sequences_allow(queue)) return false;
   const bool lingered = now >= first.created + milliseconds(config_.linger_ms);
-  const bool pressed = closing_ || !flushes_.empty() || !line_.empty();
+  const bool pressed = hurried() || !line_.empty();
   return first.full || first.attempts > 0 || queue.waiting.size() > 1 || lingered || pressed;
 }
 
@@ -122,7 +122,7 @@ bool Producer::send_one(Context& c, std::size_t index) {
       moved.push_back(slot);
       continue;
     }
-    if (!sendable(queue, now)) {
+    if (!sendable(queue, now) || (transactions_ && !transactions_->may_send(slot))) {
       queue.listed = false;
       continue;
     }
@@ -176,7 +176,8 @@ void Producer::prepare(PartitionQueue& queue, OutBatch& batch) {
   if (queue.identity != identity_) {
     // Of an older epoch, and all of its batches have ended: sequences start anew.
     ENSURE(!queue.has_sent_batches());
-    queue.restart_sequences(identity_);
+    if (rules_.on(Rule::kRestartAllSequences)) queue.restart_sequences(identity_);
+    queue.identity = identity_;
   }
   const Sequence sequence = queue.next_sequence;
   if (batch.built) {
@@ -217,6 +218,10 @@ void Producer::send_request(Context& c, NodeId node, std::vector<SentBatch> batc
                                   batch.attempts,
                                   batch.built->base_sequence});
   }
+  if (transactions_) {
+    request->transactional_id = config_.transactional_id;
+    if (const auto version = transactions_->produce_version()) options.version = version;
+  }
   const std::uint64_t number = next_request_++;
   requests_.push_back({number, node, std::move(batches)});
   ++lane_of(node).in_flight;
@@ -232,6 +237,7 @@ void Producer::arm_timer(Context& c) {
   if (!expiry_.empty()) when = std::min(when, expiry_.front().when);
   if (!line_.empty()) when = std::min(when, line_.front().deadline);
   if (!may_send() && !id_asked_ && id_allowed_at_ > c.now()) when = std::min(when, id_allowed_at_);
+  if (transactions_) when = std::min(when, transactions_->next_deadline(c.now()));
   Timers& timers = c.step().timers();
   if (when == kNever) {
     timers.cancel(timer_);

@@ -94,9 +94,6 @@ std::optional<Error> check_promises(const Properties& given) {
     return Error{"config security.protocol is \"" + security->second +
                  "\"; only PLAINTEXT is supported"};
   }
-  if (given.contains("transactional.id")) {
-    return Error{"config transactional.id: transactions are not supported"};
-  }
   if (given.contains("bootstrap.servers")) {
     return Error{"config bootstrap.servers: the servers are given apart from the configs"};
   }
@@ -373,6 +370,10 @@ Result<ProducerConfig> parse_producer_config(const Properties& properties) {
     config.delivery_timeout_ms = least;
   }
   if (const auto error = settle_idempotence(config, properties)) return *error;
+  if (!config.transactional_id.empty() && !config.enable_idempotence) {
+    return Error{
+        "config transactional.id needs enable.idempotence=true, acks=all and retries above 0"};
+  }
   return parsed;
 }
 

@@ -251,6 +251,12 @@ std::optional<std::int16_t> Outbound::version(Peer to, std::int16_t api_key) con
   return link->versions->pick(api_key);
 }
 
+std::int16_t Outbound::transaction_version(Peer to) const {
+  const Link* link = find_link(to);
+  if (link == nullptr || link->state != State::kReady) return 0;
+  return link->versions->transaction_version();
+}
+
 void Outbound::close(StepContext& ctx, Peer peer) {
   if (find_link(peer) != nullptr) {
     take_down(ctx, links_[link_index(peer)], Failure::kClosedByUs);

@@ -120,6 +120,8 @@ class Outbound {
   // The version that a request of this API to this peer has; empty before the handshake, and for
   // an API without a common version.
   [[nodiscard]] std::optional<std::int16_t> version(Peer to, std::int16_t api_key) const;
+  // See Versions; 0 before the handshake.
+  [[nodiscard]] std::int16_t transaction_version(Peer to) const;
   // Closes a peer's lane; its requests end in kDisconnected.
   void close(StepContext& ctx, Peer peer);
 

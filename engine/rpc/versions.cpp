@@ -63,6 +63,10 @@ Handshake read_handshake(const Message& message) {
                                                  VersionRange{api.min_version, api.max_version});
     if (version) versions->set(api.api_key, *version);
   }
+  for (const auto& feature : response.finalized_features) {
+    if (feature.name != "transaction.version") continue;
+    versions->set_transaction_version(feature.max_version_level);
+  }
   return {std::move(versions), std::nullopt};
 }
 

@@ -21,11 +21,15 @@ class Versions {
   // Empty when there is no common version.
   [[nodiscard]] std::optional<std::int16_t> pick(std::int16_t api_key) const;
   void set(std::int16_t api_key, std::int16_t version);
+  // The peer's finalized feature transaction.version (KIP-890); 0 when it names none.
+  [[nodiscard]] std::int16_t transaction_version() const { return transaction_version_; }
+  void set_transaction_version(std::int16_t level) { transaction_version_ = level; }
   bool operator==(const Versions&) const = default;
 
  private:
   static constexpr std::int16_t kNone = -1;
   std::array<std::int16_t, kApis> picked_{};
+  std::int16_t transaction_version_ = 0;
 };
 using VersionsRef = std::shared_ptr<const Versions>;
 

@@ -15,11 +15,15 @@ GroupConsumerApplication::GroupConsumerApplication(GroupLoad load, Random random
     : load_(std::move(load)), random_(random) {}
 
 void GroupConsumerApplication::started(const Now& now, Calls& out) {
-  started_at_ = now.monotonic;
+  enter(now.monotonic, out);
+  poll(now.monotonic, out);
+}
+
+void GroupConsumerApplication::enter(Instant now, Calls& out) {
+  started_at_ = now;
   group_error_ = client::ErrorCode::kNone;
   stop_by_ = kNever;
   subscribe(out);
-  poll(now.monotonic, out);
 }
 
 void GroupConsumerApplication::ended(const Now& now) {

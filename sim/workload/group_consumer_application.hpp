@@ -36,7 +36,7 @@ inline constexpr Duration kGraceTime = seconds(30);
 // Before a member that was not let in is started anew.
 inline constexpr Duration kPauseBeforeAnew = seconds(1);
 
-class GroupConsumerApplication final : public Application {
+class GroupConsumerApplication : public Application {
  public:
   GroupConsumerApplication(GroupLoad load, Random random);
 
@@ -64,7 +64,7 @@ class GroupConsumerApplication final : public Application {
   // Errors that polls raised for single partitions.
   [[nodiscard]] std::uint64_t errors() const { return errors_; }
 
- private:
+ protected:
   // polling -> [committing ->] processing -> [committing ->] polling; stopped for good.
   enum class Task : std::uint8_t { kPolling, kCommitting, kProcessing, kBeginsAnew, kStopped };
   // What comes after a commit.
@@ -79,13 +79,16 @@ class GroupConsumerApplication final : public Application {
     void describe(StateVisitor& v) const;
   };
 
+  // What a process does before its first poll.
+  void enter(Instant now, Calls& out);
   void subscribe(Calls& out);
   void poll(Instant now, Calls& out);
   void take(const client::PollResult& polled, Instant now, Calls& out);
   void change(const client::OwnershipChange& change, Instant now);
   void read(const client::PolledBatch& batch, Instant now);
-  void process(Instant now, Calls& out);
-  void processed(Instant now, Calls& out);
+  // Begins the work on what a poll gave; processed() follows at done_at_.
+  virtual void process(Instant now, Calls& out);
+  virtual void processed(Instant now, Calls& out);
   [[nodiscard]] Duration work(Instant now);
   // Whether the application is to commit and has read beyond what is committed.
   [[nodiscard]] bool owes_commit() const;

@@ -4,11 +4,11 @@
 #include <typeinfo>
 
 #include "engine/base/state_visitor.hpp"
+#include "sim/workload/produced.hpp"
 #include "sim/workload/record_value.hpp"
 
 namespace logarium::workload {
 
-using client::ErrorCode;
 using client::ProduceResult;
 
 ProducerApplication::ProducerApplication(const ProducerLoad& load, Random random)
@@ -105,18 +105,7 @@ void ProducerApplication::on_answer(const Now& now, CommandId, const CommandResu
                                     Calls&) {
   const CommandResult* given = result.get();
   if (given == nullptr || typeid(*given) != typeid(ProduceResult)) return;
-  const auto* produced = static_cast<const ProduceResult*>(given);
-  for (std::size_t i = 0; i < produced->tags.size(); ++i) {
-    History::End end;
-    end.error = static_cast<std::int16_t>(produced->error);
-    if (produced->partition.partition.value() >= 0) end.partition = produced->partition;
-    if (produced->certainty == ProduceResult::Certainty::kCertain) {
-      const bool stored = produced->error == ErrorCode::kNone;
-      end.outcome = stored ? SendOutcome::kAcked : SendOutcome::kFailed;
-      if (produced->base) end.offset = *produced->base + static_cast<std::int64_t>(i);
-    }
-    history_.end_send(produced->tags[i], end, now.monotonic);
-  }
+  remember(*static_cast<const ProduceResult*>(given), now.monotonic, history_);
 }
 
 std::unique_ptr<Application> ProducerApplication::clone() const {

@@ -28,6 +28,11 @@ void TransactionHistory::processed(std::vector<InputRange> inputs) {
   open_->inputs = std::move(inputs);
 }
 
+void TransactionHistory::transfers(std::int64_t amount) {
+  ENSURE(open_.has_value());
+  open_->amount = amount;
+}
+
 void TransactionHistory::ask(TransactionOp::Asked asked) {
   ENSURE(open_.has_value());
   open_->asked = asked;

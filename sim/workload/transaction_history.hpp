@@ -34,6 +34,7 @@ struct TransactionOp {
   note::TransactionOutcome learned = note::TransactionOutcome::kUnknown;
   protocol::ErrorCode error = protocol::ErrorCode::kNone;  // the last one that a call raised
   std::vector<InputRange> inputs;
+  std::int64_t amount = 0;  // that a transfer moves; 0 for any other transaction
   Instant began;
   Instant ended = kNever;
 };
@@ -62,6 +63,7 @@ class TransactionHistory {
   void begin(Uid first_uid, Instant at);
   void sent(std::uint32_t records);
   void processed(std::vector<InputRange> inputs);
+  void transfers(std::int64_t amount);
   void ask(TransactionOp::Asked asked);
   void end(note::TransactionOutcome learned, Instant at);
   // A call has failed, within a transaction or not.

@@ -64,7 +64,8 @@ TEST_CASE("clients take Kafka's other configs, but not what would change whom th
     return !parse_producer_config({{name, value}}).ok();
   };
   CHECK(refused("security.protocol", "SSL"));
-  CHECK(refused("transactional.id", "t"));
+  CHECK_FALSE(refused("transactional.id", "t"));
+  CHECK_FALSE(parse_producer_config({{"transactional.id", "t"}, {"acks", "1"}}).ok());
   CHECK(refused("bootstrap.servers", "127.0.0.1:9092"));
   CHECK(refused("partitioner.klass", "x"));
   CHECK(parse_consumer_config({{"metadata.recovery.strategy", "none"}}).ok());
