@@ -11,6 +11,7 @@
 
 #include "engine/group/coordinator.hpp"
 #include "sim/run/run.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/scenario/triggers.hpp"
@@ -98,6 +99,9 @@ std::vector<std::string> role_names(const scenario::Model& model) {
   }
   for (const scenario::Client& client : model.clients) {
     if (!client.group.empty()) out.push_back("coordinator(" + client.group + ")");
+  }
+  for (const std::string& id : scenario::transactional_ids(model)) {
+    out.push_back("transaction coordinator(" + id + ")");
   }
   return out;
 }

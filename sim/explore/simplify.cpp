@@ -115,8 +115,8 @@ std::size_t count_leaves(const Tree& tree, std::span<const std::string_view> key
   return leaves_of(copy, keys).size();
 }
 
-constexpr std::array<std::string_view, 5> kCounts = {"partitions", "replication.factor", "count",
-                                                     "records", "members"};
+constexpr std::array<std::string_view, 7> kCounts = {
+    "partitions", "replication.factor", "count", "records", "members", "accounts", "transactions"};
 constexpr std::array<std::string_view, 3> kSets = {"brokers", "controllers", "servers"};
 
 // Lists of nodes that a fault names.
@@ -137,8 +137,8 @@ std::vector<Tree*> target_lists(Tree& tree) {
 }
 
 constexpr std::array<std::string_view, 1> kRates = {"rate"};
-constexpr std::array<std::string_view, 7> kAmounts = {"at",    "for", "delay", "start",
-                                                      "share", "by",  "drift"};
+constexpr std::array<std::string_view, 10> kAmounts = {
+    "at", "for", "delay", "start", "share", "by", "drift", "pause", "aborts", "restart after"};
 
 // What a text such as "5s" or "12%" says, and how it is rounded, the roughest way first.
 struct Amount {

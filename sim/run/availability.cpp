@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/note_set.hpp"
+#include "engine/client/client_node.hpp"
 
 namespace logarium::run {
 
@@ -27,6 +28,7 @@ void Availability::on_event(const Seen& seen, const world::EventView& event) {
     for (const Note& note : event.effects->notes) {
       const auto* moved = std::get_if<note::HighWatermarkMoved>(&note);
       if (moved != nullptr) committed(seen, moved->partition, event.time);
+      open_transactions_.on_note(event.node, note, event.time);
     }
     return;
   }
@@ -36,7 +38,12 @@ void Availability::on_event(const Seen& seen, const world::EventView& event) {
   Client& client = clients_[event.node.value()];
   const bool sends = history->begun() > client.begun || history->sends().size() > client.ended;
   if (sends) sent(*history, client, event.time);
+  if (application->transaction_history() != nullptr) {
+    commit_waits_.look(event.node, *application, event.time);
+  }
+  if (!client.reader) return;
   if (history->polls().size() > client.polls) read(seen, *history, client, event.time);
+  if (open_transactions_.any()) passed(seen, event.node, *client.reader);
 }
 
 // ---- writing ------------------------------------------------------------------------------------
@@ -119,16 +126,14 @@ void Availability::read(const Seen& seen, const History& history, Client& client
   for (; client.polls < history.polls().size(); ++client.polls) {
     const workload::PollOp& poll = history.polls()[client.polls];
     const PartitionRef ref = history.partitions()[poll.partition];
-    Reads* const reads = client.reader ? &reads_[ref][*client.reader] : nullptr;
     // Who comes late, as an auditor does, reads what others have read long before.
     for (std::uint32_t i = 0; i < poll.records; ++i) {
       const workload::Uid uid = history.uids()[poll.first_uid + i];
       const std::optional<Instant> since = sent_at(uid);
       if (since && read_first(uid)) end_to_end_.add(now - *since);
     }
-    if (reads == nullptr) continue;
     const PartitionState* partition = seen.state.find(ref);
-    Reads& one = *reads;
+    Reads& one = reads_[ref][*client.reader];
     if (one.waiting && partition != nullptr) {
       const Duration waited = now - *one.waiting;
       longest_unread_ = std::max(longest_unread_, waited);
@@ -140,6 +145,19 @@ void Availability::read(const Seen& seen, const History& history, Client& client
     one.next = std::max(one.next, poll.next);
     one.waiting.reset();
     if (partition != nullptr && one.next < partition->ghost_end) one.waiting = now;
+  }
+}
+
+// A consumer moves past markers and aborted records without a word to its application.
+void Availability::passed(const Seen& seen, world::NodeIndex node, ReaderNumber reader) {
+  const auto* consumer = dynamic_cast<const client::ClientNode*>(seen.world.node(node));
+  if (consumer == nullptr) return;
+  for (const auto& [ref, position] : consumer->positions()) {
+    if (!open_transactions_.knows(ref)) continue;
+    Reads& one = reads_[ref][reader];
+    one.next = std::max(one.next, position);
+    const PartitionState* partition = seen.state.find(ref);
+    if (partition != nullptr && one.next >= partition->ghost_end) one.waiting.reset();
   }
 }
 
@@ -168,6 +186,11 @@ std::optional<Stall> Availability::unread(const Seen& seen, ReaderNumber number,
     // The group noticed later that nobody had the partition.
     const Troubles::Part still = seen.standstills.main(*reader.group, partition.ref, from, to);
     if (still.lasted.ns > 0 && still.lasted >= main.lasted) main = still;
+  }
+  if (reader.read_committed) {
+    // What hinders readers keeps transactions open, too: only the time beyond that speaks for them.
+    const Duration held = open_transactions_.held(partition.ref, from, to);
+    if (held > main.lasted * 2) main = {Trouble::kOpenTransaction, held};
   }
   if (reader.prompt) {
     const bool told = main.lasted * 2 >= to - from;

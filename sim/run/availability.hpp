@@ -8,7 +8,8 @@
 // *unreadable* for a reader (a consumer, or the members of a group together) while a committed
 // record waits that long. A member that is busy with other records makes nothing unreadable: of a
 // group only the time counts in which no member had the partition, the one that had it did not run
-// or waited for the answer to its commit, or nobody led it.
+// or waited for the answer to its commit, or nobody led it. Markers and aborted records wait for
+// nobody.
 
 #include <cstdint>
 #include <map>
@@ -17,8 +18,10 @@
 #include <vector>
 
 #include "engine/base/chunked.hpp"
+#include "sim/run/commit_waits.hpp"
 #include "sim/run/group_costs.hpp"
 #include "sim/run/latencies.hpp"
+#include "sim/run/open_transactions.hpp"
 #include "sim/run/standstills.hpp"
 #include "sim/run/troubles.hpp"
 #include "sim/workload/history.hpp"
@@ -42,6 +45,7 @@ class Availability {
     std::optional<GroupRef> group;
     // Its application asks for more as soon as it has read, so that waiting is never its own doing.
     bool prompt = true;
+    bool read_committed = false;
   };
   using ReaderNumber = std::uint32_t;
   void introduce(world::NodeIndex client, const Reader& reader);
@@ -61,6 +65,7 @@ class Availability {
   [[nodiscard]] std::map<std::pair<ReaderNumber, PartitionRef>, std::vector<Stall>> unreadable(
       const Seen& seen) const;
   [[nodiscard]] const std::vector<Reader>& readers() const { return readers_; }
+  [[nodiscard]] const CommitWaits& commit_waits() const { return commit_waits_; }
   // From the application's sending to its hearing that the record is stored.
   [[nodiscard]] const Latencies& writes() const { return writes_; }
   // From the application's sending to the first reading by anybody.
@@ -92,6 +97,7 @@ class Availability {
   void sent(const workload::History& history, Client& client, Instant now);
   void ended(PartitionRef partition, bool acked, Instant since, Instant now);
   void read(const Seen& seen, const workload::History& history, Client& client, Instant now);
+  void passed(const Seen& seen, world::NodeIndex node, ReaderNumber reader);
   void committed(const Seen& seen, PartitionRef partition, Instant now);
   // Nothing when the reader was busy with other records.
   [[nodiscard]] std::optional<Stall> unread(const Seen& seen, ReaderNumber reader,
@@ -109,6 +115,8 @@ class Availability {
   std::map<PartitionRef, std::map<ReaderNumber, Reads>> reads_;
   Latencies writes_, end_to_end_;
   Duration longest_unread_;
+  OpenTransactions open_transactions_;
+  CommitWaits commit_waits_{kStall};
 };
 
 }  // namespace logarium::run

@@ -9,12 +9,14 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
+#include "engine/txn/records.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {
 namespace {
 
 constexpr std::size_t kLinesShown = 5;
+constexpr const char* kVerification = "transaction.partition.verification.enable";
 
 class AvailabilityTeller {
  public:
@@ -34,6 +36,11 @@ class AvailabilityTeller {
       std::stable_sort(list->begin(), list->end(),
                        [](const auto& a, const auto& b) { return a.total > b.total; });
     }
+    for (const auto& [id, waits] : all.commit_waits().all()) {
+      out.uncommitted.push_back(transactional(id, waits));
+    }
+    std::stable_sort(out.uncommitted.begin(), out.uncommitted.end(),
+                     [](const auto& a, const auto& b) { return a.total > b.total; });
     out.writes = took(all.writes());
     out.end_to_end = took(all.end_to_end());
     out.longest_unread = all.longest_unread();
@@ -66,14 +73,75 @@ class AvailabilityTeller {
     if (most != by_reason.end()) {
       out.why = to_string(most->first);
       out.setting = setting_for(most->first, reader);
+      // No timeout ends a transaction that its coordinator does not know.
+      const bool hangs = most->first == Trouble::kOpenTransaction && stalls.back().open;
+      if (hangs && !verifies()) out.setting = kVerification;
     }
     return out;
+  }
+  [[nodiscard]] bool verifies() const {
+    const scenario::ConfigMap& config = run_.plan().model.cluster.config;
+    const auto found = config.find(kVerification);
+    return found == config.end() || found->second.text != "false";
+  }
+  [[nodiscard]] AvailabilityReport::Transactional transactional(
+      const std::string& id, const std::vector<CommitWaits::Wait>& waits) const {
+    AvailabilityReport::Transactional out;
+    out.id = id;
+    out.times = waits.size();
+    const CommitWaits::Wait* longest = &waits.front();
+    for (const CommitWaits::Wait& wait : waits) {
+      out.total = out.total + (wait.to - wait.from);
+      if (wait.to - wait.from > longest->to - longest->from) longest = &wait;
+    }
+    out.from = longest->from;
+    std::tie(out.why, out.setting) = cause_of(id, *longest);
+    return out;
+  }
+  // What troubled the partition for half of the wait or more.
+  [[nodiscard]] Trouble trouble_in(std::optional<PartitionRef> ref,
+                                   const CommitWaits::Wait& wait) const {
+    const checkers::PartitionState* state = ref ? seen_.state.find(*ref) : nullptr;
+    if (state == nullptr) return Trouble::kNone;
+    const Troubles::Part main = seen_.troubles.main(*state, wait.from, wait.to);
+    return main.lasted * 2 >= wait.to - wait.from ? main.trouble : Trouble::kNone;
+  }
+  // In words, and the setting that has a say.
+  [[nodiscard]] std::pair<std::string, std::string_view> cause_of(
+      const std::string& id, const CommitWaits::Wait& wait) const {
+    using protocol::ErrorCode;
+    const Trouble own =
+        trouble_in(scenario::home_of(txn::kStateTopic, id, run_.driver().watch()), wait);
+    if (own != Trouble::kNone) {
+      return {
+          fmt::format("{}: {}", txn::kStateTopic, to_string(own)),
+          own == Trouble::kUnderMinIsr ? "transaction.state.log.min.isr" : setting_for(own, {})};
+    }
+    for (const PartitionRef ref : seen_.world.application(wait.client)->history()->partitions()) {
+      const Trouble trouble = trouble_in(ref, wait);
+      if (trouble == Trouble::kNone) continue;
+      return {fmt::format("one of its partitions: {}", to_string(trouble)),
+              setting_for(trouble, {})};
+    }
+    switch (wait.error) {
+      case ErrorCode::kNone:
+      case ErrorCode::kRequestTimedOut:
+        return {"no answer in time", "request.timeout.ms"};
+      case ErrorCode::kProducerFenced:
+      case ErrorCode::kInvalidProducerEpoch:
+        return {"fenced after a timeout or by a twin", "transaction.timeout.ms"};
+      case ErrorCode::kInvalidTransactionTimeout:
+        return {"its transaction.timeout.ms is too long", "transaction.max.timeout.ms"};
+      default:
+        return {std::string(protocol::name_of(wait.error)), ""};
+    }
   }
   // `reader`: a group, where members are what it is about.
   [[nodiscard]] std::string_view setting_for(Trouble trouble, const std::string& reader) const {
     if (trouble == Trouble::kUnderMinIsr) return "min.insync.replicas";
     if (trouble == Trouble::kLeaderDown) return "broker.session.timeout.ms";
     if (trouble == Trouble::kNotReached) return "request.timeout.ms";
+    if (trouble == Trouble::kOpenTransaction) return "transaction.timeout.ms";
     if (trouble != Trouble::kMemberDied && trouble != Trouble::kMemberHangs) return {};
     const auto& clients = run_.plan().model.clients;
     const bool newer = std::any_of(clients.begin(), clients.end(), [&reader](const auto& client) {
@@ -172,6 +240,22 @@ std::string outages_text(const std::vector<AvailabilityReport::Partition>& all, 
   return out;
 }
 
+std::string uncommitted_text(const std::vector<AvailabilityReport::Transactional>& all,
+                             Instant start) {
+  std::string out;
+  for (std::size_t i = 0; i < all.size() && i < kLinesShown; ++i) {
+    const AvailabilityReport::Transactional& one = all[i];
+    out += fmt::format("  {} could not commit for {}, {}from {} s on ({}{}{})\n", printable(one.id),
+                       to_string(one.total), one.times == 1 ? "" : "the longest part ",
+                       in_seconds(one.from - start, 1), one.why,
+                       one.setting.empty() ? "" : "; see ", one.setting);
+  }
+  if (all.size() > kLinesShown) {
+    out += fmt::format("  {} shorter ones; --json lists them\n", all.size() - kLinesShown);
+  }
+  return out;
+}
+
 std::string took_text(std::string_view what, const AvailabilityReport::Took& took) {
   if (took.records == 0) return {};
   return fmt::format("  {}: half within {}, 99 of 100 within {}, the slowest {}\n", what,
@@ -183,12 +267,13 @@ std::string took_text(std::string_view what, const AvailabilityReport::Took& too
 AvailabilityReport availability_of(const Run& run) { return AvailabilityTeller(run).tell(); }
 
 std::string to_text(const AvailabilityReport& report, Instant start) {
-  if (report.writes.records + report.end_to_end.records == 0 && report.unwritable.empty())
-    return {};
+  const bool writes_went_on = report.unwritable.empty() && report.uncommitted.empty();
+  if (report.writes.records + report.end_to_end.records == 0 && writes_went_on) return {};
   std::string out = "\nWhat clients felt\n";
   out +=
       outages_text(report.unwritable, true, start) + outages_text(report.unreadable, false, start);
-  if (report.unwritable.empty() && report.unreadable.empty()) {
+  out += uncommitted_text(report.uncommitted, start);
+  if (writes_went_on && report.unreadable.empty()) {
     out += "  writing and reading never stood still for more than a second\n";
   }
   return out + took_text("from sending to acknowledgement", report.writes) +

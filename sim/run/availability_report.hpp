@@ -27,11 +27,21 @@ struct AvailabilityReport {
     std::string why;      // of most of it
     std::string setting;  // that says how long this lasts; empty where none does
   };
+  // A transactional id that could not commit.
+  struct Transactional {
+    std::string id;
+    Duration total;
+    std::size_t times = 0;
+    // Of the longest time.
+    Instant from;
+    std::string why, setting;
+  };
   struct Took {
     std::uint64_t records = 0;
     Duration median, most, longest;  // `most`: 99 of 100 took no longer
   };
   std::vector<Partition> unwritable, unreadable;  // the longest first
+  std::vector<Transactional> uncommitted;         // the same
   Took writes, end_to_end;
   Duration longest_unread;  // that a committed record waited to be read, for whatever reason
 };

@@ -16,7 +16,7 @@ struct CountWords {
   std::string_view name, one, many;
   bool told_apart = false;  // a report has its own lines for it
 };
-constexpr std::array<CountWords, 43> kCountWords = {{
+constexpr std::array<CountWords, 52> kCountWords = {{
     {"acked", "acked", "acked"},
     {"sent with acks=0", "sent with acks=0", "sent with acks=0"},
     {"failed", "failed", "failed"},
@@ -27,6 +27,15 @@ constexpr std::array<CountWords, 43> kCountWords = {{
     {"duplicates", "record read more than once", "records read more than once"},
     {"never processed", "record given to a group but processed by nobody",
      "records given to a group but processed by nobody"},
+    {"committed transactions", "committed transaction", "committed transactions"},
+    {"aborted transactions", "aborted transaction", "aborted transactions"},
+    {"fenced transactions", "transaction of a fenced producer", "transactions of fenced producers"},
+    {"unknown transactions", "transaction with an unknown end", "transactions with an unknown end"},
+    {"committed transfers", "committed transfer", "committed transfers"},
+    {"aborted transfers", "aborted transfer", "aborted transfers"},
+    {"inputs lost", "input lost", "inputs lost", true},
+    {"inputs doubled", "input doubled", "inputs doubled", true},
+    {"seconds without commits", "second without commits", "seconds without commits", true},
     {"missed deletions", "deletion that a reader never learned of",
      "deletions that a reader never learned of"},
     {"lost", "acknowledged record lost", "acknowledged records lost", true},
@@ -127,6 +136,18 @@ std::string counts_text(const std::map<std::string, std::int64_t>& counts) {
 std::string lost_text(std::int64_t records) {
   if (records == 0) return {};
   return fmt::format("  {} acknowledged {} LOST\n", records, records == 1 ? "record" : "records");
+}
+
+std::string copies_text(const std::map<std::string, std::int64_t>& counts) {
+  std::string out;
+  for (const auto& [name, lost] : counts) {
+    const auto of = scenario::topic_count(name);
+    if (!of || of->count != "inputs lost") continue;
+    const std::int64_t doubled = counts.at(fmt::format("inputs doubled in {}", of->topic));
+    out += fmt::format("  copied to {}: {}, {} doubled\n", of->topic, count_text(of->count, lost),
+                       doubled);
+  }
+  return out;
 }
 
 std::string effects_text(const std::map<std::string, std::uint64_t>& effects) {

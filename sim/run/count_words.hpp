@@ -27,4 +27,7 @@ namespace logarium::run {
 // and without how many events and messages it took.
 [[nodiscard]] std::vector<std::string_view> counts_to_compare();
 
+// "  copied to out: 3 inputs lost, 0 doubled\n" for each topic of which that was counted.
+[[nodiscard]] std::string copies_text(const std::map<std::string, std::int64_t>& counts);
+
 }  // namespace logarium::run

@@ -8,6 +8,8 @@
 
 #include "engine/base/note_set.hpp"
 #include "engine/group/coordinator.hpp"
+#include "engine/txn/records.hpp"
+#include "sim/run/transactions.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/group_history.hpp"
 #include "sim/workload/history.hpp"
@@ -134,6 +136,13 @@ bool was_removed(const Run& run, PartitionRef ref, Offset offset) {
          (offset < partition->ghost_start || offset < partition->compacted_below);
 }
 
+// Whether the record is of a transaction that its application does not know to have committed.
+bool is_uncommitted(const Run& run, world::NodeIndex client, workload::Uid uid) {
+  const auto* made = run.world().application(client)->transaction_history();
+  const workload::TransactionOp* op = made == nullptr ? nullptr : made->find(uid);
+  return op != nullptr && op->learned != note::TransactionOutcome::kCommitted;
+}
+
 // Changes of the partitions of internal topics, which no client writes to: 50 of one topic follow
 // every broker.
 struct InternalChanges {
@@ -142,9 +151,9 @@ struct InternalChanges {
 InternalChanges internal_changes(const Run& run) {
   InternalChanges out;
   const auto offsets = run.driver().watch().topic_id(std::string(group::kOffsetsTopic));
-  if (!offsets) return out;
+  const auto transactions = run.driver().watch().topic_id(std::string(txn::kStateTopic));
   for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
-    if (partition.ref.topic != *offsets) continue;
+    if (partition.ref.topic != offsets && partition.ref.topic != transactions) continue;
     out.leaders += partition.leader_changes;
     out.isrs += partition.isr_changes;
   }
@@ -189,6 +198,8 @@ void add_availability(std::map<std::string, std::int64_t>& out, const Availabili
   out["partition-seconds without writes"] = whole_seconds(sum_of(of.unwritable));
   out["seconds without reads"] = whole_seconds(worst_of(of.unreadable));
   out["partition-seconds without reads"] = whole_seconds(sum_of(of.unreadable));
+  out["seconds without commits"] =
+      of.uncommitted.empty() ? 0 : whole_seconds(of.uncommitted.front().total);
   out["longest unread"] = of.longest_unread.whole_ms();
   out["median write latency"] = of.writes.median.whole_ms();
   out["p99 write latency"] = of.writes.most.whole_ms();
@@ -274,6 +285,8 @@ SendFates fates_of(const Run& run) {
         continue;
       } else if (is_marked(read, send.uid)) {
         ++out.read_back;
+      } else if (is_uncommitted(run, client, send.uid)) {
+        ++out.uncommitted;
       } else if (!send.offset) {
         ++out.forgotten;
       } else if (was_removed(run, history->partitions()[send.partition], *send.offset)) {
@@ -289,7 +302,7 @@ Repeats repeats_of(const Run& run) {
   std::map<std::string, std::vector<const workload::History*>> groups;
   for (const auto& [client, index] : run.driver().roster().client_of) {
     const workload::History* history = history_of(run, client);
-    if (history == nullptr) continue;
+    if (history == nullptr || makes_transfers(run.world(), client)) continue;
     const std::string& group = run.plan().model.clients[index].group;
     if (group.empty()) {
       out.alone += duplicates_in({history});
@@ -346,6 +359,7 @@ std::map<std::string, std::int64_t> counts_of(const Run& run, const SendFates& f
       {"events", number(run.world().events())},
   };
   add_availability(out, availability);
+  add_transaction_counts(out, run);
   add_topics(out, run, availability);
   add_of_topics(out, run, "failed and read", fates.failed_and_read_in);
   for (std::size_t i = 0; i < world::kFaultKinds; ++i) {

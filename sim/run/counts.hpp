@@ -27,7 +27,8 @@ struct SendFates {
   std::int64_t failed_and_read = 0;
   std::map<Uuid, std::int64_t> failed_and_read_in;  // by topic
   std::int64_t removed = 0;                         // by retention or DeleteRecords
-  std::int64_t forgotten = 0;  // repeated when no broker remembered their offset any more
+  std::int64_t forgotten = 0;    // repeated when no broker remembered their offset any more
+  std::int64_t uncommitted = 0;  // of transactions that were aborted, or may have been
 };
 [[nodiscard]] SendFates fates_of(const Run& run);
 

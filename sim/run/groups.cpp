@@ -61,18 +61,6 @@ const Member* owner_of(const Members& members, const TopicPartition& partition) 
   return nullptr;
 }
 
-// Whether the member's client has given out, or passed, all that is committed in the partition.
-bool has_read(const world::World& world, const Member& member,
-              const checkers::PartitionState& partition) {
-  if (partition.ghost_end.value() == 0) return true;
-  const auto* node = dynamic_cast<const client::ClientNode*>(world.node(member.node));
-  if (node == nullptr) return false;
-  const auto positions = node->positions();
-  return std::any_of(positions.begin(), positions.end(), [&partition](const auto& one) {
-    return one.first == partition.ref && one.second >= partition.ghost_end;
-  });
-}
-
 // Why nobody of the group has partitions; empty while it is not that.
 std::string waits_text(const world::World& world, const checkers::ClusterState& state,
                        const std::string& group) {
@@ -104,7 +92,7 @@ std::string partition_missing_in(const world::World& world, const checkers::Clus
     return fmt::format("no member of {} has {}{}", group, to_string(name),
                        waits_text(world, state, group));
   }
-  if (has_read(world, *owner, partition)) return {};
+  if (has_read(world, owner->node, partition)) return {};
   return fmt::format("{} has not read {} to its end", world.name(owner->node), to_string(name));
 }
 
@@ -131,6 +119,17 @@ std::string group_missing(const world::World& world, const scenario::Driver& dri
 }
 
 }  // namespace
+
+bool has_read(const world::World& world, world::NodeIndex client,
+              const checkers::PartitionState& partition) {
+  if (partition.ghost_end.value() == 0) return true;
+  const auto* node = dynamic_cast<const client::ClientNode*>(world.node(client));
+  if (node == nullptr) return false;
+  const auto positions = node->positions();
+  return std::any_of(positions.begin(), positions.end(), [&partition](const auto& one) {
+    return one.first == partition.ref && one.second >= partition.ghost_end;
+  });
+}
 
 bool is_member(const world::World& world, world::NodeIndex client) {
   return member_at(world, client) != nullptr;

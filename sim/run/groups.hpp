@@ -14,6 +14,10 @@ namespace logarium::run {
 // Whether the client is a member of a group, or would be one.
 [[nodiscard]] bool is_member(const world::World& world, world::NodeIndex client);
 
+// Whether the consumer has given out, or passed, all that is committed in the partition.
+[[nodiscard]] bool has_read(const world::World& world, world::NodeIndex client,
+                            const checkers::PartitionState& partition);
+
 // What a group with running members has not done yet, in words: each partition of its topics is
 // with one of them, who has read it to its end and committed what it is to commit by itself. Empty
 // when all is done. Partitions that nobody may lead any more are `excused`.

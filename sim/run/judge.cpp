@@ -255,7 +255,7 @@ bool fails_for_losses(const Outcome& outcome, const scenario::Model& model) {
 std::string not_read_back(const Outcome& outcome, const scenario::Model& model,
                           const SendFates& fates) {
   if (model.expect.read_back == scenario::ReadBack::kAny) return {};
-  const std::int64_t acked = outcome.counts.at("acked") - fates.deleted;
+  const std::int64_t acked = outcome.counts.at("acked") - fates.deleted - fates.uncommitted;
   if (fates.read_back == acked) return {};
   std::string out = fmt::format("{} of {} acknowledged records were read back after chaos",
                                 fates.read_back, acked);

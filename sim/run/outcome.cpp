@@ -148,9 +148,22 @@ Json took_json(const AvailabilityReport::Took& took) {
           {"p99_s", seconds_of(took.most.ns)},
           {"longest_s", seconds_of(took.longest.ns)}};
 }
+Json uncommitted_json(const std::vector<AvailabilityReport::Transactional>& all) {
+  Json out = Json::array();
+  for (const AvailabilityReport::Transactional& one : all) {
+    out.push_back({{"transactional_id", one.id},
+                   {"total_s", seconds_of(one.total.ns)},
+                   {"times", one.times},
+                   {"longest_from_s", seconds_of(one.from.ns)},
+                   {"why", one.why},
+                   {"setting", one.setting}});
+  }
+  return out;
+}
 Json availability_json(const AvailabilityReport& report) {
   return {{"without_writes", outages_json(report.unwritable)},
           {"without_reads", outages_json(report.unreadable)},
+          {"without_commits", uncommitted_json(report.uncommitted)},
           {"write_latency", took_json(report.writes)},
           {"end_to_end_latency", took_json(report.end_to_end)},
           {"longest_unread_s", seconds_of(report.longest_unread.ns)}};
@@ -294,7 +307,8 @@ std::string happened_text(const Outcome& outcome) {
   const auto lost = outcome.counts.find("lost");
   return (lost == outcome.counts.end() ? "" : lost_text(lost->second)) + "  " +
          counts_text(outcome.counts) +
-         (effects.empty() ? "" : "\n  what the faults did: " + effects) + "\n";
+         (effects.empty() ? "" : "\n  what the faults did: " + effects) + "\n" +
+         copies_text(outcome.counts);
 }
 
 std::string failure_context(const Outcome& outcome) {
@@ -399,8 +413,9 @@ namespace {
 std::string clocks_text(const Outcome& outcome) {
   const AvailabilityReport& felt = outcome.availability;
   const bool any = !felt.unwritable.empty() || !felt.unreadable.empty() ||
-                   !outcome.groups.empty() || !outcome.violations.empty() ||
-                   !outcome.explained.empty() || !outcome.unavailable.empty();
+                   !felt.uncommitted.empty() || !outcome.groups.empty() ||
+                   !outcome.violations.empty() || !outcome.explained.empty() ||
+                   !outcome.unavailable.empty();
   if (!any || !outcome.ready) return {};
   return fmt::format(
       "\nTimes count from when the cluster was ready; the viewer and JSON add {} s to them.\n",

@@ -7,6 +7,7 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/unavailability.hpp"
 #include "sim/run/groups.hpp"
+#include "sim/run/transactions.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/consumer_application.hpp"
 #include "sim/workload/history.hpp"
@@ -203,10 +204,13 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
     for (const checkers::Reader& reader : partition.readers) {
       if (reader.next == partition.ghost_end || is_member(world, reader.node)) continue;
       if (world.state(reader.node) != world::ProcessState::kUp) continue;
+      if (makes_transfers(world, reader.node)) continue;
       if (reader.next > partition.ghost_end) {
         return fmt::format("{} has not learned that {} lost its end", world.name(reader.node),
                            name_of(partition, driver.watch()));
       }
+      // Markers and aborted records are passed without being given out.
+      if (has_read(world, reader.node, partition)) continue;
       return fmt::format("{} has not read {} to its end{}", world.name(reader.node),
                          name_of(partition, driver.watch()), rot_text(world, partition));
     }
@@ -241,6 +245,7 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   if (missing_.empty()) missing_ = quorum_missing(driver, state);
   if (missing_.empty()) missing_ = partitions_missing(world, driver, state);
   if (missing_.empty()) missing_ = deletions_missing(driver, state);
+  if (missing_.empty()) missing_ = transactions_missing(world, driver);
   if (missing_.empty()) missing_ = reads_missing(world, driver, state);
   const std::string lag = lag_of_groups(world, driver, state);
   if (!lag.empty()) lagging_until_ = world.now();

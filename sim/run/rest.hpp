@@ -1,12 +1,12 @@
 #pragma once
 // RestWatch: whether a healed cluster has come to rest: the servers run, every client has started,
 // nothing sent is without an answer, every server knows the quorum's leader, no ISR change waits
-// for its answer, nothing of a deleted topic is left, every in-sync replica has and shows the whole
-// log, consumers have found their places in it and read it, and for a while nothing was
-// acknowledged or delivered any more, and for a while longer no leader and no ISR changed, no disk
-// and no link is overloaded, and nodes with nothing to do do not keep each other busy. Looked at a
-// few times per simulated second, so that it costs nothing. What nobody may lead any more for an
-// explained reason (sim/checkers/unavailability.hpp) is not waited for.
+// for its answer, no transaction is open, nothing of a deleted topic is left, every in-sync replica
+// has and shows the whole log, consumers have found their places in it and read it, and for a while
+// nothing was acknowledged or delivered any more, and for a while longer no leader and no ISR
+// changed, no disk and no link is overloaded, and nodes with nothing to do do not keep each other
+// busy. Looked at a few times per simulated second, so that it costs nothing. What nobody may lead
+// any more for an explained reason (sim/checkers/unavailability.hpp) is not waited for.
 
 #include <map>
 #include <optional>

@@ -6,6 +6,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "sim/run/unready.hpp"
+#include "sim/scenario/clients.hpp"
 
 namespace logarium::run {
 
@@ -14,11 +15,12 @@ Run::State::State(scenario::Built built, const scenario::PlanRef& plan)
   suite.start(world);
   for (const auto& [node, index] : driver.roster().client_of) {
     const scenario::Client& client = plan->model.clients[index];
-    if (client.kind != scenario::ClientKind::kConsumer) continue;
+    if (client.kind != scenario::ClientKind::kConsumer && client.group.empty()) continue;
+    const bool committed = scenario::reads_committed(client);
     if (client.group.empty()) {
-      availability.introduce(node, {world.name(node), std::nullopt, true});
+      availability.introduce(node, {world.name(node), std::nullopt, true, committed});
     } else {
-      availability.introduce(node, {client.group, group_ref(client.group), false});
+      availability.introduce(node, {client.group, group_ref(client.group), false, committed});
     }
   }
   watch();

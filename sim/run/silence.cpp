@@ -8,6 +8,7 @@
 
 #include "engine/protocol/error_code.hpp"
 #include "sim/run/counts.hpp"
+#include "sim/run/groups.hpp"
 #include "sim/run/producer_settings.hpp"
 #include "sim/workload/consumer_application.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -187,6 +188,24 @@ std::string unheard_text(const Run& run, const Group& group, const Sent& sent) {
                      joined(why_unheard(run, group, sent)));
 }
 
+// Transfers of which none ended as it was meant to; empty when one did.
+std::string untransferred_text(const Run& run, const Group& group) {
+  ErrorCode error = ErrorCode::kNone;
+  for (const NodeIndex node : group.nodes) {
+    const workload::TransactionHistory& made =
+        *run.world().application(node)->transaction_history();
+    for (const workload::TransactionOp& op : made.ended()) {
+      const bool known = op.learned != note::TransactionOutcome::kUnknown;
+      if (op.amount > 0 && known && op.error == ErrorCode::kNone) return {};
+    }
+    if (error == ErrorCode::kNone) error = made.last_error();
+  }
+  return fmt::format("{} finished no transfer: {}", names_of(run, group),
+                     error == ErrorCode::kNone
+                         ? never_sent(run, group)
+                         : error_words(static_cast<std::int16_t>(error), nullptr));
+}
+
 bool wants_no_writes(const scenario::Expect& expect) {
   return limit_of(expect.at_most, "acked", 1) == 0 || limit_of(expect.at_least, "failed", 0) > 0;
 }
@@ -238,6 +257,7 @@ Unread unread_by(const Run& run, const Group& group) {
       const bool began = reader != partition->readers.end();
       const Offset from = began ? reader->next : partition->ghost_start;
       if (from >= partition->ghost_end || out.where) continue;
+      if (began && has_read(run.world(), node, *partition)) continue;  // all of it was aborted
       out.where = fmt::format("{}-{}", *run.driver().watch().name_of(partition->ref.topic),
                               partition->ref.partition.value());
       out.began = began;
@@ -269,6 +289,11 @@ Silence silence_of(const Run& run) {
       const Sent sent = sent_by(run, group);
       any_heard = any_heard || sent.heard;
       if (!sent.heard) silent.push_back(unheard_text(run, group, sent));
+    }
+    for (const Group& group : groups_of(run, ClientKind::kTransfers)) {
+      std::string text = untransferred_text(run, group);
+      any_heard = any_heard || text.empty();
+      if (!text.empty()) silent.push_back(std::move(text));
     }
     add(std::move(silent), any_heard, out);
   }

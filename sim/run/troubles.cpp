@@ -75,6 +75,8 @@ std::string_view to_string(Trouble trouble) {
       return "member hangs";
     case Trouble::kCommitWaits:
       return "waits for its commit";
+    case Trouble::kOpenTransaction:
+      return "behind an open transaction";
   }
   return "?";
 }

@@ -24,7 +24,8 @@ enum class Trouble : std::uint8_t {
   kNoOwner,        // of a consumer group: no member had the partition
   kMemberDied,     // the member that had it, and the group did not know yet
   kMemberHangs,
-  kCommitWaits,  // the member that had it waited for the answer to its commit
+  kCommitWaits,      // the member that had it waited for the answer to its commit
+  kOpenTransaction,  // of a read_committed consumer: the last stable offset stood still
 };
 // "under min ISR".
 [[nodiscard]] std::string_view to_string(Trouble trouble);

@@ -105,9 +105,9 @@ struct Action {
   Number factor = Number::constant(10);        // slow node, disk slow
   Number limit = Number::constant(0);          // bandwidth
   Number drift = Number::constant(0);
-  std::string api;  // filter, error code: Kafka's name, "Fetch"; empty: any
+  std::string api;  // filter, latency, error code: Kafka's name, "Fetch"; empty: any
   MessageKind messages = MessageKind::kAny;
-  Number count = Number::constant(0);   // filter, error code: at most so many; 0: no limit
+  Number count = Number::constant(0);   // the same: at most so many; 0: no limit
   std::vector<std::string> operations;  // disk error: write, read, sync, other; empty: all
   std::string path;                     // disk error, bit rot: prefix of the file's path
   std::string error;                    // error code: "NOT_LEADER_OR_FOLLOWER"

@@ -34,7 +34,7 @@ constexpr std::array<ChoiceInfo, kActionKinds> kKinds = {{
     {"slow node", "Each input costs so many times the usual time.", "target"},
     {"cut", "Nothing passes between the nodes."},
     {"loss", "A share of the messages is lost."},
-    {"latency", "A share of the messages takes longer."},
+    {"latency", "A share of the messages, or of those of an API, takes longer."},
     {"duplicate", "A share of the messages comes twice; needs datagram."},
     {"reorder", "A share of the messages overtakes others, across connections only with tcp."},
     {"bandwidth", "The links carry no more than a limit."},
@@ -94,7 +94,7 @@ void network_fields(ActionKind kind, Action& a, Visitor& v) {
   }
   share_field(a, v);
   if (kind == ActionKind::kLatency || kind == ActionKind::kReorder) by_field(a, v, kAddedDelay);
-  if (kind == ActionKind::kFilter) {
+  if (kind == ActionKind::kFilter || kind == ActionKind::kLatency) {
     v.text({"api", "Kafka's name of the API; without it any."}, a.api, TextKind::kApi);
     v.word({"messages", "Requests, responses, or both."}, words(a.messages, kMessageWords));
     v.number({"count", "At most so many messages; 0: no limit."}, a.count,

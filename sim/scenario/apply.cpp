@@ -43,7 +43,7 @@ world::LinkFault link_fault(const Action& action, const Hit& hit) {
   const bool delays = action.kind == ActionKind::kLatency || action.kind == ActionKind::kReorder;
   if (delays) fault.delay = to_delay(action.by);
   if (action.kind == ActionKind::kBandwidth) fault.bytes_per_second = action.limit.value();
-  if (action.kind == ActionKind::kFilter) {
+  if (action.kind == ActionKind::kFilter || action.kind == ActionKind::kLatency) {
     if (!action.api.empty()) {
       const protocol::ApiEntry* api = protocol::find_api(action.api);
       ENSURE(api != nullptr);

@@ -10,11 +10,14 @@
 #include "engine/client/client_node.hpp"
 #include "engine/server/server_node.hpp"
 #include "engine/server/setup.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/workload/admin_application.hpp"
 #include "sim/workload/consumer_application.hpp"
+#include "sim/workload/copier_application.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 #include "sim/workload/producer_application.hpp"
+#include "sim/workload/transfers_application.hpp"
 #include "sim/world/protocol_wire.hpp"
 
 namespace logarium::scenario {
@@ -169,9 +172,11 @@ class Builder {
   }
 
   world::NodeIndex add_client_node(const std::string& name, client::ClientConfigVariant config,
-                                   std::unique_ptr<workload::Application> application) {
+                                   std::unique_ptr<workload::Application> application,
+                                   std::optional<ProducerConfig> beside = std::nullopt) {
     auto setup = std::make_shared<client::ClientSetup>();
     setup->config = std::move(config);
+    setup->producer = std::move(beside);
     setup->bootstrap = bootstrap_;
     setup->rules = rules_;
     world::NodeOptions options;
@@ -193,9 +198,10 @@ class Builder {
     const Client& client = model_.clients[index];
     const std::string base = client_name(client);
     const std::string name = fmt::format("{}-{}", base, ++named_[base]);
-    const world::NodeIndex node = client.kind == ClientKind::kProducer
-                                      ? add_producer(client, turn, name)
-                                      : add_consumer(client, name);
+    const world::NodeIndex node =
+        client.kind == ClientKind::kProducer   ? add_producer(client, turn, name)
+        : client.kind == ClientKind::kConsumer ? add_consumer(client, name)
+                                               : add_with_both(client, name);
     roster_.clients.push_back(node);
     roster_.client_of[node] = index;
     if (!client.group.empty()) roster_.members[client.group].push_back(node);
@@ -246,6 +252,69 @@ class Builder {
                                                                          random_of(name));
     }
     return add_client_node(name, config.value(), std::move(application));
+  }
+
+  // Transfers and copiers have a consumer and a producer.
+  world::NodeIndex add_with_both(const Client& client, const std::string& name) {
+    Properties writing = properties_of(client.producer_config);
+    if (is_transactional(client)) writing["transactional.id"] = transactional_id(client, name);
+    const auto producer = parse_producer_config(writing);
+    ENSURE(producer.ok());
+    Properties reading = properties_of(client.config);
+    reading.try_emplace("client.id", name);
+    reading.try_emplace("isolation.level", "read_committed");
+    reading.try_emplace("auto.offset.reset", "earliest");
+    const std::string& id = producer.value().transactional_id;
+    std::unique_ptr<workload::Application> application;
+    if (client.kind == ClientKind::kCopier) {
+      add_member_configs(client, name, reading);
+      reading["enable.auto.commit"] = "false";
+      application = std::make_unique<workload::CopierApplication>(
+          member_load(client), copier_load(client, id), random_of(name));
+    } else {
+      application = std::make_unique<workload::TransfersApplication>(transfers_load(client, id),
+                                                                     random_of(name));
+    }
+    const auto consumer = parse_consumer_config(reading);
+    ENSURE(consumer.ok());
+    return add_client_node(name, consumer.value(), std::move(application), producer.value());
+  }
+
+  workload::CopierLoad copier_load(const Client& client, const std::string& id) {
+    using workload::Guarantee;
+    workload::CopierLoad load;
+    load.application = ++applications_;
+    load.guarantee = client.guarantee == GuaranteeKind::kAtMostOnce    ? Guarantee::kAtMostOnce
+                     : client.guarantee == GuaranteeKind::kAtLeastOnce ? Guarantee::kAtLeastOnce
+                                                                       : Guarantee::kExactlyOnce;
+    load.group = client.group;
+    load.to = client.topic;
+    load.transactional_id = id;
+    load.aborts_ppm = client.aborts.value();
+    load.rewinds = client.rewind;
+    load.restart_after = to_delay(client.restart_after);
+    return load;
+  }
+
+  workload::TransfersLoad transfers_load(const Client& client, const std::string& id) {
+    workload::TransfersLoad load;
+    load.application = ++applications_;
+    load.transactional_id = id;
+    load.accounts = {client.topic, static_cast<std::int32_t>(client.accounts), client.balance};
+    for (const Topic& topic : model_.topics) {
+      if (topic.name != client.topic) continue;
+      load.partitions = static_cast<std::int32_t>(topic.partitions.value());
+    }
+    load.interval = seconds(3600) * client.count.value() / client.rate.value();
+    load.pause = to_delay(client.pause);
+    load.aborts_ppm = client.aborts.value();
+    load.restart_after = to_delay(client.restart_after);
+    load.record_bytes = static_cast<std::size_t>(client.value_size.value());
+    load.stop_after = std::max(Duration{0}, plan_.chaos - client.start.duration());
+    if (client.records.value() > 0) {
+      load.transfers_max = static_cast<std::uint64_t>(client.records.value());
+    }
+    return load;
   }
 
   static void add_member_configs(const Client& client, const std::string& name,

@@ -11,6 +11,7 @@
 #include "engine/config/definition.hpp"
 #include "sim/scenario/binding.hpp"
 #include "sim/scenario/check_faults.hpp"
+#include "sim/scenario/check_transactions.hpp"
 #include "sim/scenario/target.hpp"
 #include "sim/scenario/topic_count.hpp"
 
@@ -56,11 +57,17 @@ void check_producer(const Client& client, const std::string& at, const Names& na
   }
 }
 
+// Where a file has Client::config.
+std::string config_path(const Client& client, const std::string& at) {
+  const bool both = client.kind == ClientKind::kTransfers || client.kind == ClientKind::kCopier;
+  return at + (both ? ".consumer config" : ".config");
+}
+
 // Keys whose meaning a config has, too, exclude that config.
 void check_member_configs(const Client& client, const std::string& at, Findings& findings) {
   const auto clash = [&](bool given, std::string_view key, std::string_view config) {
     if (!given || !client.config.contains(std::string(config))) return;
-    findings.add_at(fmt::format("{}.config.{}", at, config),
+    findings.add_at(fmt::format("{}.{}", config_path(client, at), config),
                     fmt::format("\"{}\" says it already", key));
   };
   clash(true, "group", "group.id");
@@ -79,8 +86,9 @@ void check_member_configs(const Client& client, const std::string& at, Findings&
   clash(client.is_static, "static", "group.instance.id");
   clash(client.commit != CommitKind::kAutomatic || !client.commit_picks.empty(), "commit",
         "enable.auto.commit");
+  clash(client.kind == ClientKind::kCopier, "guarantee", "enable.auto.commit");
   if (client.config.contains("group.instance.id") && client.count.greatest() > 1) {
-    findings.add_at(at + ".config.group.instance.id",
+    findings.add_at(config_path(client, at) + ".group.instance.id",
                     "each member needs its own: \"static\": true gives it");
   }
 }
@@ -125,14 +133,16 @@ void check_consumer(const Client& client, const std::string& at, const Names& na
 void check_client(const Client& client, const std::string& path, const Names& names,
                   Findings& findings) {
   const bool produces = client.kind == ClientKind::kProducer;
-  const std::string at = path + (produces ? ".producer" : ".consumer");
+  const std::string at = fmt::format("{}.{}", path, kind_name(client.kind));
   const std::string problem =
       check_configs(produces ? ConfigKind::kProducer : ConfigKind::kConsumer, client.config);
-  if (!problem.empty()) findings.add_at(at + ".config", problem);
+  if (!problem.empty()) findings.add_at(config_path(client, at), problem);
   if (produces) {
     check_producer(client, at, names, findings);
-  } else {
+  } else if (client.kind == ClientKind::kConsumer) {
     check_consumer(client, at, names, findings);
+  } else if (client.kind == ClientKind::kCopier) {
+    check_member_configs(client, at, findings);
   }
 }
 
@@ -143,10 +153,9 @@ void check_clients(const Model& model, const Names& names, Findings& findings) {
     const std::string path = fmt::format("clients[{}]", i);
     check_client(client, path, names, findings);
     if (client.start.least() >= model.duration.greatest()) {
-      findings.add_at(
-          path + (client.kind == ClientKind::kProducer ? ".producer" : ".consumer") + ".start",
-          fmt::format("the run is over at {}",
-                      unit_words(Unit::kDuration, model.duration.greatest())));
+      findings.add_at(fmt::format("{}.{}.start", path, kind_name(client.kind)),
+                      fmt::format("the run is over at {}",
+                                  unit_words(Unit::kDuration, model.duration.greatest())));
     }
     if (client.name == "broker" || client.name == "controller" || client.name == "admin") {
       findings.add_at(path, fmt::format("the name \"{}\" belongs to servers", client.name));
@@ -304,6 +313,7 @@ void check(const Model& model, Findings& findings) {
   check_cluster(model, findings);
   check_topics(model, names, findings);
   check_clients(model, names, findings);
+  check_transactions(model, names, findings);
   check_links(model, names, findings);
   check_faults(model, names, findings);
   check_phases(model, findings);

@@ -10,6 +10,7 @@
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/error_response.hpp"
 #include "sim/scenario/check.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/triggers.hpp"
 
 namespace logarium::scenario {
@@ -41,7 +42,7 @@ std::int64_t joining(const Model& model, const std::string& group) {
 
 }  // namespace
 
-Names::Names(const Model& model) {
+Names::Names(const Model& model) : transactional_ids_(transactional_ids(model)) {
   for (const Topic& topic : model.topics) topics_[topic.name] = topic.partitions.greatest();
   for (const Fault& fault : model.faults) {
     if (!fault.label.empty()) labels_.insert(fault.label);
@@ -62,9 +63,7 @@ Names::Names(const Model& model) {
     if (!broker.rack.empty()) racks_.insert(broker.rack);
   }
   for (const Client& client : model.clients) {
-    const bool produces = client.kind == ClientKind::kProducer;
-    const std::string name =
-        !client.name.empty() ? client.name : std::string(produces ? "producer" : "consumer");
+    const std::string name = client_name(client);
     clients_[name] += client.count.greatest();
     if (client.group.empty()) continue;
     // Those that join later have the next numbers.
@@ -114,6 +113,11 @@ std::string Names::group_problem(const std::string& name) const {
 void Names::group(const std::string& name, const std::string& path, Findings& findings) const {
   const std::string problem = group_problem(name);
   if (!problem.empty()) findings.add_at(path, problem);
+}
+
+std::string Names::transaction_problem(const std::string& id) const {
+  if (std::binary_search(transactional_ids_.begin(), transactional_ids_.end(), id)) return {};
+  return fmt::format("there is no transactional id \"{}\"{}", id, hint(id, transactional_ids_));
 }
 
 bool Names::names_members(const Target& target) const {
@@ -179,6 +183,8 @@ std::string Names::problem_of(const Target& target, WhenKnown known) const {
     case TargetKind::kCoordinator:
     case TargetKind::kMembers:
       return group_problem(target.name);
+    case TargetKind::kTransactionCoordinator:
+      return transaction_problem(target.name);
     case TargetKind::kRandom:
       return problem_of(target.inner.front(), known);
     case TargetKind::kMinority:
@@ -320,7 +326,7 @@ void check_action(const Action& a, const std::string& path, const Model& model, 
   if (a.kind == ActionKind::kCreateTopic) check_topic(a.new_topic, at, names, findings);
 }
 
-// What a `when` is about: a partition, a consumer group, or either.
+// What a `when` is about: a partition, a consumer group or a transactional id.
 void check_subject(const When& when, const std::string& at, const Names& names,
                    Findings& findings) {
   const bool of_partition = when.what == when_isr() || when.what == when_high_watermark();
@@ -333,6 +339,11 @@ void check_subject(const When& when, const std::string& at, const Names& names,
   const NoteSubjects subjects = of_partition ? NoteSubjects{true, false}
                                 : of_group   ? NoteSubjects{false, true}
                                              : subjects_of(static_cast<std::size_t>(when.what));
+  if (subjects.transaction) {
+    const std::string problem = names.transaction_problem(when.of);
+    if (problem.empty()) return;
+    if (!subjects.partition) return findings.add_at(at, problem);
+  }
   if (subjects.group && (!subjects.partition || names.has_group(when.of))) {
     names.group(when.of, at, findings);
   } else {
@@ -387,6 +398,10 @@ void check_trigger(const Fault& fault, const std::string& path, const Names& nam
     if (findings.known(here) && !group) {
       findings.add_at(here, fmt::format("\"{}\" goes with group", key));
     }
+  }
+  const bool transaction = when.what == static_cast<int>(note_index<note::TransactionChanged>());
+  if (when.becomes != TransactionWish::kAny && !transaction) {
+    findings.add_at(at + ".becomes", "\"becomes\" goes with transaction state");
   }
   if (findings.known(at + ".on") && (isr || high || group)) {
     findings.add_at(at + ".on", "\"on\" goes with what a node says");

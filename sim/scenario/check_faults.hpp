@@ -29,6 +29,8 @@ class Names {
   void partition(const std::string& text, const std::string& path, Findings& findings) const;
   void label(const std::string& name, const std::string& path, Findings& findings) const;
   void group(const std::string& name, const std::string& path, Findings& findings) const;
+  // Empty when a client has this transactional id.
+  [[nodiscard]] std::string transaction_problem(const std::string& id) const;
   // Whether the target names clients of which some are in groups.
   [[nodiscard]] bool names_members(const Target& target) const;
   void broker(std::int64_t id, const std::string& path, Findings& findings) const;
@@ -46,7 +48,8 @@ class Names {
   std::set<std::string> racks_;
   std::map<std::string, std::int64_t> clients_;  // name to greatest count
   std::set<std::string> groups_;
-  std::set<std::string> members_;  // names of clients in groups
+  std::vector<std::string> transactional_ids_;  // ascending
+  std::set<std::string> members_;               // names of clients in groups
   std::int64_t brokers_ = 0;
   std::int64_t brokers_least_ = 0;
   std::int64_t controllers_ = 0;

@@ -9,6 +9,7 @@
 #include "engine/base/note.hpp"
 #include "engine/config/topic_config.hpp"
 #include "sim/scenario/check.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/notices.hpp"
 #include "sim/scenario/scenario_file.hpp"
@@ -159,12 +160,19 @@ std::string member_text(const Client& client) {
 }
 
 std::string client_text(const Client& client) {
+  if (client.kind == ClientKind::kTransfers || client.kind == ClientKind::kCopier) {
+    Client rest = client;
+    rest.name.clear();
+    rest.count = Client{}.count;
+    return fmt::format("{} x {}{}", in_words(client.count, Unit::kCount),
+                       client.name.empty() ? "" : client.name + ": ", differences(rest));
+  }
   std::string config = client.config.empty() ? "" : " with " + config_text(client.config);
   if (client.start != Number::constant(0)) {
     config += ", started at " + in_words(client.start, Unit::kDuration);
   }
   const bool produces = client.kind == ClientKind::kProducer;
-  const std::string name = !client.name.empty() ? client.name : produces ? "producer" : "consumer";
+  const std::string name = client_name(client);
   const std::string count = in_words(client.count, Unit::kCount);
   if (produces) {
     std::string load = fmt::format("{} in all, values of {}", in_words(client.rate, Unit::kRate),

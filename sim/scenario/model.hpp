@@ -88,7 +88,10 @@ struct RuleSwitches {
 
 // ---- the clients --------------------------------------------------------------------------------
 
-enum class ClientKind : std::uint8_t { kProducer, kConsumer };
+enum class ClientKind : std::uint8_t { kProducer, kConsumer, kTransfers, kCopier };
+// "producer", ...: the key in a scenario file.
+[[nodiscard]] std::string_view kind_name(ClientKind kind);
+enum class GuaranteeKind : std::uint8_t { kAtMostOnce, kAtLeastOnce, kExactlyOnce };
 enum class SpacingKind : std::uint8_t { kConstant, kPoisson };
 enum class ReadFrom : std::uint8_t { kEarliest, kLatest };
 
@@ -107,10 +110,10 @@ struct Processing {
 
 struct Client {
   ClientKind kind = ClientKind::kProducer;
-  std::string name;  // "" is "producer" or "consumer"; nodes are name-1, name-2, ...
+  std::string name;  // "" is the name of its kind; nodes are name-1, name-2, ...
   Number count = Number::constant(1);
   Number start = Number::constant(0);  // after ready
-  ConfigMap config;                    // Kafka's producer or consumer configs
+  ConfigMap config;                    // Kafka's configs of a producer; else of its consumer
   // producer
   std::string topic;
   Number rate = Number::constant(100 * 3600);  // of all `count` together
@@ -130,6 +133,15 @@ struct Client {
   CommitKind commit = CommitKind::kAutomatic;
   std::vector<int> commit_picks;  // {"pick": [...]}, until resolved
   Processing processing;
+  // transfers and copier: they write to `topic`, and a copier is a member that reads `topics`
+  ConfigMap producer_config;
+  Number aborts = Number::constant(0);            // share of transactions
+  Number restart_after = Number::of(seconds(1));  // being fenced
+  std::int64_t accounts = 10;
+  std::int64_t balance = 1000;
+  Number pause = Number::constant(0);  // between the legs of a transfer
+  GuaranteeKind guarantee = GuaranteeKind::kExactlyOnce;
+  bool rewind = true;
   void fields_of(int which, Visitor& v);
   void fields(Visitor& v);
 };
@@ -148,18 +160,31 @@ enum class GroupWish : std::uint8_t {
   kReconciling,
 };
 
+// Kafka's states of a transactional id, in the order of note::TransactionState.
+enum class TransactionWish : std::uint8_t {
+  kAny,
+  kEmpty,
+  kOngoing,
+  kPrepareCommit,
+  kPrepareAbort,
+  kCompleteCommit,
+  kCompleteAbort,
+  kDead,
+};
+
 // A moment in the run named by what happened.
 struct When {
   int what = -1;  // index of a note name (note.hpp), or when_isr(), when_high_watermark(), ...
-  std::string of = "any";       // a partition "orders-0", a group "billing", or "any"
+  std::string of = "any";       // a partition "orders-0", a group, a transactional id, or "any"
   std::vector<std::string> on;  // only at these nodes; empty: at any
   Number nth = Number::constant(1);
   Number size = Number::constant(1);      // of isr: exactly so many
   Number at_least = Number::constant(1);  // of high watermark
   // of group
   GroupWish state = GroupWish::kAny;
-  Number generation = Number::constant(0);  // or a later one
-  std::optional<Number> members;            // exactly so many
+  Number generation = Number::constant(0);          // or a later one
+  std::optional<Number> members;                    // exactly so many
+  TransactionWish becomes = TransactionWish::kAny;  // of transaction state
   void fields(Visitor& v);
 };
 [[nodiscard]] int when_isr();

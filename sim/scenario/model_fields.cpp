@@ -29,14 +29,21 @@ constexpr std::array<std::string_view, 2> kSpacingWords = {"constant", "poisson"
 constexpr std::array<std::string_view, 8> kGroupWords = {
     "any",    "empty", "preparing rebalance", "completing rebalance",
     "stable", "dead",  "assigning",           "reconciling"};
+constexpr std::array<std::string_view, 8> kTransactionWords = {
+    "any",           "empty",           "ongoing",        "prepare commit",
+    "prepare abort", "complete commit", "complete abort", "dead"};
+constexpr std::array<std::string_view, 3> kGuaranteeWords = {"at most once", "at least once",
+                                                             "exactly once"};
 constexpr std::array<std::string_view, 2> kHealWords = {"all", "quorum"};
 constexpr std::array<std::string_view, 2> kBudgetWords = {"off", "keep"};
 constexpr std::array<std::string_view, 2> kReadBackWords = {"any", "all acked"};
 constexpr std::array<std::string_view, 1> kProfileWords = {"kafka-4"};
 
-constexpr std::array<ChoiceInfo, 2> kClientKinds = {
+constexpr std::array<ChoiceInfo, 4> kClientKinds = {
     {{"producer", "Sends records at a rate."},
-     {"consumer", "Reads partitions: those it names, or its group's."}}};
+     {"consumer", "Reads partitions: those it names, or its group's."},
+     {"transfers", "Moves money between its accounts, in transactions."},
+     {"copier", "A member of a group that writes one output for each input."}}};
 constexpr std::array<ChoiceInfo, 3> kPhaseKinds = {
     {{"chaos", "Faults happen for so long.", "for"},
      {"heal", "Ends what goes on: all faults, or only so many that a quorum works.", "what"},
@@ -60,7 +67,58 @@ const std::array<ChoiceInfo, kWhens>& when_kinds() {
   return table;
 }
 
+void assignment_fields(Client& c, Visitor& v) {
+  v.texts({"assignor", "How the group shares partitions out, the preferred way first."},
+          c.assignors, TextKind::kAssignor);
+  v.flag({"static", "Static members: group.instance.id is the name of the node."}, c.is_static);
+}
+
+// Of a client that has a producer and a consumer.
+void application_fields(Client& c, Visitor& v) {
+  v.number({"aborts", "Share of its transactions that it aborts when all is sent."}, c.aborts,
+           kShareRule);
+  v.number({"restart after", "Pause before a fenced client makes a new producer."}, c.restart_after,
+           kWork);
+  v.number({"count", "How many clients; each has its name as transactional.id, unless one is set."},
+           c.count, {Unit::kCount, 1, 1000});
+  v.number({"start", "After ready."}, c.start, kTime);
+  v.config({"producer config", "Kafka's producer configs."}, c.producer_config,
+           ConfigKind::kProducer);
+  v.config({"consumer config", "Kafka's consumer configs."}, c.config, ConfigKind::kConsumer);
+}
+
+void transfers_fields(Client& c, Visitor& v) {
+  v.text({"topic", "Where the balances are stored.", Need::kRequired}, c.topic, TextKind::kTopic);
+  v.integer({"accounts", "How many each transactional.id owns."}, c.accounts,
+            {Unit::kCount, 2, 100'000});
+  v.integer({"balance", "Of each account at first."}, c.balance, kZeroOrMore);
+  v.number({"rate", "Transfers at most, of all `count` together."}, c.rate,
+           {Unit::kRate, 1, 1'000'000LL * 3600});
+  v.number({"transactions", "At most so many transfers per client; 0: no limit."}, c.records,
+           kZeroOrMore);
+  v.number({"pause", "Between the two records of a transfer."}, c.pause, kWork);
+  v.number({"value size", "Of its records."}, c.value_size, {Unit::kBytes, 8, 16 << 20});
+  application_fields(c, v);
+}
+
+void copier_fields(Client& c, Visitor& v) {
+  v.text({"group", "Consumer group; its members share the inputs.", Need::kRequired}, c.group,
+         TextKind::kName);
+  v.texts({"from", "The topic of the inputs.", Need::kRequired}, c.topics, TextKind::kTopic);
+  v.text({"to", "The topic of the outputs.", Need::kRequired}, c.topic, TextKind::kTopic);
+  v.word({"guarantee", "Offsets are committed before the outputs, after them, or with them."},
+         words(c.guarantee, kGuaranteeWords));
+  v.flag({"rewind", "Whether it reads the inputs of an aborted transaction again."}, c.rewind);
+  assignment_fields(c, v);
+  v.object({"processing", "How long it works before it sends an output."}, bound(c.processing));
+  application_fields(c, v);
+}
+
 }  // namespace
+
+std::string_view kind_name(ClientKind kind) {
+  return kClientKinds[static_cast<std::size_t>(kind)].name;
+}
 
 void BrokerOverride::fields(Visitor& v) {
   v.integer({"broker", "Its number, from 1.", Need::kRequired}, broker, {Unit::kCount, 1, 1000});
@@ -144,6 +202,8 @@ void Processing::fields(Visitor& v) {
 void Client::fields_of(int which, Visitor& v) {
   const bool produces = which == static_cast<int>(ClientKind::kProducer);
   v.text({"name", "Its nodes are name-1, name-2, ..."}, name, TextKind::kName);
+  if (which == static_cast<int>(ClientKind::kTransfers)) return transfers_fields(*this, v);
+  if (which == static_cast<int>(ClientKind::kCopier)) return copier_fields(*this, v);
   if (produces) {
     v.text({"topic", "Where it sends.", Need::kRequired}, topic, TextKind::kTopic);
     v.number({"count", "How many clients."}, count, {Unit::kCount, 1, 1000});
@@ -166,9 +226,7 @@ void Client::fields_of(int which, Visitor& v) {
   v.text({"group", "Consumer group; its members share the partitions of `topics`."}, group,
          TextKind::kName);
   v.texts({"topics", "What a member of a group reads."}, topics, TextKind::kTopic);
-  v.texts({"assignor", "How the group shares partitions out, the preferred way first."}, assignors,
-          TextKind::kAssignor);
-  v.flag({"static", "Static members: group.instance.id is the name of the node."}, is_static);
+  assignment_fields(*this, v);
   v.word({"commit", "When a member commits; automatic: its client does, by its configs."},
          words(commit, kCommitWords, &commit_picks));
   v.object({"processing", "How long a member works on what a poll gave it."}, bound(processing));
@@ -192,9 +250,10 @@ void When::fields(Visitor& v) {
   v.choice({when_kinds(), this, [](const void* w) { return static_cast<const When*>(w)->what; },
             [](void* w, int i) { static_cast<When*>(w)->what = i; },
             [](void* w, int, Visitor& inner) {
-              inner.text({"of", "A partition (\"orders-0\"), a consumer group, or \"any\".",
-                          Need::kRequired},
-                         static_cast<When*>(w)->of, TextKind::kPartition);
+              inner.text(
+                  {"of", "A partition (\"orders-0\"), a group, a transactional id, or \"any\".",
+                   Need::kRequired},
+                  static_cast<When*>(w)->of, TextKind::kPartition);
             },
             []() -> std::shared_ptr<void> { return std::make_shared<When>(); }});
   v.texts({"on", "Only what these nodes say."}, on, TextKind::kTarget);
@@ -208,6 +267,7 @@ void When::fields(Visitor& v) {
            kZeroOrMore);
   v.number({"members", "Of group: when it has exactly so many members."}, members,
            {Unit::kCount, 0, 1000});
+  v.word({"becomes", "Of transaction state: only this one."}, words(becomes, kTransactionWords));
 }
 
 int when_isr() { return static_cast<int>(kNotes); }
@@ -288,7 +348,7 @@ void Model::fields(Visitor& v) {
   v.object({"clocks", "Clocks of all servers."}, bound(clocks));
   v.object({"rules", "Rules of the protocol that are switched."}, bound(rules));
   v.list({"topics", "Created before time counts."}, bound(topics));
-  v.list({"clients", "Producers and consumers."}, bound(clients));
+  v.list({"clients", "Producers, consumers, transfers and copiers."}, bound(clients));
   v.list({"faults", "What goes wrong, and what an administrator does."}, bound(faults));
   v.word({"budget", "keep: no fault that loses more than the protocol promises to bear."},
          words(budget, kBudgetWords));

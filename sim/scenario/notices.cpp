@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "engine/base/printable.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 
 namespace logarium::scenario {
@@ -61,6 +62,14 @@ void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
       "default.replication.factor changes nothing: each topic has its \"replication.factor\"");
 }
 
+void add_uncounted(const Model& model, std::vector<std::string>& out) {
+  for (const Client& client : model.clients) {
+    if (client.kind != ClientKind::kCopier) continue;
+    const std::string why = uncounted_outputs(model, client);
+    if (!why.empty()) out.push_back(why);
+  }
+}
+
 }  // namespace
 
 std::vector<std::string> notices(const Model& model) {
@@ -68,6 +77,7 @@ std::vector<std::string> notices(const Model& model) {
   add_defaults_of_topics(model, out);
   add_min_isr(model, out);
   add_cuts(model, out);
+  add_uncounted(model, out);
   return out;
 }
 

@@ -5,7 +5,8 @@
 
 #include "sim/scenario/binding.hpp"
 #include "sim/scenario/check.hpp"
-#include "sim/scenario/groups.hpp"
+#include "sim/scenario/clients.hpp"
+#include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::scenario {
@@ -143,6 +144,7 @@ Plan resolve(const Model& model, std::uint64_t seed) {
   Resolver resolver(random);
   plan.model.fields(resolver);
   if (has_groups(plan.model)) add_offsets_topic(plan.model);
+  if (has_transactions(plan.model)) add_transaction_topic(plan.model);
   // Over tcp nothing comes twice: a scenario that draws its network has this fault in the other
   // case only.
   if (plan.model.network.mode == NetworkMode::kTcp) {

@@ -6,6 +6,7 @@
 
 #include "engine/group/changes.hpp"
 #include "engine/group/coordinator.hpp"
+#include "engine/txn/records.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -58,13 +59,13 @@ Nodes present(Nodes clients, const Situation& situation) {
   return clients;
 }
 
-// The leader of the partition that holds the group.
-std::optional<NodeId> coordinator_of(const std::string& group, const Watch& watch) {
-  const std::string topic(group::kOffsetsTopic);
-  std::int32_t partitions = 0;
-  while (watch.find(topic, partitions) != nullptr) ++partitions;
-  if (partitions == 0) return std::nullopt;
-  return watch.find(topic, group::partition_for(group, partitions).value())->leader;
+Nodes coordinator_of(std::string_view topic, const std::string& key, const Situation& situation) {
+  Nodes out;
+  const std::optional<PartitionRef> home = home_of(topic, key, situation.watch);
+  if (!home) return out;
+  const std::optional<NodeId> leader = situation.watch.partitions().at(*home).leader;
+  if (leader) add_id(*leader, situation.roster, out);
+  return out;
 }
 
 Nodes sorted(Nodes nodes) {
@@ -75,9 +76,14 @@ Nodes sorted(Nodes nodes) {
 
 }  // namespace
 
-std::string client_name(const Client& client) {
-  if (!client.name.empty()) return client.name;
-  return client.kind == ClientKind::kProducer ? "producer" : "consumer";
+std::optional<PartitionRef> home_of(std::string_view topic, const std::string& key,
+                                    const Watch& watch) {
+  const std::string name(topic);
+  const std::optional<Uuid> id = watch.topic_id(name);
+  std::int32_t partitions = 0;
+  while (watch.find(name, partitions) != nullptr) ++partitions;
+  if (!id || partitions == 0) return std::nullopt;
+  return PartitionRef{*id, group::partition_for(key, partitions)};
 }
 
 Nodes nodes_of(const Target& target, const Situation& situation, Random& random) {
@@ -126,11 +132,10 @@ Nodes nodes_of(const Target& target, const Situation& situation, Random& random)
       if (found != roster.by_name.end()) out.push_back(found->second);
       return out;
     }
-    case TargetKind::kCoordinator: {
-      const auto leader = coordinator_of(target.name, situation.watch);
-      if (leader) add_id(*leader, roster, out);
-      return out;
-    }
+    case TargetKind::kCoordinator:
+      return coordinator_of(group::kOffsetsTopic, target.name, situation);
+    case TargetKind::kTransactionCoordinator:
+      return coordinator_of(txn::kStateTopic, target.name, situation);
     case TargetKind::kMembers: {
       const auto found = roster.members.find(target.name);
       if (found != roster.members.end()) out = present(found->second, situation);

@@ -8,19 +8,14 @@
 #include <utility>
 
 #include "engine/group/coordinator.hpp"
+#include "engine/txn/records.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::scenario {
 namespace {
-
-const std::string& name_of(const Client& client) {
-  static const std::string kProducer = "producer";
-  static const std::string kConsumer = "consumer";
-  if (!client.name.empty()) return client.name;
-  return client.kind == ClientKind::kProducer ? kProducer : kConsumer;
-}
 
 bool is_member(const Client& client) {
   return !client.group.empty() || client.config.contains("group.id");
@@ -40,6 +35,11 @@ std::string without_use(const Model& model, const Setting& setting) {
       name.starts_with("group.") || name.starts_with("offsets.") || name.starts_with("offset.");
   if (of_groups && std::none_of(model.clients.begin(), model.clients.end(), is_member)) {
     return "changes nothing: the scenario has no consumer group";
+  }
+  const bool of_transactions =
+      name.starts_with("transaction") || name.starts_with("logarium.transaction.");
+  if (of_transactions && !has_transactions(model)) {
+    return "changes nothing: no client of the scenario makes transactions";
   }
   return {};
 }
@@ -160,7 +160,8 @@ class Setter {
     bool placed = true;  // all of them by the scenario itself
     for (Topic& one : model_.topics) {
       const bool named = one.name == setting_.of;
-      if (!named && (!setting_.of.empty() || one.name == group::kOffsetsTopic)) continue;
+      const bool internal = one.name == group::kOffsetsTopic || one.name == txn::kStateTopic;
+      if (!named && (!setting_.of.empty() || internal)) continue;
       matched_ = true;
       if (!one.assignment.empty()) continue;
       placed = false;
@@ -189,24 +190,42 @@ class Setter {
 
   void clients() {
     for (Client& one : model_.clients) {
-      const ConfigKind kind =
-          one.kind == ClientKind::kProducer ? ConfigKind::kProducer : ConfigKind::kConsumer;
-      const bool meant = setting_.of.empty() || name_of(one) == setting_.of;
-      const ConfigEntry* entry = find_config(kind, setting_.name);
-      if (entry == nullptr) {
-        if (meant && !setting_.of.empty()) unfit_ = misplaced(kind, setting_.name);
+      if (one.kind == ClientKind::kProducer) {
+        client(one, one.config, ConfigKind::kProducer);
         continue;
       }
-      known_ = true;
-      if (!meant) continue;
-      if (is_member_config(setting_.name) && !is_member(one)) {
-        unfit_ =
-            fmt::format("changes nothing: {} is for members of a consumer group, and {} is in none",
-                        setting_.name, name_of(one));
-        continue;
-      }
-      put(one.config, kind, setting_.name, entry->default_value);
+      client(one, one.config, ConfigKind::kConsumer);
+      if (one.kind != ClientKind::kConsumer)
+        client(one, one.producer_config, ConfigKind::kProducer);
     }
+  }
+
+  void client(const Client& one, ConfigMap& config, ConfigKind kind) {
+    const bool meant = setting_.of.empty() || client_name(one) == setting_.of;
+    const ConfigEntry* entry = find_config(kind, setting_.name);
+    if (entry == nullptr) {
+      if (meant && !setting_.of.empty() && unfit_.empty()) unfit_ = misplaced(kind, setting_.name);
+      return;
+    }
+    known_ = true;
+    if (!meant) return;
+    if (is_member_config(setting_.name) && !is_member(one)) {
+      unfit_ =
+          fmt::format("changes nothing: {} is for members of a consumer group, and {} is in none",
+                      setting_.name, client_name(one));
+      return;
+    }
+    if (setting_.name == "transaction.timeout.ms" && !is_transactional(one)) {
+      unfit_ = fmt::format("changes nothing: {} makes no transactions", client_name(one));
+      return;
+    }
+    const bool isolation = setting_.name == "isolation.level";
+    if (isolation && one.kind == ClientKind::kTransfers) {
+      unfit_ = "changes nothing: balances are restored with read_committed";
+      return;
+    }
+    put(config, kind, setting_.name,
+        isolation && reads_committed(one) ? "read_committed" : entry->default_value);
   }
 
   Model& model_;

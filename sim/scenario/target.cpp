@@ -14,8 +14,7 @@ constexpr std::string_view kExamples =
     "leader(orders-0), follower(orders-0)[1], isr(orders-0), replicas(orders-0)[0], controller, "
     "controller(1001), broker(2), rack(a), minority, majority, random(broker), brokers, "
     "controllers, servers, clients, client(producer-1), coordinator(billing), members(billing), "
-    "all, "
-    "label.target";
+    "transaction coordinator(transfers-1), all, label.target";
 
 enum class Argument : std::uint8_t {
   kNone,
@@ -31,7 +30,7 @@ struct Word {
   TargetKind kind;
   Argument argument;
 };
-constexpr std::array<Word, 21> kWords = {{
+constexpr std::array<Word, 22> kWords = {{
     {"leader", TargetKind::kLeader, Argument::kPartition},
     {"follower", TargetKind::kFollower, Argument::kPartition},
     {"isr", TargetKind::kIsr, Argument::kPartition},
@@ -48,6 +47,7 @@ constexpr std::array<Word, 21> kWords = {{
     {"clients", TargetKind::kClients, Argument::kNone},
     {"client", TargetKind::kClient, Argument::kName},
     {"coordinator", TargetKind::kCoordinator, Argument::kName},
+    {"transaction coordinator", TargetKind::kTransactionCoordinator, Argument::kName},
     {"members", TargetKind::kMembers, Argument::kGroup},
     {"all", TargetKind::kAll, Argument::kNone},
     // Inside random(...) the singular is what one says.
@@ -167,6 +167,7 @@ bool Target::is_static() const {
     case TargetKind::kMajority:
     case TargetKind::kRandom:
     case TargetKind::kCoordinator:
+    case TargetKind::kTransactionCoordinator:
     case TargetKind::kMembers:
     case TargetKind::kLabel:
       return false;

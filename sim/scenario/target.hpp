@@ -30,6 +30,8 @@ enum class TargetKind : std::uint8_t {
   kMembers,      // members(billing), members(billing)[1]: its members, by the order of their names
   kAll,          // all nodes
   kLabel,        // kill.target: the nodes of the last time the labelled fault was applied
+  // transaction coordinator(transfers-1): the broker that coordinates the transactional id
+  kTransactionCoordinator,
 };
 
 struct Target {

@@ -7,9 +7,11 @@
 
 namespace logarium::scenario {
 
-inline constexpr std::array<std::string_view, 6> kCountsOfTopics = {
+inline constexpr std::array<std::string_view, 8> kCountsOfTopics = {
     "lost",
     "failed and read",
+    "inputs lost",
+    "inputs doubled",
     "seconds without writes",
     "partition-seconds without writes",
     "seconds without reads",

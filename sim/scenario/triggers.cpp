@@ -19,19 +19,22 @@ std::size_t note_of(const When& when) {
 struct SubjectFinder {
   std::optional<PartitionRef> partition;
   std::optional<GroupRef> group;
+  std::optional<TransactionRef> transaction;
   template <class T>
   void operator()(std::string_view, const T& value) {
     if constexpr (std::is_same_v<T, PartitionRef>) partition = value;
     if constexpr (std::is_same_v<T, GroupRef>) group = value;
+    if constexpr (std::is_same_v<T, TransactionRef>) transaction = value;
   }
 };
 
-// "any", or what the note says is about the partition or the group.
+// "any", or what the note says is about the partition, the group or the transactional id.
 bool is_about(const std::string& of, const Watch& watch, const Note& note) {
   if (of == "any") return true;
   SubjectFinder finder;
   std::visit([&finder](const auto& one) { one.fields(finder); }, note);
   if (finder.group && *finder.group == group_ref(of)) return true;
+  if (finder.transaction == transaction_ref(of)) return true;
   const auto named = parse_partition(of);
   const auto topic = named ? watch.topic_id(named->topic) : std::nullopt;
   return topic && finder.partition == PartitionRef{*topic, PartitionIndex(named->partition)};
@@ -50,7 +53,7 @@ NoteSubjects find_subjects(std::size_t note, std::index_sequence<kIndex...>) {
   const auto look = [&finder](const auto& one) { one.fields(finder); };
   static_cast<void>(
       ((note == kIndex ? (look(std::variant_alternative_t<kIndex, Note>{}), true) : false) || ...));
-  return {finder.partition.has_value(), finder.group.has_value()};
+  return {finder.partition.has_value(), finder.group.has_value(), finder.transaction.has_value()};
 }
 
 bool isr_has_size(const When& when, const Watch& watch) {
@@ -114,6 +117,10 @@ bool Triggers::matches(const When& when, const Situation& situation, world::Node
   if (when.what == when_group()) {
     const bool is_true = is_in_state(when, std::get<note::GroupStateChanged>(note));
     return !std::exchange(was_true, is_true) && is_true;
+  }
+  if (when.becomes != TransactionWish::kAny) {
+    const note::TransactionState state = std::get<note::TransactionChanged>(note).state;
+    if (static_cast<int>(when.becomes) != static_cast<int>(state) + 1) return false;
   }
   if (when.on.empty()) return true;
   Random none;

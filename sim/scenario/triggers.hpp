@@ -15,7 +15,7 @@ namespace logarium::scenario {
 
 // What notes of a kind are about, beside the node that states them.
 struct NoteSubjects {
-  bool partition = false, group = false;
+  bool partition = false, group = false, transaction = false;
 };
 [[nodiscard]] NoteSubjects subjects_of(std::size_t note);
 

@@ -49,6 +49,7 @@ void TransactionHistory::end(note::TransactionOutcome learned, Instant at) {
 
 void TransactionHistory::raised(protocol::ErrorCode error) {
   last_error_ = error;
+  ++errors_;
   if (open_) open_->error = error;
 }
 

@@ -66,6 +66,9 @@ class TransactionHistory {
   void transfers(std::int64_t amount);
   void ask(TransactionOp::Asked asked);
   void end(note::TransactionOutcome learned, Instant at);
+  // A call to the producer is made; it has returned, or the process has ended.
+  void called() { calling_ = true; }
+  void returned() { calling_ = false; }
   // A call has failed, within a transaction or not.
   void raised(protocol::ErrorCode error);
   void audited(const Audit& audit) { audits_.push_back(audit); }
@@ -80,6 +83,8 @@ class TransactionHistory {
   [[nodiscard]] const ChunkedVector<Audit>& audits() const { return audits_; }
   // What a call raised last; kNone when a transaction has committed since.
   [[nodiscard]] protocol::ErrorCode last_error() const { return last_error_; }
+  [[nodiscard]] std::uint64_t errors() const { return errors_; }
+  [[nodiscard]] bool calling() const { return calling_; }
   void describe(StateVisitor& v) const;
 
  private:
@@ -89,6 +94,8 @@ class TransactionHistory {
   std::optional<TransactionOp> open_;
   ChunkedVector<Audit> audits_;
   protocol::ErrorCode last_error_ = protocol::ErrorCode::kNone;
+  std::uint64_t errors_ = 0;
+  bool calling_ = false;
 };
 
 }  // namespace logarium::workload

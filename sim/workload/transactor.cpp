@@ -8,6 +8,7 @@ using client::Transact;
 using note::TransactionOutcome;
 
 void Transactor::call(Transact::Step step, Calls& out) {
+  if (step != Transact::Step::kBegin) history_.called();
   out.add(CommandId(next_command_++), std::make_shared<Transact>(step));
 }
 
@@ -23,6 +24,7 @@ void Transactor::send_offsets(std::vector<client::CommittedOffset> offsets,
   auto command = std::make_shared<Transact>(Transact::Step::kSendOffsets);
   command->offsets = std::move(offsets);
   command->group = std::move(group);
+  history_.called();
   out.add(CommandId(next_command_++), std::move(command));
 }
 
@@ -36,6 +38,7 @@ Transactor::News Transactor::take(const client::TransactResult& result, Instant 
   using Failure = client::TransactResult::Failure;
   // What keeps a transaction from beginning is raised again by the call that ends it.
   if (result.step == Transact::Step::kBegin) return News::kNone;
+  history_.returned();
   if (result.failure == Failure::kNone) {
     if (result.step == Transact::Step::kInit) return News::kInitialised;
     if (result.step == Transact::Step::kSendOffsets) return News::kOffsetsSent;
@@ -56,6 +59,7 @@ Transactor::News Transactor::take(const client::TransactResult& result, Instant 
 }
 
 void Transactor::process_ended(Instant now) {
+  history_.returned();
   if (history_.open()) history_.end(TransactionOutcome::kUnknown, now);
 }
 

@@ -110,6 +110,12 @@ void Links::pass_faults(Link& link, const Frame& frame, Passage& passage, FaultC
     passage.hindrance = passage.hindrance + by;
     counts.add(fault.kind);
   };
+  const auto hits = [&](Running& one) {
+    if (one.fault.messages_max && one.messages >= *one.fault.messages_max) return false;
+    if (!matches(one.fault, frame) || !happens(link.random, one.fault.ppm)) return false;
+    ++one.messages;
+    return true;
+  };
   for (const FaultId id : link.faults) {
     Running& running = faults_.find(id)->second;
     const LinkFault& fault = running.fault;
@@ -118,7 +124,7 @@ void Links::pass_faults(Link& link, const Frame& frame, Passage& passage, FaultC
         lose(link, fault.ppm, passage, counts);
         break;
       case FaultKind::kDelay:
-        if (happens(link.random, fault.ppm)) slow(fault);
+        if (hits(running)) slow(fault);
         break;
       case FaultKind::kReorder:
         // Over tcp a connection keeps its order; messages of other connections overtake.
@@ -133,9 +139,7 @@ void Links::pass_faults(Link& link, const Frame& frame, Passage& passage, FaultC
         counts.add(FaultKind::kDuplicate);
         break;
       case FaultKind::kFilter:
-        if (fault.messages_max && running.messages >= *fault.messages_max) break;
-        if (!matches(fault, frame) || !happens(link.random, fault.ppm)) break;
-        ++running.messages;
+        if (!hits(running)) break;
         passage.filtered = true;
         counts.add(FaultKind::kFilter);
         break;

@@ -101,9 +101,9 @@ struct LinkFault {
   std::int64_t ppm = 1'000'000;
   Delay delay;                                  // delay, reorder: added to the message's latency
   std::int64_t bytes_per_second = 0;            // bandwidth
-  std::optional<std::int16_t> api_key;          // filter: null is any
-  std::optional<Message::Direction> direction;  // filter: null is both
-  std::optional<std::uint64_t> messages_max;    // filter: spent after so many
+  std::optional<std::int16_t> api_key;          // filter, delay: null is any
+  std::optional<Message::Direction> direction;  // filter, delay: null is both
+  std::optional<std::uint64_t> messages_max;    // filter, delay: spent after so many
 };
 
 // A fault of one node's disk.

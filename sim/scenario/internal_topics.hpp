@@ -1,6 +1,6 @@
 #pragma once
-// What a scenario with consumer groups has beyond its own words: the topic in which brokers keep
-// the groups and the offsets that they commit.
+// What a scenario with consumer groups or transactions has beyond its own words: the topics in
+// which their coordinators keep them.
 
 #include "sim/scenario/model.hpp"
 
@@ -15,5 +15,7 @@ namespace logarium::scenario {
 // one disk could lose what a group committed, and the budget would allow none.
 // REQUIRES: a model whose numbers are drawn.
 void add_offsets_topic(Model& model);
+// The same for __transaction_state, whose min.insync.replicas is transaction.state.log.min.isr.
+void add_transaction_topic(Model& model);
 
 }  // namespace logarium::scenario

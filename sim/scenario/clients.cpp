@@ -1,0 +1,71 @@
+#include "sim/scenario/clients.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace logarium::scenario {
+
+std::string client_name(const Client& client) {
+  return client.name.empty() ? std::string(kind_name(client.kind)) : client.name;
+}
+
+const ConfigMap& producer_configs(const Client& client) {
+  return client.kind == ClientKind::kProducer ? client.config : client.producer_config;
+}
+
+bool reads_committed(const Client& client) {
+  const auto level = client.config.find("isolation.level");
+  if (level != client.config.end()) return level->second.text == "read_committed";
+  return client.kind == ClientKind::kTransfers || client.kind == ClientKind::kCopier;
+}
+
+bool audits(const Client& client, const std::string& topic) {
+  const std::vector<std::string>& read = client.group.empty() ? client.assign : client.topics;
+  return reads_committed(client) && client.from == ReadFrom::kEarliest &&
+         std::find(read.begin(), read.end(), topic) != read.end();
+}
+
+std::string uncounted_outputs(const Model& model, const Client& copier) {
+  const auto reads = [&copier](const Client& one) { return audits(one, copier.topic); };
+  if (std::any_of(model.clients.begin(), model.clients.end(), reads)) return {};
+  return "inputs lost and doubled are counted only if a consumer reads all of " + copier.topic +
+         " with isolation.level=read_committed";
+}
+
+bool is_transactional(const Client& client) {
+  return client.kind == ClientKind::kTransfers ||
+         (client.kind == ClientKind::kCopier && client.guarantee == GuaranteeKind::kExactlyOnce);
+}
+
+bool has_transactions(const Model& model) {
+  return std::any_of(model.clients.begin(), model.clients.end(), is_transactional);
+}
+
+std::string transactional_id(const Client& client, const std::string& node) {
+  const auto given = client.producer_config.find("transactional.id");
+  return given == client.producer_config.end() ? node : given->second.text;
+}
+
+std::vector<TransactionalNode> transactional_nodes(const Model& model) {
+  std::vector<TransactionalNode> out;
+  std::map<std::string, std::int64_t> named;
+  for (std::size_t i = 0; i < model.clients.size(); ++i) {
+    const Client& client = model.clients[i];
+    const std::string name = client_name(client);
+    std::int64_t& before = named[name];
+    for (std::int64_t n = 1; is_transactional(client) && n <= client.count.greatest(); ++n) {
+      out.push_back({i, transactional_id(client, name + "-" + std::to_string(before + n))});
+    }
+    before += client.count.greatest();
+  }
+  return out;
+}
+
+std::vector<std::string> transactional_ids(const Model& model) {
+  std::set<std::string> ids;
+  for (const TransactionalNode& node : transactional_nodes(model)) ids.insert(node.id);
+  return {ids.begin(), ids.end()};
+}
+
+}  // namespace logarium::scenario

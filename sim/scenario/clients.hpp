@@ -1,0 +1,35 @@
+#pragma once
+// What follows from a scenario's clients: their names, configs and transactional ids.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/model.hpp"
+
+namespace logarium::scenario {
+
+// The name of its kind when the scenario gives none.
+[[nodiscard]] std::string client_name(const Client& client);
+// Empty for a consumer.
+[[nodiscard]] const ConfigMap& producer_configs(const Client& client);
+[[nodiscard]] bool reads_committed(const Client& client);
+// Whether it reads all that is committed in the topic, and nothing else of it.
+[[nodiscard]] bool audits(const Client& client, const std::string& topic);
+// Why inputs that the copier loses or doubles are not counted; empty when they are.
+[[nodiscard]] std::string uncounted_outputs(const Model& model, const Client& copier);
+
+[[nodiscard]] bool is_transactional(const Client& client);
+[[nodiscard]] bool has_transactions(const Model& model);
+// What its configs say, else the node's name.
+[[nodiscard]] std::string transactional_id(const Client& client, const std::string& node);
+struct TransactionalNode {
+  std::size_t client = 0;  // index into the model's clients
+  std::string id;
+};
+// Without members that only a "join" starts.
+[[nodiscard]] std::vector<TransactionalNode> transactional_nodes(const Model& model);
+// Their ids, ascending, each once.
+[[nodiscard]] std::vector<std::string> transactional_ids(const Model& model);
+
+}  // namespace logarium::scenario

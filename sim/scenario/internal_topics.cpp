@@ -1,0 +1,84 @@
+#include "sim/scenario/internal_topics.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "engine/config/broker_config.hpp"
+#include "engine/group/coordinator.hpp"
+#include "engine/txn/records.hpp"
+
+namespace logarium::scenario {
+namespace {
+
+constexpr std::string_view kMinInsyncReplicas = "min.insync.replicas";
+
+std::int64_t number_in(const ConfigMap& config, const std::string& name, std::int64_t otherwise) {
+  const auto found = config.find(name);
+  if (found == config.end()) return otherwise;
+  const std::string& text = found->second.text;
+  std::from_chars(text.data(), text.data() + text.size(), otherwise);
+  return otherwise;
+}
+
+struct InternalTopic {
+  std::string_view name;
+  std::string configs;  // how the names of the servers' configs for it begin
+  std::int64_t partitions = 0, replicas = 0, segment_bytes = 0;  // without those
+};
+
+void set_unless_given(Topic& topic, std::string_view name, std::string text) {
+  topic.config.try_emplace(std::string(name), ConfigValue{std::move(text), {}, {}});
+}
+
+Topic& internal_topic(Model& model, const InternalTopic& usual) {
+  const auto number = [&](const char* name, std::int64_t otherwise) {
+    return number_in(model.cluster.config, usual.configs + name, otherwise);
+  };
+  auto topic = std::find_if(model.topics.begin(), model.topics.end(),
+                            [&usual](const Topic& one) { return one.name == usual.name; });
+  if (topic == model.topics.end()) {
+    topic = model.topics.emplace(topic);
+    topic->name = usual.name;
+    topic->partitions = Number::constant(number("num.partitions", usual.partitions));
+    topic->replication_factor = Number::constant(
+        number("replication.factor", std::min(usual.replicas, model.cluster.brokers.value())));
+  }
+  set_unless_given(*topic, "cleanup.policy", "compact");
+  set_unless_given(*topic, "compression.type", "producer");
+  set_unless_given(*topic, "segment.bytes",
+                   std::to_string(number("segment.bytes", usual.segment_bytes)));
+  return *topic;
+}
+
+}  // namespace
+
+bool has_groups(const Model& model) {
+  return std::any_of(model.clients.begin(), model.clients.end(),
+                     [](const Client& client) { return !client.group.empty(); });
+}
+
+void add_offsets_topic(Model& model) {
+  const BrokerConfig usual;
+  Topic& topic = internal_topic(
+      model, {group::kOffsetsTopic, "offsets.topic.", usual.offsets_topic_num_partitions,
+              usual.offsets_topic_replication_factor, usual.offsets_topic_segment_bytes});
+  const bool said = model.cluster.config.contains(std::string(kMinInsyncReplicas));
+  if (model.budget == BudgetKind::kKeep && !said && topic.replication_factor.value() > 1) {
+    set_unless_given(topic, kMinInsyncReplicas, "2");
+  }
+}
+
+void add_transaction_topic(Model& model) {
+  const BrokerConfig usual;
+  Topic& topic = internal_topic(
+      model,
+      {txn::kStateTopic, "transaction.state.log.", usual.transaction_state_log_num_partitions,
+       usual.transaction_state_log_replication_factor, usual.transaction_state_log_segment_bytes});
+  const std::int64_t min_isr =
+      number_in(model.cluster.config, "transaction.state.log.min.isr",
+                std::min(usual.transaction_state_log_min_isr, topic.replication_factor.value()));
+  set_unless_given(topic, kMinInsyncReplicas, std::to_string(min_isr));
+  set_unless_given(topic, "unclean.leader.election.enable", "false");
+}
+
+}  // namespace logarium::scenario
