@@ -197,7 +197,7 @@ void Coordinator::loaded(StepContext& step, const Loaded& read) {
   }
   Shard& shard = at->second;
   for (const protocol::Batch& batch : read.batches) {
-    shard.replay(scene(step, read.partition), batch, next_group_);
+    shard.replay(config_.rules, image_.get(), batch, next_group_);
   }
   if (read.next < read.log_end) {
     events_.push_back(event::Read{read.partition, read.epoch, read.next});

@@ -15,7 +15,8 @@ using protocol::ErrorCode;
 
 // ---- loading ------------------------------------------------------------------------------------
 
-void Shard::replay(const Scene& scene, const protocol::Batch& batch, GroupNumber& next_group) {
+void Shard::replay(const Rules& rules, const metadata::Image* image, const protocol::Batch& batch,
+                   GroupNumber& next_group) {
   if (const std::optional<protocol::Marker> marker = protocol::marker_of(batch)) {
     return marker_appended({batch.base_offset, batch.producer_id, marker->commits()});
   }
@@ -37,7 +38,7 @@ void Shard::replay(const Scene& scene, const protocol::Batch& batch, GroupNumber
       erase(id);
       make_consumers(id, next_group);
     }
-    apply(scene, at, std::move(change), transaction);
+    apply(rules, image, at, std::move(change), transaction);
   }
 }
 
@@ -146,13 +147,13 @@ void Shard::follow(const Scene& scene, Follows follows) {
 }
 
 // A classic group's own record says what its members know already; all else takes effect now.
-void Shard::apply(const Scene& scene, Offset at, Change change,
+void Shard::apply(const Rules& rules, const metadata::Image* image, Offset at, Change change,
                   std::optional<InTransaction> transaction) {
   if (auto* offset = std::get_if<OffsetCommitRecord>(&change)) {
     auto value = offset->value
                      ? std::make_shared<const OffsetCommitValue>(std::move(*offset->value))
                      : nullptr;
-    if (transaction && value && scene.config.rules.on(Rule::kOffsetsWaitForTransaction)) {
+    if (transaction && value && rules.on(Rule::kOffsetsWaitForTransaction)) {
       return offsets_.add_pending(transaction->producer, at, offset->key, std::move(value));
     }
     offsets_.apply(at, offset->key, std::move(value));
@@ -161,7 +162,7 @@ void Shard::apply(const Scene& scene, Offset at, Change change,
   } else if (ConsumerGroup* consumers = find_consumers(group_of(change))) {
     const auto* epoch = std::get_if<GroupEpochRecord>(&change);
     if (epoch != nullptr && !epoch->value) return erase_consumers(epoch->key.group);
-    consumers->apply(std::move(change), scene.image);
+    consumers->apply(std::move(change), image);
   }
 }
 
@@ -193,7 +194,7 @@ void Shard::appended(const Scene& scene, std::optional<Offset> base, ErrorCode e
         ends ? gone->die(scene) : gone->end(scene);
       }
     }
-    apply(scene, at, std::move(change), write.transaction);
+    apply(scene.config.rules, scene.image, at, std::move(change), write.transaction);
     at += 1;
   }
   end_ = at;

@@ -27,7 +27,8 @@ class Shard {
 
   // ---- loading ---------------------------------------------------------------------------------
   // Takes in what a batch of the partition says. Records that cannot be read are passed over.
-  void replay(const Scene& scene, const protocol::Batch& batch, GroupNumber& next_group);
+  void replay(const Rules& rules, const metadata::Image* image, const protocol::Batch& batch,
+              GroupNumber& next_group);
   void loaded(const Scene& scene);
   // The same broker leads on, perhaps after another one had led in vain. REQUIRES: !loading().
   void lead_on(const Scene& scene, LeaderEpoch epoch);
@@ -71,7 +72,7 @@ class Shard {
     Instant deadline;
     Follows follows;
   };
-  void apply(const Scene& scene, Offset at, Change change,
+  void apply(const Rules& rules, const metadata::Image* image, Offset at, Change change,
              std::optional<InTransaction> transaction);
   void commit_offsets(const Scene& scene);
   void restore(GroupMetadataRecord change, GroupNumber& next_group);

@@ -57,16 +57,17 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
       const world::File& file = files.file(files.find(path));
       for (const protocol::Batch& batch :
            protocol::split_batches(file.read(0, file.size()), protocol::Tail::kDropPartial)) {
-        if (batch.next_offset() > one.replica.log_start()) shard.replay(batch, number, nullptr);
+        if (batch.next_offset() > one.replica.log_start())
+          shard.replay(one.replica.log().identity().rules, nullptr, batch, number);
       }
     }
     return shard;
   }
 
   using Offsets = std::map<std::pair<std::string, TopicPartition>, std::int64_t>;
-  static Offsets offsets_in(const group::Shard& shard) {
+  static Offsets offsets_in(const group::OffsetTable& table) {
     Offsets out;
-    for (const auto& [group, offsets] : shard.offsets().all()) {
+    for (const auto& [group, offsets] : table.all()) {
       for (const auto& [partition, entry] : offsets) {
         if (entry.latest) out[{group, partition}] = entry.latest->offset;
       }
@@ -75,8 +76,11 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
   }
   void check_offsets(const Coordinated& one, const group::Shard& successor, const Moment& moment,
                      Findings& findings) const {
-    const Offsets known = offsets_in(one.shard);
-    const Offsets stored = offsets_in(successor);
+    const Offsets known = offsets_in(one.shard.offsets());
+    // Offsets of transactions count once their markers are committed.
+    group::OffsetTable read = successor.offsets();
+    read.committed_to(one.replica.high_watermark());
+    const Offsets stored = offsets_in(read);
     if (known == stored) return;
     const auto text = [](const Offsets& offsets, const Offsets& others) {
       for (const auto& [key, offset] : offsets) {

@@ -26,7 +26,7 @@ class SendsEnd final : public CheckerOf<SendsEnd> {
       const auto* client = dynamic_cast<const client::ClientNode*>(world.node(node));
       if (history == nullptr || history->begun() == 0 || client == nullptr) continue;
       if (state.node(node).disturbed || client->setup() == nullptr) continue;
-      const auto* config = std::get_if<ProducerConfig>(&client->setup()->config);
+      const ProducerConfig* config = client->setup()->producer_config();
       if (config == nullptr) continue;
       // A record waits at most max.block.ms for metadata and memory before its delivery begins.
       const Duration bound =
