@@ -49,6 +49,30 @@ struct GroupsVerb {
 };
 [[nodiscard]] ExitCode groups(const GroupsVerb& verb);
 
+// Which replicas are asked.
+struct ReplicaScope {
+  std::optional<std::string> topic;       // empty: all
+  std::optional<std::int32_t> partition;  // empty: all
+  std::optional<std::int32_t> broker;     // empty: the leaders
+};
+
+// Transactions, as kafka-transactions.sh shows and aborts them (KIP-664).
+struct TransactionsVerb {
+  enum class What : std::uint8_t { kList, kDescribe, kDescribeProducers, kFindHanging, kAbort };
+  What what = What::kList;
+  ClusterOptions cluster;
+  std::optional<std::string> id;            // describe: empty: all; abort: empty: by `scope`
+  std::vector<std::string> states;          // list: empty: all
+  std::optional<std::string> id_pattern;    // list
+  std::optional<std::int64_t> open_ms_min;  // list
+  ReplicaScope scope;
+  std::int32_t silent_minutes_min = 0;       // find-hanging
+  std::optional<std::int64_t> start_offset;  // abort
+  bool force = false;                        // abort: also what does not hang
+  Format format = Format::kText;
+};
+[[nodiscard]] ExitCode transactions(const TransactionsVerb& verb);
+
 // Lines of stdin as records. A '\r' at a line's end belongs to the line break.
 struct ProduceVerb {
   ClusterOptions cluster;
@@ -77,6 +101,7 @@ struct ConsumeVerb {
   // Ends with an error when no record came for so long; empty: timeout_ms of the cluster with
   // exit_at_end, else never.
   std::optional<std::int64_t> idle_timeout_ms;
+  std::string isolation_level = "read_uncommitted";
   bool print_timestamp = false;
   bool print_partition = false;
   bool print_offset = false;

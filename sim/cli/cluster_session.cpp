@@ -125,6 +125,12 @@ Result<Properties> parse_settings(const std::vector<std::string>& settings,
   return properties;
 }
 
+std::string transactional_id_problem(const std::string& id) {
+  constexpr std::size_t kBytesMax = 32'767;  // of a string on the wire
+  if (!id.empty() && id.size() <= kBytesMax) return "";
+  return fmt::format("a transactional id has 1 to {} bytes, not {}", kBytesMax, id.size());
+}
+
 std::string unreachable(const live::Reach& reach, const ClusterOptions& options,
                         protocol::ApiKey asked, const MessageRef& partly) {
   const std::string within = fmt::format("within {} ms (--timeout-ms)", options.timeout_ms);
@@ -177,7 +183,31 @@ CommandResultRef ClusterSession::call(MessageRef request, std::optional<NodeId> 
 Result<MessageRef> ClusterSession::ask(MessageRef request, std::optional<NodeId> broker,
                                        std::optional<std::int16_t> newest) {
   const auto key = static_cast<protocol::ApiKey>(request->api_key());
-  const CommandResultRef answer = call(std::move(request), broker, newest, left());
+  return response_of(key, call(std::move(request), broker, newest, left()));
+}
+
+Result<MessageRef> ClusterSession::ask_briefly(MessageRef request, NodeId broker) {
+  const auto key = static_cast<protocol::ApiKey>(request->api_key());
+  const CommandResultRef answer =
+      call(std::move(request), broker, std::nullopt, std::min(left(), kCoordinatorPatience));
+  const bool silent = answer != nullptr && static_cast<const client::AdminResult&>(*answer).error ==
+                                               ErrorCode::kRequestTimedOut;
+  if (silent) return MessageRef();
+  return response_of(key, answer);
+}
+
+Result<> ClusterSession::pause_before_retry(const std::string& obstacle) {
+  // The next attempt needs some time too, or its own failure would hide the obstacle.
+  if (left() <= kPause + kPause) {
+    return Error{
+        fmt::format("{}; gave up after {} ms (--timeout-ms)", obstacle, options_.timeout_ms)};
+  }
+  host_.pause(kPause);
+  return Ok{};
+}
+
+Result<MessageRef> ClusterSession::response_of(protocol::ApiKey key,
+                                               const CommandResultRef& answer) {
   if (answer == nullptr) return Error{"interrupted"};
   const auto& result = static_cast<const client::AdminResult&>(*answer);
   unsupported_ = result.error == ErrorCode::kUnsupportedVersion;
@@ -213,11 +243,12 @@ Result<std::vector<NodeId>> ClusterSession::brokers() {
   return nodes;
 }
 
-Result<NodeId> ClusterSession::coordinator_of(const std::string& group) {
+Result<NodeId> ClusterSession::coordinator_of(const std::string& key, KeyType type) {
   auto request = std::make_shared<protocol::FindCoordinatorRequest>();
   // In either form: which one is sent depends on the version.
-  request->key = group;
-  request->coordinator_keys = {group};
+  request->key = key;
+  request->coordinator_keys = {key};
+  request->key_type = static_cast<std::int8_t>(type);
   for (;;) {
     const auto answer = ask(request);
     if (!answer) return answer.error();
@@ -228,11 +259,13 @@ Result<NodeId> ClusterSession::coordinator_of(const std::string& group) {
       return NodeId(many ? told.coordinators.front().node_id : told.node_id);
     }
     if (!protocol::is_retriable(error) || left() <= kPause) {
-      const bool no_topic = error == ErrorCode::kCoordinatorNotAvailable;
-      return Error{fmt::format("group {} has no coordinator: {}{}", group, name_of(error),
-                               no_topic ? "; the topic __consumer_offsets has no leader, or cannot "
-                                          "be created: see the brokers' logs"
-                                        : "")};
+      const bool group = type == KeyType::kGroup;
+      const std::string cause =
+          fmt::format("; the topic {} has no leader, or cannot be created: see the brokers' logs",
+                      group ? "__consumer_offsets" : "__transaction_state");
+      return Error{fmt::format("{} {} has no coordinator: {}{}",
+                               group ? "group" : "transactional id", key, name_of(error),
+                               error == ErrorCode::kCoordinatorNotAvailable ? cause : "")};
     }
     host_.pause(kPause);
   }
@@ -275,6 +308,15 @@ Result<ClusterSession::Topics> ClusterSession::all_topics() {
   std::sort(topics.begin(), topics.end(),
             [](const auto& a, const auto& b) { return a.name < b.name; });
   return topics;
+}
+
+Result<ClusterSession::Topics> ClusterSession::topic_named(const std::string& name) {
+  auto request = std::make_shared<MetadataRequest>();
+  request->topics->push_back({kZeroUuid, name});
+  request->allow_auto_topic_creation = false;
+  const auto answer = metadata(std::move(request));
+  if (!answer) return answer.error();
+  return protocol::as<MetadataResponse>(answer.value()).topics;
 }
 
 Result<std::int32_t> ClusterSession::partitions_of(const std::string& topic, AutoCreate create) {

@@ -23,6 +23,8 @@ namespace logarium::cli {
 // NAME=VALUE each. `option` is named in the error.
 [[nodiscard]] Result<Properties> parse_settings(const std::vector<std::string>& settings,
                                                 std::string_view option);
+// Why the text is no transactional id; empty when it is one.
+[[nodiscard]] std::string transactional_id_problem(const std::string& id);
 // Why a client could not have `asked` answered within the time. `partly`: what was answered of it;
 // may be null.
 [[nodiscard]] std::string unreachable(const live::Reach& reach, const ClusterOptions& options,
@@ -41,13 +43,19 @@ class ClusterSession {
   [[nodiscard]] Result<MessageRef> ask(MessageRef request,
                                        std::optional<NodeId> broker = std::nullopt,
                                        std::optional<std::int16_t> newest = std::nullopt);
+  // The same with less patience, for callers that can turn to another broker. Null: no answer came.
+  [[nodiscard]] Result<MessageRef> ask_briefly(MessageRef request, NodeId broker);
+  // Waits a moment. Error: the time is over; it names `obstacle`.
+  [[nodiscard]] Result<> pause_before_retry(const std::string& obstacle);
   // Whether the latest error was that the cluster does not know the API.
   [[nodiscard]] bool unsupported() const { return unsupported_; }
 
   // All brokers, ascending.
   [[nodiscard]] Result<std::vector<NodeId>> brokers();
-  // Waits while the group has no coordinator.
-  [[nodiscard]] Result<NodeId> coordinator_of(const std::string& group);
+  // Waits while the group or the transactional id has no coordinator.
+  enum class KeyType : std::int8_t { kGroup = 0, kTransaction = 1 };
+  [[nodiscard]] Result<NodeId> coordinator_of(const std::string& key,
+                                              KeyType type = KeyType::kGroup);
   // The answer of the group's coordinator. Asks again, and whoever coordinates then, while that one
   // is down, still reads the group, or coordinates it no more.
   [[nodiscard]] Result<MessageRef> ask_coordinator(
@@ -57,6 +65,8 @@ class ClusterSession {
   using Topics = std::vector<protocol::MetadataResponse::MetadataResponseTopic>;
   // All topics, by name.
   [[nodiscard]] Result<Topics> all_topics();
+  // What Metadata says of one topic, which may be an error. It is not created.
+  [[nodiscard]] Result<Topics> topic_named(const std::string& name);
   // How many partitions the topic has. A topic that is not known is asked for again for a short
   // while: another broker may have created it just now, or, with kYes, this request does.
   enum class AutoCreate : std::uint8_t { kNo, kYes };
@@ -76,6 +86,8 @@ class ClusterSession {
 
  private:
   [[nodiscard]] Result<MessageRef> metadata(std::shared_ptr<protocol::MetadataRequest> request);
+  [[nodiscard]] Result<MessageRef> response_of(protocol::ApiKey key,
+                                               const CommandResultRef& answer);
   [[nodiscard]] Duration left() const;
   [[nodiscard]] CommandResultRef call(MessageRef request, std::optional<NodeId> broker,
                                       std::optional<std::int16_t> newest, Duration within);

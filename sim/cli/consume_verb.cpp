@@ -69,6 +69,7 @@ Result<ConsumerConfig> config_of(const ConsumeVerb& verb, const SeekTarget& star
   if (start.kind == SeekTarget::Kind::kEnd) reset = "latest";
   Properties properties{{"client.id", "logarium-consume"},
                         {"auto.offset.reset", reset},
+                        {"isolation.level", verb.isolation_level},
                         {"max.poll.records", "5000"},
                         {"allow.auto.create.topics", "false"}};
   if (verb.group) properties["group.id"] = *verb.group;

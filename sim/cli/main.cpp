@@ -268,14 +268,6 @@ void add_bench(CLI::App& app, Verbs& verbs) {
 
 // ---- clients of a running cluster ---------------------------------------------------------------
 
-void add_cluster(CLI::App& app, ClusterOptions& cluster) {
-  app.add_option("--bootstrap-server", cluster.bootstrap, "Brokers: HOST:PORT[,HOST:PORT]")
-      ->capture_default_str();
-  app.add_option("--timeout-ms", cluster.timeout_ms, "How long an answer may take")
-      ->check(CLI::Range(1, 86'400'000))
-      ->capture_default_str();
-}
-
 void add_topics(CLI::App& app, Verbs& verbs) {
   CLI::App& topics = *app.add_subcommand("topics", "Create, list, describe and delete topics");
   topics.require_subcommand(1);
@@ -429,6 +421,11 @@ void add_consume(CLI::App& app, Verbs& verbs) {
                   "Fail when no record came for so long; by itself: --timeout-ms with "
                   "--exit-at-end, else never")
       ->check(CLI::PositiveNumber);
+  consume
+      .add_option("--isolation-level", verb.isolation_level,
+                  "read_committed leaves out open and aborted transactions")
+      ->check(CLI::IsMember({"read_uncommitted", "read_committed"}))
+      ->capture_default_str();
   consume.add_flag("--print-timestamp", verb.print_timestamp, "Before the value");
   consume.add_flag("--print-partition", verb.print_partition, "Before the value");
   consume.add_flag("--print-offset", verb.print_offset, "Before the value");
@@ -470,6 +467,7 @@ int parse_and_run(int argc, char** argv) {
   add_serve(app, verbs);
   add_topics(app, verbs);
   add_groups(app, verbs);
+  add_transactions(app, verbs.chosen);
   add_produce(app, verbs);
   add_consume(app, verbs);
   add_scenario(app, verbs);

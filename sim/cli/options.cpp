@@ -53,6 +53,20 @@ CLI::Option& add_seed(CLI::App& app, std::optional<std::uint64_t>& seed, const s
   return *app.add_option("--seed", seed, help)->check(seed_up_to(greatest));
 }
 
+void add_cluster(CLI::App& app, ClusterOptions& cluster) {
+  app.add_option("--bootstrap-server", cluster.bootstrap, "Brokers: HOST:PORT[,HOST:PORT]")
+      ->capture_default_str();
+  app.add_option("--timeout-ms", cluster.timeout_ms, "How long an answer may take")
+      ->check(CLI::Range(1, 86'400'000))
+      ->capture_default_str();
+}
+
+CLI::Option& add_text(CLI::App& app, const std::string& name, std::optional<std::string>& text,
+                      const std::string& help) {
+  return *app.add_option_function<std::string>(
+      name, [&text](const std::string& given) { text = given; }, help);
+}
+
 void add_jobs(CLI::App& app, std::uint32_t& jobs) {
   app.add_option("--jobs", jobs, "Worker processes; 0: one per processor")
       ->check(CLI::Range(0, 1024));

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/cli/client_verbs.hpp"
 #include "sim/cli/verbs.hpp"
 
 namespace CLI {
@@ -32,6 +33,10 @@ CLI::Option& add_scenarios(CLI::App& app, const std::string& name, std::vector<s
                            const std::string& help);
 CLI::Option& add_seed(CLI::App& app, std::optional<std::uint64_t>& seed, const std::string& help,
                       std::uint64_t greatest = kSeedMax);
+void add_cluster(CLI::App& app, ClusterOptions& cluster);
+// An empty text counts as given, which with CLI11's own optional values it does not.
+CLI::Option& add_text(CLI::App& app, const std::string& name, std::optional<std::string>& text,
+                      const std::string& help);
 void add_jobs(CLI::App& app, std::uint32_t& jobs);
 void add_settings(CLI::App& app, std::vector<std::string>& settings);
 void add_rules_on(CLI::App& app, bool& rules_on);
@@ -44,5 +49,6 @@ void add_ci(CLI::App& app, CiOutput& ci);
 void add_sweep(CLI::App& app, ChosenVerb& chosen);
 void add_diff(CLI::App& app, ChosenVerb& chosen);
 void add_shrink(CLI::App& app, ChosenVerb& chosen);
+void add_transactions(CLI::App& app, ChosenVerb& chosen);
 
 }  // namespace logarium::cli

@@ -1,0 +1,82 @@
+#pragma once
+// TransactionAdmin: what coordinators and partitions know of transactions (KIP-664), and the two
+// ways to abort one. Each call asks again while coordinators load or leaders change, until the
+// session's time is over. Errors are sentences for people.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "engine/protocol/messages/describe_producers.hpp"
+#include "engine/protocol/messages/describe_transactions.hpp"
+#include "engine/protocol/messages/list_transactions.hpp"
+#include "sim/cli/cluster_session.hpp"
+
+namespace logarium::cli {
+
+struct ListedTransaction {
+  NodeId coordinator;
+  protocol::ListTransactionsResponse::TransactionState told;
+};
+
+struct DescribedTransaction {
+  NodeId coordinator;
+  protocol::DescribeTransactionsResponse::TransactionState told;
+  // Whether a transaction has begun and some partition may still lack its marker.
+  [[nodiscard]] bool open() const;
+  // The partitions that the coordinator is going to send a marker to, ascending.
+  [[nodiscard]] std::vector<TopicPartition> partitions() const;
+};
+
+// What one partition knows of one producer.
+struct PartitionProducer {
+  TopicPartition partition;
+  protocol::DescribeProducersResponse::ProducerState told;
+};
+
+class TransactionAdmin {
+ public:
+  // REQUIRES: session outlives it.
+  explicit TransactionAdmin(ClusterSession& session) : session_(session) {}
+
+  // The ids of all coordinators, ascending. A list that may be incomplete is an error.
+  [[nodiscard]] Result<std::vector<ListedTransaction>> list(
+      const std::vector<std::string>& states, const std::vector<std::int64_t>& producers);
+  // Empty: the coordinator does not know the id.
+  [[nodiscard]] Result<std::optional<DescribedTransaction>> describe(const std::string& id);
+  // By id, without those that were forgotten since they were listed.
+  [[nodiscard]] Result<std::vector<DescribedTransaction>> describe(
+      const std::vector<ListedTransaction>& listed);
+  // By partition and producer id.
+  [[nodiscard]] Result<std::vector<PartitionProducer>> producers(const ReplicaScope& scope);
+  // For each of these open transactions, the transactional id whose coordinator is going to end it.
+  // Empty: there is none.
+  [[nodiscard]] Result<std::vector<std::optional<std::string>>> owners(
+      const std::vector<PartitionProducer>& open);
+  // Transactions that are open in a partition and that no coordinator is going to end.
+  [[nodiscard]] Result<std::vector<PartitionProducer>> hanging(const ReplicaScope& scope);
+
+  // Writes an abort marker into one partition, without the coordinator.
+  [[nodiscard]] Result<> write_abort_marker(const PartitionProducer& open);
+  // Takes the id as a new producer would: the coordinator aborts its transaction in all partitions.
+  [[nodiscard]] Result<> fence(const DescribedTransaction& transaction);
+
+ private:
+  // One attempt. An error ends the call; a text that is not empty says why to try again.
+  using Attempt = Result<std::string>;
+  using ByBroker = std::map<NodeId, std::vector<TopicPartition>>;
+
+  [[nodiscard]] Result<> persist(const std::function<Attempt()>& attempt);
+  [[nodiscard]] Attempt locate(const ReplicaScope& scope, ByBroker& out);
+  [[nodiscard]] Attempt try_list(const MessageRef& request, std::vector<ListedTransaction>& out);
+  [[nodiscard]] Attempt try_producers(NodeId broker, std::span<const TopicPartition> partitions,
+                                      std::vector<PartitionProducer>& out);
+
+  ClusterSession& session_;
+};
+
+}  // namespace logarium::cli
