@@ -79,6 +79,7 @@ struct ProduceVerb {
   std::string topic;
   std::optional<std::int32_t> partition;  // empty: by key, or sticky
   std::optional<std::string> key_separator;
+  std::optional<std::string> transactional_id;  // set: all lines in one transaction
   std::string acks = "all";
   std::string compression = "none";
   std::optional<bool> idempotence;    // empty: on with acks=all

@@ -387,6 +387,8 @@ void add_produce(CLI::App& app, Verbs& verbs) {
       "--idempotence,!--no-idempotence",
       [&verb](std::int64_t count) { verb.idempotence = count > 0; },
       "Whether retries are told apart; by itself: with --acks all");
+  add_text(produce, "--transactional-id", verb.transactional_id,
+           "Write all lines in one transaction; a failure or Ctrl-C aborts it");
   produce.add_option("--set", verb.settings, "NAME=VALUE of a producer config; may be repeated")
       ->allow_extra_args(false);
   produce.add_flag_callback(

@@ -12,6 +12,7 @@
 #include "sim/cli/client_verbs.hpp"
 #include "sim/cli/cluster_session.hpp"
 #include "sim/cli/output.hpp"
+#include "sim/cli/produce_transaction.hpp"
 
 namespace logarium::cli {
 namespace {
@@ -42,7 +43,11 @@ Result<ProducerConfig> config_of(const ProduceVerb& verb) {
       {"delivery.timeout.ms", timeout},
       {"max.block.ms", timeout},
   };
+  if (verb.transactional_id) properties["transactional.id"] = *verb.transactional_id;
   for (const auto& [name, value] : settings.value()) properties[name] = value;
+  if (const auto id = properties.find("transactional.id"); id != properties.end()) {
+    if (auto wrong = transactional_id_problem(id->second); !wrong.empty()) return Error{wrong};
+  }
   auto config = parse_producer_config(properties);
   if (!config) return config;
   for (const std::string& name : unused_client_configs(settings.value(), ClientRole::kProducer)) {
@@ -70,10 +75,10 @@ class Producing {
                           milliseconds(config_.delivery_timeout_ms) + seconds(1)};
     host_ = std::make_unique<live::ClientHost>(
         loop_, log_, std::move(plan),
-        live::ClientHost::Callbacks{[this](CommandId, const CommandResultRef& result) {
-                                      on_result(static_cast<const client::ProduceResult&>(*result));
-                                    },
-                                    report_refused("produce"), [this] { loop_.stop(); }});
+        live::ClientHost::Callbacks{
+            [this](CommandId, const CommandResultRef& result) { on_answer(*result); },
+            report_refused("produce"), [this] { loop_.stop(); }});
+    if (transactional() && !begin_transaction(*host_)) return ExitCode::kNotAsExpected;
     reader_ = std::make_unique<live::ChunkReader>(
         loop_, STDIN_FILENO,
         live::ChunkReader::Callbacks{
@@ -81,10 +86,29 @@ class Producing {
             [this](const std::string& error) { on_end_of_input(error); }});
     reader_->next();
     host_->run();
+    if (transactional()) commit_or_abort();
     return finish();
   }
 
  private:
+  [[nodiscard]] bool transactional() const { return !config_.transactional_id.empty(); }
+
+  void commit_or_abort() {
+    using Step = client::Transact::Step;
+    const auto whole = [this] { return !interrupted_ && !input_failed_ && failed_ == 0; };
+    close();
+    if (whole()) static_cast<void>(host_->call(std::make_shared<client::Flush>()));
+    // Ctrl-C also ends the program that writes to stdin, and the end of input may be seen first.
+    // The loop takes one turn to read a signal, and one to hand it out.
+    host_->pause(milliseconds(1));
+    host_->pause(milliseconds(1));
+    aborting_ = !whole();
+    outcome_ = end_transaction(*host_, aborting_ ? Step::kAbort : Step::kCommit);
+    if (outcome_ == note::TransactionOutcome::kCommitted) return;
+    failed_ += std::exchange(delivered_, 0);
+    failed_ += std::exchange(outstanding_, 0);
+  }
+
   bool topic_is_there() {
     ClusterSession session(loop_, log_, "produce", verb_.cluster, bootstrap_);
     const auto count = session.partitions_of(verb_.topic, ClusterSession::AutoCreate::kYes);
@@ -98,15 +122,16 @@ class Producing {
     return false;
   }
 
-  // The first signal ends reading, the second all.
+  // The first signal ends reading, the second all. In a transaction each ends one wait.
   void on_signal() {
-    if (std::exchange(interrupted_, true) || !host_) return loop_.stop();
+    if (std::exchange(interrupted_, true) || !host_ || transactional()) return loop_.stop();
     close();
   }
 
   void close() {
     if (std::exchange(closing_, true)) return;
     reader_.reset();
+    if (transactional()) return loop_.stop();
     host_->close();
   }
 
@@ -193,6 +218,12 @@ class Producing {
 
   // ---- results ----------------------------------------------------------------------------------
 
+  // A call that a signal has interrupted is answered here too.
+  void on_answer(const CommandResult& answer) {
+    if (const auto* result = dynamic_cast<const client::ProduceResult*>(&answer))
+      on_result(*result);
+  }
+
   void on_result(const client::ProduceResult& result) {
     settle(result.tags.size());
     if (result.error == ErrorCode::kNone) {
@@ -224,7 +255,8 @@ class Producing {
 
   void failed(const std::vector<std::uint64_t>& lines, const std::string& why) {
     failed_ += static_cast<std::int64_t>(lines.size());
-    if (++complaints_ > kComplaintsMax) return;
+    if (transactional()) close();
+    if (aborting_ || ++complaints_ > kComplaintsMax) return;
     complain(fmt::format("produce: {} {}", lines_text(lines), why));
   }
 
@@ -236,13 +268,18 @@ class Producing {
     if (outstanding_ > 0) {
       complain(fmt::format("produce: ended before {} records were acknowledged", outstanding_));
     }
-    if (failed_ > 0) complain(fmt::format("produce: {} records failed", failed_));
+    if (failed_ > 0 && !outcome_) complain(fmt::format("produce: {} records failed", failed_));
+    const std::string outcome =
+        outcome_ ? ",\"transaction\":" + json_quoted(outcome_word(*outcome_)) : "";
     if (verb_.format == Format::kJson &&
-        !print(fmt::format("{{\"topic\":{},\"delivered\":{},\"failed\":{}}}\n",
-                           json_quoted(verb_.topic), delivered_, failed_ + outstanding_))) {
+        !print(fmt::format("{{\"topic\":{},\"delivered\":{},\"failed\":{}{}}}\n",
+                           json_quoted(verb_.topic), delivered_, failed_ + outstanding_,
+                           outcome))) {
       complain("produce: cannot write to stdout");
       return ExitCode::kOwnFailure;
     }
+    if (outcome_ && outcome_ != note::TransactionOutcome::kCommitted)
+      return ExitCode::kNotAsExpected;
     if (failed_ > 0 || outstanding_ > 0) return ExitCode::kNotAsExpected;
     return input_failed_ ? ExitCode::kOwnFailure : ExitCode::kAsExpected;
   }
@@ -266,6 +303,8 @@ class Producing {
   bool closing_ = false;
   bool interrupted_ = false;
   bool input_failed_ = false;
+  bool aborting_ = false;  // records fail for that reason, which is no news
+  std::optional<note::TransactionOutcome> outcome_;
 };
 
 }  // namespace
