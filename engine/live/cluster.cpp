@@ -287,7 +287,7 @@ void Cluster::on_step(const NodeHost& node, const Input& input, const std::vecto
 void Cluster::on_notes(NodeHost& node, std::span<const Note> notes) {
   bool progress = false;
   const auto image = server_of(node).image();
-  const NameSources names{image.get(), server_of(node).groups()};
+  const NameSources names{image.get(), server_of(node).groups(), server_of(node).transactions()};
   for (const Note& note : notes) {
     progress |= std::holds_alternative<note::BrokerStateChanged>(note) ||
                 std::holds_alternative<note::MetadataApplied>(note) ||

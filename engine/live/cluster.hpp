@@ -28,6 +28,9 @@
 namespace logarium::group {
 class Coordinator;
 }
+namespace logarium::txn {
+class Coordinator;
+}
 namespace logarium::server {
 class ServerNode;
 }
@@ -120,10 +123,12 @@ struct NoteLine {
   std::string text;
 };
 // Where names come from: the state of the node that noted it, after the step. Null: the node has
-// none yet. Topics are told by their ids then, and groups not at all.
+// none yet. Topics are told by their ids then, transactions by their producers, and groups not at
+// all.
 struct NameSources {
   const metadata::Image* image = nullptr;
   const group::Coordinator* groups = nullptr;
+  const txn::Coordinator* transactions = nullptr;
 };
 [[nodiscard]] NoteLine line_of(const Note& note, const NameSources& names);
 

@@ -7,6 +7,7 @@
 #include "engine/live/cluster.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/api_table.hpp"
+#include "engine/txn/coordinator.hpp"
 
 namespace logarium::live {
 namespace {
@@ -88,6 +89,7 @@ std::string obstacle_text(const note::CompactionRefused& n) {
 struct Wording {
   const metadata::Image* image;
   const group::Coordinator* groups;
+  const txn::Coordinator* transactions;
 
   // Topics such as __consumer_offsets have 50 partitions, of which nobody asks who leads them.
   [[nodiscard]] bool internal(const PartitionRef& partition) const {
@@ -112,6 +114,17 @@ struct Wording {
       }
     }
     return std::nullopt;
+  }
+
+  // "transaction ID". Few ids have an open transaction, and only those are searched.
+  [[nodiscard]] std::string open_transaction(TransactionRef ref) const {
+    if (transactions == nullptr) return "a transaction";
+    for (const auto& [partition, shard] : transactions->shards()) {
+      for (const std::string& id : shard.open()) {
+        if (transaction_ref(id) == ref) return "transaction " + printable(id);
+      }
+    }
+    return "a transaction";
   }
 
   template <class Other>
@@ -199,10 +212,14 @@ struct Wording {
                         protocol::name_of(static_cast<protocol::ErrorCode>(n.error)))};
   }
   NoteLine operator()(const note::TransactionChanged& n) const {
-    if (n.cause != note::TransactionCause::kTimedOut) return {};
-    return {Level::kWarning,
-            fmt::format("aborts the transaction of producer {} (epoch {}): it took longer than its "
-                        "transaction.timeout.ms",
+    const bool late = n.cause == note::TransactionCause::kTimedOut;
+    const bool fenced = n.cause == note::TransactionCause::kNewProducer;
+    if (n.state != note::TransactionState::kPrepareAbort || !(late || fenced)) return {};
+    return {late ? Level::kWarning : Level::kInfo,
+            fmt::format("{}: aborted, since {}; producer {} is fenced by epoch {}",
+                        open_transaction(n.transaction),
+                        late ? "it took longer than its transaction.timeout.ms"
+                             : "a producer was initialised with its id",
                         n.producer.value(), n.epoch.value())};
   }
   NoteLine operator()(const note::RebalanceStarted& n) const {
@@ -248,7 +265,7 @@ struct Wording {
 }  // namespace
 
 NoteLine line_of(const Note& note, const NameSources& names) {
-  return std::visit(Wording{names.image, names.groups}, note);
+  return std::visit(Wording{names.image, names.groups, names.transactions}, note);
 }
 
 }  // namespace logarium::live
