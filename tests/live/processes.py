@@ -17,7 +17,8 @@ RDKAFKA_CLIENT = os.path.join(os.path.dirname(PROGRAM), 'rdkafka_client')
 class Cluster:
     """Three combined nodes in `folder`, recorded if told so; killed with their block."""
 
-    def __init__(self, folder, recorded=False):
+    def __init__(self, folder, recorded=False, settings=()):
+        self.settings = settings  # NAME=VALUE of more server configs
         self.folder = pathlib.Path(folder)
         self.recording = self.folder / 'recording' if recorded else None
         self.stack = contextlib.ExitStack()
@@ -46,7 +47,7 @@ min.insync.replicas=2
 log.segment.bytes=1000000
 broker.heartbeat.interval.ms=200
 broker.session.timeout.ms=1500
-"""
+""" + ''.join(f'{setting}\n' for setting in self.settings)
 
     def __enter__(self):
         for node in NODES:
