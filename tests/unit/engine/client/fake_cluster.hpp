@@ -52,6 +52,7 @@ struct FakeCluster {
   int metadata_asked = 0;
   bool starting = false;                    // brokers know of nobody yet
   std::optional<protocol::ApiKey> missing;  // that brokers do not serve
+  std::int16_t transaction_version = 0;     // that new connections are told
   bool exited = false;
   std::uint64_t next_command = 1;
 
@@ -102,6 +103,8 @@ struct FakeCluster {
         response->api_keys.push_back(
             {static_cast<std::int16_t>(api.key), api.kafka.min, api.kafka.max});
       }
+      response->finalized_features.push_back(
+          {"transaction.version", transaction_version, transaction_version});
       answer(request, response);
     } else if (key == protocol::ApiKey::kMetadata) {
       ++metadata_asked;
