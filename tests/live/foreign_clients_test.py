@@ -37,6 +37,7 @@ class Client:
     joins: bool = True  # knows the command `join`
     newer_groups: bool = False  # it also has the group protocol of KIP-848
     groups_fault: str = ''  # why it does not go through the steps of group_steps.py
+    version: str = ''  # where it does not know the command `version`
 
 
 def without(condition, what):

@@ -37,7 +37,7 @@ def row(cluster, client, steps, tried):
     if outcome.failure:
         print(cluster.logs(), file=sys.stderr)
     notes = (known and client.groups_fault) or outcome.failure.split('\n')[0] or outcome.notes
-    return [name, version(client), *passed, notes], known or not outcome.failure
+    return [name, client.version or version(client), *passed, notes], known or not outcome.failure
 
 
 def table(cluster, clients, steps, tried):

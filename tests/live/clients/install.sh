@@ -17,11 +17,18 @@ java() {
   mkdir -p "$target/$1/classes" && cp "$here/java/pom.xml" "$target/$1/" && rm -rf "${target:?}/$1/lib" &&
     (cd "$target/$1" &&
       mvn -q dependency:copy-dependencies -DoutputDirectory=lib -Dkafka.version="$2") &&
-    javac -cp "$target/$1/lib/*" -d "$target/$1/classes" "$here/java/JavaClient.java"
+    javac -cp "$target/$1/lib/*" -d "$target/$1/classes" "$here"/java/*.java
+}
+
+# Kafka Streams, Kafka Connect and the tools that need the broker's classes.
+kafka() {
+  mkdir -p "$target/kafka" && cp "$here/kafka/pom.xml" "$target/kafka/" && rm -rf "${target:?}/kafka/lib" &&
+    (cd "$target/kafka" && mvn -q dependency:copy-dependencies -DoutputDirectory=lib) &&
+    javac -proc:none -cp "$target/kafka/lib/*" -d "$target/kafka/classes" "$here/kafka/WordCount.java"
 }
 
 go_client() {
-  mkdir -p "$target/go/$1.d" && cp "$here/go/$1/main.go" "$target/go/$1.d/" &&
+  mkdir -p "$target/go/$1.d" && cp "$here/go/$1"/*.go "$target/go/$1.d/" &&
     (cd "$target/go/$1.d" && { [[ -f go.mod ]] || go mod init client; } && go mod tidy &&
       go build -o "../$1" .)
 }
@@ -32,7 +39,7 @@ node_clients() {
 }
 
 failed=0
-for client in python "java java 4.1.1" "java java-3 3.9.2" "go_client franz" "go_client sarama" node_clients; do
+for client in python "java java 4.1.1" "java java-3 3.9.2" kafka "go_client franz" "go_client sarama" node_clients; do
   # Without quotes: a function and its arguments.
   if $client >"$target/install.log" 2>&1; then
     echo "installed: $client"

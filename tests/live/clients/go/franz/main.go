@@ -144,11 +144,16 @@ func main() {
 		consume(words)
 	case len(words) == 4 && words[0] == "join":
 		join(words)
+	case len(words) == 5 && words[0] == "transact":
+		transact(words)
+	case len(words) == 6 && words[0] == "copy":
+		copyRecords(words)
 	case len(words) == 1 && words[0] == "version":
 		version()
 	default:
 		fmt.Fprintln(os.Stderr, "franz produce BOOTSTRAP TOPIC PREFIX CODEC idempotent|plain RATE\n"+
-			"franz consume BOOTSTRAP TOPIC COUNT\nfranz join BOOTSTRAP TOPIC GROUP\nfranz version")
+			"franz consume BOOTSTRAP TOPIC COUNT\nfranz join BOOTSTRAP TOPIC GROUP\nfranz version\n"+
+			"franz transact BOOTSTRAP TOPIC ID TIMEOUT_MS\nfranz copy BOOTSTRAP FROM TO COUNT commit|abort")
 		os.Exit(3)
 	}
 }
