@@ -102,6 +102,8 @@ std::int64_t never_processed_by_groups(const Run& run) {
   for (const auto& [client, index] : run.driver().roster().client_of) {
     const workload::Application* application = run.world().application(client);
     if (application == nullptr || application->group_history() == nullptr) continue;
+    // A copier may have done a part of its poll: what it leaves out is counted by its outputs.
+    if (application->copy_history() != nullptr) continue;
     groups[run.plan().model.clients[index].group].push_back(application);
   }
   std::int64_t found = 0;

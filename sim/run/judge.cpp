@@ -140,8 +140,10 @@ void add_failed_sends(Outcome& outcome, const Run& run, const SendFates& fates) 
     errors += fmt::format("{}{} {}", errors.empty() ? "" : ", ",
                           protocol::name_of(static_cast<protocol::ErrorCode>(error)), records);
   }
-  std::string remark = fmt::format("{} records failed, as their producers know: {}",
-                                   outcome.counts.at("failed"), errors);
+  const std::int64_t failed = outcome.counts.at("failed");
+  std::string remark =
+      failed == 1 ? "1 record failed, as its producer knows: " + errors
+                  : fmt::format("{} records failed, as their producers know: {}", failed, errors);
   if (fates.failed_and_read > 0) {
     remark += fmt::format(
         "; {} of them {} stored and read all the same, and will be there twice "
