@@ -80,18 +80,22 @@ Result<> TransactionAdmin::persist(const std::function<Attempt()>& attempt) {
 
 TransactionAdmin::Attempt TransactionAdmin::try_list(const MessageRef& request,
                                                      std::vector<ListedTransaction>& out) {
-  const auto topics = session_.topic_named(kStateTopic);
-  if (!topics) return topics.error();
-  for (const auto& topic : topics.value()) {
-    for (const auto& partition : topic.partitions) {
-      if (partition.leader_id >= 0) continue;
-      return fmt::format("some transactions have no coordinator: {}-{} has no leader", kStateTopic,
-                         partition.partition_index);
-    }
-  }
   const auto brokers = session_.brokers();
   if (!brokers) return brokers.error();
+  // A broker lists nothing of a partition until it learns that it leads it, and tells no error.
+  auto metadata = std::make_shared<protocol::MetadataRequest>();
+  metadata->topics->push_back({kZeroUuid, kStateTopic});
+  metadata->allow_auto_topic_creation = false;
+  std::map<std::int32_t, bool> claimed;  // by partition of the state topic
   for (const NodeId broker : brokers.value()) {
+    const auto view = session_.ask_briefly(metadata, broker);
+    if (!view) return view.error();
+    if (view.value() == nullptr) return no_answer_of(broker);
+    for (const auto& topic : protocol::as<protocol::MetadataResponse>(view.value()).topics) {
+      for (const auto& partition : topic.partitions) {
+        claimed[partition.partition_index] |= partition.leader_id == broker.value();
+      }
+    }
     const auto answer = session_.ask_briefly(request, broker);
     if (!answer) return answer.error();
     if (answer.value() == nullptr) return no_answer_of(broker);
@@ -101,6 +105,11 @@ TransactionAdmin::Attempt TransactionAdmin::try_list(const MessageRef& request,
                             told.error_code);
     }
     for (const auto& transaction : told.transaction_states) out.push_back({broker, transaction});
+  }
+  for (const auto& [partition, led] : claimed) {
+    if (led) continue;
+    return fmt::format("some transactions have no coordinator: {}-{} has no leader", kStateTopic,
+                       partition);
   }
   return std::string();
 }

@@ -82,20 +82,23 @@ Findings producer_findings(std::string name, const std::vector<PartitionProducer
   return findings;
 }
 
-Findings transaction_findings(std::string name, const std::vector<DescribedTransaction>& all) {
-  Findings findings{std::move(name),
+Cell partitions_cell(const DescribedTransaction& transaction) {
+  Cell names = Cell::array();
+  for (const TopicPartition& one : transaction.partitions()) names.push_back(to_string(one));
+  return names;
+}
+
+Findings transaction_findings(const std::vector<DescribedTransaction>& all) {
+  Findings findings{"transactions",
                     {"transactional_id", "coordinator", "producer_id", "producer_epoch", "state",
                      "timeout_ms", "start_time_ms", "duration_ms", "partitions"}};
   for (const DescribedTransaction& one : all) {
     const auto& told = one.told;
     const std::int64_t start = told.transaction_start_time_ms;
-    Cell partitions = Cell::array();
-    for (const TopicPartition& partition : one.partitions())
-      partitions.push_back(to_string(partition));
     findings.rows.push_back(
         {told.transactional_id, one.coordinator.value(), told.producer_id, told.producer_epoch,
          told.transaction_state, told.transaction_timeout_ms, unless_negative(start),
-         one.open() && start >= 0 ? Cell(ms_since(start)) : Cell(), partitions});
+         one.open() && start >= 0 ? Cell(ms_since(start)) : Cell(), partitions_cell(one)});
   }
   return findings;
 }
@@ -191,13 +194,13 @@ class TransactionsTool {
     if (verb_.id) {
       const auto one = named();
       if (!one) return one.error();
-      return transaction_findings("transactions", {one.value()});
+      return transaction_findings({one.value()});
     }
     const auto listed = admin_.list({}, {});
     if (!listed) return listed.error();
     const auto all = admin_.describe(listed.value());
     if (!all) return all.error();
-    return transaction_findings("transactions", all.value());
+    return transaction_findings(all.value());
   }
 
   Result<Findings> describe_producers() {
@@ -239,7 +242,10 @@ class TransactionsTool {
     }
     if (const auto done = admin_.fence(found.value()); !done) return done.error();
     remarks_.emplace_back("its producer is fenced; what it had not committed is aborted");
-    return transaction_findings("aborted", {found.value()});
+    Findings findings{"aborted", {"transactional_id", "producer_id", "partitions"}};
+    findings.rows.push_back(
+        {*verb_.id, found.value().told.producer_id, partitions_cell(found.value())});
+    return findings;
   }
 
   Result<Findings> abort_in_partition() {
