@@ -19,10 +19,6 @@ struct StepTaken {
 };
 
 std::string failure_text(const client::TransactResult& result) {
-  if (result.failure == TransactFailure::kFenced) {
-    return "another producer took its transactional id, or it took longer than "
-           "transaction.timeout.ms";
-  }
   if (result.failure == TransactFailure::kTimedOut) {
     return "no transaction coordinator answered in time (--timeout-ms); see the brokers' logs";
   }
@@ -36,6 +32,12 @@ StepTaken take_step(live::ClientHost& producer, Transact::Step step) {
   const CommandResultRef answer = producer.call(std::make_shared<Transact>(step));
   if (answer == nullptr) return {TransactFailure::kTimedOut, "interrupted"};
   const auto& result = static_cast<const client::TransactResult&>(*answer);
+  // With transaction.version 2 this is the answer to a commit that comes after the timeout.
+  const bool late = step == Transact::Step::kCommit && result.failure == TransactFailure::kFatal &&
+                    result.error == protocol::ErrorCode::kInvalidTxnState;
+  if (late || result.failure == TransactFailure::kFenced) {
+    return {TransactFailure::kFenced, std::string(kWhyFenced)};
+  }
   return {result.failure, failure_text(result)};
 }
 

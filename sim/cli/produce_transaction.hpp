@@ -9,6 +9,9 @@
 
 namespace logarium::cli {
 
+inline constexpr std::string_view kWhyFenced =
+    "another producer took the transactional id, or transaction.timeout.ms was over";
+
 // Fences earlier producers of the id. False: there is no transaction.
 [[nodiscard]] bool begin_transaction(live::ClientHost& producer);
 // REQUIRES: `step` is kCommit or kAbort.

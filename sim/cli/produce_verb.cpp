@@ -234,6 +234,9 @@ class Producing {
       if (result.partition.partition.value() >= 0) {
         where = fmt::format(" in {}-{}", verb_.topic, result.partition.partition.value());
       }
+      if (transactional() && result.error == ErrorCode::kInvalidProducerEpoch) {
+        where += fmt::format(" ({})", kWhyFenced);
+      }
       failed(result.tags,
              fmt::format("{}: {}{}", unknown ? "may or may not be in the log" : "not written",
                          name_of(result.error), where));

@@ -135,6 +135,20 @@ def produce_writes_all_or_nothing():
         expect_committed(at, TOPIC, ['a', 'b', 'c'])
 
 
+def produce_tells_that_its_input_took_too_long():
+    with serve() as server:
+        at, _ = prepared(server)
+        command = [PROGRAM, 'produce', TOPIC, '--transactional-id', 'slow', '--set',
+                   'transaction.timeout.ms=1000', '--bootstrap-server', at]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE,
+                              text=True) as process:
+            print('value', file=process.stdin, flush=True)
+            eventually(lambda: 'transaction slow: aborted' in server.log_text(), 'the timeout')
+            _, errors = process.communicate('', PATIENCE_S)
+        check(process.returncode == 1 and 'transaction.timeout.ms' in errors, errors)
+        expect_committed(at, TOPIC, [])
+
+
 def consume_ends_at_markers_and_at_aborted_and_open_records():
     with serve() as server:
         at, port = prepared(server)
@@ -156,4 +170,5 @@ if __name__ == '__main__':
         sys.exit(4)
     sys.exit(main([it_lists_and_describes, a_hanging_transaction_is_found_and_aborted,
                    mistakes_are_named, produce_writes_all_or_nothing,
+                   produce_tells_that_its_input_took_too_long,
                    consume_ends_at_markers_and_at_aborted_and_open_records]))

@@ -2,6 +2,7 @@
 # install.sh DIR: gets the clients that the distribution does not have from PyPI, Maven Central, the Go
 # proxy and npm, as far as their tools are here. Nothing but the test of the clients uses them:
 #   LOGARIUM_TEST_CLIENTS=DIR python3 tests/live/foreign_clients_test.py
+# shellcheck disable=SC2317  # the functions are called by name
 set -u
 target=$(mkdir -p "${1:?install.sh DIR}" && cd "$1" && pwd)
 here=$(cd "$(dirname "$0")" && pwd)
