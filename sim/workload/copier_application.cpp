@@ -36,11 +36,14 @@ void CopierApplication::started(const Now& now, Calls& out) {
 }
 
 void CopierApplication::ended(const Now& now) {
-  // The poll before is dealt with.
-  if (stage_ == Stage::kInitialising || stage_ == Stage::kBroken) task_ = Task::kPolling;
   GroupConsumerApplication::ended(now);
   history_.abandon_open(now.monotonic);
   if (transactor_) transactor_->process_ended(now.monotonic);
+}
+
+// With its last output a poll is done: its transaction may commit when the process is gone.
+bool CopierApplication::works() const {
+  return task_ == Task::kProcessing && (stage_ == Stage::kWorking || stage_ == Stage::kSending);
 }
 
 void CopierApplication::initialise(Calls& out) {

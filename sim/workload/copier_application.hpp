@@ -60,6 +60,7 @@ class CopierApplication final : public GroupConsumerApplication {
 
   void process(Instant now, Calls& out) override;
   void processed(Instant now, Calls& out) override;
+  [[nodiscard]] bool works() const override;
   void keep_inputs(const client::PollResult& polled);
   void send_output(Instant now, Calls& out);
   void outputs_ended(Instant now, Calls& out);

@@ -27,8 +27,7 @@ void GroupConsumerApplication::enter(Instant now, Calls& out) {
 }
 
 void GroupConsumerApplication::ended(const Now& now) {
-  const bool unfinished =
-      task_ == Task::kProcessing || (task_ == Task::kCommitting && next_ == Next::kProcess);
+  const bool unfinished = works() || (task_ == Task::kCommitting && next_ == Next::kProcess);
   if (unfinished) group_.abandoned(polls_);
   group_.process_ended(now.monotonic);
   places_.clear();
@@ -176,7 +175,7 @@ void GroupConsumerApplication::wake(const Now& now, Calls& out) {
   if (done_at_ <= now.monotonic) {
     processed(now.monotonic, out);
   } else if (stop_by_ <= now.monotonic) {
-    if (task_ == Task::kProcessing) group_.abandoned(polls_);
+    if (works()) group_.abandoned(polls_);
     task_ = Task::kStopped;
     done_at_ = stop_by_ = kNever;
   }

@@ -89,6 +89,8 @@ class GroupConsumerApplication : public Application {
   // Begins the work on what a poll gave; processed() follows at done_at_.
   virtual void process(Instant now, Calls& out);
   virtual void processed(Instant now, Calls& out);
+  // Whether some of the work on the last poll is still to be done.
+  [[nodiscard]] virtual bool works() const { return task_ == Task::kProcessing; }
   [[nodiscard]] Duration work(Instant now);
   // Whether the application is to commit and has read beyond what is committed.
   [[nodiscard]] bool owes_commit() const;

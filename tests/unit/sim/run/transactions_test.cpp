@@ -93,6 +93,23 @@ TEST_CASE("a transaction timeout that brokers refuse makes a run inconclusive") 
   CHECK(outcome.availability.uncommitted[0].setting == "transaction.max.timeout.ms");
 }
 
+TEST_CASE("a copier that dies before it hears of its commit has processed those inputs once") {
+  const Outcome outcome = judge(finished(model_in(scenario::read(
+      R"J({"name": "x", "duration": "15s", "topics": [{"name": "a"}, {"name": "b"}],
+        "cluster": {"config": {"transaction.state.log.num.partitions": 1,
+                               "offsets.topic.num.partitions": 1}},
+        "clients": [{"producer": {"topic": "a", "rate": "5/s"}},
+          {"copier": {"group": "g", "from": "a", "to": "b", "static": true}},
+          {"consumer": {"assign": "b", "config": {"isolation.level": "read_committed"}}}],
+        "faults": [{"when": {"transaction state": "copier-1", "becomes": "prepare commit",
+                             "nth": 3}, "crash": "client(copier-1)", "for": "1s"}]})J",
+      "x.json"))));
+  CHECK(outcome.verdict == Verdict::kPass);
+  CHECK(outcome.counts.at("unknown transactions") == 1);
+  CHECK(outcome.counts.at("duplicates") == 0);
+  CHECK(outcome.counts.at("inputs lost in b") == 0);
+}
+
 TEST_CASE("the stories of transactions pass with what they name as the cure") {
   CHECK(verdict_with("torn-transfer", "logarium.transaction.version=2") == Verdict::kPass);
   CHECK(verdict_with("never-ends", "logarium.transaction.version=2") == Verdict::kPass);
