@@ -4,12 +4,22 @@
 
 #include "engine/base/json_string.hpp"
 #include "engine/base/time_text.hpp"
+#include "sim/scenario/clients.hpp"
+#include "sim/scenario/scenario_file.hpp"
 #include "sim/trace/stable_offset.hpp"
 
 namespace logarium::cli {
 
 TransactionsAt::TransactionsAt(const trace::RunInfo& info, const trace::View& view)
     : info_(info), view_(view) {
+  if (view.transactional_ids().by_ref.empty()) return;
+  const scenario::ReadResult read = scenario::read(info.scenario, info.scenario_name);
+  if (read.ok()) {
+    for (const std::string& id : scenario::transactional_ids(read.model)) {
+      names_[transaction_ref(id)] = id;
+    }
+  }
+  // A client that joins later has its own name for a transactional id.
   for (const trace::NodeInfo& node : info.nodes) names_[transaction_ref(node.name)] = node.name;
   for (const auto& [ref, id] : view.transactional_ids().by_ref) by_name_[name_of(ref)] = &id;
 }

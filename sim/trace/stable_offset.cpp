@@ -19,12 +19,7 @@ std::optional<Hold> hold_of(const View& view, const PartitionView& partition, co
   if (log.last_stable() >= log.high_watermark) return std::nullopt;
   const LogTransactions& all = log.transactions;
   Hold out{all.holder, all.unstable_since, all.find(all.holder, all.unstable_from), false};
-  if (out.range == nullptr) {
-    // Retention may have deleted its first batch.
-    const auto open = all.open.find(all.holder);
-    if (open == all.open.end() || open->second.first > all.unstable_from) return out;
-    out.range = &open->second;
-  }
+  if (out.range == nullptr) return out;
   out.since = out.range->began;
   out.hangs = hangs(view, partition, *out.range);
   return out;

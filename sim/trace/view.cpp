@@ -43,7 +43,7 @@ void trim_cleaned(LogView& log) {
 
 Offset LogView::last_stable() const {
   const Offset from = transactions.unstable_from;
-  return from < Offset(0) ? high_watermark : std::min(from, high_watermark);
+  return from < Offset(0) ? high_watermark : std::min(std::max(from, log_start), high_watermark);
 }
 
 void LogView::cut(Offset end) {

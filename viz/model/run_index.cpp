@@ -128,6 +128,8 @@ void RunIndex::State::read_story() {
   for (const std::string& group : story.groups) labels.name_group(group);
   for (const auto& [name, kind] : story.clients) labels.name_clients(name, kind);
   for (const std::string& group : info.groups) labels.name_group(group);
+  // A client that joins later has its own name for a transactional id.
+  for (const trace::NodeInfo& node : info.nodes) labels.name_transactional_id(node.name);
   for (const std::string& id : story.transactional_ids) labels.name_transactional_id(id);
   for (const std::string& id : info.transactional_ids) labels.name_transactional_id(id);
   // Clients of a running cluster are known as members of its groups.

@@ -9,6 +9,7 @@
 
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "viz/model/labels.hpp"
@@ -92,9 +93,10 @@ Settings settings_of(const scenario::Model& model) {
     for (const auto& [name, value] : one.config) mixed.insert(name);
   }
   for (const scenario::Client& client : model.clients) {
-    if (client.kind == scenario::ClientKind::kProducer) {
-      add_settings<ProducerConfig>(client.config, out, mixed);
-    } else {
+    if (client.kind != scenario::ClientKind::kConsumer) {
+      add_settings<ProducerConfig>(scenario::producer_configs(client), out, mixed);
+    }
+    if (client.kind != scenario::ClientKind::kProducer) {
       add_settings<ConsumerConfig>(client.config, out, mixed);
     }
   }
@@ -113,13 +115,13 @@ Story read_story(const trace::RunInfo& info) {
   const scenario::Plan plan = scenario::resolve(read.model, info.seed);
   out.text = plan.model.story;
   out.default_min_isr = min_isr_of(plan.model.cluster.config, 1);
+  out.transactional_ids = scenario::transactional_ids(plan.model);
   out.settings = settings_of(plan.model);
   for (const scenario::Topic& topic : plan.model.topics) {
     out.min_isr[topic.name] = min_isr_of(topic.config, out.default_min_isr);
   }
   for (const scenario::Client& client : plan.model.clients) {
-    const bool producer = client.kind == scenario::ClientKind::kProducer;
-    if (!client.name.empty()) out.clients[client.name] = producer ? "producer" : "consumer";
+    if (!client.name.empty()) out.clients[client.name] = scenario::kind_name(client.kind);
     if (client.group.empty()) continue;
     out.groups.push_back(client.group);
     for (const auto& [name, value] : client.config) {

@@ -36,7 +36,7 @@ struct Story {
   // Kafka's settings by name, as its servers, producers and consumers have them: defaults, and what
   // the scenario sets. One that differs among them has no value here.
   std::map<std::string, std::string, std::less<>> settings;
-  std::map<std::string, std::string> clients;  // "producer" or "consumer", by their own names
+  std::map<std::string, std::string> clients;  // kinds ("producer", ...), by their own names
   std::vector<std::string> transactional_ids;  // of its producers
   // How long the run lasted since ready.
   std::optional<Duration> simulated;

@@ -278,16 +278,21 @@ void Drawing::lane(std::size_t index) {
   }
   Rect label{{at_.labels.min.x, row.min.y}, {at_.labels.max.x - ui_.px(6), row.max.y}};
   const Rect name = inset(label, ui_.px(1));
-  ui_.text(name, lane.pinned ? "\u25AA " + lane.title : lane.title,
+  const bool of_id = lane.kind == LaneKind::kTransactions;
+  const std::string title = lane.pinned ? "\u25AA " + lane.title : lane.title;
+  const std::string what = lane.node ? shown_.labels->what(*lane.node) + ". "
+                           : of_id   ? lane.id + ". "
+                                     : "";
+  ui_.text(name, of_id ? ui_.brush.cut_in_middle(title, name.width()) : title,
            selected ? colour::kText : colour::kFaint);
   if (lane.node && ui_.hovers({{at_.labels.min.x, row.min.y}, row.max})) {
     out_.emplace_back(action::HoverOver{{{}, lane.node, {}}});
   }
   const bool folds = lane.id == kControllersLane || lane.kind == LaneKind::kController;
-  if (ui_.thing("timeline/lane/" + lane.id, label,
-                (lane.node ? shown_.labels->what(*lane.node) + ". " : std::string()) +
-                    (folds ? "Click gives each controller a lane of its own, or one to all of them"
-                           : "Click selects; p pins, h hides; wheel: more lanes"))) {
+  if (ui_.thing(
+          "timeline/lane/" + lane.id, label,
+          what + (folds ? "Click gives each controller a lane of its own, or one to all of them"
+                        : "Click selects; p pins, h hides; wheel: more lanes"))) {
     if (folds) out_.emplace_back(action::FoldControllers{!state_.folded});
     out_.emplace_back(action::SelectLane{lane.id});
     if (lane.node) out_.emplace_back(action::SelectNode{lane.node});
