@@ -227,7 +227,7 @@ void SummaryBuilder::add(std::uint64_t number, Instant time, std::uint32_t node,
   while (order_bin() >= Summary::kBinsMax) halve_order();
   add_one(summary_.events_by_order[node], order_bin());
   tell(number, time, node, input, notes, after);
-  find_late_end(number, time, input);
+  find_late_request(number, time, input);
   // A reading costs as much as so many events, so that it is paid for by them.
   ++credit_;
   if (due_ && kEventsPerPart * credit_ >= after.partitions().size() + after.nodes().size()) {
@@ -235,12 +235,14 @@ void SummaryBuilder::add(std::uint64_t number, Instant time, std::uint32_t node,
   }
 }
 
-void SummaryBuilder::find_late_end(std::uint64_t number, Instant time, const InputRecord& input) {
-  constexpr std::int16_t kEndTxnKey = 26;  // Kafka's API key
-  if (input.api_key != kEndTxnKey || input.sent == 0) return;
+void SummaryBuilder::find_late_request(std::uint64_t number, Instant time,
+                                       const InputRecord& input) {
+  constexpr std::int16_t kProduceKey = 0, kEndTxnKey = 26;  // Kafka's API keys
+  if (input.sent == 0 || (input.api_key != kEndTxnKey && input.api_key != kProduceKey)) return;
   const auto last = answers_.find(input.sender);
   if (last == answers_.end() || last->second.event <= input.sent) return;
-  summary_.late_ends.push_back({number, input.sent, time, last->second.transaction});
+  summary_.late_requests.push_back(
+      {number, input.sent, time, last->second.transaction, input.api_key == kEndTxnKey});
 }
 
 void SummaryBuilder::tell(std::uint64_t number, Instant time, std::uint32_t node,

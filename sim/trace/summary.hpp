@@ -53,11 +53,12 @@ struct ReadingsBin {
   Readings low{}, high{};
 };
 
-// An EndTxn request that arrived when its producer had left that transaction behind.
-struct LateEnd {
+// A Produce or EndTxn request that arrived when its producer had left that transaction behind.
+struct LateRequest {
   std::uint64_t event = 0, sent = 0;  // where it arrived, and where it was sent
   Instant time;                       // of its arrival
   TransactionRef transaction;
+  bool ends = false;  // it is an EndTxn
 };
 
 struct Summary {
@@ -67,7 +68,7 @@ struct Summary {
   // Events with those of their notes that stand out (is_telling), without other facts. Also
   // where a high watermark falls, and where a stray transaction begins or ends on its leader.
   std::vector<Event> highlights;
-  std::vector<LateEnd> late_ends;
+  std::vector<LateRequest> late_requests;  // by event
   // By time: bin i is [i, i + 1) * bin_ns.
   std::int64_t bin_ns = kBinNsMin;
   std::vector<std::vector<std::uint32_t>> events_by_time;  // [node][bin]
@@ -107,7 +108,7 @@ class SummaryBuilder {
   void tell(std::uint64_t number, Instant time, std::uint32_t node, const InputRecord& input,
             const std::vector<Note>& notes, const View& after);
   void read(const View& view);
-  void find_late_end(std::uint64_t number, Instant time, const InputRecord& input);
+  void find_late_request(std::uint64_t number, Instant time, const InputRecord& input);
 
   Summary summary_;
   Readings latest_{};

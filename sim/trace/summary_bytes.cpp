@@ -182,16 +182,19 @@ void code(C& c, Summary& summary) {
 }
 
 template <class C>
-void code_late_ends(C& c, std::vector<LateEnd>& all) {
+void code_late_requests(C& c, std::vector<LateRequest>& all) {
   std::uint64_t count = all.size();
   c.number(count);
   for (std::size_t i = 0; i < count && c.good(); ++i) {
-    LateEnd& one = i < all.size() ? all[i] : all.emplace_back();
+    LateRequest& one = i < all.size() ? all[i] : all.emplace_back();
     std::uint64_t transaction = one.transaction.value();
+    std::uint64_t ends = one.ends ? 1 : 0;
     c.number(one.event);
     c.number(one.sent);
     c.signed_number(one.time.ns);
     c.number(transaction);
+    c.number(ends);
+    one.ends = ends != 0;
     one.transaction = TransactionRef(transaction);
   }
 }
@@ -202,7 +205,7 @@ std::vector<std::byte> encode_summary(const Summary& summary) {
   Summary copy = summary;
   SummaryEncoder encoder;
   code(encoder, copy);
-  code_late_ends(encoder, copy.late_ends);
+  code_late_requests(encoder, copy.late_requests);
   return std::move(encoder.bytes);
 }
 
@@ -212,11 +215,12 @@ Result<Summary> decode_summary(ByteView bytes, std::size_t nodes, KeyframeKind k
   out.events_by_order.resize(nodes);
   SummaryDecoder decoder(bytes);
   code(decoder, out);
-  if (kind == KeyframeKind::kWhole) code_late_ends(decoder, out.late_ends);
+  if (kind == KeyframeKind::kWhole) code_late_requests(decoder, out.late_requests);
   bool good = decoder.good() && decoder.at_end() && out.bin_ns > 0 && out.bin_events > 0;
   for (const Event& event : out.highlights) good = good && event.node < nodes;
-  for (const LateEnd& one : out.late_ends) {
-    good = good && one.sent < one.event && one.event <= out.events && one.time.ns >= 0;
+  for (const LateRequest& one : out.late_requests) {
+    good =
+        good && one.sent > 0 && one.sent < one.event && one.event <= out.events && one.time.ns >= 0;
   }
   if (!good) return Error{"damaged: its index"};
   return out;

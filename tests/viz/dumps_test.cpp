@@ -94,9 +94,27 @@ std::string everything(const RunIndex& index, const std::string& story) {
   return out;
 }
 
-void compare_with_golden(const std::string& story) {
+// The lanes of the transactional ids, and a partition at the first violation and at the end.
+std::string transactions(const RunIndex& index, const std::string& /*story*/) {
+  TimelineRequest whole;
+  whole.window = whole_run(index, TimeAxis::kTime);
+  whole.events_max = 0;
+  TimelineModel timeline = value_of(make_timeline(index, Filter(), whole));
+  std::erase_if(timeline.lanes,
+                [](const Lane& one) { return one.kind != LaneKind::kTransactions; });
+  std::string out = "== timeline of the whole run\n" + dump(timeline);
+  for (const std::uint64_t event : {index.first_look(), index.events()}) {
+    const SnapshotRef now = value_of(index.at(event));
+    const TopicsModel topics = make_topics(now->view, index.labels(), index.min_isr());
+    out += fmt::format("\n== topics and replicas at {}\n", event) + dump(topics);
+    out += dump(*make_replicas(now->view, index.labels(), topics.rows.at(0).ref));
+  }
+  return out;
+}
+
+void compare_with_golden(const std::string& story, decltype(&everything) words = everything) {
   const test::RecordedStory run(story);
-  const std::string text = everything(run.index(), story);
+  const std::string text = words(run.index(), story);
   const std::string name = std::filesystem::path(story).filename().string();
   const std::string path = "tests/golden/viewer/" + name + ".txt";
   if (std::getenv("UPDATE_GOLDENS") != nullptr) {
@@ -122,4 +140,10 @@ TEST_CASE("the viewer's words for a broker that is cut off one way") {
 }
 TEST_CASE("the viewer's words for records lost by truncation to the high watermark") {
   compare_with_golden("rules/truncate-to-high-watermark");
+}
+TEST_CASE("the viewer's words for a transaction that never ends") {
+  compare_with_golden("transactions/never-ends", transactions);
+}
+TEST_CASE("the viewer's words for a torn transfer") {
+  compare_with_golden("transactions/torn-transfer", transactions);
 }

@@ -59,7 +59,12 @@ void Viewer::show_what_led_here() {
   const NotableSet faults = set_of(NotableKind::kFaultBegan) | set_of(NotableKind::kCrash);
   const auto fault = index_->previous(state_.event, faults);
   if (!fault) return;
-  const Result<Instant> from = index_->time_of(*fault);
+  // A request that came late since then is shown from its sending on.
+  std::uint64_t first = *fault;
+  for (const trace::LateRequest& late : index_->summary().late_requests) {
+    if (late.event > *fault && late.event <= state_.event) first = std::min(first, late.sent);
+  }
+  const Result<Instant> from = index_->time_of(first);
   if (!from) return;
   const std::int64_t room = (state_.time - from.value()).ns / 4 + 1'000'000;
   act(action::ShowWindow{{TimeAxis::kTime, from.value().ns - room, state_.time.ns + room}});

@@ -395,7 +395,7 @@ struct NoteWords {
                        writer(n.producer, n.epoch));
   }
   std::string operator()(const note::TransactionBegan& n) const {
-    return fmt::format("the transaction of {} begins in {} at {}", writer(n.producer, n.epoch),
+    return fmt::format("{} begins a transaction in {} at {}", writer(n.producer, n.epoch),
                        of(n.partition), n.first.value());
   }
   std::string operator()(const note::TransactionEnded& n) const {
@@ -404,8 +404,7 @@ struct NoteWords {
   }
   std::string operator()(const note::UnstableFrom& n) const {
     if (n.first < Offset(0)) return fmt::format("no transaction is open in {}", of(n.partition));
-    return fmt::format("the last stable offset of {} stays at {} for {}", of(n.partition),
-                       n.first.value(),
+    return fmt::format("LSO of {} held at {} by {}", of(n.partition), n.first.value(),
                        n.producer.value() < 0 ? "a transaction" : labels.producer(n.producer));
   }
   std::string operator()(const note::TransactionAnswered& n) const {

@@ -34,11 +34,15 @@ std::string brief_name(std::string_view name) {
 Labels::Labels(std::vector<trace::NodeInfo> nodes, std::map<Uuid, std::string> topics,
                std::vector<std::string> faults)
     : nodes_(std::move(nodes)), topics_(std::move(topics)), faults_(std::move(faults)) {
-  std::map<std::string, int> seen;
-  for (const trace::NodeInfo& node : nodes_) ++seen[brief_name(node.name)];
+  // A client called bank-1 does not take "b1" from broker-1.
+  std::map<std::string, int> seen, of_servers;
+  for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
+    ++seen[brief_name(nodes_[i].name)];
+    if (is_server(i)) ++of_servers[brief_name(nodes_[i].name)];
+  }
   for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
     const std::string brief = brief_name(nodes_[i].name);
-    briefs_.push_back(seen[brief] == 1 ? brief : nodes_[i].name);
+    briefs_.push_back((is_server(i) ? of_servers : seen)[brief] == 1 ? brief : nodes_[i].name);
     if (is_server(i)) servers_.emplace(nodes_[i].id, i);
   }
 }

@@ -391,7 +391,11 @@ class TimelineMaker {
       ends = about_event_at(index_, flight.received_at.ns);
     }
     arc.x1 = x(ends);
-    arc.text = words_of(flight, index_.labels());
+    const std::vector<trace::LateRequest>& late = index_.summary().late_requests;
+    const auto found = std::partition_point(
+        late.begin(), late.end(), [&](const auto& one) { return one.event < flight.received; });
+    arc.late = found != late.end() && found->event == flight.received;
+    arc.text = (arc.late ? "late " : "") + words_of(flight, index_.labels());
     if (!filter_.everything() && flight.received != 0) {
       const Result<trace::Event> event = index_.event(flight.received);
       if (!event) return event.error();

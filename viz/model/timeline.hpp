@@ -78,6 +78,7 @@ struct Arc {
   float x0 = 0, x1 = 0;
   ArcState state = ArcState::kDelivered;
   bool response = false;
+  bool late = false;  // its producer had left its transaction behind when it arrived
   bool dim = false;
   std::uint64_t sent = 0, received = 0;  // events; received is 0 for a lost one
   std::string text;                      // "Fetch request b4 -> b2, 0.5 ms"

@@ -54,14 +54,14 @@ class TransactionHistorian {
     node_ = event.node;
     for (const Note& note : event.notes) std::visit(*this, note);
   }
-  void add(const trace::LateEnd& late) {
+  void add(const trace::LateRequest& late) {
     IdLanes& id = of(late.transaction);
     number_ = late.event;
     time_ = late.time;
     node_ = id.coordinator.value_or(0);
     mark(id, SpanKind::kMishap,
-         fmt::format("late EndTxn, sent at event {} for an earlier transaction, arrives",
-                     late.sent));
+         fmt::format("late {}, sent at event {} for an earlier transaction, arrives",
+                     late.ends ? "EndTxn" : "Produce", late.sent));
   }
   std::vector<LaneHistory> take(const trace::Summary& summary) {
     number_ = summary.events;
@@ -229,7 +229,7 @@ class TransactionHistorian {
 void add_transaction_lanes(const trace::Summary& summary, const Labels& labels, History& history) {
   TransactionHistorian historian(labels, history.of_transactions);
   for (const trace::Event& event : summary.highlights) historian.add(event);
-  for (const trace::LateEnd& late : summary.late_ends) historian.add(late);
+  for (const trace::LateRequest& late : summary.late_requests) historian.add(late);
   std::vector<LaneHistory> lanes = historian.take(summary);
   const auto servers =
       std::find_if(history.lanes.begin(), history.lanes.end(),

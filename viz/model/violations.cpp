@@ -6,7 +6,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "sim/checkers/catalogue.hpp"
+#include "sim/checkers/suite.hpp"
 #include "sim/scenario/library.hpp"
 #include "viz/model/labels.hpp"
 
@@ -67,8 +67,8 @@ ViolationCard card_of(const Json& json, const trace::RunInfo& info) {
   ViolationCard out;
   out.id = text_at(json, "id");
   out.name = text_at(json, "property");
-  for (const auto& checker : checkers::all_checkers()) {
-    if (checker->property().id == out.id) out.meaning = checker->property().meaning;
+  for (const checkers::Property& property : checkers::all_properties()) {
+    if (property.id == out.id) out.meaning = property.meaning;
   }
   out.event = number_at(json, "event");
   out.time = time_at(json);

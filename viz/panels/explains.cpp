@@ -30,7 +30,8 @@ constexpr std::array<std::string_view, kPanels> kExplanations{
     "not happened yet is dim. Drag the ruler to move the instant, wheel to zoom, right drag to "
     "pan, middle drag to zoom to a part, Ctrl and drag to mark a range; wheel over the names "
     "for more lanes. A lane txn has the transactions of one id: green committed, pink and low "
-    "aborted, orange not decided; hatched while the markers are written.",
+    "aborted, orange not decided; hatched while the markers are written. A thick line is a request "
+    "that arrived after the end of its transaction.",
     // events
     "What happened, one line per event. The marked line led to the instant that is shown. "
     "Type a filter with /: kind=ELECT part=orders-0 broker=2 t>12.4 \"text\" & | !",

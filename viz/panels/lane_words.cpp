@@ -35,7 +35,7 @@ class Words {
     if (lane_.kind == LaneKind::kTransactions) {
       // Transactions fill their lane, and what went amiss needs the room more.
       for (const TimeSpan& mark : lane_.marks) explain(mark);
-      for (const TimeSpan& span : lane_.spans) stay(span);
+      for (const TimeSpan& span : lane_.spans) transaction(span);
       return;
     }
     for (const TimeSpan& span : lane_.spans) stay(span);
@@ -90,6 +90,16 @@ class Words {
     const Rect inner = inset(box, ui_.px(1));
     static_cast<void>(write({inner.min.x + ui_.px(1), inner.max.x}, inner, span.text, ui_.px(24)));
     if (lane_.rows > 1) taken_ = before;
+  }
+
+  // As many of its words as leave some of its colour in sight.
+  void transaction(const TimeSpan& span) {
+    const Rect box = inset(span_box(ui_, row_, lane_, span), ui_.px(1));
+    if (box.width() <= ui_.px(40)) return;
+    for (const std::size_t end : {span.text.size(), span.text.find(','), span.text.find(" in ")}) {
+      const Stretch within{box.min.x + ui_.px(4), box.max.x - ui_.px(8)};
+      if (write(within, box, span.text.substr(0, end), row_.width())) return;
+    }
   }
 
   // A thin line below: whole, or in orange with fewer than were assigned.

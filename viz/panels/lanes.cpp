@@ -116,6 +116,10 @@ void draw_spans(Ui& ui, const Rect& band, const ReplicaLane& lane, const OffsetS
     const float room = cells ? scale.width_of_one() : box.width() - ui.px(4);
     if (width > room) continue;
     const float x = cells ? box.min.x : box.min.x + ui.px(2);
+    if (lane.cleaned && lane.cleaned->to.value() > from) {
+      // The number cannot be read on stripes.
+      draw_records(ui, {box.min, {x + width + ui.px(2), box.max.y}}, span.epoch, span.state);
+    }
     draw_number(ui,
                 {{x, box.min.y}, {x + std::max(width, cells ? room - ui.px(1) : width), box.max.y}},
                 span, text);
@@ -133,6 +137,9 @@ void draw_spans(Ui& ui, const Rect& band, const ReplicaLane& lane, const OffsetS
     draw_offset_flag(ui, band, x, look.numbers ? 5.0F : 3.0F, ink);
   };
   if (lane.last_stable && *lane.last_stable < lane.high_watermark) {
+    // Records may have its colour.
+    const float x = std::clamp(scale.x(lane.last_stable->value()), scale.left, scale.right);
+    ui.brush.line({x, band.min.y}, {x, band.max.y}, colour::kBackground, 6);
     flag(*lane.last_stable, colour::kOrange);
   }
   flag(lane.high_watermark, colour::kText);

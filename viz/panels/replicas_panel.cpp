@@ -150,21 +150,27 @@ void draw_legend(Ui& ui, Rect row, const ReplicasModel& model) {
     draw_records(ui, place, epoch, state);
     cut_left(row, ui.px(3));
   };
+  if (model.transactional) draw_transaction_legend(ui, cut_right(row, ui.px(250)));
+  // Beside that, what has no room is left out.
+  const auto fits = [&](float width) {
+    return !model.transactional || row.width() >= ui.px(width);
+  };
+  if (!fits(90)) return;
   word("epoch");
   const std::size_t first = model.epochs.size() > 6 ? model.epochs.size() - 6 : 0;
-  for (std::size_t i = first; i < model.epochs.size(); ++i) {
+  for (std::size_t i = first; i < model.epochs.size() && fits(45); ++i) {
     sample(model.epochs[i], RecordState::kCommitted);
     word(model.epochs[i].value() < 0 ? "?" : fmt::format("{}", model.epochs[i].value()));
   }
-  if (model.epochs.empty()) return;
+  if (model.epochs.empty() || !fits(165)) return;
   const LeaderEpoch last = model.epochs.back();
   sample(last, RecordState::kCommitted);
   word("committed");
   sample(last, RecordState::kUncommitted);
   word("not yet");
+  if (!fits(118)) return;
   sample(last, RecordState::kDiverging);
   word("to be truncated");
-  if (model.transactional && row.width() >= ui.px(260)) draw_transaction_legend(ui, row);
 }
 
 // Where a lane's records lie. Brackets of transactions need the room below.

@@ -379,7 +379,7 @@ void Drawing::arcs() {
       continue;
     }
     const Colour ink = colour::with_alpha(arc.response ? colour::kGreen : colour::kSky, alpha);
-    ui_.brush.line(from, to, ink, 1);
+    ui_.brush.line(from, to, arc.late ? colour::kAlarm : ink, arc.late ? 2.0F : 1.0F);
     if (arc.state == ArcState::kDelivered) ui_.brush.dot(to, 2, ink, !arc.response);
   }
   if (nearest != nullptr && !over_event_ && ui_.hovers(at_.lanes)) {

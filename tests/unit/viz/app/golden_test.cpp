@@ -1,4 +1,4 @@
-// Golden pictures: three stories at notable events, pixel by pixel. Each is of a run recorded here.
+// Golden pictures: stories at notable events, pixel by pixel. Each is of a run recorded here.
 // ImGui normalises the directions of lines with rsqrtss, whose last bits are the processor maker's
 // choice: colours may differ by that rounding, and a few pixels where it tips an edge over.
 // LOGARIUM_UPDATE_GOLDENS=1 writes the pictures anew; a difference leaves NAME.actual.png and
@@ -114,6 +114,23 @@ TEST_CASE("golden picture: a follower has fallen out of the ISR, all partitions 
   show.viewer.act(Command::kReplication);
   zoom_in(show, 3);
   compare(show, "out-of-sync");
+}
+
+TEST_CASE("golden picture: a late batch has opened a transaction that never ends") {
+  Show show("transactions/never-ends");
+  need_fonts(show);
+  const Instant hung = show.state().time;
+  show.viewer.act(action::Scrub{TimeAxis::kTime, (hung + seconds(3)).ns});
+  show.viewer.act(
+      action::ShowWindow{{TimeAxis::kTime, (hung - seconds(8)).ns, (hung + seconds(4)).ns}});
+  show.settle();
+  compare(show, "never-ends");
+}
+
+TEST_CASE("golden picture: a late commit tears a transfer, at the first violation") {
+  Show show("transactions/torn-transfer");
+  need_fonts(show);
+  compare(show, "torn-transfer", "timeline");
 }
 
 TEST_CASE("golden picture: consumer groups rebalance in four ways, and lose their coordinator") {

@@ -46,6 +46,29 @@ TEST_CASE("nothing is cut off, overlaps, lacks a glyph or is too faint, at any s
   }
 }
 
+TEST_CASE("transactions and cleaned ranges are whole, legible and apart, too") {
+  constexpr Size kSizes[] = {{1280, 720}, {1600, 900}, {2560, 1440}};
+  for (const Size size : kSizes) {
+    for (const float scale : {0.85F, 1.25F}) {
+      Show show("transactions/never-ends", {size.width, size.height, scale});
+      show.viewer.log_texts(true);
+      for (const Command command :
+           {Command::kOverview, Command::kNextViolation, Command::kReplication}) {
+        show.viewer.act(command);
+        show.settle();
+        INFO(size.width << "x" << size.height << " at " << scale << ", command "
+                        << static_cast<int>(command));
+        CHECK(show.viewer.hits().find("replicas/hold"));
+        CHECK(show.viewer.hits().find("replicas/whole"));
+        check_hits(show);
+        check_texts(show);
+        check_contrast(show);
+        check_apart(show);
+      }
+    }
+  }
+}
+
 TEST_CASE("a consumer group is whole, legible and apart in the middle of a rebalance, too") {
   constexpr Size kSizes[] = {{1280, 720}, {1600, 900}, {2560, 1440}};
   for (const Size size : kSizes) {

@@ -200,9 +200,9 @@ TEST_CASE("a transaction's lane marks a fenced zombie, and an EndTxn only when i
                                         ContainsSubstring("late EndTxn, sent at event 8"));
   const auto read = trace::decode_summary(trace::encode_summary(bank.course.index()->summary()), 4);
   REQUIRE(read.ok());
-  REQUIRE(read.value().late_ends.size() == 1);
-  CHECK(read.value().late_ends[0].event == 10);
-  CHECK(read.value().late_ends[0].transaction == bank.ref);
+  REQUIRE(read.value().late_requests.size() == 1);
+  CHECK(read.value().late_requests[0].event == 10);
+  CHECK(read.value().late_requests[0].transaction == bank.ref);
 }
 
 TEST_CASE("more transactions than pixels are folded, and aborts still show") {
