@@ -370,6 +370,9 @@ Result<ProducerConfig> parse_producer_config(const Properties& properties) {
     config.delivery_timeout_ms = least;
   }
   if (const auto error = settle_idempotence(config, properties)) return *error;
+  if (config.transactional_id.size() > INT16_MAX) {
+    return Error{"config transactional.id is longer than the 32767 bytes that the protocol allows"};
+  }
   if (!config.transactional_id.empty() && !config.enable_idempotence) {
     return Error{
         "config transactional.id needs enable.idempotence=true, acks=all and retries above 0"};

@@ -54,8 +54,8 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
       Place& place = places[poll.partition];
       const PartitionRef ref = history.partitions()[poll.partition];
       if (place.begun && !poll.anew && poll.from != place.next &&
-          !jumped(state, {node, ref}, poll.from, place) &&
-          !nothing_between(state, {node, ref}, place.next, poll.from)) {
+          !nothing_between(state, {node, ref}, place.next, poll.from) &&
+          !jumped(state, {node, ref}, poll.from, place)) {
         tell_jump(ref, place, poll, moment, node, findings);
       }
       place.begun = true;

@@ -43,7 +43,7 @@ void add_abort_targets(CLI::App& abort, TransactionsVerb& verb) {
       ->needs(&topic);
   abort.add_flag("--force", verb.force, "Also when it does not hang; this may tear it")
       ->needs(&topic);
-  add_text(abort, "--transactional-id", verb.id,
+  add_text(abort, "ID,--transactional-id", verb.id,
            "Instead: fence this id's producer, and abort its transaction in all partitions")
       .excludes(&topic);
 }

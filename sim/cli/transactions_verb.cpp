@@ -221,7 +221,10 @@ class TransactionsTool {
   }
 
   void advise(const std::vector<PartitionProducer>& hanging) {
-    if (hanging.empty()) remarks_.emplace_back("found no hanging transaction");
+    if (hanging.empty())
+      remarks_.emplace_back(
+          "found no hanging transaction; readers also wait for those that `transactions list "
+          "--state Ongoing` shows");
     const std::string& at = verb_.cluster.bootstrap;
     for (const auto& [partition, told] : hanging) {
       remarks_.push_back(fmt::format(

@@ -5,6 +5,7 @@
 
 #include "engine/base/note_set.hpp"
 #include "engine/client/client_node.hpp"
+#include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::run {
 
@@ -42,7 +43,13 @@ void Availability::on_event(const Seen& seen, const world::EventView& event) {
     commit_waits_.look(event.node, *application, event.time);
   }
   if (!client.reader) return;
-  if (history->polls().size() > client.polls) read(seen, *history, client, event.time);
+  if (history->polls().size() > client.polls) read(seen, event.node, *history, client, event.time);
+  if (application->group_history() != nullptr) {
+    const auto* member = dynamic_cast<const workload::GroupConsumerApplication*>(application);
+    const bool polls = member != nullptr && member->idle() && seen.state.node(event.node).up;
+    client.polls_since =
+        polls ? std::optional(client.polls_since.value_or(event.time)) : std::nullopt;
+  }
   if (open_transactions_.any()) passed(seen, event.node, *client.reader);
 }
 
@@ -122,7 +129,8 @@ std::map<PartitionRef, std::vector<Stall>> Availability::unwritable(const Seen& 
 
 // ---- reading ------------------------------------------------------------------------------------
 
-void Availability::read(const Seen& seen, const History& history, Client& client, Instant now) {
+void Availability::read(const Seen& seen, world::NodeIndex node, const History& history,
+                        Client& client, Instant now) {
   for (; client.polls < history.polls().size(); ++client.polls) {
     const workload::PollOp& poll = history.polls()[client.polls];
     const PartitionRef ref = history.partitions()[poll.partition];
@@ -143,9 +151,11 @@ void Availability::read(const Seen& seen, const History& history, Client& client
       }
     }
     one.next = std::max(one.next, poll.next);
+    one.last_reader = node;
     one.waiting.reset();
     if (partition != nullptr && one.next < partition->ghost_end) one.waiting = now;
   }
+  client.polls_since.reset();
 }
 
 // A consumer moves past markers and aborted records without a word to its application.
@@ -195,6 +205,11 @@ std::optional<Stall> Availability::unread(const Seen& seen, ReaderNumber number,
   if (reader.prompt) {
     const bool told = main.lasted * 2 >= to - from;
     return Stall{from, to, told ? main.trouble : Trouble::kNotReached, false};
+  }
+  // The member that read here last has asked in vain, and nothing above tells why.
+  if (const auto member = reads_.at(partition.ref).at(number).last_reader) {
+    const Instant asks = std::max(from, clients_[member->value()].polls_since.value_or(to));
+    if (to - asks > kStall + main.lasted * 2) return Stall{asks, to, Trouble::kNotReached, false};
   }
   if (main.lasted <= kStall) return std::nullopt;
   return Stall{to - main.lasted, to, main.trouble, false};

@@ -87,16 +87,19 @@ class Availability {
     Offset next;                     // to be read
     std::optional<Instant> waiting;  // since when there is something to be read
     std::vector<Stall> stalls;
+    std::optional<world::NodeIndex> last_reader;
   };
   struct Client {
     std::optional<ReaderNumber> reader;
     std::uint64_t begun = 0;
     std::size_t ended = 0, polls = 0;
+    std::optional<Instant> polls_since;  // a member that waits for records, and has got none
   };
 
   void sent(const workload::History& history, Client& client, Instant now);
   void ended(PartitionRef partition, bool acked, Instant since, Instant now);
-  void read(const Seen& seen, const workload::History& history, Client& client, Instant now);
+  void read(const Seen& seen, world::NodeIndex node, const workload::History& history,
+            Client& client, Instant now);
   void passed(const Seen& seen, world::NodeIndex node, ReaderNumber reader);
   void committed(const Seen& seen, PartitionRef partition, Instant now);
   // Nothing when the reader was busy with other records.

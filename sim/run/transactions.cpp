@@ -53,11 +53,43 @@ std::optional<std::set<workload::Uid>> audited_in(const Run& run, const std::str
   return read;
 }
 
-// For each input that the copiers were given, how many of its outputs are among `read`.
+// Acknowledged inputs below where the copiers have read. They may never have been given some, as
+// after a reset to the latest offset.
+void add_passed_inputs(std::map<workload::Uid, std::int64_t>& out, const Run& run,
+                       const std::vector<world::NodeIndex>& copiers) {
+  std::map<PartitionRef, Offset> reached;
+  for (const world::NodeIndex node : copiers) {
+    const workload::History& history = *history_of(run, node);
+    for (const workload::PollOp& poll : history.polls()) {
+      Offset& next = reached[history.partitions()[poll.partition]];
+      next = std::max(next, poll.next);
+    }
+  }
+  const checkers::ClusterState& state = run.suite().state();
+  for (const world::NodeIndex node : run.driver().roster().clients) {
+    const workload::History* history = history_of(run, node);
+    if (history == nullptr) continue;
+    for (const workload::SendOp& send : history->sends()) {
+      if (send.outcome != workload::SendOutcome::kAcked || !send.offset ||
+          send.partition == workload::SendOp::kNoPartition)
+        continue;
+      const auto next = reached.find(history->partitions()[send.partition]);
+      if (next == reached.end() || *send.offset >= next->second) continue;
+      const checkers::PartitionState& partition = *state.find(next->first);
+      const bool visible = *send.offset >= partition.compacted_below &&
+                           state.transactions().outcome_at(partition, *send.offset) ==
+                               note::TransactionOutcome::kCommitted;
+      if (visible) out.try_emplace(send.uid, 0);
+    }
+  }
+}
+
+// For each input that the copiers were given or passed, how many of its outputs are among `read`.
 std::map<workload::Uid, std::int64_t> outputs_by_input(const Run& run,
                                                        const std::vector<world::NodeIndex>& copiers,
                                                        const std::set<workload::Uid>& read) {
   std::map<workload::Uid, std::int64_t> out;
+  add_passed_inputs(out, run, copiers);
   for (const world::NodeIndex node : copiers) {
     const workload::Application& copier = *run.world().application(node);
     for (const workload::Uid input : copier.history()->uids()) out.try_emplace(input, 0);

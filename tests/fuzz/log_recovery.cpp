@@ -28,6 +28,7 @@ constexpr std::size_t kBatchesMax = 200;
 
 std::string name_of(std::uint8_t kind, std::uint8_t base) {
   const Offset offset(base % 8 == 7 ? log::kOffsetMax - 1 : base % 8 * 3);
+  if (kind == 255) return log::file_path("t-0", offset, log::kAbortedSuffix);
   switch (kind % 6) {
     case 0:
       return log::file_path("t-0", offset, log::kLogSuffix);
