@@ -286,13 +286,24 @@ void Controller::on_timer(rpc::Port& port, Cookie cookie) {
 // One broker per pass, so that the effect of fencing it shows before the next (KAFKA-15441).
 void Controller::fence_one_stale_broker(rpc::Port& port) {
   const std::optional<NodeId> broker = active_->sessions.stale(port.step.now());
-  if (broker) {
-    active_->sessions.set_standing(*broker, Sessions::Standing::kFenced);
-    Decision decision = fence_broker(view(), *broker);
-    port.step.note(note::SessionExpired{*broker, view().image.broker(*broker)->epoch});
-    take(port, std::move(decision), {});
-  }
+  if (broker) fence_silent_broker(port, *broker);
   arm_session_timer(port);
+}
+
+void Controller::fence_silent_broker(rpc::Port& port, NodeId broker) {
+  active_->sessions.set_standing(broker, Sessions::Standing::kFenced);
+  Decision decision = fence_broker(view(), broker);
+  port.step.note(note::SessionExpired{broker, view().image.broker(broker)->epoch});
+  take(port, std::move(decision), {});
+}
+
+std::optional<Duration> Controller::end_session(rpc::Port& port, NodeId broker) {
+  if (!active() || !options_.rules.on(Rule::kFenceStaleSessions)) return std::nullopt;
+  const std::optional<Instant> expiry = active_->sessions.expiry(broker);
+  if (!expiry) return std::nullopt;
+  fence_silent_broker(port, broker);
+  arm_session_timer(port);
+  return std::max(*expiry - port.step.now(), Duration{});
 }
 
 // KIP-835: while nothing is written, the high watermark shows that the quorum still works. When

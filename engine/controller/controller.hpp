@@ -85,6 +85,9 @@ class Controller {
   void committed(rpc::Port& port, const metadata::ImageRef& image, const metadata::Delta& delta);
 
   void on_timer(rpc::Port& port, Cookie cookie);
+  // Fences the broker as if its session were over, and says how long before its time. Empty when
+  // the broker is fenced or unknown, or this controller is not active.
+  [[nodiscard]] std::optional<Duration> end_session(rpc::Port& port, NodeId broker);
 
   [[nodiscard]] std::optional<Event> next_event() {
     return events_.empty() ? std::nullopt : take_event();
@@ -158,6 +161,7 @@ class Controller {
   static void give(rpc::Port& port, const Answer& answer);
   void write_first_records(rpc::Port& port);
   void fence_one_stale_broker(rpc::Port& port);
+  void fence_silent_broker(rpc::Port& port, NodeId broker);
   void write_no_op(rpc::Port& port);
   void run_periodic(rpc::Port& port, Timer timer);
   void arm(rpc::Port& port, Timer timer, Duration delay);

@@ -71,6 +71,12 @@ Instant Sessions::next_expiry() const {
   return by_contact_.empty() ? kNever : by_contact_.begin()->first + timeout_;
 }
 
+std::optional<Instant> Sessions::expiry(NodeId broker) const {
+  const auto found = sessions_.find(broker);
+  if (found == sessions_.end() || found->second.standing == Standing::kFenced) return std::nullopt;
+  return found->second.last_contact + timeout_;
+}
+
 void Sessions::set_shutdown_offset(NodeId broker, std::int64_t offset) {
   const auto found = sessions_.find(broker);
   if (found != sessions_.end()) found->second.shutdown_offset = offset;

@@ -41,6 +41,8 @@ class Sessions {
   [[nodiscard]] std::optional<NodeId> stale(Instant now) const;
   // When the next session ends; kNever when there is none.
   [[nodiscard]] Instant next_expiry() const;
+  // When this broker's session ends; empty when it is fenced or unknown.
+  [[nodiscard]] std::optional<Instant> expiry(NodeId broker) const;
 
   // The offset up to which every active broker must have read the metadata before the stopping
   // broker may go. The caller fixes it once (KAFKA-14292).

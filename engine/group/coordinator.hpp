@@ -46,6 +46,17 @@ class Coordinator {
   void metadata_applied(const std::shared_ptr<const metadata::Image>& image,
                         const metadata::Delta& delta);
 
+  // ---- sessions that end early: sessions.cpp ---------------------------------------------------
+  struct MemberName {
+    std::string group;
+    std::string member;
+  };
+  // The members with this client id, in all groups that are served here.
+  [[nodiscard]] std::vector<MemberName> members_of(const std::string& client_id) const;
+  // Does now what the member's session timer would do, and says how long before its time. Empty
+  // when the member is not there, or stays because it waits for its group.
+  [[nodiscard]] std::optional<Duration> end_session(StepContext& step, const MemberName& name);
+
   // ---- transactions ----------------------------------------------------------------------------
   // The group's partition of the offsets topic; empty unless it is served here now.
   [[nodiscard]] std::optional<PartitionIndex> home_of(const std::string& group_id);

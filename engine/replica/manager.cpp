@@ -1,5 +1,7 @@
 #include "engine/replica/manager.hpp"
 
+#include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
@@ -11,6 +13,27 @@
 namespace logarium::replica {
 
 using protocol::ApiKey;
+
+namespace {
+
+// For each segment: how long retention.ms would still keep it; 0 unless it is too old at `later`.
+std::vector<Duration> retention_left(const Partition& partition, WallTime now, WallTime later) {
+  const log::Config& config = *partition.topic().log;
+  const log::Segments& segments = partition.log().segments();
+  std::vector<Duration> left(segments.size());
+  if (!config.delete_by_retention || config.retention_ms < 0) return left;
+  for (std::size_t i = 0; i < segments.size(); ++i) {
+    const log::Segment& segment = segments[i];
+    const std::int64_t largest =
+        segment.max_timestamp_ms >= 0 ? segment.max_timestamp_ms : segment.created.unix_ms();
+    if (later.unix_ms() - largest <= config.retention_ms) continue;
+    left[i] =
+        milliseconds(std::max<std::int64_t>(largest + config.retention_ms - now.unix_ms(), 0));
+  }
+  return left;
+}
+
+}  // namespace
 
 Manager::State::State(Options options)
     : setup{.self = options.self,
@@ -224,6 +247,26 @@ void Manager::on_timer(rpc::Port& port, Cookie fired) {
       ENSURE(false && "a timer with the cookie of a request");
   }
   state_->settle(env);
+}
+
+std::vector<Duration> Manager::retain_early(rpc::Port& port, const std::string& topic,
+                                            Duration by) {
+  if (!state_->published) return {};
+  Env env = state_->env(port);
+  const WallTime now = port.step.wall();
+  const Duration by_max{std::numeric_limits<std::int64_t>::max() -
+                        std::max<std::int64_t>(now.ns, 0)};
+  const WallTime later = now + std::clamp(by, Duration{}, by_max);
+  std::vector<Duration> early;
+  for (const auto& [ref, slot] : state_->replicas.ordered()) {
+    const Partition& partition = state_->replicas.get(slot);
+    if (partition.topic().name != topic) continue;
+    std::vector<Duration> left = retention_left(partition, now, later);
+    left.resize(state_->retain(env, slot, later));
+    if (!left.empty()) early.push_back(*std::max_element(left.begin(), left.end()));
+  }
+  state_->settle(env);
+  return early;
 }
 
 void Manager::on_io(rpc::Port& port, const IoDone& done) {

@@ -118,6 +118,11 @@ class Manager {
   void on_timer(rpc::Port& port, Cookie cookie);
   void on_io(rpc::Port& port, const IoDone& done);
 
+  // One retention pass over the topic's replicas here, as if `by` more time had passed. For each
+  // replica that lost segments: how long before its time the youngest of them went.
+  [[nodiscard]] std::vector<Duration> retain_early(rpc::Port& port, const std::string& topic,
+                                                   Duration by);
+
   // Controlled shutdown, last part: stops fetching and serving, syncs every log, writes the
   // checkpoints and the clean-shutdown marker; ends in Closed (or DirectoryFailed).
   void close(rpc::Port& port);

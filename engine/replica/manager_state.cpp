@@ -123,13 +123,17 @@ void Manager::State::shrink_isrs(Env& env) {
 }
 
 void Manager::State::retain(Env& env) {
-  for (const auto& [ref, slot] : replicas.ordered()) {
-    Partition& partition = replicas.quiet(slot);
-    const Offset before = partition.log_start();
-    if (partition.log().delete_old_segments(env.port.step, env.port.step.wall()) == 0) continue;
-    Partition* touched = replicas.edit(slot);
-    if (touched->log_start() != before) touched->mark(kLogStartMoved);
-  }
+  for (const auto& [ref, slot] : replicas.ordered()) retain(env, slot, env.port.step.wall());
+}
+
+std::size_t Manager::State::retain(Env& env, Slot slot, WallTime now) {
+  Partition& partition = replicas.quiet(slot);
+  const Offset before = partition.log_start();
+  const std::size_t deleted = partition.log().delete_old_segments(env.port.step, now);
+  if (deleted == 0) return 0;
+  Partition* touched = replicas.edit(slot);
+  if (touched->log_start() != before) touched->mark(kLogStartMoved);
+  return deleted;
 }
 
 void Manager::State::expire_producers(Env& env) {

@@ -37,6 +37,8 @@ struct Manager::State {
   void arm_tasks(Env& env);
   void shrink_isrs(Env& env);
   void retain(Env& env);
+  // One replica's pass; returns how many segments it deleted.
+  std::size_t retain(Env& env, Slot slot, WallTime now);
   void expire_producers(Env& env);
 
   // manager_metadata.cpp

@@ -44,6 +44,8 @@ std::string_view entry_name(EntryKind kind) {
       return "Wake";
     case EntryKind::kIoDone:
       return "IoDone";
+    case EntryKind::kExpire:
+      return "Expire";
   }
   return "?";
 }

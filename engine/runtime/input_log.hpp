@@ -1,7 +1,7 @@
 #pragma once
 // The input log: everything that one incarnation of a server process was told, and hashes of what
 // it did about it, so that the incarnation can be run again (sim/run/replay.hpp). Server processes
-// only: they take no commands, and what they are started with can be written down.
+// only: their one command (server::Expire) and what they are started with can be written down.
 //
 // The file: 8 bytes of magic and format version, then entries, each
 //
@@ -70,6 +70,7 @@ enum class EntryKind : std::uint8_t {
   kReceived = 7,
   kWake = 8,
   kIoDone = 9,
+  kExpire = 10,
 };
 
 // One effect of a step: which kind, and a hash of all it says.
@@ -97,6 +98,7 @@ struct InputEntry {
   Bytes frame;                                 // kReceived: as it came, without its length bytes
   std::optional<std::int16_t> injected_error;  // kReceived: of Received; by simulated hosts only
   RecordedIo io;                               // kIoDone
+  CommandInput command;                        // kExpire: holds a server::Expire
   std::vector<RecordedAction> actions;
   std::uint32_t notes = 0;             // hash of the step's notes; 0: none
   std::uint64_t random = 0;            // position of the node's random stream after the step

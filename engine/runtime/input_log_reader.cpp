@@ -7,6 +7,7 @@
 #include "engine/base/hash.hpp"
 #include "engine/runtime/input_log_coding.hpp"
 #include "engine/runtime/single_byte_error.hpp"
+#include "engine/server/expire.hpp"
 
 namespace logarium::runtime {
 namespace {
@@ -25,6 +26,7 @@ bool has_connection(EntryKind kind) {
     case EntryKind::kShutdownRequested:
     case EntryKind::kWake:
     case EntryKind::kIoDone:
+    case EntryKind::kExpire:
       return false;
   }
   return false;
@@ -38,6 +40,20 @@ void get_actions(FieldReader& in, std::vector<RecordedAction>& actions) {
     action.hash = in.fixed32("effects");
     actions.push_back(action);
   }
+}
+
+CommandInput get_expire(FieldReader& in) {
+  const CommandId id(in.number("command"));
+  auto expire = std::make_shared<server::Expire>();
+  const std::uint8_t what = in.byte("deadline");
+  if (what > static_cast<std::uint8_t>(server::Expire::What::kRetention)) in.fail("is unknown");
+  expire->what = static_cast<server::Expire::What>(what);
+  const std::int64_t broker = in.signed_number("broker");
+  expire->broker = NodeId(static_cast<std::int32_t>(broker));
+  if (expire->broker.value() != broker) in.fail("is no node id");
+  expire->name = in.text("name");
+  expire->by = nanoseconds(in.signed_number("time ahead"));
+  return {id, std::move(expire)};
 }
 
 // What one input's fields say; the numbers that are differences are left to the caller.
@@ -54,7 +70,7 @@ RawInput get_input(FieldReader& in) {
   RawInput raw;
   const std::uint8_t kind = in.byte("kind");
   if (kind < static_cast<std::uint8_t>(EntryKind::kStarted) ||
-      kind > static_cast<std::uint8_t>(EntryKind::kIoDone)) {
+      kind > static_cast<std::uint8_t>(EntryKind::kExpire)) {
     in.fail("is unknown");
     return raw;
   }
@@ -90,6 +106,7 @@ RawInput get_input(FieldReader& in) {
     raw.entry.io.length = in.signed_number("io length");
     raw.entry.io.content = in.fixed64("io content");
   }
+  if (raw.entry.kind == EntryKind::kExpire) raw.entry.command = get_expire(in);
   get_actions(in, raw.entry.actions);
   if ((raw.flags & kHasNotes) != 0) raw.entry.notes = in.fixed32("notes");
   if ((raw.flags & kHasRandom) != 0) raw.entry.random = in.fixed64("random stream");

@@ -9,6 +9,7 @@
 #include "engine/base/state_visitor.hpp"
 #include "engine/runtime/event_hash.hpp"
 #include "engine/runtime/input_log_coding.hpp"
+#include "engine/server/expire.hpp"
 
 namespace logarium::runtime {
 namespace {
@@ -25,6 +26,7 @@ EntryKind kind_of(const Input& input) {
         if constexpr (std::is_same_v<T, Disconnected>) return EntryKind::kDisconnected;
         if constexpr (std::is_same_v<T, Received>) return EntryKind::kReceived;
         if constexpr (std::is_same_v<T, IoDone>) return EntryKind::kIoDone;
+        if constexpr (std::is_same_v<T, CommandInput>) return EntryKind::kExpire;
         return EntryKind::kWake;
       },
       input);
@@ -33,6 +35,16 @@ EntryKind kind_of(const Input& input) {
 std::uint8_t flags_of(const Input& input) {
   const auto* accepted = std::get_if<Accepted>(&input);
   return accepted != nullptr && !accepted->peer_host.empty() ? kHasPeerHost : std::uint8_t{0};
+}
+
+void put_expire(std::vector<std::byte>& out, const CommandInput& input) {
+  const auto* expire = dynamic_cast<const server::Expire*>(input.command.get());
+  ENSURE(expire != nullptr && "a server takes no other command than Expire");
+  put_varint(out, input.id.value());
+  out.push_back(static_cast<std::byte>(expire->what));
+  put_signed(out, expire->broker.value());
+  put_text(out, expire->name);
+  put_signed(out, expire->by.ns);
 }
 
 // Short recordings shall have digests, too.
@@ -121,7 +133,7 @@ void InputLogWriter::put_input(const Input& input) {
           put_signed(payload_, in.length);
           put_fixed64(payload_, io_content_hash(in));
         } else if constexpr (std::is_same_v<T, CommandInput>) {
-          ENSURE(false && "a server process takes no commands");
+          put_expire(payload_, in);
         } else if constexpr (std::is_same_v<T, Received>) {
           ENSURE(false && "a frame is recorded as bytes");
         } else if constexpr (!std::is_same_v<T, Started> && !std::is_same_v<T, Wake> &&

@@ -35,7 +35,7 @@ class InputLogWriter {
   [[nodiscard]] Result<> file_content(std::size_t file, std::int64_t position, ByteView piece);
 
   // One step after it was made and before its effects are performed: the input, what came of it.
-  // REQUIRES: not Received, not a CommandInput.
+  // REQUIRES: not Received; a CommandInput holds a server::Expire.
   [[nodiscard]] Result<> append(const Now& now, const Input& input, const Effects& effects,
                                 const Node& node);
   // A received frame: its bytes as they came, without the length.

@@ -100,6 +100,17 @@ void Groups::on_timer(const Surroundings& with, Cookie cookie) {
   topic_.carry(with, coordinator_);
 }
 
+std::vector<Duration> Groups::end_sessions(const Surroundings& with, const std::string& client_id) {
+  std::vector<Duration> ended;
+  for (const group::Coordinator::MemberName& member : coordinator_.members_of(client_id)) {
+    if (const auto early = coordinator_.end_session(with.port.step, member))
+      ended.push_back(*early);
+    // The next removal is decided on what this one has written.
+    topic_.carry(with, coordinator_);
+  }
+  return ended;
+}
+
 void Groups::metadata_applied(const Surroundings& with, const metadata::ImageRef& image,
                               const metadata::Delta& delta) {
   topic_.metadata_applied(*image);

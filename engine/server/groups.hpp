@@ -5,6 +5,8 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
+#include <vector>
 
 #include "engine/config/broker_config.hpp"
 #include "engine/group/coordinator.hpp"
@@ -24,6 +26,9 @@ class Groups {
   // The answer to what handle() asked of the verifier.
   void verified(const Surroundings& with, const Verifier::Verdict& verdict);
   void on_timer(const Surroundings& with, Cookie cookie);
+  // Ends the sessions of all members with this client id. For each: how long before its time.
+  [[nodiscard]] std::vector<Duration> end_sessions(const Surroundings& with,
+                                                   const std::string& client_id);
   // After the replica manager has it.
   void metadata_applied(const Surroundings& with, const metadata::ImageRef& image,
                         const metadata::Delta& delta);

@@ -59,7 +59,7 @@ void Process::start(StepContext& ctx) {
 
 void Process::take(StepContext& ctx, const Input& input) {
   rpc::Port port{ctx, inbound_, outbound_};
-  if (stopping_ == Stopping::kExited) return;
+  if (stopping_ == Stopping::kExited && !std::holds_alternative<CommandInput>(input)) return;
   std::visit(
       EachOf{
           [&](const Received& in) { received(port, in); },
@@ -71,7 +71,7 @@ void Process::take(StepContext& ctx, const Input& input) {
           [&](const Disconnected& in) { disconnected(port, in.connection); },
           [&](const ShutdownRequested&) { shutdown_requested(port); },
           [](const Started&) { ENSURE(false && "a process begins with start()"); },
-          [](const CommandInput&) { ENSURE(false && "a server has no application"); },
+          [&](const CommandInput& in) { take_command(port, in); },
       },
       input);
   settle(port);

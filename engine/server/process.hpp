@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "engine/controller/controller.hpp"
 #include "engine/metadata/image.hpp"
@@ -26,6 +27,8 @@
 #include "engine/server/verifier.hpp"
 
 namespace logarium::server {
+
+struct Expire;
 
 class Process {
  public:
@@ -88,6 +91,10 @@ class Process {
   [[nodiscard]] Roles roles_for(const rpc::Request& request) const;
   [[nodiscard]] Answerer answerer_for(const rpc::Request& request) const;
   [[nodiscard]] HandlerContext context_for(const rpc::Request& request) const;
+  // process_expire.cpp
+  void take_command(rpc::Port& port, const CommandInput& input);
+  // For each deadline that came: how long before its time.
+  [[nodiscard]] std::vector<Duration> expire(rpc::Port& port, const Expire& command);
   // events of the machines
   void on_identity(rpc::Port& port, const IdentityFile::Outcome& outcome);
   void on_quorum(rpc::Port& port, raft::Event& event);

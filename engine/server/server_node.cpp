@@ -1,6 +1,7 @@
 #include "engine/server/server_node.hpp"
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/server/expire.hpp"
 #include "engine/server/process.hpp"
 
 namespace logarium::server {
@@ -28,6 +29,10 @@ void ServerNode::step(const Now& now, const Input& input, Effects& out) {
     ENSURE(setup);
     process_ = std::make_unique<Process>(ctx, std::move(setup));
     process_->start(ctx);
+    return;
+  }
+  if (const auto* command = std::get_if<CommandInput>(&input); command != nullptr && !process_) {
+    ctx.act(Answer{command->id, std::make_shared<Expired>()});
     return;
   }
   ENSURE(process_);

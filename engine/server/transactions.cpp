@@ -53,6 +53,13 @@ void Transactions::on_reply(const Surroundings& with, const rpc::Reply& reply) {
   carry(with);
 }
 
+std::optional<Duration> Transactions::time_out(const Surroundings& with, const std::string& id,
+                                               ProducerIds& ids) {
+  const auto early = coordinator_.time_out(with.port.step, id, [&] { return ids.take(with.port); });
+  carry(with);
+  return early;
+}
+
 void Transactions::metadata_applied(const Surroundings& with, const metadata::ImageRef& image) {
   topic_.metadata_applied(*image);
   coordinator_.metadata_applied(with.port.step, image);

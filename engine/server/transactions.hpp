@@ -2,6 +2,9 @@
 // Transactions: the transaction coordinator of a broker, and who carries for it. Requests go in,
 // answers go out, its records go to the state topic and its markers to the leaders of partitions.
 
+#include <optional>
+#include <string>
+
 #include "engine/config/broker_config.hpp"
 #include "engine/server/producer_ids.hpp"
 #include "engine/server/state_topic.hpp"
@@ -19,6 +22,9 @@ class Transactions {
   void handle(const Surroundings& with, const rpc::Request& request, ProducerIds& ids);
   void on_timer(const Surroundings& with, Cookie cookie, ProducerIds& ids);
   void on_reply(const Surroundings& with, const rpc::Reply& reply);
+  // As txn::Coordinator::time_out.
+  [[nodiscard]] std::optional<Duration> time_out(const Surroundings& with, const std::string& id,
+                                                 ProducerIds& ids);
   // After the replica manager has it.
   void metadata_applied(const Surroundings& with, const metadata::ImageRef& image);
   // What the replica manager tells of internal partitions; other topics are passed over.

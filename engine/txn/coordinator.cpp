@@ -48,6 +48,11 @@ void Coordinator::on_timer(StepContext& step, Cookie cookie, const NewProducerId
       }
       step.arm(config_.abort_interval, cookie);
       break;
+    case Timer::kAbortTimedOut:
+      if (const auto at = shards_.find(home); at != shards_.end()) {
+        at->second.abort_timed_out(scene(step), {config_, new_id, step.wall().unix_ms()});
+      }
+      break;
     case Timer::kExpireIds:
       for (auto& [partition, shard] : shards_) shard.expire_ids(scene(step));
       step.arm(config_.expiry_interval, cookie);
@@ -63,6 +68,17 @@ void Coordinator::on_timer(StepContext& step, Cookie cookie, const NewProducerId
       break;
   }
   flush(step);
+}
+
+std::optional<Duration> Coordinator::time_out(StepContext& step, const std::string& id,
+                                              const NewProducerId& new_id) {
+  const Found found = look_up(id);
+  if (found.stored == nullptr) return std::nullopt;
+  if (!config_.rules.on(Rule::kAbortOverdueTransactions)) return std::nullopt;
+  const Deciding with{config_, new_id, step.wall().unix_ms()};
+  const std::optional<Duration> early = shards_.at(found.home).time_out(scene(step), id, with);
+  flush(step);
+  return early;
 }
 
 Coordinator::Found Coordinator::look_up(const std::string& id) const {

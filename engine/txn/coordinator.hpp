@@ -29,6 +29,10 @@ class Coordinator {
   // AddOffsetsToTxn, EndTxn, DescribeTransactions or ListTransactions.
   void handle(StepContext& step, const Call& call, const NewProducerId& new_id);
   void on_timer(StepContext& step, Cookie cookie, const NewProducerId& new_id);
+  // The id's ongoing transaction times out now; says how long before its time. Empty when there is
+  // none here, or its end is on its way already.
+  [[nodiscard]] std::optional<Duration> time_out(StepContext& step, const std::string& id,
+                                                 const NewProducerId& new_id);
   void metadata_applied(StepContext& step, const metadata::ImageRef& image);
 
   // ---- partitions of the state topic -----------------------------------------------------------

@@ -168,6 +168,10 @@ void Shard::install(const Scene& scene, const Write& write) {
   note_change(scene, transaction_ref(write.id), entry, write.cause);
   entry.stored = std::exchange(entry.pending, std::nullopt);
   const Transaction& stored = *entry.stored;
+  if (stored.state != State::kOngoing) entry.timed_out = false;
+  if (entry.timed_out) {
+    scene.step.arm(Duration{}, timer_cookie(Timer::kAbortTimedOut, partition_.partition));
+  }
   if (write.waiter) {
     // A new producer gets its epoch when the transaction of the old one is complete.
     const bool asks_again = stored.decided() && write.cause == Cause::kNewProducer;
@@ -231,14 +235,35 @@ void Shard::retry_completions(const Scene& scene) {
 }
 
 void Shard::abort_overdue(const Scene& scene, const Deciding& with) {
+  for (const std::string& id : open_) abort_if_overdue(scene, id, with);
+}
+
+void Shard::abort_if_overdue(const Scene& scene, const std::string& id, const Deciding& with) {
+  const Entry& entry = ids_.at(id);
+  if (entry.pending || entry.stored->decided()) return;
+  const bool in_time = entry.stored->started_ms >= with.now_ms - entry.stored->timeout_ms;
+  if (in_time && !entry.timed_out) return;
+  Transition transition = fence(with, *entry.stored);
+  if (auto* next = std::get_if<Transaction>(&transition)) {
+    store(scene, id, std::move(*next), Cause::kTimedOut);
+  }
+}
+
+std::optional<Duration> Shard::time_out(const Scene& scene, const std::string& id,
+                                        const Deciding& with) {
+  Entry& entry = ids_.at(id);
+  if (entry.stored->state != State::kOngoing) return std::nullopt;
+  if (entry.pending && entry.pending->state != State::kOngoing) return std::nullopt;
+  entry.timed_out = true;
+  const std::int64_t left_ms =
+      entry.stored->started_ms.value_or(0) + entry.stored->timeout_ms - with.now_ms;
+  abort_if_overdue(scene, id, with);
+  return milliseconds(std::max<std::int64_t>(left_ms, 0));
+}
+
+void Shard::abort_timed_out(const Scene& scene, const Deciding& with) {
   for (const std::string& id : open_) {
-    const Entry& entry = ids_.at(id);
-    if (entry.pending || entry.stored->decided()) continue;
-    if (entry.stored->started_ms >= with.now_ms - entry.stored->timeout_ms) continue;
-    Transition transition = fence(with, *entry.stored);
-    if (auto* next = std::get_if<Transaction>(&transition)) {
-      store(scene, id, std::move(*next), Cause::kTimedOut);
-    }
+    if (ids_.at(id).timed_out) abort_if_overdue(scene, id, with);
   }
 }
 
@@ -253,6 +278,7 @@ void Shard::expire_ids(const Scene& scene) {
 
 void Shard::Entry::describe(StateVisitor& v) const {
   visit(v, "stored", stored), visit(v, "pending", pending), visit(v, "unmarked", unmarked);
+  if (timed_out) visit(v, "timed out", timed_out);
 }
 
 void Shard::describe(StateVisitor& v) const {

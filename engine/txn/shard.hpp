@@ -54,6 +54,7 @@ class Shard {
     std::optional<Transaction> stored;   // by its last committed record
     std::optional<Transaction> pending;  // by the one record that is on its way
     Partitions unmarked;                 // of a decided transaction: these lack the marker
+    bool timed_out = false;              // by time_out(); only while the stored state is ongoing
     void describe(StateVisitor& v) const;
   };
 
@@ -92,6 +93,11 @@ class Shard {
   void on_write_timeout(const Scene& scene);
   void retry_completions(const Scene& scene);
   void abort_overdue(const Scene& scene, const Deciding& with);
+  // As Coordinator::time_out. While a record of the id is on its way the abort waits for that, and
+  // a timer then calls abort_timed_out(). REQUIRES: the id has a stored state.
+  [[nodiscard]] std::optional<Duration> time_out(const Scene& scene, const std::string& id,
+                                                 const Deciding& with);
+  void abort_timed_out(const Scene& scene, const Deciding& with);
   void expire_ids(const Scene& scene);
 
   void describe(StateVisitor& v) const;
@@ -108,6 +114,7 @@ class Shard {
   void install(const Scene& scene, const Write& write);
   void send_markers(const Scene& scene, const std::string& id, const Transaction& decided);
   void complete_if_marked(const Scene& scene, const std::string& id);
+  void abort_if_overdue(const Scene& scene, const std::string& id, const Deciding& with);
 
   PartitionRef partition_;
   LeaderEpoch epoch_;

@@ -14,6 +14,7 @@ enum class Timer : std::uint8_t {
   kRetryMarkers,
   kWriteTimeout,     // of a partition's oldest request
   kRetryCompletion,  // a partition has refused the last record of a transaction
+  kAbortTimedOut,    // of a partition: what timed out while a record was on its way
 };
 
 [[nodiscard]] constexpr Cookie timer_cookie(Timer timer, PartitionIndex partition = {}) {

@@ -223,6 +223,9 @@ IncarnationRun::Difference IncarnationRun::give(const InputEntry& entry) {
       break;
     case EntryKind::kIoDone:
       return give_answer(entry);
+    case EntryKind::kExpire:
+      runner_.step(entry.now, entry.command);
+      break;
   }
   return std::nullopt;
 }
