@@ -41,6 +41,12 @@ void Bench::deactivate() {
   step([&](rpc::Port& port) { controller.deactivate(port); });
 }
 
+std::optional<Duration> Bench::end_session(std::int32_t broker) {
+  std::optional<Duration> early;
+  step([&](rpc::Port& port) { early = controller.end_session(port, NodeId(broker)); });
+  return early;
+}
+
 void Bench::fail_over() {
   deactivate();
   pending.clear();

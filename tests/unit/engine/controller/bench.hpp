@@ -36,6 +36,7 @@ class Bench {
   rpc::RequestId send(const MessageRef& body, std::int16_t version);
   void commit_all();
   void advance(Duration by);
+  std::optional<Duration> end_session(std::int32_t broker);
   // Null while there is no answer.
   [[nodiscard]] MessageRef answer_to(rpc::RequestId id);
   template <class T>

@@ -175,6 +175,25 @@ TEST_CASE("another incarnation waits for the session of the first to end") {
   bench.check_replay();
 }
 
+TEST_CASE("a session that ends on command makes room for another incarnation at once") {
+  Bench bench;
+  CHECK_FALSE(bench.end_session(1));
+  bench.activate();
+  bench.join(1);
+  bench.join(2);
+  bench.advance(seconds(2));
+  CHECK_FALSE(bench.end_session(7));
+  CHECK(bench.end_session(1) == seconds(7));
+  CHECK_FALSE(bench.end_session(1));
+  CHECK(bench.enrol(1, 2).error_code == ErrorCode::kNone);
+  // The other session keeps its time.
+  bench.advance(seconds(6));
+  CHECK(bench.committed->active(NodeId(2)));
+  bench.advance(seconds(2));
+  CHECK_FALSE(bench.committed->active(NodeId(2)));
+  bench.check_replay();
+}
+
 TEST_CASE("rule check-incarnation off: another incarnation takes over a live session") {
   Options options;
   options.rules.switch_off(Rule::kCheckIncarnation);

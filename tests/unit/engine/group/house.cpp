@@ -228,6 +228,12 @@ void House::pass(Duration time) {
   now_.monotonic = until;
 }
 
+std::optional<Duration> House::end_session(const std::string& member) {
+  std::optional<Duration> early;
+  step([&](StepContext& s) { early = coordinator_.end_session(s, {"readers", member}); });
+  return early;
+}
+
 void House::commit_all() {
   held_ = false;
   committed_ = end_;

@@ -74,6 +74,7 @@ class House {
   // ---- time and the log -------------------------------------------------------------------------
   // Fires what is due, in order.
   void pass(Duration time);
+  std::optional<Duration> end_session(const std::string& member);
   // Writes are committed at once unless held back.
   void hold_commits() { held_ = true; }
   void commit_all();

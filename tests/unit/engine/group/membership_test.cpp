@@ -47,6 +47,20 @@ TEST_CASE("a new dynamic member is given an id first and joins with it") {
   CHECK(house.answer<JoinGroupResponse>(old) == nullptr);
 }
 
+TEST_CASE("a session ends on command, except while its member waits for the group") {
+  House house;
+  const Pair pair = settle_two(house);
+  CHECK(house.coordinator().members_of("app").size() == 2);
+  CHECK(house.coordinator().members_of("ap").empty());
+  house.pass(seconds(1));
+  const CallId waiting = house.join({.member = pair.leader});
+  CHECK_FALSE(house.end_session(pair.leader));
+  CHECK(house.end_session(pair.other) == seconds(9));
+  CHECK(house.beat(pair.other, pair.generation) == ErrorCode::kUnknownMemberId);
+  REQUIRE(house.answer<JoinGroupResponse>(waiting) != nullptr);
+  CHECK(house.answer<JoinGroupResponse>(waiting)->members.size() == 1);
+}
+
 TEST_CASE("an id that is never used is forgotten with its session") {
   House house;
   house.join({.session_ms = 10'000});

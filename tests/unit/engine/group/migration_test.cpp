@@ -117,6 +117,18 @@ void check_shared(const Classic& a, const Classic& b, const Newer& c) {
 
 }  // namespace
 
+TEST_CASE("sessions end on command while their group becomes a classic one again") {
+  House house;
+  auto [a, b] = two_members(house);
+  Newer c{house};
+  REQUIRE(c.beat() == ErrorCode::kNone);
+  CHECK(house.end_session("newer") == seconds(45));
+  CHECK(house.end_session(a.id) == seconds(10));
+  REQUIRE(house.group() != nullptr);
+  CHECK(house.group()->members().size() == 1);
+  CHECK(house.group()->members().find(b.id));
+}
+
 TEST_CASE("a classic group takes in a member of the newer protocol, and lets it go again") {
   House house;
   auto [a, b] = two_members(house);

@@ -7,6 +7,7 @@
 #include "engine/runtime/input_log_coding.hpp"
 #include "engine/runtime/input_log_reader.hpp"
 #include "engine/runtime/input_log_writer.hpp"
+#include "engine/server/expire.hpp"
 #include "tests/unit/engine/runtime/memory_log.hpp"
 #include "tests/unit/engine/runtime/scripted_node.hpp"
 
@@ -142,6 +143,32 @@ TEST_CASE("inputs come back with clocks, contents and what came of them") {
   CHECK(sixth.kind == EntryKind::kWake);
   CHECK(sixth.failure == "x > 0");
   CHECK(std::holds_alternative<LogEnd>(reader.next()));
+}
+
+TEST_CASE("a command to expire comes back with all that it says") {
+  Written written;
+  REQUIRE(written.log.start(some_start()).ok());
+  auto expire = std::make_shared<server::Expire>();
+  expire->what = server::Expire::What::kRetention;
+  expire->broker = NodeId(3);
+  expire->name = "orders";
+  expire->by = seconds(604'800);
+  written.append(kFirst, CommandInput{CommandId(300), expire});
+  expire->what = static_cast<server::Expire::What>(4);  // of a later version
+  written.append(kLater, CommandInput{CommandId(301), expire});
+
+  MemorySource source(written.sink.bytes);
+  InputLogReader reader(source);
+  REQUIRE(std::holds_alternative<InputLogStart>(reader.start()));
+  const InputEntry entry = entry_of(reader);
+  REQUIRE(entry.kind == EntryKind::kExpire);
+  CHECK(entry.command.id == CommandId(300));
+  const auto& back = dynamic_cast<const server::Expire&>(*entry.command.command);
+  CHECK(back.what == server::Expire::What::kRetention);
+  CHECK(back.broker == NodeId(3));
+  CHECK(back.name == "orders");
+  CHECK(back.by == seconds(604'800));
+  CHECK(std::get<LogDamage>(reader.next()).as_written);
 }
 
 TEST_CASE("a frame that was to be answered with an error comes back with that error") {

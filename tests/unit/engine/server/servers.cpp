@@ -69,6 +69,8 @@ void Servers::perform(int node, const Effects& effects) {
       perform(node, *op);
     } else if (const auto* gone = std::get_if<Disconnect>(&action)) {
       hang_up({node, gone->connection});
+    } else if (const auto* answer = std::get_if<Answer>(&action)) {
+      members_.at(node)->answer = answer->result;
     } else if (std::holds_alternative<Exit>(action)) {
       members_.at(node)->up = false;
     }
@@ -258,6 +260,13 @@ void Servers::ready() {
     }
     return true;
   }));
+}
+
+server::Expired Servers::expire(int node, const server::Expire& command) {
+  give(node, CommandInput{CommandId(1), std::make_shared<server::Expire>(command)});
+  const CommandResultRef answer = std::exchange(members_.at(node)->answer, nullptr);
+  REQUIRE(answer != nullptr);
+  return dynamic_cast<const server::Expired&>(*answer);
 }
 
 void Servers::stop(int node) {

@@ -18,6 +18,7 @@
 #include "engine/base/effect.hpp"
 #include "engine/protocol/framing.hpp"
 #include "engine/protocol/message_base.hpp"
+#include "engine/server/expire.hpp"
 #include "engine/server/server_node.hpp"
 #include "engine/server/setup.hpp"
 #include "tests/support/disk/fake_disk.hpp"
@@ -88,6 +89,9 @@ class Servers {
   // Whether it became true within the limit.
   bool run_until(const std::function<bool()>& holds, Duration limit = seconds(40));
   void stop(int node);
+  void request_shutdown(int node) { give(node, ShutdownRequested{}); }
+  // The node's answer, which must come in the same step.
+  server::Expired expire(int node, const server::Expire& command);
 
   [[nodiscard]] Instant now() const { return now_; }
   // Wall-clock time in ms since 1970.
@@ -114,6 +118,7 @@ class Servers {
     NodeSetupRef setup;
     FakeDisk disk;
     std::vector<Note> notes;
+    CommandResultRef answer;  // to the last command
     std::uint64_t next_accepted = 1;
     bool up = true;
     // What it asked and not yet got an answer to, to know how to decode it.

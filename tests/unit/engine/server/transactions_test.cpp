@@ -112,6 +112,21 @@ TEST_CASE("partitions and offsets join a transaction with their first write") {
   CHECK(lab.commit_offset(group, 5) == ErrorCode::kInvalidProducerEpoch);
 }
 
+TEST_CASE("a transaction that times out on command is aborted, and its producer is fenced") {
+  TellerLab lab;
+  server::Expire expire;
+  expire.what = server::Expire::What::kTransaction;
+  expire.name = "teller";
+  CHECK(lab.servers.expire(lab.coordinator, expire).deadlines == 0);
+  REQUIRE(lab.write(12) == ErrorCode::kNone);
+  CHECK(lab.servers.expire(lab.leader, expire).deadlines == 0);
+  CHECK(lab.servers.expire(lab.coordinator, expire).deadlines == 1);
+  lab.servers.run_for(milliseconds(200));
+  CHECK(lab.servers.node(lab.coordinator).transactions()->find("teller")->state ==
+        txn::State::kCompleteAbort);
+  CHECK(lab.write(12) == ErrorCode::kInvalidProducerEpoch);
+}
+
 TEST_CASE("older producers write only where they have told the coordinator") {
   TellerLab lab;
   CHECK(lab.write(11) == ErrorCode::kTransactionAbortable);

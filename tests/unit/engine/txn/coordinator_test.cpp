@@ -164,6 +164,38 @@ TEST_CASE("an overdue transaction is aborted in the next epoch, however often th
   CHECK(after_refusals(without(Rule::kAbortOverdueTransactions)).state == State::kOngoing);
 }
 
+TEST_CASE("a transaction times out on command, after the record that is on its way") {
+  Desk desk;
+  const Producer producer = desk.init()->producer;
+  desk.add(producer, {0});
+  desk.pass(seconds(1));
+  desk.holds_commits = true;
+  desk.add(producer, {1});
+  CHECK(desk.time_out() == seconds(59));
+  desk.commit_log();
+  desk.pass({});
+  CHECK(desk.stored().state == State::kPrepareAbort);
+  CHECK(desk.stored().producer == bumped(producer));
+  CHECK(desk.in_flight.size() == 2);
+  desk.answer_markers();
+  // The next transaction has its whole time.
+  desk.begin();
+  desk.pass(seconds(50));
+  CHECK(desk.stored().state == State::kOngoing);
+}
+
+TEST_CASE("a commit that is on its way does not time out on command") {
+  Desk desk;
+  CHECK_FALSE(desk.time_out());
+  const Producer producer = desk.begin();
+  desk.holds_commits = true;
+  desk.commit(producer);
+  CHECK_FALSE(desk.time_out());
+  desk.commit_log();
+  CHECK_FALSE(desk.time_out());
+  CHECK(desk.stored().state == State::kPrepareCommit);
+}
+
 TEST_CASE("without their rules markers go out too early, or never") {
   Desk hasty(without(Rule::kStoreDecisionFirst));
   const Producer producer = hasty.begin();

@@ -148,6 +148,12 @@ void Desk::pass(Duration time) {
   go_to(until);
 }
 
+std::optional<Duration> Desk::time_out() {
+  std::optional<Duration> early;
+  step([&](StepContext& s) { early = coordinator_.time_out(s, id, new_id()); });
+  return early;
+}
+
 void Desk::commit_log() {
   holds_commits = false;
   committed_ = end_;

@@ -41,6 +41,7 @@ class Desk {
   Producer begin();
 
   void pass(Duration time);
+  std::optional<Duration> time_out();
   void commit_log();
   // Answers the marker requests that are in flight.
   void answer_markers(ErrorCode error = ErrorCode::kNone);
