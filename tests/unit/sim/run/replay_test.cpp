@@ -9,6 +9,7 @@
 #include <string>
 
 #include "engine/runtime/input_log_reader.hpp"
+#include "engine/server/expire.hpp"
 #include "sim/run/input_recorder.hpp"
 #include "sim/run/replay.hpp"
 #include "sim/run/run.hpp"
@@ -131,6 +132,39 @@ TEST_CASE("nodes that were killed and started again replay with equal effects an
     }
     CHECK(digests > 50);
   }
+}
+
+TEST_CASE("deadlines that came on command are recorded and replay as equal") {
+  const scenario::ReadResult read = scenario::read(kAlone, "recorded.json");
+  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(read.model, 1)));
+  InputRecorder recorder(run.world(), {.state_digest_every = 1});
+  run.add_observer(recorder);
+  const world::NodeIndex node(0);
+  const auto& partitions = run.suite().state().partitions();
+  const auto any = [&](const auto& holds) {
+    return std::any_of(partitions.begin(), partitions.end(), [&](const auto& partition) {
+      return partition.ref != kMetadataPartition && holds(partition);
+    });
+  };
+  while (!any([](const auto& partition) { return partition.ghost_end > Offset(5); })) {
+    REQUIRE(run.step());
+  }
+  auto retention = std::make_shared<server::Expire>();
+  retention->what = server::Expire::What::kRetention;
+  retention->name = "orders";
+  retention->by = seconds(3600) * 200;
+  REQUIRE(run.world().command(node, CommandId(1), retention));
+  run.to_end();
+  CHECK_FALSE(run.broken());
+  CHECK(run.suite().findings().violations().empty());
+  CHECK(any([](const auto& partition) { return partition.ghost_start > Offset(5); }));
+
+  const InputRecorder::Logs logs = recorder.logs();
+  const std::vector<runtime::EntryKind> kinds = kinds_of(logs.begin()->second);
+  CHECK(std::count(kinds.begin(), kinds.end(), runtime::EntryKind::kExpire) == 1);
+  const ReplayReport report = replayed(logs);
+  INFO(to_text(report));
+  CHECK(report.equal());
 }
 
 TEST_CASE("a replay with a rule switched off diverges") {
