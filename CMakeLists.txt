@@ -177,7 +177,9 @@ logarium_folder(sim/run LINKS sim_scenario sim_checkers sim_trace PRIVATE nlohma
 logarium_folder(sim/api LINKS sim_run)
 logarium_folder(sim/explore LINKS sim_run PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/attach LINKS sim_trace engine_live)
-logarium_folder(sim/cli LINKS sim_explore sim_run sim_attach engine_live PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)
+logarium_folder(sim/lab LINKS sim_run engine_live PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/cli LINKS sim_explore sim_run sim_attach sim_lab engine_live
+  PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)
 
 # What our clients tell brokers of themselves (KIP-511).
 set_source_files_properties(engine/rpc/versions.cpp PROPERTIES
@@ -185,7 +187,7 @@ set_source_files_properties(engine/rpc/versions.cpp PROPERTIES
 
 # Asio is compiled once, in engine/live/asio.cpp. g++ 12 sees null pointers in its headers.
 target_compile_definitions(engine_live PRIVATE BOOST_ASIO_SEPARATE_COMPILATION)
-set_source_files_properties(engine/live/asio.cpp engine/live/loop.cpp PROPERTIES
+set_source_files_properties(engine/live/asio.cpp engine/live/loop.cpp engine/live/http_server.cpp PROPERTIES
   COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
 
 if(IMGUI_FOUND AND STB_FOUND)

@@ -1,10 +1,8 @@
 #include "engine/live/cluster.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 
 #include "engine/base/hash.hpp"
@@ -20,15 +18,6 @@ namespace {
 constexpr std::chrono::seconds kTidyPeriod{1};
 
 Uuid draw_uuid() { return {draw_seed(), draw_seed()}; }
-
-std::string machine_name() {
-  std::array<char, 256> name{};
-  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
-}
-
-bool is_any_address(const std::string& host) {
-  return host.empty() || host == "0.0.0.0" || host == "::";
-}
 
 // Processes that are given the same voters find the same id without talking to each other.
 std::string id_of_voters(const std::map<NodeId, Endpoint>& voters) {
@@ -100,9 +89,7 @@ Result<> Cluster::listen(Member& member, const ListenerPlan& plan) {
   const Endpoint bound = listener.value()->endpoint();
   member.listeners.push_back(std::move(listener).value());
   Endpoint advertised = plan.advertised;
-  if (advertised.host.empty()) {
-    advertised.host = is_any_address(plan.bind.host) ? machine_name() : plan.bind.host;
-  }
+  if (advertised.host.empty()) advertised.host = advertised_host(plan.bind.host);
   if (advertised.port == 0) advertised.port = bound.port;
   member.advertised.push_back({plan.name, advertised, plan.serves});
   return Ok{};

@@ -154,6 +154,17 @@ void Connection::send(Bytes piece) {
   unsent_.push_back(std::move(piece));
 }
 
+void Connection::send(protocol::Gathered gathered) {
+  const Bytes encoded(std::move(gathered.bytes));
+  std::size_t from = 0;
+  for (protocol::Gathered::Piece& piece : gathered.pieces) {
+    send(encoded.slice(from, piece.at - from));
+    send(std::move(piece.payload));
+    from = piece.at;
+  }
+  send(encoded.slice(from, encoded.size() - from));
+}
+
 bool Connection::flush() {
   while (!unsent_.empty() && !broken_) {
     std::array<iovec, kPiecesPerWrite> parts;

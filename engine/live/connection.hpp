@@ -15,6 +15,7 @@
 #include "engine/base/input.hpp"
 #include "engine/live/loop.hpp"
 #include "engine/live/sockets.hpp"
+#include "engine/protocol/gathered.hpp"
 
 namespace logarium::live {
 
@@ -52,6 +53,8 @@ class Connection final : public Descriptor::Owner {
 
   // Queues bytes; they leave with flush(), or when the socket takes more.
   void send(Bytes piece);
+  // The same for an encoded message; its record payloads are not copied.
+  void send(protocol::Gathered gathered);
   // Writes what the socket takes. False when the connection broke; the owner was told.
   bool flush();
   [[nodiscard]] std::size_t unsent_bytes() const { return unsent_bytes_; }

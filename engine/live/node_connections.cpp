@@ -227,14 +227,7 @@ void NodeHost::send(Send& effect) {
     protocol::gather_response(effect.frame, gathered);
     idle_.touch(effect.connection, std::chrono::steady_clock::now());
   }
-  const Bytes encoded(std::move(gathered.bytes));
-  std::size_t from = 0;
-  for (protocol::Gathered::Piece& piece : gathered.pieces) {
-    open.connection->send(encoded.slice(from, piece.at - from));
-    open.connection->send(std::move(piece.payload));
-    from = piece.at;
-  }
-  open.connection->send(encoded.slice(from, encoded.size() - from));
+  open.connection->send(std::move(gathered));
   if (!std::exchange(open.dirty, true)) dirty_.push_back(effect.connection);
 }
 

@@ -1,14 +1,17 @@
 #include "engine/live/sockets.hpp"
 
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <strings.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
+#include <cstring>
 #include <memory>
 #include <system_error>
 
@@ -55,6 +58,28 @@ Endpoint named(const sockaddr_storage& address, socklen_t length) {
   return {host.data(), static_cast<std::uint16_t>(std::stoi(port.data()))};
 }
 
+Error cannot_listen(const Endpoint& endpoint, const std::string& why) {
+  return Error{"cannot listen on " + to_string(endpoint) + ": " + why};
+}
+
+Error cannot_listen(const Endpoint& endpoint, int error) {
+  const bool in_use = error == EADDRINUSE;
+  return cannot_listen(endpoint, words(error) + (in_use ? " (another process has this port)" : ""));
+}
+
+Result<OwnedFd> bind_to(const Endpoint& endpoint) {
+  const auto found = addresses_of(endpoint, AI_PASSIVE);
+  if (!found) return cannot_listen(endpoint, found.error().message);
+  const addrinfo& address = *found.value();
+  OwnedFd fd = open_socket(address);
+  if (fd.get() < 0) return cannot_listen(endpoint, errno);
+  set_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1);
+  if (::bind(fd.get(), address.ai_addr, address.ai_addrlen) != 0) {
+    return cannot_listen(endpoint, errno);
+  }
+  return fd;
+}
+
 }  // namespace
 
 void OwnedFd::reset() {
@@ -63,20 +88,45 @@ void OwnedFd::reset() {
 }
 
 Result<OwnedFd> listen_on(const Endpoint& endpoint) {
-  const std::string where = "cannot listen on " + to_string(endpoint) + ": ";
-  const auto found = addresses_of(endpoint, AI_PASSIVE);
-  if (!found) return Error{where + found.error().message};
-  const addrinfo& address = *found.value();
-  OwnedFd fd = open_socket(address);
-  if (fd.get() < 0) return Error{where + words(errno)};
-  set_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1);
-  if (::bind(fd.get(), address.ai_addr, address.ai_addrlen) != 0 ||
-      ::listen(fd.get(), kBacklog) != 0) {
-    const int error = errno;
-    const bool in_use = error == EADDRINUSE;
-    return Error{where + words(error) + (in_use ? " (another process has this port)" : "")};
-  }
+  Result<OwnedFd> fd = bind_to(endpoint);
+  if (fd && ::listen(fd.value().get(), kBacklog) != 0) return cannot_listen(endpoint, errno);
   return fd;
+}
+
+Result<OwnedFd> bind_for_good(const Endpoint& endpoint) {
+  Result<OwnedFd> first = bind_to(endpoint);
+  if (!first || endpoint.port != 0) return first;
+  return bind_to({endpoint.host, local_endpoint(first.value().get()).port});
+}
+
+// Connections of the time before may linger at the port, which only SO_REUSEADDR allows.
+Result<> start_listening(int fd) {
+  set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+  if (::listen(fd, kBacklog) == 0) return Ok{};
+  const int error = errno;
+  return cannot_listen(local_endpoint(fd), error);
+}
+
+void stop_listening(int fd) {
+  set_option(fd, SOL_SOCKET, SO_REUSEADDR, 0);
+  ::shutdown(fd, SHUT_RDWR);
+}
+
+bool is_loopback(const std::string& host) {
+  constexpr std::uint32_t kLoopbackNet = 127;
+  in_addr v4{};
+  in6_addr v6{};
+  if (::inet_pton(AF_INET, host.c_str(), &v4) == 1) return ntohl(v4.s_addr) >> 24 == kLoopbackNet;
+  if (::inet_pton(AF_INET6, host.c_str(), &v6) == 1) {
+    return std::memcmp(&v6, &in6addr_loopback, sizeof v6) == 0;
+  }
+  return ::strcasecmp(host.c_str(), "localhost") == 0;
+}
+
+std::string advertised_host(const std::string& bound) {
+  if (!bound.empty() && bound != "0.0.0.0" && bound != "::") return bound;
+  std::array<char, 256> name{};
+  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
 }
 
 Endpoint local_endpoint(int fd) {

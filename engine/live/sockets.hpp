@@ -36,6 +36,17 @@ class OwnedFd {
 // Binds to the address (a name is looked up; an empty host means all addresses) and listens. Port
 // 0 takes any free port. Error: says which address, and why.
 [[nodiscard]] Result<OwnedFd> listen_on(const Endpoint& endpoint);
+// Binds as listen_on() does, without listening. The port is asked for by its number, so the socket
+// keeps it when it stops listening; one that the system chose would be given up then.
+[[nodiscard]] Result<OwnedFd> bind_for_good(const Endpoint& endpoint);
+// Of such a socket. While it does not listen, connections are refused and nobody else gets the
+// port.
+[[nodiscard]] Result<> start_listening(int fd);
+void stop_listening(int fd);
+// Whether only this machine reaches the host: "localhost", 127.0.0.0/8 or ::1.
+[[nodiscard]] bool is_loopback(const std::string& host);
+// The name of this machine for an address that stands for all; else the address itself.
+[[nodiscard]] std::string advertised_host(const std::string& bound);
 // Where the socket is bound, or what it is connected to; "?" as host when that cannot be told.
 [[nodiscard]] Endpoint local_endpoint(int fd);
 [[nodiscard]] Endpoint remote_endpoint(int fd);

@@ -1,6 +1,9 @@
 #include "engine/live/system.hpp"
 
+#include <sys/resource.h>
+
 #include <sys/random.h>
+#include <csignal>
 
 #include <system_error>
 
@@ -13,6 +16,18 @@ std::uint64_t draw_seed() {
   // So few bytes come at once and whole (getrandom(2)).
   ENSURE(::getrandom(&seed, sizeof seed, 0) == sizeof seed);
   return seed;
+}
+
+void prepare_to_serve() {
+  // A reader of stdout that went away is found by the write, a peer by its connection.
+  std::signal(SIGPIPE, SIG_IGN);
+  // A file that may not grow further is an error of the write.
+  std::signal(SIGXFSZ, SIG_IGN);
+  // Every connection and every segment is a descriptor.
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 std::string words(int error) { return std::error_code(error, std::generic_category()).message(); }

@@ -9,6 +9,10 @@ namespace logarium::live {
 // 64 random bits of the system's source; a new node's seed.
 [[nodiscard]] std::uint64_t draw_seed();
 
+// For a process that serves: as many descriptors as it may have, and errors of writes in place of
+// the signals SIGPIPE and SIGXFSZ.
+void prepare_to_serve();
+
 // What a value of errno means, in the system's words.
 [[nodiscard]] std::string words(int error);
 

@@ -1,5 +1,6 @@
 #include "sim/checkers/catalogue.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include "sim/checkers/properties.hpp"
@@ -111,6 +112,18 @@ std::vector<std::unique_ptr<Checker>> all_checkers() {
     if (entry.make != nullptr) checkers.push_back(entry.make());
   }
   checkers.push_back(make_direct_view());  // further forms of R2, R9, R11, R22, Q4, Q5
+  return checkers;
+}
+
+bool is_of_servers(const Property& property) {
+  constexpr std::array kOfClients = {kReadConsistency.id, kProducerOrder.id, kIdempotence.id};
+  return std::string_view("RQCF").find(property.id.front()) != std::string_view::npos &&
+         std::find(kOfClients.begin(), kOfClients.end(), property.id) == kOfClients.end();
+}
+
+std::vector<std::unique_ptr<Checker>> checkers_of_servers() {
+  std::vector<std::unique_ptr<Checker>> checkers = all_checkers();
+  std::erase_if(checkers, [](const auto& one) { return !is_of_servers(one->property()); });
   return checkers;
 }
 

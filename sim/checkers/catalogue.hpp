@@ -9,5 +9,8 @@
 namespace logarium::checkers {
 
 [[nodiscard]] std::vector<std::unique_ptr<Checker>> all_checkers();
+// Whether a property holds whatever clients do, and is judged by what servers tell and store.
+[[nodiscard]] bool is_of_servers(const Property& property);
+[[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers_of_servers();
 
 }  // namespace logarium::checkers

@@ -51,7 +51,7 @@ void Suite::index_interests() {
 }
 
 void Suite::start(const world::World& world) {
-  for (std::uint32_t i = 0; i < world.size(); ++i) {
+  for (auto i = static_cast<std::uint32_t>(state_.nodes().size()); i < world.size(); ++i) {
     const world::NodeIndex node(i);
     state_.add_node(node, world.node_id(node), world.kind(node));
   }

@@ -18,7 +18,7 @@ class Suite {
  public:
   // With every property's checker.
   Suite();
-  // With these only (tests).
+  // With these only.
   explicit Suite(std::vector<std::unique_ptr<Checker>> checkers);
   Suite(const Suite& other);
   Suite& operator=(const Suite& other);
@@ -26,8 +26,12 @@ class Suite {
   Suite& operator=(Suite&&) noexcept = default;
   ~Suite() = default;
 
-  // Learns the world's nodes. REQUIRES: called once, before the first event.
+  // Learns the world's nodes. REQUIRES: called before the first event of each.
   void start(const world::World& world);
+  // A node that stands for a real client belongs to the group.
+  void hear_of_member(world::NodeIndex node, const std::string& group) {
+    state_.introduce_member(node, group, "", false);
+  }
   void on_event(const world::World& world, const world::EventView& event);
   // Full forms: at quiescence, at the end, in tests after every event.
   void check_fully(const world::World& world, const Moment& moment);

@@ -128,7 +128,8 @@ Result<GroupsAt> groups_at(const trace::RunFileReader& run, std::uint64_t event)
     return topic.second == group::kOffsetsTopic;
   });
   if (!any) return out;
-  const scenario::ReadResult scenario = scenario::read(run.info().scenario, "");
+  const scenario::ReadResult scenario =
+      scenario::read(run.info().scenario, "", scenario::Naming::kOpen);
   for (const scenario::Client& client : scenario.model.clients) {
     if (!client.group.empty()) out.names[group_ref(client.group)] = client.group;
   }

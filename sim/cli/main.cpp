@@ -1,9 +1,11 @@
 // The program `logarium`: reads the command line, carries out one verb.
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdint>
 #include <exception>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/config/definition.hpp"
@@ -454,7 +456,18 @@ std::string unknown_command(const CLI::App& app, int argc, char** argv) {
          (near.empty() ? "--help lists them" : "did you mean \"" + near + "\"?");
 }
 
+// Takes "-- COMMAND..." off the end of the arguments of `lab`; none of it is an option of ours.
+std::vector<std::string> take_lab_command(int& argc, char** argv) {
+  if (argc < 2 || std::string_view(argv[1]) != "lab") return {};
+  char** const end = argv + argc;
+  char** const dashes = std::find(argv, end, std::string_view("--"));
+  if (dashes == end) return {};
+  argc = static_cast<int>(dashes - argv);
+  return {dashes + 1, end};
+}
+
 int parse_and_run(int argc, char** argv) {
+  const std::vector<std::string> command = take_lab_command(argc, argv);
   CLI::App app(
       "Logarium: a deterministic simulation and test harness for Kafka-compatible clusters",
       "logarium");
@@ -467,6 +480,7 @@ int parse_and_run(int argc, char** argv) {
   add_compare(app, verbs);
   add_diff(app, verbs.chosen);
   add_serve(app, verbs);
+  add_lab(app, verbs.chosen, command);
   add_topics(app, verbs);
   add_groups(app, verbs);
   add_transactions(app, verbs.chosen);

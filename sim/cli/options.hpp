@@ -48,6 +48,8 @@ void add_ci(CLI::App& app, CiOutput& ci);
 
 void add_sweep(CLI::App& app, ChosenVerb& chosen);
 void add_diff(CLI::App& app, ChosenVerb& chosen);
+// `command`: what stands after "--".
+void add_lab(CLI::App& app, ChosenVerb& chosen, std::vector<std::string> command);
 void add_shrink(CLI::App& app, ChosenVerb& chosen);
 void add_transactions(CLI::App& app, ChosenVerb& chosen);
 

@@ -29,12 +29,6 @@ Duration since(Clock::time_point start) {
       std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - start).count()};
 }
 
-ExitCode exit_code_of(const run::Outcome& outcome) {
-  if (outcome.as_expected) return ExitCode::kAsExpected;
-  if (outcome.verdict == run::Verdict::kInconclusive) return ExitCode::kInconclusive;
-  return ExitCode::kNotAsExpected;
-}
-
 run::Outcome run_once(const scenario::PlanRef& plan, const run::RunOptions& options) {
   run::Run run(plan, options);
   run.to_end();
@@ -77,6 +71,12 @@ bool repeats(const run::Outcome& outcome, const scenario::PlanRef& plan,
 }
 
 }  // namespace
+
+ExitCode exit_code_of(const run::Outcome& outcome) {
+  if (outcome.as_expected) return ExitCode::kAsExpected;
+  if (outcome.verdict == run::Verdict::kInconclusive) return ExitCode::kInconclusive;
+  return ExitCode::kNotAsExpected;
+}
 
 namespace {
 

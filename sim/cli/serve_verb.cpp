@@ -1,5 +1,4 @@
 #include <fmt/format.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -12,6 +11,7 @@
 #include "engine/base/json_string.hpp"
 #include "engine/live/cluster.hpp"
 #include "engine/live/server_properties.hpp"
+#include "engine/live/system.hpp"
 #include "sim/cli/output.hpp"
 #include "sim/cli/served_view.hpp"
 #include "sim/cli/verbs.hpp"
@@ -21,14 +21,6 @@ namespace logarium::cli {
 namespace {
 
 constexpr std::chrono::seconds kPatience{5};
-
-// Every connection and every segment is a descriptor.
-void raise_descriptor_limit() {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-}
 
 Result<Properties> properties_of(const std::vector<std::string>& settings) {
   Properties properties;
@@ -194,11 +186,7 @@ class Serving {
 }  // namespace
 
 ExitCode serve(const ServeVerb& verb) {
-  raise_descriptor_limit();
-  // A reader of stdout that went away is found by the write, a peer by its connection.
-  std::signal(SIGPIPE, SIG_IGN);
-  // A file that may not grow further is an error of the write.
-  std::signal(SIGXFSZ, SIG_IGN);
+  live::prepare_to_serve();
   return Serving(verb).run();
 }
 

@@ -220,7 +220,8 @@ Result<run::Inspection> again(const RunInfo& info, const trace::Event& event) {
     return Error{"--exact: it was recorded by sources " + info.fingerprint + ", this program is " +
                  trace::source_fingerprint()};
   }
-  const scenario::ReadResult read = scenario::read(info.scenario, info.scenario_name);
+  const scenario::ReadResult read =
+      scenario::read(info.scenario, info.scenario_name, scenario::Naming::kOpen);
   if (!read.ok()) return Error{"--exact: the scenario in the run file cannot be read"};
   run::Timeline timeline(
       std::make_shared<const scenario::Plan>(scenario::resolve(read.model, info.seed)));

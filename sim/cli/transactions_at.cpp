@@ -13,7 +13,8 @@ namespace logarium::cli {
 TransactionsAt::TransactionsAt(const trace::RunInfo& info, const trace::View& view)
     : info_(info), view_(view) {
   if (view.transactional_ids().by_ref.empty()) return;
-  const scenario::ReadResult read = scenario::read(info.scenario, info.scenario_name);
+  const scenario::ReadResult read =
+      scenario::read(info.scenario, info.scenario_name, scenario::Naming::kOpen);
   if (read.ok()) {
     for (const std::string& id : scenario::transactional_ids(read.model)) {
       names_[transaction_ref(id)] = id;

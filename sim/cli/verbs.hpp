@@ -10,6 +10,9 @@
 
 #include "sim/cli/exit_code.hpp"
 
+namespace logarium::run {
+struct Outcome;
+}
 namespace logarium::trace {
 class RunFileReader;
 }
@@ -25,6 +28,8 @@ struct CiOutput {
   bool github = false;  // annotations on stderr
   [[nodiscard]] bool wanted() const { return github || !junit.empty(); }
 };
+
+[[nodiscard]] ExitCode exit_code_of(const logarium::run::Outcome& outcome);
 
 struct RunVerb {
   std::string scenario;               // a file, or a folder: every scenario below it

@@ -75,6 +75,11 @@ void Availability::sent(const History& history, Client& client, Instant now) {
   client.begun = history.begun();
 }
 
+void Availability::wrote(const Write& write, Instant now) {
+  for (std::int32_t i = 0; write.acked && i < write.records; ++i) writes_.add(now - write.since);
+  ended(write.partition, write.acked, write.since, now);
+}
+
 std::optional<Instant> Availability::sent_at(workload::Uid uid) const {
   const std::size_t application = workload::application_of(uid);
   const std::uint64_t counter = workload::counter_of(uid);

@@ -60,6 +60,15 @@ class Availability {
   };
   void on_event(const Seen& seen, const world::EventView& event);
 
+  // Of a client that keeps no history: records that were acknowledged, or were not, at `now`.
+  struct Write {
+    PartitionRef partition;
+    std::int32_t records = 0;
+    Instant since;
+    bool acked = false;
+  };
+  void wrote(const Write& write, Instant now);
+
   // What went on at that instant is open. Partitions and readers without a stall are left out.
   [[nodiscard]] std::map<PartitionRef, std::vector<Stall>> unwritable(const Seen& seen) const;
   [[nodiscard]] std::map<std::pair<ReaderNumber, PartitionRef>, std::vector<Stall>> unreadable(

@@ -274,7 +274,8 @@ std::string to_text(const AvailabilityReport& report, Instant start) {
       outages_text(report.unwritable, true, start) + outages_text(report.unreadable, false, start);
   out += uncommitted_text(report.uncommitted, start);
   if (writes_went_on && report.unreadable.empty()) {
-    out += "  writing and reading never stood still for more than a second\n";
+    out += report.tells_of_reads ? "  writing and reading" : "  writing";
+    out += " never stood still for more than a second\n";
   }
   return out + took_text("from sending to acknowledgement", report.writes) +
          took_text("from sending to reading", report.end_to_end);

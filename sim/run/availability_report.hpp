@@ -43,7 +43,8 @@ struct AvailabilityReport {
   std::vector<Partition> unwritable, unreadable;  // the longest first
   std::vector<Transactional> uncommitted;         // the same
   Took writes, end_to_end;
-  Duration longest_unread;  // that a committed record waited to be read, for whatever reason
+  bool tells_of_reads = true;  // not of real clients
+  Duration longest_unread;     // that a committed record waited to be read, for whatever reason
 };
 
 // `end` of a run that goes on is now.

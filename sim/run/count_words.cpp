@@ -79,6 +79,21 @@ constexpr std::array<CountWords, 52> kCountWords = {{
     {"events", "event", "events"},
 }};
 
+// What only a lab's report tells by itself, or in other words: it counts duplicates in the log.
+constexpr std::array<CountWords, 4> kLabWords = {{
+    {"unknown", "with an unknown outcome", "with an unknown outcome"},
+    {"duplicates", "duplicate in the log", "duplicates in the log"},
+    {"skipped", "record skipped by a group", "records skipped by groups"},
+    {"coordinator changes", "change of a group's coordinator", "changes of groups' coordinators"},
+}};
+
+template <class Table>
+const CountWords* words_in(const Table& table, std::string_view name) {
+  const auto found = std::find_if(table.begin(), table.end(),
+                                  [name](const CountWords& words) { return words.name == name; });
+  return found == table.end() ? nullptr : &*found;
+}
+
 // By the name of the fault's kind. What is counted: world::FaultCounts.
 constexpr std::array<CountWords, 19> kEffectWords = {{
     {"crash", "crash", "crashes"},
@@ -110,25 +125,35 @@ std::string said(const CountWords& words, std::int64_t count) {
 
 }  // namespace
 
-std::string count_text(std::string_view name, std::int64_t count) {
+std::string count_text(std::string_view name, std::int64_t count, Venue venue) {
   if (const auto topic = scenario::topic_count(name)) {
     return fmt::format("{} in {}", count_text(topic->count, count), topic->topic);
   }
   if (scenario::counts_time(name))
     return fmt::format("{} {}", name, to_string(milliseconds(count)));
-  const auto found = std::find_if(kCountWords.begin(), kCountWords.end(),
-                                  [name](const CountWords& words) { return words.name == name; });
-  if (found != kCountWords.end()) return said(*found, count);
+  const CountWords* of_lab = words_in(kLabWords, name);
+  const CountWords* usual = words_in(kCountWords, name);
+  if (of_lab != nullptr && (venue == Venue::kLab || usual == nullptr)) {
+    return said(*of_lab, count);
+  }
+  if (usual != nullptr) return said(*usual, count);
   return fmt::format("{} {} of {}", count, count == 1 ? "effect" : "effects", name);
 }
 
-std::string counts_text(const std::map<std::string, std::int64_t>& counts) {
+std::string counts_text(const std::map<std::string, std::int64_t>& counts, Venue venue) {
   std::string out;
+  const auto add = [&](std::string_view name) {
+    const auto found = counts.find(std::string(name));
+    if (found == counts.end() || found->second == 0) return;
+    out += (out.empty() ? "" : ", ") + count_text(name, found->second, venue);
+  };
   for (const CountWords& words : kCountWords) {
-    const auto found = counts.find(std::string(words.name));
-    if (found == counts.end() || found->second == 0 || words.name == "events") continue;
-    if (words.told_apart) continue;
-    out += (out.empty() ? "" : ", ") + count_text(words.name, found->second);
+    if (words.told_apart || words.name == "events") continue;
+    if (venue == Venue::kSimulator || words.name != "duplicates") {
+      add(words.name);
+      continue;
+    }
+    for (const CountWords& of_lab : kLabWords) add(of_lab.name);
   }
   return out;
 }
@@ -153,12 +178,10 @@ std::string copies_text(const std::map<std::string, std::int64_t>& counts) {
 std::string effects_text(const std::map<std::string, std::uint64_t>& effects) {
   std::string out;
   for (const auto& [kind, count] : effects) {
-    const auto words =
-        std::find_if(kEffectWords.begin(), kEffectWords.end(),
-                     [&kind = kind](const CountWords& one) { return one.name == kind; });
+    const CountWords* words = words_in(kEffectWords, kind);
     if (!out.empty()) out += ", ";
-    out += words == kEffectWords.end() ? fmt::format("{} {}", kind, count)
-                                       : said(*words, static_cast<std::int64_t>(count));
+    out += words == nullptr ? fmt::format("{} {}", kind, count)
+                            : said(*words, static_cast<std::int64_t>(count));
   }
   return out;
 }

@@ -10,12 +10,17 @@
 
 namespace logarium::run {
 
+// Where a run took place.
+enum class Venue : std::uint8_t { kSimulator, kLab };
+
 // "1 election of the controller" for `elections`, "19999 acked" for `acked`.
-[[nodiscard]] std::string count_text(std::string_view name, std::int64_t count);
+[[nodiscard]] std::string count_text(std::string_view name, std::int64_t count,
+                                     Venue venue = Venue::kSimulator);
 
 // Those above 0 in an order for reading, records first. Without the number of events and the
 // effects of faults, which stand in lines of their own.
-[[nodiscard]] std::string counts_text(const std::map<std::string, std::int64_t>& counts);
+[[nodiscard]] std::string counts_text(const std::map<std::string, std::int64_t>& counts,
+                                      Venue venue = Venue::kSimulator);
 
 // "  4019 acknowledged records LOST" as a line of a report; empty when none was.
 [[nodiscard]] std::string lost_text(std::int64_t records);

@@ -4,11 +4,14 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "engine/base/note_set.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/txn/records.hpp"
+#include "sim/checkers/group_judgement.hpp"
+#include "sim/run/skipped.hpp"
 #include "sim/run/transactions.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/group_history.hpp"
@@ -109,6 +112,48 @@ std::int64_t never_processed_by_groups(const Run& run) {
   std::int64_t found = 0;
   for (const auto& [group, members] : groups) found += never_processed_in(members);
   return found;
+}
+
+std::int64_t skipped_by_groups(const Run& run) {
+  const checkers::ClusterState& state = run.suite().state();
+  std::int64_t found = 0;
+  for (const auto& [name, members] : run.driver().roster().members) {
+    const checkers::GroupState* group = state.groups().find(group_ref(name));
+    if (group == nullptr) continue;
+    std::map<PartitionRef, OffsetRanges> got;
+    for (const world::NodeIndex member : members) {
+      const workload::History& history = *history_of(run, member);
+      for (const workload::PollOp& poll : history.polls()) {
+        got[history.partitions()[poll.partition]].add(poll.from, poll.next);
+      }
+    }
+    for (const checkers::GroupPartition& partition : group->partitions) {
+      found += skipped_by(state, partition, got[partition.ref]).records;
+    }
+  }
+  return found;
+}
+
+// Of the partitions that keep groups.
+std::int64_t coordinator_changes(const checkers::ClusterState& state) {
+  std::set<PartitionRef> counted;
+  std::int64_t changes = 0;
+  for (const checkers::GroupState& group : state.groups().all()) {
+    const checkers::PartitionState* home = checkers::home_of(state, group);
+    if (home != nullptr && counted.insert(home->ref).second) changes += home->leader_changes;
+  }
+  return changes;
+}
+
+// Records of which their producers cannot know whether they are stored, beside those of acks=0.
+std::int64_t unknown_sends(const Run& run) {
+  std::int64_t found = 0;
+  for (const world::NodeIndex client : run.driver().roster().clients) {
+    const workload::History* history = history_of(run, client);
+    if (history != nullptr) found += static_cast<std::int64_t>(history->unknown());
+  }
+  const auto unanswered = static_cast<std::int64_t>(run.suite().state().counts().unanswered);
+  return std::max<std::int64_t>(0, found - unanswered);
 }
 
 // What consumers read that started at `from` or later.
@@ -349,6 +394,9 @@ std::map<std::string, std::int64_t> counts_of(const Run& run, const SendFates& f
       {"greatest lag", groups.lag},
       {"duplicates", duplicates},
       {"never processed", never_processed_by_groups(run)},
+      {"unknown", unknown_sends(run)},
+      {"skipped", skipped_by_groups(run)},
+      {"coordinator changes", coordinator_changes(run.suite().state())},
       {"elections", number(seen.elections)},
       {"unclean elections", number(seen.unclean_elections)},
       {"controller changes", controllers == 0 ? 0 : number(controllers - 1)},

@@ -36,6 +36,8 @@ class Teller {
     const checkers::GroupState* known = run_.suite().state().groups().find(ref);
     GroupReport out;
     if (known != nullptr) out.group = known->name;
+    const scenario::Roster& roster = run_.driver().roster();
+    out.foreign = !roster.foreign.empty() && !roster.members.contains(out.group);
     for (const Rebalance& one : group.rebalances.all()) {
       out.rebalances.push_back(rebalance(one, now));
     }

@@ -31,6 +31,7 @@ struct GroupReport {
     Duration waited;                 // for that member alone
     std::uint32_t moved = 0;         // partitions that went to another member
   };
+  bool foreign = false;  // of real clients: only its rebalances and its lag are known
   std::string group;
   std::vector<Rebalance> rebalances;
   Duration partition_time;    // without an owner, summed up over all partitions

@@ -55,6 +55,7 @@ std::string group_text(const GroupReport& group, Instant start) {
   if (const std::size_t more = group.rebalances.size() - shown.size(); more > 0) {
     out += fmt::format("  {} shorter ones; --json lists them\n", more);
   }
+  if (group.foreign) return out;
   out += fmt::format(
       "  partitions without an owner: {} partition-seconds, {} s with any; {} moved to another "
       "member\n",

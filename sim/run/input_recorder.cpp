@@ -1,6 +1,7 @@
 #include "sim/run/input_recorder.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
@@ -46,19 +47,26 @@ class MemorySource final : public runtime::LogSource {
 
 }  // namespace
 
-InputRecorder::InputRecorder(const world::World& world, const runtime::InputLogOptions& options)
-    : world_(world), options_(options) {
+InputRecorder::InputRecorder(const world::World& world, const runtime::InputLogOptions& options,
+                             std::string directory)
+    : world_(world), options_(options), directory_(std::move(directory)) {
   ENSURE(world.events() == 0);
 }
 
 Result<> InputRecorder::Log::write(std::span<const ByteView> parts) {
-  for (const ByteView part : parts) bytes.insert(bytes.end(), part.begin(), part.end());
+  if (path.empty()) {
+    for (const ByteView part : parts) bytes.insert(bytes.end(), part.begin(), part.end());
+    return Ok{};
+  }
+  for (const ByteView part : parts) file << logarium::text_of(part);
+  if (!file.flush()) return Error{"cannot write " + path};
   return Ok{};
 }
 
 void InputRecorder::on_event(const world::EventView& event) {
   if (event.input == nullptr || world_.kind(event.node) == world::NodeKind::kClient) return;
-  if (std::holds_alternative<Started>(*event.input)) begin(event);
+  if (!failure_ && std::holds_alternative<Started>(*event.input)) begin(event);
+  if (failure_) return;
   const auto log = current_.find(event.node);
   ENSURE(log != current_.end());
   record(*log->second, event);
@@ -77,10 +85,19 @@ void InputRecorder::begin(const world::EventView& event) {
   std::sort(start.files.begin(), start.files.end(),
             [](const auto& a, const auto& b) { return a.path < b.path; });
   auto log = std::make_unique<Log>(options_);
-  const Result<> written = log->writer.start(start);
-  ENSURE(written.ok());
+  const std::string path = runtime::input_log_path(start.name, start.incarnation);
+  if (!directory_.empty()) {
+    std::error_code unmade;  // then the file cannot be written, which is told
+    std::filesystem::create_directories(directory_ + "/" + start.name, unmade);
+    log->path = directory_ + "/" + path;
+    log->file.open(log->path, std::ios::binary);
+    if (const auto before = current_.find(event.node); before != current_.end()) {
+      before->second->file.close();
+    }
+  }
+  if (const Result<> written = log->writer.start(start); !written) failure_ = written.error();
   current_[event.node] = log.get();
-  logs_[runtime::input_log_path(start.name, start.incarnation)] = std::move(log);
+  logs_[path] = std::move(log);
 }
 
 void InputRecorder::record(Log& log, const world::EventView& event) {
@@ -102,7 +119,7 @@ void InputRecorder::record(Log& log, const world::EventView& event) {
                                       ByteView(bytes).subspan(kLengthBytes), *event.effects, *node,
                                       received->injected_error);
   }
-  ENSURE(written.ok());
+  if (!written) failure_ = written.error();
 }
 
 InputRecorder::Logs InputRecorder::logs() const {

@@ -6,8 +6,10 @@
 // An Observer; it changes nothing about the run. Worlds with the transport `tcp` only.
 
 #include <cstdint>
+#include <fstream>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,21 +21,28 @@ namespace logarium::run {
 
 class InputRecorder final : public world::Observer {
  public:
-  // REQUIRES: the world outlives the recorder, and has not stepped yet.
-  InputRecorder(const world::World& world, const runtime::InputLogOptions& options);
+  // Into memory, or below a directory, as `serve --record` does. REQUIRES: the world outlives the
+  // recorder, and has not stepped yet.
+  InputRecorder(const world::World& world, const runtime::InputLogOptions& options,
+                std::string directory = {});
 
   void on_event(const world::EventView& event) override;
 
-  // What was recorded so far, by path. The bytes may be changed to see what a replay makes of it.
+  // The first file that could not be written; nothing is recorded after it.
+  [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
+  // What was recorded into memory so far, by path. The bytes may be changed to see what a replay
+  // makes of it.
   using Logs = std::map<std::string, std::vector<std::byte>>;
   [[nodiscard]] Logs logs() const;
 
  private:
-  // One incarnation's log in memory.
+  // One incarnation's log: in its file when that is open, else in memory.
   struct Log final : runtime::LogSink {
     explicit Log(const runtime::InputLogOptions& options) : writer(*this, options) {}
     Result<> write(std::span<const ByteView> parts) override;
     std::vector<std::byte> bytes;
+    std::string path;
+    std::ofstream file;
     runtime::InputLogWriter writer;
   };
   void begin(const world::EventView& event);
@@ -41,6 +50,8 @@ class InputRecorder final : public world::Observer {
 
   const world::World& world_;
   runtime::InputLogOptions options_;
+  std::string directory_;
+  std::optional<Error> failure_;
   std::map<world::NodeIndex, Log*> current_;
   std::map<std::string, std::unique_ptr<Log>> logs_;
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/base/ensure.hpp"
 #include "engine/protocol/error_code.hpp"
@@ -165,12 +166,23 @@ std::string name_of_fault(const scenario::Fault& fault) {
   return fault.label.empty() ? action_text(fault.action) : fault.label;
 }
 
+// A deadline, or messages by more than their API and their ends.
+bool names_what_it_hits(const scenario::Action& action) {
+  if (!selects_messages(action.kind)) return action.kind == scenario::ActionKind::kExpire;
+  return !action.topic.empty() || !action.partition.empty() || !action.group.empty() ||
+         !action.versions.empty() || action.nth.value() > 1;
+}
+
 // A fault that took no effect, in words; empty when it did, or when the one that it waits for took
 // none and is told.
 std::string without_effect(const scenario::Model& model,
                            const std::vector<scenario::FaultOutcome>& outcomes, std::size_t i) {
   const scenario::Fault& fault = model.faults[i];
-  if (outcomes[i].applied > 0 || outcomes[i].over_budget > 0) return {};
+  if (outcomes[i].over_budget > 0) return {};
+  if (outcomes[i].applied > 0) {
+    const bool in_vain = names_what_it_hits(fault.action) && outcomes[i].tally.hits == 0;
+    return in_vain ? "this fault found nothing to strike: " + name_of_fault(fault) : "";
+  }
   for (std::size_t cause = 0; cause < model.faults.size(); ++cause) {
     const bool awaited = !fault.after.empty() && model.faults[cause].label == fault.after;
     if (awaited && outcomes[cause].applied == 0) return {};
@@ -202,6 +214,7 @@ void add_remarks(Outcome& outcome, const Run& run) {
   const auto& faults = run.driver().outcomes();
   for (std::size_t i = 0; i < faults.size(); ++i) {
     spared += faults[i].over_budget;
+    if (outcome.venue == Venue::kLab) continue;
     std::string idle = without_effect(model, faults, i);
     if (!idle.empty() && !counts_as_missing(model, i)) outcome.remarks.push_back(std::move(idle));
     const auto cut =
@@ -297,8 +310,8 @@ std::vector<std::string> too_little(const Outcome& outcome, const Run& run) {
     const auto found = outcome.counts.find(name);
     const std::int64_t seen = found == outcome.counts.end() ? 0 : found->second;
     if (seen < least) {
-      out.push_back(fmt::format("expected at least {}, saw {}", count_text(name, least),
-                                seen_text(name, seen)));
+      out.push_back(fmt::format("expected at least {}, saw {}",
+                                count_text(name, least, outcome.venue), seen_text(name, seen)));
     }
   }
   for (const std::string& what : expect.happened) {
@@ -306,7 +319,7 @@ std::vector<std::string> too_little(const Outcome& outcome, const Run& run) {
   }
   const scenario::Model& model = run.plan().model;
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
-    if (!counts_as_missing(model, i)) continue;
+    if (!counts_as_missing(model, i) || outcome.venue == Venue::kLab) continue;
     std::string idle = without_effect(model, run.driver().outcomes(), i);
     if (!idle.empty()) out.push_back(std::move(idle));
   }
@@ -319,8 +332,8 @@ std::vector<std::string> too_much(const Outcome& outcome, const Run& run) {
     const auto found = outcome.counts.find(name);
     const std::int64_t seen = found == outcome.counts.end() ? 0 : found->second;
     if (seen > most) {
-      out.push_back(fmt::format("expected at most {}, saw {}", count_text(name, most),
-                                seen_text(name, seen)));
+      out.push_back(fmt::format("expected at most {}, saw {}",
+                                count_text(name, most, outcome.venue), seen_text(name, seen)));
     }
   }
   return out;
@@ -349,7 +362,8 @@ void add_refusals(Outcome& outcome) {
 void give_verdict(Outcome& outcome, const Run& run, const SendFates& fates) {
   const Silence silence = silence_of(run);
   outcome.remarks.insert(outcome.remarks.end(), silence.of_some.begin(), silence.of_some.end());
-  const std::vector<std::string> little = too_little(outcome, run);
+  std::vector<std::string> little = std::exchange(outcome.reasons, {});
+  for (std::string& reason : too_little(outcome, run)) little.push_back(std::move(reason));
   const std::vector<std::string> much = too_much(outcome, run);
   const bool lost = fails_for_losses(outcome, run.plan().model) || !outcome.unavailable.empty();
   const std::string unread = not_read_back(outcome, run.plan().model, fates);
@@ -395,10 +409,13 @@ void give_verdict(Outcome& outcome, const Run& run, const SendFates& fates) {
 
 }  // namespace
 
-Outcome judge(const Run& run) {
+Outcome judge(const Run& run) { return judge(run, nullptr); }
+
+Outcome judge(const Run& run, const std::function<void(Outcome&)>& amend) {
   ENSURE(run.over());
   const scenario::Plan& plan = run.plan();
   Outcome outcome;
+  if (amend) outcome.venue = Venue::kLab;
   outcome.scenario = plan.model.name;
   outcome.seed = plan.seed;
   outcome.rules_off = scenario::rules_switched_off(plan.model);
@@ -430,6 +447,7 @@ Outcome judge(const Run& run) {
   add_failed_sends(outcome, run, fates);
   add_remarks(outcome, run);
   outcome.refused = refusals_of(run);
+  if (amend) amend(outcome);
   give_verdict(outcome, run, fates);
   return outcome;
 }

@@ -2,6 +2,8 @@
 // From a run that is over to its outcome: counts, the raw verdict, and how it compares with what
 // the scenario expects.
 
+#include <functional>
+
 #include "sim/run/outcome.hpp"
 #include "sim/run/run.hpp"
 
@@ -10,6 +12,9 @@ namespace logarium::run {
 // REQUIRES: the run is over. `wall` and `scenario_path` are left to the caller, and the lines that
 // explain a failure to add_failure_context().
 [[nodiscard]] Outcome judge(const Run& run);
+// Of a lab's run. `amend` adds what real clients did, before the verdict is given, and tells of
+// faults without effect; `reasons` that it adds make the run inconclusive.
+[[nodiscard]] Outcome judge(const Run& run, const std::function<void(Outcome&)>& amend);
 
 // Adds the last events before the first violation and a line per node. It runs the plan once more
 // up to that event, so it costs as much as the run did.

@@ -306,7 +306,7 @@ std::string happened_text(const Outcome& outcome) {
   const std::string effects = effects_text(outcome.fault_effects);
   const auto lost = outcome.counts.find("lost");
   return (lost == outcome.counts.end() ? "" : lost_text(lost->second)) + "  " +
-         counts_text(outcome.counts) +
+         counts_text(outcome.counts, outcome.venue) +
          (effects.empty() ? "" : "\n  what the faults did: " + effects) + "\n" +
          copies_text(outcome.counts);
 }
@@ -432,10 +432,13 @@ std::string judgement_text(const Outcome& outcome) {
 }  // namespace
 
 std::string to_text(const Outcome& outcome) {
-  std::string out = fmt::format(
-      "{}: {}{}\n  seed {}, digest {}, {} events, {} simulated seconds in {} s\n", outcome.scenario,
-      to_string(outcome.verdict), judgement_text(outcome), outcome.seed, to_hex(outcome.digest),
-      outcome.events, in_seconds(outcome.simulated), in_seconds(outcome.wall));
+  std::string out = fmt::format("{}: {}{}\n", outcome.scenario, to_string(outcome.verdict),
+                                judgement_text(outcome));
+  out += outcome.venue == Venue::kLab
+             ? fmt::format("  seed {}, {} s\n", outcome.seed, in_seconds(outcome.simulated))
+             : fmt::format("  seed {}, digest {}, {} events, {} simulated seconds in {} s\n",
+                           outcome.seed, to_hex(outcome.digest), outcome.events,
+                           in_seconds(outcome.simulated), in_seconds(outcome.wall));
   out += happened_text(outcome);
   for (const std::string& remark : outcome.remarks) out += "  note: " + remark + "\n";
   for (const std::string& reason : outcome.reasons) out += "  " + reason + "\n";

@@ -13,6 +13,7 @@
 #include "sim/checkers/unavailability.hpp"
 #include "sim/checkers/verdict.hpp"
 #include "sim/run/availability_report.hpp"
+#include "sim/run/count_words.hpp"
 #include "sim/run/group_report.hpp"
 #include "sim/world/types.hpp"
 
@@ -46,6 +47,7 @@ struct Refusal {
 [[nodiscard]] std::string to_string(const Refusal& refusal);
 
 struct Outcome {
+  Venue venue = Venue::kSimulator;
   std::string scenario;       // its name
   std::string scenario_path;  // as given; for the commands that reproduce the run
   std::uint64_t seed = 0;

@@ -39,13 +39,16 @@ std::vector<trace::Lost> lost_of(const world::EventView& event) {
 }
 
 void Recorder::on_event(const world::EventView& event) {
-  const std::uint32_t node = event.node.value();
-  const trace::InputRecord input = input_of(event);
-  const std::vector<Note>& notes = event.effects->notes;
-  const std::vector<trace::Lost> lost = lost_of(event);
-  writer_.add(event.number, event.time, node, input, notes, lost);
-  view_.apply(event.number, event.time, node, notes, input, lost.size());
-  if (summary_) summary_->add(event.number, event.time, node, input, notes, view_);
+  add(event.number, event.time, event.node.value(), input_of(event), event.effects->notes,
+      lost_of(event));
+}
+
+void Recorder::add(std::uint64_t number, Instant time, std::uint32_t node,
+                   const trace::InputRecord& input, const std::vector<Note>& notes,
+                   const std::vector<trace::Lost>& lost) {
+  writer_.add(number, time, node, input, notes, lost);
+  view_.apply(number, time, node, notes, input, lost.size());
+  if (summary_) summary_->add(number, time, node, input, notes, view_);
   if (writer_.full()) hand_on();
 }
 

@@ -37,6 +37,11 @@ class Recorder final : public world::Observer {
   void watch(Run& run);
   void watch(world::World& world);
   void on_event(const world::EventView& event) override;
+  // In place of watching: the events of a run that is over, whose nodes are those of the world.
+  void begin(const world::World& world);
+  void add(const trace::Event& event) {
+    add(event.number, event.time, event.node, event.input, event.notes, event.lost);
+  }
   // Hands on the last events, and to a file the summary. The first failure to write, if there was
   // one. REQUIRES: once, after the last event.
   [[nodiscard]] Result<> flush();
@@ -47,7 +52,8 @@ class Recorder final : public world::Observer {
   [[nodiscard]] const trace::View& view() const { return view_; }
 
  private:
-  void begin(const world::World& world);
+  void add(std::uint64_t number, Instant time, std::uint32_t node, const trace::InputRecord& input,
+           const std::vector<Note>& notes, const std::vector<trace::Lost>& lost);
   void hand_on();
   trace::RunFileWriter* file_ = nullptr;
   trace::ChunkWriter writer_;

@@ -101,6 +101,7 @@ bool is_so_already(ActionKind kind, ErrorCode error) {
     case ActionKind::kDeleteTopic:
       return error == ErrorCode::kUnknownTopicOrPartition;
     case ActionKind::kMoveLeader:
+    case ActionKind::kMoveCoordinator:
       return error == ErrorCode::kElectionNotNeeded;
     default:
       return false;
@@ -113,13 +114,23 @@ bool is_uncertain(ErrorCode error) {
          error == ErrorCode::kNotController;
 }
 
+Decision decision_in(const workload::AdminApplication::Outcome& outcome) {
+  Decision answer = outcome.response ? answer_in(*outcome.response) : Decision{};
+  if (answer.error == ErrorCode::kNone) answer.error = outcome.error;
+  return answer;
+}
+
+const workload::AdminApplication* admin_of(const Run& run) {
+  return dynamic_cast<const workload::AdminApplication*>(
+      run.world().application(run.driver().roster().admin));
+}
+
 // Empty when there is none, or none that is certain.
 std::optional<Decision> answer_to(const workload::AdminApplication& admin, CommandId command,
                                   ActionKind kind) {
   const workload::AdminApplication::Outcome* outcome = admin.outcome(command);
   if (outcome == nullptr) return std::nullopt;
-  Decision answer = outcome->response ? answer_in(*outcome->response) : Decision{};
-  if (answer.error == ErrorCode::kNone) answer.error = outcome->error;
+  Decision answer = decision_in(*outcome);
   if (is_so_already(kind, answer.error)) return Decision{};
   return is_uncertain(answer.error) ? std::nullopt : std::optional<Decision>(std::move(answer));
 }
@@ -131,6 +142,7 @@ std::string topic_of(const scenario::Action& action) {
 // "create topic orders"
 std::string words_of(const scenario::Action& action) {
   std::string object = action.partition.empty() ? topic_of(action) : action.partition;
+  if (object.empty()) object = action.group;
   if (object.empty()) object = fmt::format("{}", fmt::join(action.target, ", "));
   return fmt::format("{} {}", action_name(action.kind), object);
 }
@@ -177,10 +189,23 @@ void add_refusal(std::vector<Refusal>& refusals, Refusal refusal) {
 
 }  // namespace
 
+NotDone not_done_of(const Run& run, std::size_t fault) {
+  NotDone out;
+  const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
+  for (const CommandId command : asked.commands) {
+    const workload::AdminApplication::Outcome* outcome = admin_of(run)->outcome(command);
+    const Decision answer = outcome == nullptr ? Decision{} : decision_in(*outcome);
+    if (answer.error == ErrorCode::kNone) continue;
+    out.times = std::min(out.times + 1, asked.applied);
+    out.error = protocol::name_of(answer.error);
+    if (!answer.message.empty()) out.error += fmt::format(" ({})", answer.message);
+  }
+  return out;
+}
+
 std::vector<Refusal> refusals_of(const Run& run) {
   std::vector<Refusal> out;
-  const auto* admin = dynamic_cast<const workload::AdminApplication*>(
-      run.world().application(run.driver().roster().admin));
+  const workload::AdminApplication* admin = admin_of(run);
   if (admin == nullptr) return out;
   const auto& faults = run.plan().model.faults;
   for (std::size_t i = 0; i < faults.size(); ++i) {

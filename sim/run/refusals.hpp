@@ -14,4 +14,12 @@ namespace logarium::run {
 // may have been lost.
 [[nodiscard]] std::vector<Refusal> refusals_of(const Run& run);
 
+// How often a fault's action was not done, also because things were so already, and Kafka's name of
+// the last error.
+struct NotDone {
+  std::uint64_t times = 0;
+  std::string error;
+};
+[[nodiscard]] NotDone not_done_of(const Run& run, std::size_t fault);
+
 }  // namespace logarium::run

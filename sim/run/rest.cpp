@@ -204,6 +204,7 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
     for (const checkers::Reader& reader : partition.readers) {
       if (reader.next == partition.ghost_end || is_member(world, reader.node)) continue;
       if (world.state(reader.node) != world::ProcessState::kUp) continue;
+      if (world.application(reader.node) == nullptr) continue;  // a real client
       if (makes_transfers(world, reader.node)) continue;
       if (reader.next > partition.ghost_end) {
         return fmt::format("{} has not learned that {} lost its end", world.name(reader.node),

@@ -5,13 +5,17 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "sim/checkers/catalogue.hpp"
 #include "sim/run/unready.hpp"
 #include "sim/scenario/clients.hpp"
 
 namespace logarium::run {
 
-Run::State::State(scenario::Built built, const scenario::PlanRef& plan)
-    : world(std::move(built.world)), driver(plan, std::move(built.roster)) {
+Run::State::State(scenario::Built built, const scenario::PlanRef& plan, scenario::Openness openness)
+    : world(std::move(built.world)),
+      driver(plan, std::move(built.roster), openness),
+      suite(openness == scenario::Openness::kEndless ? checkers::checkers_of_servers()
+                                                     : checkers::all_checkers()) {
   suite.start(world);
   for (const auto& [node, index] : driver.roster().client_of) {
     const scenario::Client& client = plan->model.clients[index];
@@ -51,8 +55,8 @@ void Run::State::watch() {
   world.add_observer(driver);
 }
 
-Run::Run(scenario::PlanRef plan, const RunOptions& options)
-    : state_(std::make_unique<State>(scenario::build(*plan, options), plan)) {}
+Run::Run(scenario::PlanRef plan, const RunOptions& options, scenario::Openness openness)
+    : state_(std::make_unique<State>(scenario::build(*plan, options), plan, openness)) {}
 
 Run::Run(const Run& other) : state_(std::make_unique<State>(*other.state_)) {}
 
@@ -98,6 +102,34 @@ void Run::prolong(Duration by) {
   ENSURE(over());
   state_->driver.prolong(by);
   state_->over = false;
+}
+
+world::NodeIndex Run::add_foreign_client(const std::string& client_id,
+                                         const world::NodeOptions& node) {
+  State& state = *state_;
+  const world::NodeIndex index = state.world.add_node(node);
+  state.suite.start(state.world);
+  state.world.start(index);
+  state.driver.add_foreign_client(state.world, client_id, index);
+  return index;
+}
+
+void Run::add_foreign_member(const std::string& group, world::NodeIndex node) {
+  state_->suite.hear_of_member(node, group);
+  state_->driver.add_foreign_member(group, node);
+}
+
+void Run::foreign_write_ended(const Availability::Write& write) {
+  state_->availability.wrote(write, world().now());
+}
+
+void Run::conclude(std::string unrest) {
+  State& state = *state_;
+  if (std::exchange(state.over, true)) return;
+  state.unrest = std::move(unrest);
+  state.judged = true;
+  state.suite.at_end(
+      state.world, {.event = state.world.events(), .time = state.world.now(), .healed_since = {}});
 }
 
 void Run::finish() {

@@ -26,7 +26,9 @@ using RunOptions = scenario::BuildOptions;
 
 class Run {
  public:
-  explicit Run(scenario::PlanRef plan, const RunOptions& options = {});
+  // An endless run is judged by the properties of servers alone.
+  explicit Run(scenario::PlanRef plan, const RunOptions& options = {},
+               scenario::Openness openness = scenario::Openness::kClosed);
   Run(const Run& other);
   Run& operator=(const Run& other);
   Run(Run&&) noexcept = default;
@@ -44,6 +46,16 @@ class Run {
   // Sees every event from now on: all of them before the first step(). Not owned; a copy has none.
   // REQUIRES: it outlives the run.
   void add_observer(world::Observer& observer);
+
+  // ---- of an open run (sim/lab) -----------------------------------------------------------------
+  [[nodiscard]] scenario::Driver& driver() { return state_->driver; }
+  // Adds and starts a node that stands for the real client with this client.id.
+  world::NodeIndex add_foreign_client(const std::string& client_id, const world::NodeOptions& node);
+  void add_foreign_member(const std::string& group, world::NodeIndex node);
+  // Records of a real client that have waited `since` have their answer now, or will get none.
+  void foreign_write_ended(const Availability::Write& write);
+  // Ends the run as it stands; `unrest`: what keeps it from being at rest, if anything.
+  void conclude(std::string unrest);
 
   [[nodiscard]] bool over() const { return state_->over; }
   [[nodiscard]] const world::World& world() const { return state_->world; }
@@ -66,7 +78,7 @@ class Run {
  private:
   // Lives at one address: the world holds pointers to its observers.
   struct State final : world::Observer {
-    State(scenario::Built built, const scenario::PlanRef& plan);
+    State(scenario::Built built, const scenario::PlanRef& plan, scenario::Openness openness);
     State(const State& other);
     State& operator=(const State&) = delete;
     State(State&&) = delete;

@@ -64,6 +64,8 @@ enum class ActionKind : std::uint8_t {
   kClockStep,
   // protocol
   kErrorCode,
+  // deadlines
+  kExpire,
   // ends
   kEnd,
   kHeal,
@@ -73,6 +75,7 @@ enum class ActionKind : std::uint8_t {
   kSubscribe,
   // admin
   kMoveLeader,
+  kMoveCoordinator,
   kReassign,
   kChangeConfig,
   kCreateTopic,
@@ -81,7 +84,7 @@ enum class ActionKind : std::uint8_t {
   kDeleteRecords,
   kRemoveBroker,
 };
-inline constexpr std::size_t kActionKinds = 37;
+inline constexpr std::size_t kActionKinds = 39;
 // New members that one group may get in the course of a run.
 inline constexpr std::int64_t kJoiningMax = 20;
 // "crash", "power loss", ...: the key in a scenario file.
@@ -90,6 +93,17 @@ inline constexpr std::int64_t kJoiningMax = 20;
 [[nodiscard]] bool is_admin(ActionKind kind);
 // May take away what a server has stored: power loss, wipe, bit rot.
 [[nodiscard]] bool loses_state(ActionKind kind);
+// Has the sides `from` and `to`.
+[[nodiscard]] bool is_link(ActionKind kind);
+// Goes on, and hits messages meanwhile.
+[[nodiscard]] bool hits_messages(ActionKind kind);
+// Chooses among messages by their API and more: filter, latency, error code.
+[[nodiscard]] bool selects_messages(ActionKind kind);
+// It has fired when it has hit something, not when it has begun.
+[[nodiscard]] bool counts_hits(ActionKind kind);
+[[nodiscard]] bool stops_process(ActionKind kind);
+// Takes "for" and "until".
+[[nodiscard]] bool can_last(ActionKind kind);
 
 enum class WaysKind : std::uint8_t { kBoth, kOneWay };
 enum class MessageKind : std::uint8_t { kAny, kRequest, kResponse };
@@ -101,18 +115,23 @@ struct Action {
   std::vector<std::string> from, to;  // of links; empty: all nodes
   WaysKind ways = WaysKind::kBoth;
   Number share = Number::constant(1'000'000);  // of messages, operations or requests
-  Number by = Number::constant(0);             // latency, reorder (per message); clock offset, step
-  Number factor = Number::constant(10);        // slow node, disk slow
-  Number limit = Number::constant(0);          // bandwidth
+  Number by = Number::constant(0);  // latency, reorder (per message), disk slow, clocks, expire
+  Number factor = Number::constant(10);  // slow node, disk slow
+  Number limit = Number::constant(0);    // bandwidth
   Number drift = Number::constant(0);
   std::string api;  // filter, latency, error code: Kafka's name, "Fetch"; empty: any
   MessageKind messages = MessageKind::kAny;
   Number count = Number::constant(0);   // the same: at most so many; 0: no limit
+  Number nth = Number::constant(1);     // the same: from this match on
+  std::string versions;                 // the same: "9..12"; empty: any
+  bool silent = false;                  // filter
+  bool handled = false;                 // error code
+  std::string transaction;              // expire: a transactional id
   std::vector<std::string> operations;  // disk error: write, read, sync, other; empty: all
   std::string path;                     // disk error, bit rot: prefix of the file's path
   std::string error;                    // error code: "NOT_LEADER_OR_FOLLOWER"
   std::string fault;                    // end: label of a fault that goes on
-  std::string group;                    // join
+  std::string group;                    // join, move coordinator; selects messages
   Number members = Number::constant(1);
   std::vector<std::string> topics;  // subscribe
   std::string topic;
@@ -126,6 +145,13 @@ struct Action {
   void fields_of(int which, Visitor& v);
   void fields(Visitor& v);
 };
+// `to` or `target`, which mean the same where messages are selected.
+[[nodiscard]] inline const std::vector<std::string>& receivers_of(const Action& action) {
+  return action.to.empty() ? action.target : action.to;
+}
+// "9..12" or "9"; empty when it is neither.
+[[nodiscard]] std::optional<std::pair<std::int16_t, std::int16_t>> parse_versions(
+    std::string_view text);
 // "crash leader(orders-0)": the action as reports say it.
 [[nodiscard]] std::string action_text(const Action& action);
 

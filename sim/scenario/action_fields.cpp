@@ -1,6 +1,7 @@
 // The kinds of actions and the keys of each: the one description of what a fault can do.
 
 #include <array>
+#include <charconv>
 
 #include "sim/scenario/action.hpp"
 #include "sim/scenario/binding.hpp"
@@ -40,7 +41,7 @@ constexpr std::array<ChoiceInfo, kActionKinds> kKinds = {{
     {"bandwidth", "The links carry no more than a limit."},
     {"filter", "Messages of an API are dropped; with tcp their connection is reset."},
     {"reset", "Connections between the nodes are reset once."},
-    {"disk slow", "Every operation takes so many times longer.", "target"},
+    {"disk slow", "Every operation takes so many times longer, or longer `by` a time.", "target"},
     {"disk full", "Writes fail for want of space.", "target"},
     {"disk error", "A share of the operations fails.", "target"},
     {"bit rot", "One bit of a file flips.", "target"},
@@ -48,12 +49,15 @@ constexpr std::array<ChoiceInfo, kActionKinds> kKinds = {{
     {"clock drift", "Both clocks run faster (or slower)."},
     {"clock step", "The wall clock jumps."},
     {"error code", "Servers answer requests of an API with an error instead of handling them."},
+    {"expire", "A deadline comes now: of a session, of a transaction, or of retention.", "target"},
     {"end", "Ends the labelled fault that goes on.", "fault"},
     {"heal", "Ends faults at these nodes and starts them when they are down.", "target"},
     {"join", "Starts members of a group: who has left it, then new ones.", "group"},
     {"leave", "Members leave their group in order and stop; they stay away.", "target"},
     {"subscribe", "Members of a group read other topics from now on."},
-    {"move leader", "Has the preferred leader elected, or an unclean one.", "partition"},
+    {"move leader", "Has a leader elected: the one named, the preferred one, or an unclean one.",
+     "partition"},
+    {"move coordinator", "Has another broker elected as the coordinator of a group.", "group"},
     {"reassign", "Moves a partition to other brokers."},
     {"change config", "Changes configs of a topic."},
     {"create topic", "Creates a topic."},
@@ -84,6 +88,43 @@ void topic_field(Action& a, Visitor& v) {
   v.text({"topic", "Which topic.", Need::kRequired}, a.topic, TextKind::kTopic);
 }
 
+// The same for filter, latency and error code, beside `from`, `to`, `share` and `api`.
+void selection_fields(Action& a, Visitor& v) {
+  v.number({"count", "At most so many messages; 0: no limit."}, a.count,
+           {Unit::kCount, 0, 1'000'000});
+  v.number({"nth", "Begins with this match; those before it pass."}, a.nth,
+           {Unit::kCount, 1, 1'000'000'000});
+  v.text({"versions", "Only these versions of the API: \"9..12\"."}, a.versions, TextKind::kFree);
+  v.text({"topic", "Only what is about this topic."}, a.topic, TextKind::kTopic);
+  v.text({"partition", "Only what is about this partition."}, a.partition, TextKind::kPartition);
+  v.text({"group", "Only what is about this consumer group."}, a.group, TextKind::kFree);
+}
+
+void error_fields(Action& a, Visitor& v) {
+  v.text({"api", "Kafka's name of the API.", Need::kRequired}, a.api, TextKind::kApi);
+  v.text({"error", "Kafka's name of the error.", Need::kRequired}, a.error, TextKind::kError);
+  v.texts({"target", "The servers; without it all."}, a.target, TextKind::kTarget);
+  v.texts({"to", "The same as `target`."}, a.to, TextKind::kTarget);
+  v.texts({"from", "Whose requests; without it anybody's."}, a.from, TextKind::kTarget);
+  v.number({"share", "Of the requests."}, a.share, kAboveZeroShare);
+  selection_fields(a, v);
+  v.flag({"handled", "The request is carried out all the same."}, a.handled);
+}
+
+void expire_fields(Action& a, Visitor& v) {
+  v.texts({"target", "Brokers or members of groups, whose sessions end."}, a.target,
+          TextKind::kTarget);
+  v.text({"transaction", "A transactional id whose transaction times out."}, a.transaction,
+         TextKind::kFree);
+  v.text({"retention", "A topic whose old records are deleted."}, a.topic, TextKind::kTopic);
+  v.number({"by", "Of retention: as if so much more time had passed."}, a.by,
+           {Unit::kDuration, 0, seconds(86'400 * 36'500LL).ns});
+}
+
+void new_leader_field(Action& a, Visitor& v) {
+  v.texts({"to", "The new leader, which must be in the ISR."}, a.to, TextKind::kTarget);
+}
+
 void network_fields(ActionKind kind, Action& a, Visitor& v) {
   link_fields(a, v);
   if (kind == ActionKind::kCut || kind == ActionKind::kReset) return;
@@ -94,18 +135,21 @@ void network_fields(ActionKind kind, Action& a, Visitor& v) {
   }
   share_field(a, v);
   if (kind == ActionKind::kLatency || kind == ActionKind::kReorder) by_field(a, v, kAddedDelay);
-  if (kind == ActionKind::kFilter || kind == ActionKind::kLatency) {
-    v.text({"api", "Kafka's name of the API; without it any."}, a.api, TextKind::kApi);
-    v.word({"messages", "Requests, responses, or both."}, words(a.messages, kMessageWords));
-    v.number({"count", "At most so many messages; 0: no limit."}, a.count,
-             {Unit::kCount, 0, 1'000'000});
-  }
+  if (!selects_messages(kind)) return;
+  v.texts({"target", "The same as `to`."}, a.target, TextKind::kTarget);
+  v.text({"api", "Kafka's name of the API; without it any."}, a.api, TextKind::kApi);
+  v.word({"messages", "Requests, responses, or both."}, words(a.messages, kMessageWords));
+  selection_fields(a, v);
+  if (kind != ActionKind::kFilter) return;
+  v.flag({"silent", "No reset: the connection stays, and nothing more comes through."}, a.silent);
 }
 
 void disk_fields(ActionKind kind, Action& a, Visitor& v) {
   target_field(a, v);
   if (kind == ActionKind::kDiskSlow) {
     v.number({"factor", "How many times longer."}, a.factor, kFactor);
+    v.number({"by", "So much longer, in place of a factor."}, a.by,
+             {Unit::kDuration, 0, seconds(600).ns});
   }
   if (kind == ActionKind::kDiskError) {
     share_field(a, v);
@@ -147,6 +191,11 @@ void admin_fields(ActionKind kind, Action& a, Visitor& v) {
       partition_field(a, v);
       v.word({"election", "preferred: the first replica; unclean: any that lives."},
              words(a.election, kElectionWords));
+      new_leader_field(a, v);
+      return;
+    case ActionKind::kMoveCoordinator:
+      v.text({"group", "Which group.", Need::kRequired}, a.group, TextKind::kFree);
+      new_leader_field(a, v);
       return;
     case ActionKind::kReassign:
       partition_field(a, v);
@@ -184,6 +233,44 @@ bool loses_state(ActionKind kind) {
   return kind == ActionKind::kPowerLoss || kind == ActionKind::kWipe || kind == ActionKind::kBitRot;
 }
 
+bool is_link(ActionKind kind) { return kind >= ActionKind::kCut && kind <= ActionKind::kReset; }
+bool hits_messages(ActionKind kind) {
+  return (is_link(kind) && kind != ActionKind::kReset) || kind == ActionKind::kErrorCode;
+}
+bool selects_messages(ActionKind kind) {
+  return kind == ActionKind::kFilter || kind == ActionKind::kLatency ||
+         kind == ActionKind::kErrorCode;
+}
+bool counts_hits(ActionKind kind) {
+  return (hits_messages(kind) && kind != ActionKind::kDuplicate) || kind == ActionKind::kExpire ||
+         (kind >= ActionKind::kDiskSlow && kind <= ActionKind::kDiskError);
+}
+bool stops_process(ActionKind kind) {
+  return kind == ActionKind::kCrash || kind == ActionKind::kPowerLoss ||
+         kind == ActionKind::kStop || kind == ActionKind::kWipe || kind == ActionKind::kLeave;
+}
+bool can_last(ActionKind kind) {
+  return stops_process(kind) || hits_messages(kind) || kind == ActionKind::kPause ||
+         kind == ActionKind::kSlowNode ||
+         (kind >= ActionKind::kDiskSlow && kind <= ActionKind::kDiskError) ||
+         kind == ActionKind::kClockOffset || kind == ActionKind::kClockDrift;
+}
+
+std::optional<std::pair<std::int16_t, std::int16_t>> parse_versions(std::string_view text) {
+  const auto number = [](std::string_view digits) -> std::optional<std::int16_t> {
+    std::int16_t value = 0;
+    const char* end = digits.data() + digits.size();
+    const auto [stopped, failure] = std::from_chars(digits.data(), end, value);
+    if (failure != std::errc() || stopped != end || value < 0) return std::nullopt;
+    return value;
+  };
+  const std::size_t dots = text.find("..");
+  const auto least = number(text.substr(0, dots));
+  const auto greatest = dots == std::string_view::npos ? least : number(text.substr(dots + 2));
+  if (!least || !greatest || *least > *greatest) return std::nullopt;
+  return std::pair(*least, *greatest);
+}
+
 void Action::fields_of(int which, Visitor& v) {
   const auto k = static_cast<ActionKind>(which);
   if (k == ActionKind::kRemoveBroker || k <= ActionKind::kResume || k == ActionKind::kHeal) {
@@ -191,19 +278,16 @@ void Action::fields_of(int which, Visitor& v) {
   } else if (k == ActionKind::kSlowNode) {
     target_field(*this, v);
     v.number({"factor", "How many times longer."}, factor, kFactor);
-  } else if (k >= ActionKind::kCut && k <= ActionKind::kReset) {
+  } else if (is_link(k)) {
     network_fields(k, *this, v);
   } else if (k >= ActionKind::kDiskSlow && k <= ActionKind::kBitRot) {
     disk_fields(k, *this, v);
   } else if (k >= ActionKind::kClockOffset && k <= ActionKind::kClockStep) {
     clock_fields(k, *this, v);
   } else if (k == ActionKind::kErrorCode) {
-    v.text({"api", "Kafka's name of the API.", Need::kRequired}, api, TextKind::kApi);
-    v.text({"error", "Kafka's name of the error.", Need::kRequired}, error, TextKind::kError);
-    target_field(*this, v);
-    v.number({"share", "Of the requests."}, share, kAboveZeroShare);
-    v.number({"count", "At most so many answers; 0: no limit."}, count,
-             {Unit::kCount, 0, 1'000'000});
+    error_fields(*this, v);
+  } else if (k == ActionKind::kExpire) {
+    expire_fields(*this, v);
   } else if (k >= ActionKind::kJoin && k <= ActionKind::kSubscribe) {
     member_fields(k, *this, v);
   } else if (k == ActionKind::kEnd) {

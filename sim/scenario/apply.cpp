@@ -1,6 +1,7 @@
 #include "sim/scenario/apply.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "engine/base/ensure.hpp"
 #include "engine/protocol/api_table.hpp"
@@ -44,6 +45,8 @@ world::LinkFault link_fault(const Action& action, const Hit& hit) {
   if (delays) fault.delay = to_delay(action.by);
   if (action.kind == ActionKind::kBandwidth) fault.bytes_per_second = action.limit.value();
   if (action.kind == ActionKind::kFilter || action.kind == ActionKind::kLatency) {
+    fault.selection = hit.selection;
+    fault.silent = action.silent;
     if (!action.api.empty()) {
       const protocol::ApiEntry* api = protocol::find_api(action.api);
       ENSURE(api != nullptr);
@@ -65,6 +68,9 @@ world::AnswerFault answer_fault(const Action& action, const Hit& hit) {
   ENSURE(error);
   world::AnswerFault fault;
   fault.nodes = hit.nodes;
+  fault.from = hit.from;
+  fault.selection = hit.selection;
+  fault.handled = action.handled;
   fault.api_key = static_cast<std::int16_t>(api->key);
   fault.error = static_cast<std::int16_t>(*error);
   fault.ppm = action.share.value();
@@ -79,7 +85,8 @@ world::DiskFault disk_fault(const Action& action) {
   fault.kind = action.kind == ActionKind::kDiskSlow   ? FaultKind::kDiskSlow
                : action.kind == ActionKind::kDiskFull ? FaultKind::kDiskFull
                                                       : FaultKind::kDiskError;
-  fault.factor = action.factor.value();
+  fault.extra = action.by.duration();
+  fault.factor = fault.extra > Duration{} ? 1 : action.factor.value();
   fault.ppm = action.share.value();
   fault.path_prefix = action.path;
   const auto has = [&action](std::string_view operation) {
@@ -145,8 +152,30 @@ bool apply_to_node(world::World& world, const Action& action, NodeIndex node, Hi
 
 }  // namespace
 
+std::string selected_topic(const Action& action) {
+  const auto partition = parse_partition(action.partition);
+  return partition ? partition->topic : action.topic;
+}
+
+world::Selection selection_of(const Action& action, std::optional<Uuid> topic) {
+  world::Selection out;
+  out.nth = static_cast<std::uint64_t>(action.nth.value());
+  if (const auto versions = parse_versions(action.versions)) {
+    std::tie(out.version_min, out.version_max) = *versions;
+  }
+  out.group = action.group;
+  const std::string name = selected_topic(action);
+  if (name.empty()) return out;
+  out.partitions = world::PartitionChoice{name, std::nullopt, {}};
+  if (const auto partition = parse_partition(action.partition)) {
+    out.partitions->partition = partition->partition;
+  }
+  if (topic) out.partitions->ids.push_back(*topic);
+  return out;
+}
+
 bool apply(world::World& world, const Action& action, Hit& hit, world::FaultTag tag) {
-  if (action.kind >= ActionKind::kCut && action.kind <= ActionKind::kReset) {
+  if (is_link(action.kind)) {
     if (hit.from.empty() || hit.to.empty()) return false;
     if (action.kind != ActionKind::kReset) {
       hit.running.push_back(world.begin(link_fault(action, hit), tag));
@@ -161,7 +190,7 @@ bool apply(world::World& world, const Action& action, Hit& hit, world::FaultTag 
     return any;
   }
   if (action.kind == ActionKind::kErrorCode) {
-    if (hit.nodes.empty()) return false;
+    if (hit.nodes.empty() || hit.from.empty() != action.from.empty()) return false;
     hit.running.push_back(world.begin(answer_fault(action, hit), tag));
     return true;
   }

@@ -14,11 +14,17 @@ namespace logarium::scenario {
 struct Hit {
   std::vector<world::NodeIndex> nodes;     // those meant; after apply() those that were hit
   std::vector<world::NodeIndex> from, to;  // of links
+  world::Selection selection;              // of what selects messages
   std::vector<world::FaultId> running;     // what goes on in the world
   std::vector<world::NodeIndex> to_start;  // of restart: nodes that run, to start when stopped
 };
 
-// REQUIRES: no admin action, and neither kEnd nor kHeal. False when nothing took effect.
+// What the action's own words say; `topic` is the id of the topic that it names, if there is one.
+[[nodiscard]] world::Selection selection_of(const Action& action, std::optional<Uuid> topic);
+// The topic of the messages that it selects; empty: any.
+[[nodiscard]] std::string selected_topic(const Action& action);
+
+// REQUIRES: no admin action, and none of kEnd, kHeal and kExpire. False when nothing took effect.
 bool apply(world::World& world, const Action& action, Hit& hit, world::FaultTag tag);
 // Ends what goes on; processes that the action stopped are started again.
 void undo(world::World& world, const Action& action, const Hit& hit);

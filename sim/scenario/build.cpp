@@ -56,6 +56,7 @@ class Builder {
         model_(plan.model),
         random_(Random(plan.seed).derive("build")),
         rules_(rules_of(plan.model)),
+        addresses_(options.addresses),
         world_(world_options(plan, options)) {}
 
   Built build() {
@@ -103,8 +104,11 @@ class Builder {
       auto setup = std::make_shared<server::ServerSetup>();
       setup->node_id = process.id;
       setup->roles = process.roles;
-      setup->cluster_id = "logarium-simulation-00";
-      setup->listeners = server::only_listener({process.name, kPort}, process.roles);
+      setup->cluster_id = kClusterId;
+      const auto address = addresses_.find(process.id);
+      const bool addressed = address != addresses_.end();
+      setup->listeners = server::only_listener(
+          addressed ? address->second : Endpoint{process.name, kPort}, process.roles);
       setup->voters = voters;
       setup->config = config_of(process);
       setup->rules = rules_;
@@ -119,6 +123,7 @@ class Builder {
       const std::string rack = setup->config.broker.broker_rack;
       options.setup = std::move(setup);
       const world::NodeIndex node = world_.add_node(options);
+      if (addressed) world_.add_address(address->second, node);
       roster_.servers.push_back(node);
       roster_.by_id[process.id] = node;
       roster_.by_name[process.name] = node;
@@ -417,6 +422,7 @@ class Builder {
   const Model& model_;
   Random random_;
   Rules rules_;
+  std::map<NodeId, Endpoint> addresses_;
   world::World world_;
   Roster roster_;
   std::vector<Endpoint> bootstrap_;
@@ -426,6 +432,12 @@ class Builder {
 };
 
 }  // namespace
+
+const std::string* Roster::client_id_of(world::NodeIndex node) const {
+  const auto found = std::find_if(foreign.begin(), foreign.end(),
+                                  [node](const auto& one) { return one.second == node; });
+  return found == foreign.end() ? nullptr : &found->first;
+}
 
 workload::TopicSpec topic_spec(const Topic& topic) {
   workload::TopicSpec spec;

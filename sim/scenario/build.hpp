@@ -13,6 +13,8 @@
 
 namespace logarium::scenario {
 
+inline constexpr std::string_view kClusterId = "logarium-simulation-00";
+
 // Who is who in a world built from a plan. Names: "broker-1", "controller-1001", "producer-1",
 // "consumer-1", "admin".
 struct Roster {
@@ -27,6 +29,12 @@ struct Roster {
   std::map<world::NodeIndex, std::string> racks;
   std::map<NodeId, world::NodeIndex> by_id;  // servers
   std::map<std::string, world::NodeIndex> by_name;
+  // Of a lab: the nodes that stand for real clients, by client.id, and their consumer groups.
+  std::map<std::string, world::NodeIndex> foreign;
+  std::map<std::string, std::vector<world::NodeIndex>> foreign_members;
+
+  // Null unless the node stands for a real client.
+  [[nodiscard]] const std::string* client_id_of(world::NodeIndex node) const;
 };
 using RosterRef = std::shared_ptr<const Roster>;
 
@@ -40,6 +48,8 @@ struct Built {
 struct BuildOptions {
   bool wire = false;
   std::shared_ptr<const world::WireCodec> codec = nullptr;
+  // What brokers advertise in place of their names.
+  std::map<NodeId, Endpoint> addresses = {};
 };
 [[nodiscard]] Built build(const Plan& plan, const BuildOptions& options = {});
 

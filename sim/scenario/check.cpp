@@ -253,10 +253,7 @@ void check_topic_counts(const Model& model, const std::map<std::string, std::int
   }
 }
 
-void check_expect(const Model& model, const Names& names, Findings& findings) {
-  check_read_back(model, findings);
-  check_topic_counts(model, model.expect.at_least, "at least", findings);
-  check_topic_counts(model, model.expect.at_most, "at most", findings);
+void check_happened(const Model& model, const Names& names, Findings& findings) {
   for (std::size_t i = 0; i < model.expect.happened.size(); ++i) {
     const std::string& what = model.expect.happened[i];
     if (names.has_label(what)) continue;
@@ -308,17 +305,25 @@ std::optional<CutShort> cut_short(const Model& model, const Fault& fault) {
                   Duration{model.duration.least() + wanted - end}};
 }
 
-void check(const Model& model, Findings& findings) {
+void check_expect(const Model& model, Naming naming, Findings& findings) {
+  check_read_back(model, findings);
+  check_happened(model, Names(model), findings);
+  if (naming == Naming::kOpen) return;
+  check_topic_counts(model, model.expect.at_least, "at least", findings);
+  check_topic_counts(model, model.expect.at_most, "at most", findings);
+}
+
+void check(const Model& model, Naming naming, Findings& findings) {
   const Names names(model);
   check_cluster(model, findings);
   check_topics(model, names, findings);
   check_clients(model, names, findings);
   check_transactions(model, names, findings);
   check_links(model, names, findings);
-  check_faults(model, names, findings);
+  check_faults(model, Names(model, naming), findings);
   check_phases(model, findings);
   check_strictly(model, findings);
-  check_expect(model, names, findings);
+  check_expect(model, naming, findings);
   check_proof(model, findings);
 }
 

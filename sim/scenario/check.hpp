@@ -10,7 +10,9 @@
 namespace logarium::scenario {
 
 // REQUIRES: the model was read without problems. Adds to the findings.
-void check(const Model& model, Findings& findings);
+void check(const Model& model, Naming naming, Findings& findings);
+// The names in an `expect` that stands at "expect".
+void check_expect(const Model& model, Naming naming, Findings& findings);
 
 // The chaos phase, and what follows it.
 struct Course {

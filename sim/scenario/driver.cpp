@@ -23,13 +23,20 @@ std::string_view stage_name(Stage stage) {
   return {};
 }
 
-Driver::Driver(PlanRef plan, RosterRef roster)
+Driver::Driver(PlanRef plan, RosterRef roster, Openness openness)
     : plan_(std::move(plan)),
       roster_(std::move(roster)),
+      openness_(openness),
       budget_(*plan_),
       heeded_(Watch::interests() | budget_.interests() |
               NoteSet::of<note::ProcessEnded, note::RebalanceCompleted>()) {
   away_ = roster_->to_join;
+  // What is armed later must know how things stand.
+  const auto has_until = [](const Fault& fault) { return fault.until.has_value(); };
+  if (openness != Openness::kClosed ||
+      std::any_of(plan_->model.faults.begin(), plan_->model.faults.end(), has_until)) {
+    heeded_ = heeded_ | Watch::of_states();
+  }
   const std::size_t faults = plan_->model.faults.size();
   outcomes_.resize(faults);
   const Random root = Random(plan_->seed).derive("driver");
@@ -61,6 +68,7 @@ bool Driver::step(world::World& world) {
   }
   if (stage_ == Stage::kStarting && admin_spoke_) check_ready(world);
   if (stage_ != Stage::kStarting && !watch_.unnamed().empty()) learn_names(world);
+  if (triggers_.wants_faults()) look_at_faults(world);
   return stage_ != Stage::kOver;
 }
 
@@ -79,6 +87,8 @@ void Driver::perform(world::World& world, const Due& due) {
     end_running(world, end->running);
   } else if (const auto* start = std::get_if<StartNode>(&due)) {
     world.start(start->node);
+  } else if (const auto* next = std::get_if<Give>(&due)) {
+    give(world, next->answered.then, {next->answered.fault, next->answered.node, nullptr});
   } else if (std::holds_alternative<Heal>(due)) {
     heal(world);
   } else {
@@ -125,15 +135,46 @@ void Driver::become_ready(world::World& world) {
     const auto& at = model.faults[i].at;
     if (at && at->duration() < plan_->chaos) plan_for(ready + at->duration(), Fire{i});
   }
-  plan_for(ready + plan_->chaos, Heal{});
-  triggers_.arm(*plan_, watch_);
-  heeded_ = heeded_ | triggers_.interests();
-  for (const std::size_t fault : triggers_.take_true_at_once()) {
-    plan_for(ready + model.faults[fault].delay.duration(), Fire{fault});
+  if (openness_ != Openness::kEndless) plan_for(ready + plan_->chaos, Heal{});
+  for (std::size_t i = 0; i < model.faults.size(); ++i) {
+    if (model.faults[i].when) arm(ready, i);
   }
 }
 
-void Driver::learn_names(const world::World& world) {
+void Driver::arm(Instant now, std::size_t index) {
+  if (!triggers_.arm(key_of_fault(index), *plan_->model.faults[index].when, watch_)) {
+    fired_.push_back(key_of_fault(index));
+    plan_fired(now);
+  }
+  heeded_ = heeded_ | triggers_.interests();
+}
+
+void Driver::plan_fired(Instant now) {
+  for (const Triggers::Key key : fired_) {
+    const std::size_t index = key / 2;
+    if (key == key_of_fault(index)) {
+      plan_for(now + plan_->model.faults[index].delay.duration(), Fire{index});
+    } else {
+      plan_for(now, End{index});
+    }
+  }
+  fired_.clear();
+}
+
+void Driver::look_at_faults(const world::World& world) {
+  const auto fired_so_far = [&](const std::string& label) {
+    std::uint64_t hits = 0;
+    for (std::size_t i = 0; i < outcomes_.size(); ++i) {
+      if (outcomes_[i].applied == 0 || plan_->model.faults[i].label != label) continue;
+      hits += progress(world, i).tally.hits;
+    }
+    return hits;
+  };
+  triggers_.on_faults(fired_so_far, fired_);
+  plan_fired(world.now());
+}
+
+void Driver::learn_names(world::World& world) {
   const std::vector<Uuid> unnamed = watch_.unnamed();
   for (const Uuid id : unnamed) {
     for (const world::NodeIndex server : roster_->servers) {
@@ -142,6 +183,7 @@ void Driver::learn_names(const world::World& world) {
       const metadata::Topic* topic = image == nullptr ? nullptr : image->topic(id);
       if (topic == nullptr) continue;
       watch_.name_topic(id, topic->name);
+      world.name_topic(id, topic->name);
       break;
     }
   }
@@ -152,6 +194,12 @@ void Driver::on_event(const world::EventView& event) {
   for (const Note& note : event.effects->notes) {
     ++notes_seen_[note.index()];
     if (heeded_.has(note.index())) heed(event, note);
+  }
+  if (!commands_.empty()) hear_answers(event);
+  if (!triggers_.wants_requests()) return;
+  if (const std::optional<Occurrence> request = request_in(event)) {
+    triggers_.on_request(situation(), *request, fired_);
+    plan_fired(event.time);
   }
 }
 
@@ -166,6 +214,7 @@ void Driver::heed(const world::EventView& event, const Note& note) {
   budget_.on_note(event.node, note, *roster_, watch_);
   if (const auto* ended = std::get_if<note::ProcessEnded>(&note)) {
     stopping_.erase(event.node);
+    commands_.process_ended(event.node);
     if (to_restart_.erase(event.node) > 0) {
       plan_for(event.time, StartNode{event.node});
     } else if (ended->cause == note::EndCause::kOwnFault) {
@@ -183,11 +232,8 @@ void Driver::heed(const world::EventView& event, const Note& note) {
     }
   }
   if (stage_ != Stage::kChaos) return;
-  fired_.clear();
-  triggers_.on_note(*plan_, situation(), event.node, note, fired_);
-  for (const std::size_t fault : fired_) {
-    plan_for(event.time + plan_->model.faults[fault].delay.duration(), Fire{fault});
-  }
+  triggers_.on_note(situation(), event.node, note, fired_);
+  plan_fired(event.time);
 }
 
 // A broker that could not register for a minute gives up, as Kafka's does

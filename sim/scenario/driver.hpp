@@ -13,7 +13,10 @@
 //       while (driver.step(built.world)) { ... }
 // What it does not do: judge. Whether all is at rest is for its user to find (sim/run), who then
 // stops stepping; at the deadline step() returns false.
+//
+// A lab's run is *open*: it gets faults and real clients while it goes on.
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <map>
@@ -27,6 +30,7 @@
 #include "sim/scenario/apply.hpp"
 #include "sim/scenario/budget.hpp"
 #include "sim/scenario/build.hpp"
+#include "sim/scenario/commands.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/triggers.hpp"
 #include "sim/scenario/watch.hpp"
@@ -49,6 +53,25 @@ struct FaultOutcome {
   std::uint64_t not_applied = 0;    // its target named nothing, or was in no state for it
   std::uint64_t over_budget = 0;    // left out to keep the budget
   std::vector<CommandId> commands;  // given to the admin client, in this order
+  world::Tally tally;               // with counts_hits(): of the times that it has ended
+  Duration early;                   // expire: the most that a deadline came before its time
+  bool withdrawn = false;           // it fires no more
+  std::uint64_t occurrences = 0;    // that its `when` had counted by then
+};
+
+// Where a fault stands now.
+struct Progress {
+  world::Tally tally;             // without counts_hits(): the times that it was applied
+  bool waiting = false;           // for its trigger
+  bool on = false;                // it goes on and is not spent
+  bool asking = false;            // a node has not answered it yet
+  std::uint64_t occurrences = 0;  // that its `when` has counted
+};
+
+enum class Openness : std::uint8_t {
+  kClosed,
+  kOpen,     // and it takes the plan's course
+  kEndless,  // open, and chaos does not end
 };
 
 // One fault as it was applied: enough to write it into a scenario file again.
@@ -58,6 +81,7 @@ struct Realised {
   Duration at;              // since ready
   std::vector<world::NodeIndex> nodes, from, to;
   std::optional<Duration> lasted;  // of what was ended by an action
+  std::uint64_t strike = 0;        // Driver::strikes() then
 };
 
 class Driver final : public world::Observer {
@@ -65,7 +89,7 @@ class Driver final : public world::Observer {
   // A cluster that is not ready after so long never will be.
   static constexpr Duration kReadyMax = seconds(120);
 
-  Driver(PlanRef plan, RosterRef roster);
+  Driver(PlanRef plan, RosterRef roster, Openness openness = Openness::kClosed);
 
   // Starts the servers and the admin client. Call once, after add_observer.
   void start(world::World& world);
@@ -74,6 +98,26 @@ class Driver final : public world::Observer {
   void on_event(const world::EventView& event) override;
   // Goes on for so long after the deadline, as if the plan had said so. REQUIRES: healed, and over.
   void prolong(Duration by);
+  // When step() has something to do next.
+  [[nodiscard]] Instant next_time(const world::World& world) const {
+    return std::min(next_due(), world.next_time());
+  }
+
+  // ---- of an open run (driver_open.cpp) ---------------------------------------------------------
+  // They become the plan's last faults. Times count from now; without a trigger a fault strikes
+  // now. REQUIRES: the stage is chaos, and they were checked.
+  void add_faults(const world::World& world, const std::vector<Fault>& faults);
+  // The fault ends, and strikes no more.
+  void withdraw(world::World& world, std::size_t index);
+  // Those that are down or stopping.
+  void start_servers(world::World& world);
+  void expect(const Expect& expect);
+  // A new node stands for a real client. Faults that go on and name it hit it from now on.
+  void add_foreign_client(world::World& world, const std::string& client_id, world::NodeIndex node);
+  void add_foreign_member(const std::string& group, world::NodeIndex node);
+  [[nodiscard]] Progress progress(const world::World& world, std::size_t index) const;
+  // The last time that a fault with the label was applied; null when none was.
+  [[nodiscard]] const Realised* last_realised(const std::string& label) const;
 
   [[nodiscard]] Stage stage() const { return stage_; }
   // True time of ready and of the heal; empty before.
@@ -88,9 +132,12 @@ class Driver final : public world::Observer {
   [[nodiscard]] const Watch& watch() const { return watch_; }
   [[nodiscard]] const Roster& roster() const { return *roster_; }
   [[nodiscard]] const Plan& plan() const { return *plan_; }
+  [[nodiscard]] Situation situation() const { return {*roster_, watch_, labels_, away_}; }
   // By the plan's faults.
   [[nodiscard]] const std::vector<FaultOutcome>& outcomes() const { return outcomes_; }
   [[nodiscard]] std::uint64_t faults_applied() const { return realised_.size(); }
+  // Faults whose trigger has fired, one that is being applied included.
+  [[nodiscard]] std::uint64_t strikes() const { return strikes_; }
   // How often a note of this kind came (by its index), for expect.happened.
   [[nodiscard]] std::uint64_t notes_seen(std::size_t note) const { return notes_seen_[note]; }
   // The longest that a consumer group took from being stable or empty to being stable again.
@@ -115,12 +162,19 @@ class Driver final : public world::Observer {
   };
   struct Heal {};
   struct Deadline {};
-  using Due = std::variant<Fire, End, StartNode, Heal, Deadline>;
+  struct Give {
+    Commands::Asked answered;  // what follows it is given
+  };
+  using Due = std::variant<Fire, End, StartNode, Heal, Deadline, Give>;
   struct Running {
     std::size_t fault = 0;
     std::size_t realised = 0;
     Hit hit;
+    std::uint64_t effects_before = 0;  // of a fault of disks: the world's count of its kind
   };
+  // Triggers make faults fire, and end what runs.
+  [[nodiscard]] static Triggers::Key key_of_fault(std::size_t index) { return 2 * index; }
+  [[nodiscard]] static Triggers::Key key_of_running(std::size_t key) { return 2 * key + 1; }
 
   void heed(const world::EventView& event, const Note& note);
   void revive(world::NodeIndex node, Instant now);
@@ -132,7 +186,10 @@ class Driver final : public world::Observer {
   void perform(world::World& world, const Due& due);
   void check_ready(world::World& world);
   void become_ready(world::World& world);
-  void learn_names(const world::World& world);
+  void learn_names(world::World& world);
+  void arm(Instant now, std::size_t index);
+  void plan_fired(Instant now);
+  void look_at_faults(const world::World& world);
 
   // driver_faults.cpp
   void fire(world::World& world, std::size_t fault);
@@ -141,7 +198,10 @@ class Driver final : public world::Observer {
   void keep_budget(std::size_t index, Hit& hit);
   [[nodiscard]] bool leaves_sound_copies(const Action& action) const;
   void choose_joining(const world::World& world, const Action& action, Hit& hit) const;
-  bool act_as_admin(world::World& world, std::size_t index, const Hit& hit);
+  [[nodiscard]] bool fill_sides(const Action& action, Random& random, Hit& hit) const;
+  bool begin_for_messages(world::World& world, std::size_t index, Hit& hit);
+  [[nodiscard]] world::Tally tally_of(const world::World& world, const Running& running) const;
+  static void add(world::Tally& sum, const world::Tally& more);
   bool end_labelled(world::World& world, const std::string& label);
   void end_running(world::World& world, std::size_t key);
   bool heal_nodes(world::World& world, const Hit& hit);
@@ -149,10 +209,23 @@ class Driver final : public world::Observer {
   void heal_quorum(world::World& world);
   void start_down_nodes(world::World& world, const std::set<world::NodeIndex>& spared);
   void applied(const world::World& world, std::size_t index, Hit hit);
-  [[nodiscard]] Situation situation() const { return {*roster_, watch_, labels_, away_}; }
+
+  // driver_commands.cpp
+  bool give(world::World& world, CommandRef command, Commands::Asked asked);
+  bool act_as_admin(world::World& world, std::size_t index, Hit& hit);
+  bool move_leader(world::World& world, std::size_t index, Hit& hit);
+  bool expire(world::World& world, std::size_t index, const Hit& hit);
+  void hear_answers(const world::EventView& event);
+
+  // driver_open.cpp
+  void begin_waiting(Instant now, std::size_t index);
+  void add_to_side(world::World& world, Running& running, world::Links::Side side,
+                   world::NodeIndex node);
 
   PlanRef plan_;
   RosterRef roster_;
+  Openness openness_;
+  Commands commands_;
   Watch watch_;
   Triggers triggers_;
   Budget budget_;
@@ -170,6 +243,7 @@ class Driver final : public world::Observer {
   std::vector<Realised> realised_;
   std::map<std::size_t, Running> running_;
   std::size_t next_running_ = 0;
+  std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;
   std::set<world::NodeIndex> stopping_;    // asked to, and not down yet
   std::set<world::NodeIndex> to_restart_;  // when they have stopped
@@ -178,8 +252,7 @@ class Driver final : public world::Observer {
   std::array<std::uint64_t, std::variant_size_v<Note>> notes_seen_{};
   Duration longest_rebalance_;
   std::map<GroupRef, Instant> rebalancing_;  // since when
-  std::vector<std::size_t> fired_;
-  std::uint64_t next_command_ = 0;
+  Triggers::Fired fired_;
   bool admin_spoke_ = false;
 };
 

@@ -3,14 +3,11 @@
 #include <algorithm>
 
 #include "sim/scenario/driver.hpp"
-#include "sim/workload/application.hpp"
 
 namespace logarium::scenario {
 namespace {
 
 using world::NodeIndex;
-
-constexpr std::size_t kCommandsPerRunMax = 1'000'000;
 
 std::vector<NodeIndex> without(std::vector<NodeIndex> nodes, const std::vector<NodeIndex>& others) {
   std::erase_if(nodes, [&others](NodeIndex node) {
@@ -19,7 +16,13 @@ std::vector<NodeIndex> without(std::vector<NodeIndex> nodes, const std::vector<N
   return nodes;
 }
 
-bool is_link(ActionKind kind) { return kind >= ActionKind::kCut && kind <= ActionKind::kReset; }
+// Of a fault of disks: what the world has counted of its kind; 0 for any other.
+std::uint64_t disk_effects(const world::World& world, ActionKind kind) {
+  const world::FaultCounts& counts = world.fault_counts();
+  if (kind == ActionKind::kDiskSlow) return counts.of(world::FaultKind::kDiskSlow);
+  if (kind == ActionKind::kDiskFull) return counts.of(world::FaultKind::kDiskFull);
+  return kind == ActionKind::kDiskError ? counts.of(world::FaultKind::kDiskError) : 0;
+}
 
 // A random majority of the nodes.
 std::set<NodeIndex> majority(std::vector<NodeIndex> nodes, Random& random) {
@@ -54,16 +57,61 @@ bool Driver::fill(const world::World& world, std::size_t index, Hit& hit) {
     return !hit.nodes.empty();
   }
   Random& random = random_[index];
-  if (!is_link(action.kind)) {
-    hit.nodes = nodes_of(action.target, situation(), random);
-    return action.target.empty() || !hit.nodes.empty();
+  if (is_link(action.kind) || action.kind == ActionKind::kErrorCode) {
+    return fill_sides(action, random, hit);
+  }
+  hit.nodes = nodes_of(action.target, situation(), random);
+  hit.to = nodes_of(action.to, situation(), random);
+  if (action.kind != ActionKind::kExpire && action.kind != ActionKind::kHeal) {
+    // The process of a real client is out of reach.
+    std::erase_if(hit.nodes, [this](NodeIndex node) { return roster_->client_id_of(node); });
+  }
+  return action.target.empty() || !hit.nodes.empty();
+}
+
+bool Driver::fill_sides(const Action& action, Random& random, Hit& hit) const {
+  const bool may_wait = openness_ != Openness::kClosed && hits_messages(action.kind);
+  const auto filled = [may_wait](const std::vector<NodeIndex>& nodes, const auto& targets) {
+    return !nodes.empty() || (may_wait && names_foreign(targets, std::nullopt));
+  };
+  const std::vector<std::string>& to = receivers_of(action);
+  if (action.kind == ActionKind::kErrorCode) {
+    hit.nodes = to.empty() ? roster_->servers : nodes_of(to, situation(), random);
+    hit.from = nodes_of(action.from, situation(), random);
+    return !hit.nodes.empty() && (action.from.empty() || filled(hit.from, action.from));
   }
   const std::vector<NodeIndex> all = nodes_of(Target{}, situation(), random);
   hit.from = action.from.empty() ? all : nodes_of(action.from, situation(), random);
-  hit.to = action.to.empty() ? all : nodes_of(action.to, situation(), random);
-  if (action.from.empty() && !action.to.empty()) hit.from = without(hit.from, hit.to);
-  if (action.to.empty() && !action.from.empty()) hit.to = without(hit.to, hit.from);
-  return !hit.from.empty() && !hit.to.empty();
+  hit.to = to.empty() ? all : nodes_of(to, situation(), random);
+  if (action.from.empty() && !to.empty()) hit.from = without(hit.from, hit.to);
+  if (to.empty() && !action.from.empty()) hit.to = without(hit.to, hit.from);
+  return filled(hit.from, action.from) && filled(hit.to, to);
+}
+
+bool Driver::begin_for_messages(world::World& world, std::size_t index, Hit& hit) {
+  const Fault& fault = plan_->model.faults[index];
+  hit.selection = selection_of(fault.action, watch_.topic_id(selected_topic(fault.action)));
+  if (openness_ != Openness::kClosed) {
+    hit.selection.draws = Random(plan_->seed).derive(fault.label, outcomes_[index].fired);
+  }
+  return apply(world, fault.action, hit, {static_cast<std::int32_t>(index)});
+}
+
+world::Tally Driver::tally_of(const world::World& world, const Running& running) const {
+  const ActionKind kind = plan_->model.faults[running.fault].action.kind;
+  const world::Tally* tally =
+      running.hit.running.empty() ? nullptr : world.tally(running.hit.running.front());
+  if (tally != nullptr) return *tally;
+  const std::uint64_t effects = disk_effects(world, kind) - running.effects_before;
+  return {effects, effects, {}};
+}
+
+void Driver::add(world::Tally& sum, const world::Tally& more) {
+  for (const std::uint64_t number : more.numbers) {
+    if (sum.numbers.size() < world::Tally::kNumbersMax) sum.numbers.push_back(sum.seen + number);
+  }
+  sum.seen += more.seen;
+  sum.hits += more.hits;
 }
 
 void Driver::keep_budget(std::size_t index, Hit& hit) {
@@ -103,7 +151,13 @@ bool Driver::leaves_sound_copies(const Action& action) const {
 
 void Driver::fire(world::World& world, std::size_t fault) {
   FaultOutcome& outcome = outcomes_[fault];
+  if (outcome.withdrawn) return;
   ++outcome.fired;
+  ++strikes_;
+  const Fault& planned = plan_->model.faults[fault];
+  if (planned.every && outcome.fired < static_cast<std::uint64_t>(planned.times.value())) {
+    plan_for(world.now() + Duration{planned.every->draw(random_[fault])}, Fire{fault});
+  }
   Hit hit;
   if (!fill(world, fault, hit)) {
     ++outcome.not_applied;
@@ -128,6 +182,11 @@ void Driver::act(world::World& world, std::size_t index, Hit hit) {
     done = end_labelled(world, action.fault);
   } else if (action.kind == ActionKind::kHeal) {
     done = heal_nodes(world, hit);
+  } else if (action.kind == ActionKind::kExpire) {
+    done = expire(world, index, hit);
+  } else if (hits_messages(action.kind)) {
+    // Where a side is empty, it waits for a real client that it names.
+    done = begin_for_messages(world, index, hit) || openness_ != Openness::kClosed;
   } else {
     done = apply(world, action, hit, {static_cast<std::int32_t>(index)});
     to_restart_.insert(hit.to_start.begin(), hit.to_start.end());
@@ -154,7 +213,8 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   const Fault& fault = plan_->model.faults[index];
   ++outcomes_[index].applied;
   const Duration since = world.now() - *ready_at_;
-  realised_.push_back({index, world.events(), since, hit.nodes, hit.from, hit.to, std::nullopt});
+  realised_.push_back(
+      {index, world.events(), since, hit.nodes, hit.from, hit.to, std::nullopt, strikes_});
   if (!fault.label.empty()) {
     labels_[fault.label] = is_link(fault.action.kind) ? hit.from : hit.nodes;
     for (std::size_t i = 0; i < plan_->model.faults.size(); ++i) {
@@ -165,26 +225,16 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   }
   const ActionKind kind = fault.action.kind;
   const bool single = kind == ActionKind::kEnd || kind == ActionKind::kHeal ||
-                      kind == ActionKind::kJoin || kind == ActionKind::kSubscribe || is_admin(kind);
+                      kind == ActionKind::kJoin || kind == ActionKind::kSubscribe ||
+                      kind == ActionKind::kExpire || is_admin(kind);
   if (single) return;
   const std::size_t key = next_running_++;
-  running_.emplace(key, Running{index, realised_.size() - 1, std::move(hit)});
+  running_.emplace(key,
+                   Running{index, realised_.size() - 1, std::move(hit), disk_effects(world, kind)});
   if (fault.lasts) plan_for(world.now() + fault.lasts->duration(), End{key});
-}
-
-bool Driver::act_as_admin(world::World& world, std::size_t index, const Hit& hit) {
-  const Action& action = plan_->model.faults[index].action;
-  AdminTarget target;
-  for (const NodeIndex node : hit.nodes) target.brokers.push_back(world.node_id(node));
-  if (next_command_ >= kCommandsPerRunMax) return false;
-  bool any = false;
-  for (const CommandRef& command : admin_commands(action, target)) {
-    const CommandId id(workload::kFirstOwnerCommand + next_command_++);
-    if (!world.command(roster_->admin, id, command)) continue;
-    outcomes_[index].commands.push_back(id);
-    any = true;
-  }
-  return any;
+  if (!fault.until) return;
+  if (!triggers_.arm(key_of_running(key), *fault.until, watch_)) plan_for(world.now(), End{key});
+  heeded_ = heeded_ | triggers_.interests();
 }
 
 void Driver::end_running(world::World& world, std::size_t key) {
@@ -195,6 +245,8 @@ void Driver::end_running(world::World& world, std::size_t key) {
   Realised& realised = realised_[running.realised];
   realised.lasted = world.now() - *ready_at_ - realised.at;
   const Action& action = plan_->model.faults[running.fault].action;
+  add(outcomes_[running.fault].tally, tally_of(world, running));
+  if (plan_->model.faults[running.fault].until) triggers_.disarm(key_of_running(key));
   undo(world, action, running.hit);
   if (action.kind != ActionKind::kStop && action.kind != ActionKind::kLeave) return;
   // A controlled shutdown may take longer than the fault.
@@ -249,7 +301,11 @@ void Driver::start_down_nodes(world::World& world, const std::set<NodeIndex>& sp
 void Driver::heal(world::World& world) {
   stage_ = Stage::kQuiesce;
   triggers_.disarm_all();
-  agenda_.clear();
+  // An election that has been prepared still takes place.
+  std::erase_if(agenda_, [](const auto& due) { return !std::holds_alternative<Give>(due.second); });
+  for (const auto& [key, running] : running_) {
+    add(outcomes_[running.fault].tally, tally_of(world, running));
+  }
   if (plan_->heal == HealKind::kAll) {
     world.end_all_faults();
     start_down_nodes(world, {});
@@ -307,9 +363,9 @@ Model Driver::realised_model() const {
     fault.at = Number::of(one.at);
     fault.action = planned.action;
     if (!planned.action.target.empty()) fault.action.target = names(one.nodes);
-    if (is_link(kind)) {
-      fault.action.from = names(one.from);
-      fault.action.to = names(one.to);
+    if (is_link(kind) || !planned.action.from.empty()) fault.action.from = names(one.from);
+    if (is_link(kind) || !planned.action.to.empty()) {
+      fault.action.to = names(kind == ActionKind::kErrorCode ? one.nodes : one.to);
     }
     if (one.lasted) fault.lasts = Number::of(*one.lasted);
     if (labels.insert(planned.label).second) fault.label = planned.label;

@@ -90,7 +90,7 @@ std::string trigger_text(const Fault& fault) {
     }
   }
   if (!fault.after.empty()) out = "after \"" + fault.after + '"';
-  if (fault.when) out = "when " + differences(*fault.when);
+  if (fault.when) out = "when " + when_text(*fault.when);
   if (fault.delay != Number::constant(0)) {
     out += " and " + in_words(fault.delay, Unit::kDuration) + " more";
   }
@@ -100,6 +100,7 @@ std::string trigger_text(const Fault& fault) {
 std::string fault_text(const Model& model, const Fault& fault) {
   std::string out = trigger_text(fault) + ": " + action_text(fault.action);
   if (fault.lasts) out += ", for " + in_words(*fault.lasts, Unit::kDuration);
+  if (fault.until) out += ", until " + when_text(*fault.until);
   if (const std::optional<CutShort> cut = cut_short(model, fault)) {
     out += fmt::format(" (chaos ends after {} of it; all of it needs a duration of {})",
                        to_string(cut->left), to_string(cut->needed));
@@ -220,6 +221,8 @@ void add_expect(std::string& out, const Expect& expect) {
 }  // namespace
 
 std::string action_text(const Action& action) { return differences(action); }
+
+std::string when_text(const When& when) { return differences(when); }
 
 std::string explain(const Model& model) {
   std::string out = fmt::format("{}\n", model.name);

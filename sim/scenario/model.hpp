@@ -175,8 +175,12 @@ enum class TransactionWish : std::uint8_t {
 // A moment in the run named by what happened.
 struct When {
   int what = -1;  // index of a note name (note.hpp), or when_isr(), when_high_watermark(), ...
-  std::string of = "any";       // a partition "orders-0", a group, a transactional id, or "any"
-  std::vector<std::string> on;  // only at these nodes; empty: at any
+  // A partition "orders-0", a group, a transactional id, or "any"; of request: an API; of fault: a
+  // label.
+  std::string of = "any";
+  std::vector<std::string> from;       // of request: only from these nodes; empty: from any
+  Number fired = Number::constant(1);  // of fault
+  std::vector<std::string> on;         // only at these nodes; empty: at any
   Number nth = Number::constant(1);
   Number size = Number::constant(1);      // of isr: exactly so many
   Number at_least = Number::constant(1);  // of high watermark
@@ -187,9 +191,13 @@ struct When {
   TransactionWish becomes = TransactionWish::kAny;  // of transaction state
   void fields(Visitor& v);
 };
+// "isr orders-0, size 2": the condition as reports say it.
+[[nodiscard]] std::string when_text(const When& when);
 [[nodiscard]] int when_isr();
 [[nodiscard]] int when_high_watermark();
 [[nodiscard]] int when_group();
+[[nodiscard]] int when_request();
+[[nodiscard]] int when_fault();
 
 // One thing that happens to the cluster. Exactly one of at, every, after, when triggers it.
 struct Fault {
@@ -201,6 +209,7 @@ struct Fault {
   std::optional<When> when;
   Number times = Number::constant(1'000'000);   // of every: at most so often
   std::optional<Number> lasts;                  // "for": then it ends by itself
+  std::optional<When> until;                    // or then, if that is earlier
   Number chance = Number::constant(1'000'000);  // that the scenario has this fault at all
   bool optional = false;                        // a strict scenario may go without it
   Action action;

@@ -50,7 +50,7 @@ constexpr std::array<ChoiceInfo, 3> kPhaseKinds = {
      {"quiesce", "Producers stop; all must come to rest by the deadline.", "within"}}};
 
 constexpr std::size_t kNotes = std::variant_size_v<Note>;
-constexpr std::size_t kWhens = kNotes + 3;
+constexpr std::size_t kWhens = kNotes + 5;
 
 // The notes' names, then the state predicates.
 const std::array<ChoiceInfo, kWhens>& when_kinds() {
@@ -62,9 +62,23 @@ const std::array<ChoiceInfo, kWhens>& when_kinds() {
     out[kNotes] = {"isr", "The partition's committed ISR has a size.", "of"};
     out[kNotes + 1] = {"high watermark", "The leader's high watermark reaches an offset.", "of"};
     out[kNotes + 2] = {"group", "A consumer group gets into a state.", "of"};
+    out[kNotes + 3] = {"request", "A request of this API arrives at a server.", "of"};
+    out[kNotes + 4] = {"fault", "The fault with this label has fired.", "of"};
     return out;
   }();
   return table;
+}
+
+void subject_field(When& when, int what, Visitor& v) {
+  if (what == when_request()) {
+    v.text({"of", "Kafka's name of the API.", Need::kRequired}, when.of, TextKind::kApi);
+  } else if (what == when_fault()) {
+    v.text({"of", "The label.", Need::kRequired}, when.of, TextKind::kLabel);
+  } else {
+    v.text({"of", "A partition (\"orders-0\"), a group, a transactional id, or \"any\".",
+            Need::kRequired},
+           when.of, what == when_group() ? TextKind::kFree : TextKind::kPartition);
+  }
 }
 
 void assignment_fields(Client& c, Visitor& v) {
@@ -249,12 +263,7 @@ void Client::fields(Visitor& v) {
 void When::fields(Visitor& v) {
   v.choice({when_kinds(), this, [](const void* w) { return static_cast<const When*>(w)->what; },
             [](void* w, int i) { static_cast<When*>(w)->what = i; },
-            [](void* w, int, Visitor& inner) {
-              inner.text(
-                  {"of", "A partition (\"orders-0\"), a group, a transactional id, or \"any\".",
-                   Need::kRequired},
-                  static_cast<When*>(w)->of, TextKind::kPartition);
-            },
+            [](void* w, int i, Visitor& inner) { subject_field(*static_cast<When*>(w), i, inner); },
             []() -> std::shared_ptr<void> { return std::make_shared<When>(); }});
   v.texts({"on", "Only what these nodes say."}, on, TextKind::kTarget);
   v.number({"nth", "The how-manieth time; batches, not records, for \"appended\"."}, nth,
@@ -267,12 +276,16 @@ void When::fields(Visitor& v) {
            kZeroOrMore);
   v.number({"members", "Of group: when it has exactly so many members."}, members,
            {Unit::kCount, 0, 1000});
+  v.texts({"from", "Of request: only from these nodes."}, from, TextKind::kTarget);
+  v.number({"fired", "Of fault: when it has fired so often."}, fired, kOneOrMore);
   v.word({"becomes", "Of transaction state: only this one."}, words(becomes, kTransactionWords));
 }
 
 int when_isr() { return static_cast<int>(kNotes); }
 int when_high_watermark() { return static_cast<int>(kNotes + 1); }
 int when_group() { return static_cast<int>(kNotes + 2); }
+int when_request() { return static_cast<int>(kNotes + 3); }
+int when_fault() { return static_cast<int>(kNotes + 4); }
 
 void Fault::fields(Visitor& v) {
   v.text({"label", "A name for `after`, `end` and targets (\"label.target\")."}, label,
@@ -286,6 +299,7 @@ void Fault::fields(Visitor& v) {
   v.number({"delay", "Between the trigger and the fault."}, delay, kTime);
   v.number({"times", "Of every: at most so often."}, times, kOneOrMore);
   v.number({"for", "Then it ends by itself; a crashed node is started again."}, lasts, kTime);
+  v.object({"until", "Then it ends; as `when`, counted from its strike."}, bound(until));
   v.number({"chance", "That this fault is in the run at all, drawn once."}, chance, kShareRule);
   v.flag({"optional", "Of a strict scenario: it may never strike, or be cut short."}, optional);
   action.fields(v);

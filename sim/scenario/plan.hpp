@@ -24,6 +24,10 @@ using PlanRef = std::shared_ptr<const Plan>;
 // REQUIRES: a model that read() accepted.
 [[nodiscard]] Plan resolve(const Model& model, std::uint64_t seed);
 
+// Of what is added to a run that goes on. `every` stays as it is.
+[[nodiscard]] Fault resolve(const Fault& fault, const Random& random);
+[[nodiscard]] When resolve(When when, const Random& random);
+
 // A resolved model as a file may say it, where each label stands once: a repeated fault has become
 // single ones that share theirs.
 [[nodiscard]] Model with_own_labels(Model model);

@@ -33,9 +33,21 @@ constexpr std::pair<std::string_view, std::string_view> kElsewhere[] = {
     {"nodes", "brokers"},
     {"replication", "replication.factor"}};
 
-std::string nearest_key(std::string_view name, const std::vector<std::string>& candidates) {
-  std::string lower(name);
+std::string lower_case(std::string_view text) {
+  std::string lower(text);
   for (char& c : lower) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+  return lower;
+}
+
+// Kafka writes "PreparingRebalance" and "PREPARING_REBALANCE" for "preparing rebalance".
+std::string bare_letters(std::string_view word) {
+  std::string letters = lower_case(word);
+  std::erase_if(letters, [](char c) { return c == ' ' || c == '_'; });
+  return letters;
+}
+
+std::string nearest_key(std::string_view name, const std::vector<std::string>& candidates) {
+  std::string lower = lower_case(name);
   const auto there = [&candidates](std::string_view key) {
     return std::find(candidates.begin(), candidates.end(), key) != candidates.end();
   };
@@ -156,7 +168,9 @@ bool Reader::read_word(const Here& here, const WordBound& member, int& chosen) {
   const std::vector<std::string> names(member.words.begin(), member.words.end());
   const std::string allowed = fmt::format("\"{}\"", fmt::join(names, "\", \""));
   if (!expect(here, Value::Kind::kText, "one of " + allowed)) return false;
-  const auto found = std::find(names.begin(), names.end(), here.value->text);
+  const auto found = std::find_if(names.begin(), names.end(), [&here](const std::string& name) {
+    return bare_letters(name) == bare_letters(here.value->text);
+  });
   if (found == names.end()) {
     wrong(here, fmt::format("\"{}\" is none of {}", here.value->text, allowed));
     return false;

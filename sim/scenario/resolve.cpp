@@ -116,13 +116,30 @@ void leave_out_waiting(std::vector<Fault>& faults) {
     for (const Fault& fault : faults) labels.insert(fault.label);
     left_out = std::erase_if(faults, [&labels](const Fault& fault) {
       const bool ends = fault.action.kind == ActionKind::kEnd;
-      return (!fault.after.empty() && !labels.contains(fault.after)) ||
-             (ends && !labels.contains(fault.action.fault));
+      const auto in_vain = [&labels](const std::optional<When>& when) {
+        return when && when->what == when_fault() && !labels.contains(when->of);
+      };
+      return (!fault.after.empty() && !labels.contains(fault.after)) || in_vain(fault.when) ||
+             in_vain(fault.until) || (ends && !labels.contains(fault.action.fault));
     });
   }
 }
 
 }  // namespace
+
+Fault resolve(const Fault& fault, const Random& random) {
+  Fault out = fault;
+  Resolver resolver(random);
+  out.fields(resolver);
+  out.every = fault.every;
+  return out;
+}
+
+When resolve(When when, const Random& random) {
+  Resolver resolver(random);
+  when.fields(resolver);
+  return when;
+}
 
 Plan resolve(const Model& model, std::uint64_t seed) {
   Plan plan;

@@ -68,6 +68,37 @@ Nodes coordinator_of(std::string_view topic, const std::string& key, const Situa
   return out;
 }
 
+Nodes all_clients(const Situation& situation) {
+  Nodes out = present(situation.roster.clients, situation);
+  for (const auto& [id, node] : situation.roster.foreign) out.push_back(node);
+  return out;
+}
+
+// A real client may call itself as the admin client or a server is called.
+Nodes clients_named(const std::string& pattern, const Roster& roster) {
+  Nodes out;
+  for (const auto& [id, node] : roster.foreign) {
+    if (fits_pattern(pattern, id)) out.push_back(node);
+  }
+  for (const auto& [name, node] : roster.by_name) {
+    if (fits_pattern(pattern, name) && roster.client_of.contains(node)) out.push_back(node);
+  }
+  return out;
+}
+
+Nodes members_of(const Target& target, const Situation& situation) {
+  const Roster& roster = situation.roster;
+  Nodes out;
+  const auto own = roster.members.find(target.name);
+  if (own != roster.members.end()) out = present(own->second, situation);
+  const auto foreign = roster.foreign_members.find(target.name);
+  if (foreign != roster.foreign_members.end()) {
+    out.insert(out.end(), foreign->second.begin(), foreign->second.end());
+  }
+  if (!target.index) return out;
+  return *target.index < out.size() ? Nodes{out[*target.index]} : Nodes{};
+}
+
 Nodes sorted(Nodes nodes) {
   std::sort(nodes.begin(), nodes.end());
   nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
@@ -126,25 +157,18 @@ Nodes nodes_of(const Target& target, const Situation& situation, Random& random)
     case TargetKind::kServers:
       return roster.servers;
     case TargetKind::kClients:
-      return present(roster.clients, situation);
-    case TargetKind::kClient: {
-      const auto found = roster.by_name.find(target.name);
-      if (found != roster.by_name.end()) out.push_back(found->second);
-      return out;
-    }
+      return all_clients(situation);
+    case TargetKind::kClient:
+      return clients_named(target.name, roster);
     case TargetKind::kCoordinator:
       return coordinator_of(group::kOffsetsTopic, target.name, situation);
     case TargetKind::kTransactionCoordinator:
       return coordinator_of(txn::kStateTopic, target.name, situation);
-    case TargetKind::kMembers: {
-      const auto found = roster.members.find(target.name);
-      if (found != roster.members.end()) out = present(found->second, situation);
-      if (!target.index) return out;
-      return *target.index < out.size() ? Nodes{out[*target.index]} : Nodes{};
-    }
+    case TargetKind::kMembers:
+      return members_of(target, situation);
     case TargetKind::kAll:
       out = roster.servers;
-      for (const NodeIndex client : present(roster.clients, situation)) out.push_back(client);
+      for (const NodeIndex client : all_clients(situation)) out.push_back(client);
       return out;
     case TargetKind::kLabel: {
       const auto found = situation.labels.find(target.name);
@@ -166,6 +190,17 @@ Nodes nodes_of(const std::vector<std::string>& targets, const Situation& situati
   return sorted(std::move(out));
 }
 
+bool names_foreign(const std::vector<std::string>& targets,
+                   const std::optional<std::string>& client_id) {
+  return std::any_of(targets.begin(), targets.end(), [&client_id](const std::string& text) {
+    const std::optional<Target> target = parse_target(text).target;
+    if (!target) return false;
+    if (target->kind == TargetKind::kClients || target->kind == TargetKind::kAll) return true;
+    return target->kind == TargetKind::kClient &&
+           (!client_id || fits_pattern(target->name, *client_id));
+  });
+}
+
 Nodes static_nodes(const std::vector<std::string>& targets, const Roster& roster) {
   const Watch watch;
   const std::map<std::string, Nodes> labels;
@@ -184,7 +219,8 @@ std::string target_of(world::NodeIndex node, const Roster& roster) {
   for (const auto& [name, index] : roster.by_name) {
     if (index == node) return fmt::format("client({})", name);
   }
-  return {};
+  const std::string* client_id = roster.client_id_of(node);
+  return client_id == nullptr ? "" : fmt::format("client({})", *client_id);
 }
 
 }  // namespace logarium::scenario

@@ -36,6 +36,10 @@ struct Situation {
                                                      const Situation& situation, Random& random);
 [[nodiscard]] std::vector<world::NodeIndex> nodes_of(const std::vector<std::string>& targets,
                                                      const Situation& situation, Random& random);
+// Whether the targets name a real client with this client.id, whenever it comes; without an id:
+// whether they may name any.
+[[nodiscard]] bool names_foreign(const std::vector<std::string>& targets,
+                                 const std::optional<std::string>& client_id);
 // Of targets that are known before the start.
 [[nodiscard]] std::vector<world::NodeIndex> static_nodes(const std::vector<std::string>& targets,
                                                          const Roster& roster);

@@ -54,7 +54,7 @@ std::string to_string(const Problem& problem) {
                      where);
 }
 
-ReadResult read(std::string_view text, std::string_view file) {
+ReadResult read(std::string_view text, std::string_view file, Naming naming) {
   ReadResult out;
   Findings findings{std::string(file)};
   const json::Parsed parsed = json::parse(text);
@@ -62,7 +62,7 @@ ReadResult read(std::string_view text, std::string_view file) {
     findings.add(parsed.place, "", parsed.error);
   } else {
     Reader(findings).read(parsed.value, bound(out.model), "");
-    if (findings.problems().empty()) check(out.model, findings);
+    if (findings.problems().empty()) check(out.model, naming, findings);
   }
   out.problems = std::move(findings.problems());
   std::stable_sort(out.problems.begin(), out.problems.end(),
@@ -72,7 +72,7 @@ ReadResult read(std::string_view text, std::string_view file) {
   return out;
 }
 
-ReadResult read_file(const std::string& path) {
+ReadResult read_file(const std::string& path, Naming naming) {
   std::error_code failure;
   const std::filesystem::path file(path);
   if (!std::filesystem::exists(file, failure))
@@ -95,7 +95,7 @@ ReadResult read_file(const std::string& path) {
     return failed(path, "this is no text, and so neither a scenario nor a run file");
   }
   if (!unicode) return not_unicode(path, text);
-  return read(*unicode, path);
+  return read(*unicode, path, naming);
 }
 
 std::string file_as_utf8(const std::string& path) {
@@ -177,7 +177,10 @@ const std::vector<std::string>& count_names() {
                                     "longest write latency",
                                     "median end-to-end latency",
                                     "p99 end-to-end latency",
-                                    "longest end-to-end latency"};
+                                    "longest end-to-end latency",
+                                    "unknown",
+                                    "skipped",
+                                    "coordinator changes"};
     for (std::size_t i = 0; i < world::kFaultKinds; ++i) {
       out.emplace_back(world::fault_name(static_cast<world::FaultKind>(i)));
     }

@@ -21,6 +21,10 @@ struct Problem {
 // "file:12:5: message in faults[2]"
 [[nodiscard]] std::string to_string(const Problem& problem);
 
+// Which topics, groups, transactional ids and clients faults may name: those of the scenario, or
+// any, as in a lab, where applications bring their own.
+enum class Naming : std::uint8_t { kClosed, kOpen };
+
 struct ReadResult {
   Model model;  // unspecified when there are problems
   std::vector<Problem> problems;
@@ -29,9 +33,10 @@ struct ReadResult {
 // Reads and checks a scenario; `file` names it in problems. Several mistakes are reported at once,
 // at most kProblemsMax.
 inline constexpr std::size_t kProblemsMax = 20;
-[[nodiscard]] ReadResult read(std::string_view text, std::string_view file);
+[[nodiscard]] ReadResult read(std::string_view text, std::string_view file,
+                              Naming naming = Naming::kClosed);
 // The same from the file system; a file that cannot be read is a problem too.
-[[nodiscard]] ReadResult read_file(const std::string& path);
+[[nodiscard]] ReadResult read_file(const std::string& path, Naming naming = Naming::kClosed);
 // The file's own text as UTF-8. REQUIRES: read_file() took it.
 [[nodiscard]] std::string file_as_utf8(const std::string& path);
 

@@ -289,7 +289,8 @@ Result<> apply_setting(Model& model, const Setting& setting, SameValue same) {
   return Setter(model, setting).apply(same);
 }
 
-Result<Model> with_settings(Model model, const std::vector<std::string>& settings, SameValue same) {
+Result<Model> with_settings(Model model, const std::vector<std::string>& settings, SameValue same,
+                            Naming naming) {
   if (settings.empty()) return model;
   for (const std::string& text : settings) {
     const Result<Setting> setting = parse_setting(text);
@@ -299,7 +300,7 @@ Result<Model> with_settings(Model model, const std::vector<std::string>& setting
     }
   }
   // What a value excludes is found as in a file.
-  ReadResult again = read(write(model), model.name);
+  ReadResult again = read(write(model), model.name, naming);
   if (again.ok()) return std::move(again.model);
   const std::string given = settings.size() == 1 ? settings.front() : "these settings together";
   return Error{fmt::format("{}: {}", given, again.problems.front().message)};

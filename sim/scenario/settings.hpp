@@ -11,6 +11,7 @@
 
 #include "engine/base/result.hpp"
 #include "sim/scenario/model.hpp"
+#include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::scenario {
 
@@ -37,6 +38,7 @@ enum class SameValue : std::uint8_t { kRefused, kFine };
                                      SameValue same = SameValue::kRefused);
 // All of them in order, then the whole scenario is checked again.
 [[nodiscard]] Result<Model> with_settings(Model model, const std::vector<std::string>& settings,
-                                          SameValue same = SameValue::kRefused);
+                                          SameValue same = SameValue::kRefused,
+                                          Naming naming = Naming::kClosed);
 
 }  // namespace logarium::scenario

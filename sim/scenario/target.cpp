@@ -175,6 +175,11 @@ bool Target::is_static() const {
   return false;
 }
 
+bool fits_pattern(std::string_view pattern, std::string_view name) {
+  if (!pattern.ends_with('*')) return name == pattern;
+  return name.starts_with(pattern.substr(0, pattern.size() - 1));
+}
+
 std::optional<PartitionText> parse_partition(std::string_view text) {
   const std::size_t dash = text.rfind('-');
   if (dash == std::string_view::npos || dash == 0) return std::nullopt;

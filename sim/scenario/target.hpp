@@ -25,7 +25,7 @@ enum class TargetKind : std::uint8_t {
   kControllers,  // all voters
   kServers,      // all servers
   kClients,      // all producers and consumers
-  kClient,       // client(producer-1)
+  kClient,       // client(producer-1); client(shop*): all whose names begin so
   kCoordinator,  // coordinator(billing): the broker that coordinates the group
   kMembers,      // members(billing), members(billing)[1]: its members, by the order of their names
   kAll,          // all nodes
@@ -46,6 +46,9 @@ struct Target {
   [[nodiscard]] bool is_static() const;
   bool operator==(const Target&) const = default;
 };
+
+// Whether the name is the pattern, or begins with what stands before its closing `*`.
+[[nodiscard]] bool fits_pattern(std::string_view pattern, std::string_view name);
 
 struct ParsedTarget {
   std::optional<Target> target;

@@ -4,40 +4,46 @@
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/protocol/api_table.hpp"
 
 namespace logarium::scenario {
 namespace {
 
-// Which notes a `when` looks at.
-std::size_t note_of(const When& when) {
-  if (when.what == when_isr()) return note_index<note::PartitionCommitted>();
-  if (when.what == when_high_watermark()) return note_index<note::HighWatermarkMoved>();
-  if (when.what == when_group()) return note_index<note::GroupStateChanged>();
-  return static_cast<std::size_t>(when.what);
-}
-
 struct SubjectFinder {
-  std::optional<PartitionRef> partition;
-  std::optional<GroupRef> group;
-  std::optional<TransactionRef> transaction;
+  Occurrence& found;
   template <class T>
   void operator()(std::string_view, const T& value) {
-    if constexpr (std::is_same_v<T, PartitionRef>) partition = value;
-    if constexpr (std::is_same_v<T, GroupRef>) group = value;
-    if constexpr (std::is_same_v<T, TransactionRef>) transaction = value;
+    if constexpr (std::is_same_v<T, PartitionRef>) found.partition = value;
+    if constexpr (std::is_same_v<T, GroupRef>) found.group = value;
+    if constexpr (std::is_same_v<T, TransactionRef>) found.transaction = value;
   }
 };
 
-// "any", or what the note says is about the partition, the group or the transactional id.
-bool is_about(const std::string& of, const Watch& watch, const Note& note) {
+template <std::size_t... kIndex>
+NoteSubjects find_subjects(std::size_t note, std::index_sequence<kIndex...>) {
+  Occurrence found;
+  SubjectFinder finder{found};
+  const auto look = [&finder](const auto& one) { one.fields(finder); };
+  static_cast<void>(
+      ((note == kIndex ? (look(std::variant_alternative_t<kIndex, Note>{}), true) : false) || ...));
+  return {found.partition.has_value(), found.group.has_value(), found.transaction.has_value()};
+}
+
+// "any", or the note is about the partition, the group or the transactional id.
+bool is_about(const std::string& of, const Watch& watch, const Occurrence& note) {
   if (of == "any") return true;
-  SubjectFinder finder;
-  std::visit([&finder](const auto& one) { one.fields(finder); }, note);
-  if (finder.group && *finder.group == group_ref(of)) return true;
-  if (finder.transaction == transaction_ref(of)) return true;
-  const auto named = parse_partition(of);
-  const auto topic = named ? watch.topic_id(named->topic) : std::nullopt;
-  return topic && finder.partition == PartitionRef{*topic, PartitionIndex(named->partition)};
+  if (note.group && *note.group == group_ref(of)) return true;
+  if (note.transaction == transaction_ref(of)) return true;
+  return note.partition && note.partition == watch.ref_of(of);
+}
+
+// No targets stand for all nodes.
+bool is_named(const std::vector<std::string>& targets, const Situation& situation,
+              world::NodeIndex node) {
+  if (targets.empty()) return true;
+  Random none;
+  const auto nodes = nodes_of(targets, situation, none);
+  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
 bool is_in_state(const When& when, const note::GroupStateChanged& group) {
@@ -47,20 +53,23 @@ bool is_in_state(const When& when, const note::GroupStateChanged& group) {
          (!when.members || when.members->value() == group.members);
 }
 
-template <std::size_t... kIndex>
-NoteSubjects find_subjects(std::size_t note, std::index_sequence<kIndex...>) {
-  SubjectFinder finder;
-  const auto look = [&finder](const auto& one) { one.fields(finder); };
-  static_cast<void>(
-      ((note == kIndex ? (look(std::variant_alternative_t<kIndex, Note>{}), true) : false) || ...));
-  return {finder.partition.has_value(), finder.group.has_value(), finder.transaction.has_value()};
+bool is_state(const When& when) {
+  return when.what == when_isr() || when.what == when_high_watermark() || when.what == when_group();
 }
 
-bool isr_has_size(const When& when, const Watch& watch) {
+// Of a state predicate.
+bool holds(const When& when, const Watch& watch) {
+  if (when.what == when_group()) {
+    const note::GroupStateChanged* group = watch.group(group_ref(when.of));
+    return group != nullptr && is_in_state(when, *group);
+  }
   const auto named = parse_partition(when.of);
   const Watch::Partition* partition = named ? watch.find(named->topic, named->partition) : nullptr;
-  return partition != nullptr &&
-         static_cast<std::int64_t>(partition->isr.size()) == when.size.value();
+  if (partition == nullptr) return false;
+  if (when.what == when_isr()) {
+    return static_cast<std::int64_t>(partition->isr.size()) == when.size.value();
+  }
+  return partition->high_watermark && partition->high_watermark->value() >= when.at_least.value();
 }
 
 }  // namespace
@@ -69,85 +78,122 @@ NoteSubjects subjects_of(std::size_t note) {
   return find_subjects(note, std::make_index_sequence<std::variant_size_v<Note>>{});
 }
 
-void Triggers::arm(const Plan& plan, const Watch& watch) {
-  disarm_all();
-  for (std::size_t i = 0; i < plan.model.faults.size(); ++i) {
-    const auto& when = plan.model.faults[i].when;
-    if (!when) continue;
-    Waiting waiting{i, 0, false};
-    if (when->what == when_isr() && isr_has_size(*when, watch)) {
-      waiting.was_true = true;
-      if (++waiting.seen == static_cast<std::uint64_t>(when->nth.value())) {
-        at_once_.push_back(i);
-        continue;
-      }
-    }
-    waiting_[note_of(*when)].push_back(waiting);
+Occurrence occurrence_of(world::NodeIndex node, const Note& note) {
+  Occurrence out{.what = static_cast<int>(note.index()), .node = node};
+  SubjectFinder finder{out};
+  std::visit([&finder](const auto& one) { one.fields(finder); }, note);
+  if (const auto* changed = std::get_if<note::TransactionChanged>(&note)) {
+    out.becomes = static_cast<TransactionWish>(static_cast<int>(changed->state) + 1);
   }
+  return out;
+}
+
+std::optional<Occurrence> request_in(const world::EventView& event) {
+  const auto* received = std::get_if<Received>(event.input);
+  if (received == nullptr || opened_by_node(received->connection)) return std::nullopt;
+  return Occurrence{.what = when_request(),
+                    .api_key = received->frame.body->api_key(),
+                    .node = event.node,
+                    .from = world::NodeIndex(event.origin.node)};
+}
+
+bool counts_for(const When& when, const Situation& situation, const Occurrence& occurrence) {
+  if (when.what != occurrence.what) return false;
+  if (when.what == when_request()) {
+    if (static_cast<std::int16_t>(protocol::find_api(when.of)->key) != occurrence.api_key) {
+      return false;
+    }
+  } else if (!is_about(when.of, situation.watch, occurrence)) {
+    return false;
+  }
+  if (when.becomes != TransactionWish::kAny && when.becomes != occurrence.becomes) return false;
+  return is_named(when.on, situation, occurrence.node) &&
+         is_named(when.from, situation, occurrence.from);
+}
+
+std::size_t Triggers::list_of(const When& when) {
+  if (when.what == when_isr()) return note_index<note::PartitionCommitted>();
+  if (when.what == when_high_watermark()) return note_index<note::HighWatermarkMoved>();
+  if (when.what == when_group()) return note_index<note::GroupStateChanged>();
+  if (when.what == when_request()) return kRequests;
+  if (when.what == when_fault()) return kFaults;
+  return static_cast<std::size_t>(when.what);
+}
+
+bool Triggers::arm(Key key, const When& when, const Watch& watch, std::uint64_t seen) {
+  const bool is_true = is_state(when) && holds(when, watch);
+  if (is_true) ++seen;
+  if (seen >= static_cast<std::uint64_t>(when.nth.value())) return false;
+  waiting_[list_of(when)].push_back({key, when, seen, is_true});
+  return true;
+}
+
+void Triggers::disarm(Key key) {
+  for (auto& list : waiting_) {
+    std::erase_if(list, [key](const Waiting& waiting) { return waiting.key == key; });
+  }
+}
+
+void Triggers::disarm_all() {
+  for (auto& list : waiting_) list.clear();
 }
 
 NoteSet Triggers::interests() const {
   NoteSet kinds;
-  for (std::size_t kind = 0; kind < waiting_.size(); ++kind) {
+  for (std::size_t kind = 0; kind < kRequests; ++kind) {
     if (!waiting_[kind].empty()) kinds.add(kind);
   }
   return kinds;
 }
 
-void Triggers::disarm_all() {
-  for (auto& list : waiting_) list.clear();
-  at_once_.clear();
+template <class Counts>
+void Triggers::count(std::size_t list, Counts&& counts, Fired& fired) {
+  std::erase_if(waiting_[list], [&](Waiting& waiting) {
+    const auto wanted = static_cast<std::uint64_t>(waiting.when.nth.value());
+    if (!counts(waiting) || ++waiting.seen < wanted) return false;
+    fired.push_back(waiting.key);
+    return true;
+  });
 }
 
-std::vector<std::size_t> Triggers::take_true_at_once() { return std::exchange(at_once_, {}); }
-
-bool Triggers::matches(const When& when, const Situation& situation, world::NodeIndex node,
-                       const Note& note, bool& was_true) {
-  if (when.what == when_isr()) {
-    const bool is_true = isr_has_size(when, situation.watch);
-    return !std::exchange(was_true, is_true) && is_true;
-  }
-  if (!is_about(when.of, situation.watch, note)) return false;
-  if (when.what == when_high_watermark()) {
-    const auto& moved = std::get<note::HighWatermarkMoved>(note);
-    const bool is_true =
-        moved.role == note::Role::kLeader && moved.high_watermark.value() >= when.at_least.value();
-    return is_true && !std::exchange(was_true, is_true);
-  }
-  if (when.what == when_group()) {
-    const bool is_true = is_in_state(when, std::get<note::GroupStateChanged>(note));
-    return !std::exchange(was_true, is_true) && is_true;
-  }
-  if (when.becomes != TransactionWish::kAny) {
-    const note::TransactionState state = std::get<note::TransactionChanged>(note).state;
-    if (static_cast<int>(when.becomes) != static_cast<int>(state) + 1) return false;
-  }
-  if (when.on.empty()) return true;
-  Random none;
-  const auto nodes = nodes_of(when.on, situation, none);
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+void Triggers::on_note(const Situation& situation, world::NodeIndex node, const Note& note,
+                       Fired& fired) {
+  if (waiting_[note.index()].empty()) return;
+  const Occurrence occurrence = occurrence_of(node, note);
+  const auto counts = [&](Waiting& waiting) {
+    if (!is_state(waiting.when)) return counts_for(waiting.when, situation, occurrence);
+    const bool is_true = holds(waiting.when, situation.watch);
+    return !std::exchange(waiting.was_true, is_true) && is_true;
+  };
+  count(note.index(), counts, fired);
 }
 
-void Triggers::on_note(const Plan& plan, const Situation& situation, world::NodeIndex node,
-                       const Note& note, std::vector<std::size_t>& fired) {
-  std::vector<Waiting>& list = waiting_[note.index()];
-  for (std::size_t i = 0; i < list.size();) {
-    Waiting& waiting = list[i];
-    const When& when = *plan.model.faults[waiting.fault].when;
-    const bool counts = matches(when, situation, node, note, waiting.was_true);
-    if (counts && ++waiting.seen >= static_cast<std::uint64_t>(when.nth.value())) {
-      fired.push_back(waiting.fault);
-      list.erase(list.begin() + static_cast<std::ptrdiff_t>(i));
-    } else {
-      ++i;
+void Triggers::on_request(const Situation& situation, const Occurrence& request, Fired& fired) {
+  const auto counts = [&](const Waiting& one) { return counts_for(one.when, situation, request); };
+  count(kRequests, counts, fired);
+}
+
+void Triggers::on_faults(const std::function<std::uint64_t(const std::string&)>& count_of,
+                         Fired& fired) {
+  const auto reached = [&](const Waiting& one) {
+    return count_of(one.when.of) >= static_cast<std::uint64_t>(one.when.fired.value());
+  };
+  count(kFaults, reached, fired);
+}
+
+std::optional<std::uint64_t> Triggers::seen(Key key) const {
+  for (const auto& list : waiting_) {
+    for (const Waiting& waiting : list) {
+      if (waiting.key == key) return waiting.seen;
     }
   }
+  return std::nullopt;
 }
 
 void Triggers::describe(StateVisitor& v) const {
   for (const auto& list : waiting_) {
     for (const Waiting& waiting : list) {
-      visit(v, "fault", waiting.fault);
+      visit(v, "fault", waiting.key);
       visit(v, "seen", waiting.seen);
     }
   }

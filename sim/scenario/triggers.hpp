@@ -1,9 +1,11 @@
 #pragma once
-// Triggers: the faults of a plan that wait for something to happen in the run ("when"). Each fires
-// once. State predicates are looked at when what they speak of changes.
+// Triggers: conditions (When) that somebody waits for. Each fires once. State predicates are looked
+// at when what they speak of changes.
 
 #include <array>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <variant>
 #include <vector>
 
@@ -19,31 +21,63 @@ struct NoteSubjects {
 };
 [[nodiscard]] NoteSubjects subjects_of(std::size_t note);
 
+// A note or a request, as far as a condition can ask about it.
+struct Occurrence {
+  int what = -1;  // as When::what
+  std::optional<PartitionRef> partition{};
+  std::optional<GroupRef> group{};
+  std::optional<TransactionRef> transaction{};
+  TransactionWish becomes = TransactionWish::kAny;
+  std::int16_t api_key = 0;
+  world::NodeIndex node{}, from{};
+  auto operator<=>(const Occurrence&) const = default;
+};
+[[nodiscard]] Occurrence occurrence_of(world::NodeIndex node, const Note& note);
+// Empty unless a request arrives in the event.
+[[nodiscard]] std::optional<Occurrence> request_in(const world::EventView& event);
+// Whether it counts for the condition; never for a state predicate.
+[[nodiscard]] bool counts_for(const When& when, const Situation& situation,
+                              const Occurrence& occurrence);
+
 class Triggers {
  public:
-  // All wait from now on.
-  void arm(const Plan& plan, const Watch& watch);
+  using Key = std::size_t;  // of the caller's choice
+  using Fired = std::vector<Key>;
+
+  // It waits from now on, as if it had seen so many occurrences. False: it has fired at once.
+  [[nodiscard]] bool arm(Key key, const When& when, const Watch& watch, std::uint64_t seen = 0);
+  void disarm(Key key);
   void disarm_all();
-  // The faults that this note sets off, appended to `fired`. A predicate that is true when arm()
-  // is called fires there, at once.
-  void on_note(const Plan& plan, const Situation& situation, world::NodeIndex node,
-               const Note& note, std::vector<std::size_t>& fired);
-  // The notes that any fault waits for.
+
+  // The notes that any condition waits for.
   [[nodiscard]] NoteSet interests() const;
-  [[nodiscard]] std::vector<std::size_t> take_true_at_once();
+  [[nodiscard]] bool wants_requests() const { return !waiting_[kRequests].empty(); }
+  [[nodiscard]] bool wants_faults() const { return !waiting_[kFaults].empty(); }
+
+  // These append what they set off to `fired`. REQUIRES: the watch has seen the note.
+  void on_note(const Situation& situation, world::NodeIndex node, const Note& note, Fired& fired);
+  void on_request(const Situation& situation, const Occurrence& request, Fired& fired);
+  // `count_of` says how often the fault with a label has fired.
+  void on_faults(const std::function<std::uint64_t(const std::string&)>& count_of, Fired& fired);
+
+  // Occurrences that counted so far; empty when it does not wait.
+  [[nodiscard]] std::optional<std::uint64_t> seen(Key key) const;
   void describe(StateVisitor& v) const;
 
  private:
+  static constexpr std::size_t kRequests = std::variant_size_v<Note>;
+  static constexpr std::size_t kFaults = kRequests + 1;
   struct Waiting {
-    std::size_t fault = 0;
+    Key key = 0;
+    When when;
     std::uint64_t seen = 0;  // matches so far
     bool was_true = false;   // of a predicate, before this note
   };
-  static bool matches(const When& when, const Situation& situation, world::NodeIndex node,
-                      const Note& note, bool& was_true);
+  [[nodiscard]] static std::size_t list_of(const When& when);
+  template <class Counts>
+  void count(std::size_t list, Counts&& counts, Fired& fired);
 
-  std::array<std::vector<Waiting>, std::variant_size_v<Note>> waiting_;
-  std::vector<std::size_t> at_once_;
+  std::array<std::vector<Waiting>, kFaults + 1> waiting_;
 };
 
 }  // namespace logarium::scenario

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/state_visitor.hpp"
+#include "sim/scenario/target.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -24,6 +25,18 @@ bool has(const std::vector<Uuid>& topics, Uuid topic) {
 }  // namespace
 
 bool Watch::on_note(world::NodeIndex node, const Note& note) {
+  if (const auto* moved = std::get_if<note::HighWatermarkMoved>(&note)) {
+    if (moved->role != note::Role::kLeader) return false;
+    const auto found = partitions_.find(moved->partition);
+    if (found == partitions_.end()) return false;
+    std::optional<Offset>& known = found->second.high_watermark;
+    known = std::max(known.value_or(Offset(0)), moved->high_watermark);
+    return false;
+  }
+  if (const auto* changed = std::get_if<note::GroupStateChanged>(&note)) {
+    groups_.insert_or_assign(changed->group, *changed);
+    return false;
+  }
   if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
     Partition& partition = partitions_[committed->partition];
     partition.committed = true;
@@ -65,6 +78,18 @@ bool Watch::on_note(world::NodeIndex node, const Note& note) {
 std::optional<Uuid> Watch::topic_id(const std::string& topic) const {
   const auto found = topics_.find(topic);
   return found == topics_.end() ? std::nullopt : std::optional<Uuid>(found->second.back());
+}
+
+std::optional<PartitionRef> Watch::ref_of(const std::string& text) const {
+  const auto named = parse_partition(text);
+  const auto topic = named ? topic_id(named->topic) : std::nullopt;
+  if (!topic) return std::nullopt;
+  return PartitionRef{*topic, PartitionIndex(named->partition)};
+}
+
+const note::GroupStateChanged* Watch::group(GroupRef ref) const {
+  const auto found = groups_.find(ref);
+  return found == groups_.end() ? nullptr : &found->second;
 }
 
 void Watch::name_topic(Uuid id, const std::string& name) {

@@ -26,6 +26,7 @@ class Watch {
     LeaderEpoch leader_epoch;
     std::vector<NodeId> isr;
     bool committed = false;
+    std::optional<Offset> high_watermark;  // the greatest that a leader told
     void describe(StateVisitor& v) const;
   };
   using Partitions = std::map<PartitionRef, Partition>;
@@ -34,12 +35,20 @@ class Watch {
     return NoteSet::of<note::PartitionCommitted, note::ReplicaPlaced, note::ControllerActive,
                        note::TopicCreated, note::TopicDeleted>();
   }
-  // Notes of one node; others than interests() change nothing. True when the note changed what
+  // Frequent notes that only state predicates need.
+  [[nodiscard]] static constexpr NoteSet of_states() {
+    return NoteSet::of<note::HighWatermarkMoved, note::GroupStateChanged>();
+  }
+  // Notes of one node; others than these change nothing. True when the note changed what
   // targets can name.
   bool on_note(world::NodeIndex node, const Note& note);
   [[nodiscard]] const Partitions& partitions() const { return partitions_; }
   // Null when nothing was committed about it yet.
   [[nodiscard]] const Partition* find(const std::string& topic, std::int32_t partition) const;
+  // Of "orders-0"; empty when that is no partition of a known topic.
+  [[nodiscard]] std::optional<PartitionRef> ref_of(const std::string& text) const;
+  // What a coordinator told last; null before any did.
+  [[nodiscard]] const note::GroupStateChanged* group(GroupRef ref) const;
   // The id of the newest topic of that name; empty before it is known.
   [[nodiscard]] std::optional<Uuid> topic_id(const std::string& topic) const;
   // Notes tell of topics by id only: those that exist and whose name is not known yet.
@@ -58,6 +67,7 @@ class Watch {
   Partitions partitions_;
   std::map<std::string, std::vector<Uuid>> topics_;  // by name, the newest last
   std::vector<Uuid> unnamed_;
+  std::map<GroupRef, note::GroupStateChanged> groups_;
   std::optional<world::NodeIndex> controller_;
   QuorumEpoch controller_epoch_;
 };

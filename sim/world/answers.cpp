@@ -7,39 +7,62 @@
 namespace logarium::world {
 namespace {
 
-constexpr std::int64_t kAlwaysAnsweredPpm = 1'000'000;
+bool is_among(const std::vector<NodeIndex>& nodes, NodeIndex node) {
+  return nodes.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+}
 
-bool meets(const AnswerFault& fault, NodeIndex node, const Message& message) {
+bool meets(const AnswerFault& fault, NodeIndex node, const Exchange& exchange) {
+  const Message& message = *exchange.message.body;
   if (message.direction() != Message::Direction::kRequest) return false;
   if (message.api_key() != fault.api_key) return false;
-  return fault.nodes.empty() ||
-         std::find(fault.nodes.begin(), fault.nodes.end(), node) != fault.nodes.end();
+  if (fault.handled && !has_response(message)) return false;
+  return is_among(fault.nodes, node) && is_among(fault.from, exchange.sender);
 }
 
 }  // namespace
 
 void Answers::begin_fault(FaultId id, const AnswerFault& fault) {
   ENSURE(fault.error != 0);
-  faults_.emplace(id, Running{fault, root_.derive("fault", id.value()), 0});
+  faults_.emplace(id, Running{fault, root_.derive("fault", id.value()),
+                              Selector(fault.selection, fault.ppm, fault.answers_max)});
   any_begun_ = true;
 }
 
-std::optional<std::int16_t> Answers::decide(NodeIndex node, const Frame& frame) {
+std::optional<Answers::Decision> Answers::decide(NodeIndex node, const Exchange& exchange) {
   for (auto& [id, running] : faults_) {
     const AnswerFault& fault = running.fault;
-    if (!meets(fault, node, *frame.body)) continue;
-    if (fault.answers_max && running.answers >= *fault.answers_max) continue;
-    if (fault.ppm < kAlwaysAnsweredPpm && !running.random.chance_ppm(fault.ppm)) continue;
-    ++running.answers;
-    return fault.error;
+    if (exchange.hidden_from(id) || !meets(fault, node, exchange)) continue;
+    if (!running.selector.takes(exchange, running.random)) continue;
+    return Decision{{fault.error, running.selector.selection().partitions}, fault.handled};
   }
   return std::nullopt;
+}
+
+std::optional<FaultId> Answers::first_to_take(NodeIndex node, const Exchange& exchange) const {
+  for (const auto& [id, running] : faults_) {
+    if (meets(running.fault, node, exchange) && running.selector.would_take(exchange)) return id;
+  }
+  return std::nullopt;
+}
+
+const Tally* Answers::tally(FaultId id) const {
+  const auto found = faults_.find(id);
+  return found == faults_.end() ? nullptr : &found->second.selector.tally();
+}
+
+void Answers::add_sender(FaultId id, NodeIndex node) {
+  const auto found = faults_.find(id);
+  if (found != faults_.end()) found->second.fault.from.push_back(node);
+}
+
+void Answers::name_topic(Uuid id, const std::string& name) {
+  for (auto& [fault, running] : faults_) running.selector.selection().name_topic(id, name);
 }
 
 void Answers::Running::describe(StateVisitor& v) const {
   visit(v, "api key", fault.api_key);
   visit(v, "error", fault.error);
-  visit(v, "answers", answers);
+  visit(v, "answers", selector.tally().hits);
   visit(v, "random", random.fingerprint());
 }
 

@@ -28,6 +28,8 @@ class NodeClock {
   // Steps the wall clock so that it is `offset` from what it would show without any offset.
   void set_wall_offset(Duration offset) { offset_ = offset; }
   void step_wall(Duration by) { offset_ = offset_ + by; }
+  // The right time is another: no offset comes of it.
+  void move_calendar(Duration by) { wall_base_ = wall_base_ + by; }
 
   [[nodiscard]] std::int64_t drift_ppm() const { return drift_ppm_; }
   [[nodiscard]] Duration wall_offset() const { return offset_; }

@@ -86,7 +86,7 @@ Instant Disk::begin(Instant now, FaultCounts& counts) {
   slowed_by_.clear();
   for (const auto& [id, fault] : faults_) {
     if (fault.kind != FaultKind::kDiskSlow) continue;
-    took = took * fault.factor;
+    took = took * fault.factor + fault.extra;
     slowed_by_.push_back(id);
     counts.add(FaultKind::kDiskSlow);
   }
@@ -98,9 +98,10 @@ std::optional<Instant> Disk::end_fault(FaultId id, Instant now) {
   const auto fault = faults_.find(id);
   if (fault == faults_.end()) return std::nullopt;
   const std::int64_t factor = fault->second.factor;
+  const Duration extra = fault->second.extra;
   faults_.erase(fault);
   if (idle() || std::erase(slowed_by_, id) == 0) return std::nullopt;
-  done_at_ = now + (done_at_ - now) / factor;
+  done_at_ = now + std::max(done_at_ - now - extra, Duration{}) / factor;
   ++generation_;
   return done_at_;
 }

@@ -3,11 +3,10 @@
 #include <algorithm>
 
 #include "engine/base/ensure.hpp"
+#include "sim/world/exchanges.hpp"
 
 namespace logarium::world {
 namespace {
-
-constexpr std::int64_t kAlwaysPpm = 1'000'000;
 
 [[nodiscard]] bool contains(const std::vector<NodeIndex>& set, std::uint32_t node) {
   return set.empty() || std::find(set.begin(), set.end(), NodeIndex(node)) != set.end();
@@ -25,9 +24,14 @@ constexpr std::int64_t kAlwaysPpm = 1'000'000;
   return microseconds(bytes * kMicrosecondsPerSecond / bytes_per_second);
 }
 
-[[nodiscard]] bool matches(const LinkFault& fault, const Frame& frame) {
-  if (fault.api_key && *fault.api_key != frame.body->api_key()) return false;
-  return !fault.direction || *fault.direction == frame.body->direction();
+[[nodiscard]] bool matches(const LinkFault& fault, std::int16_t api_key, Message::Direction way) {
+  return (!fault.api_key || *fault.api_key == api_key) &&
+         (!fault.direction || *fault.direction == way);
+}
+
+// A fault of every message is a property of the link: it takes no request from other faults.
+[[nodiscard]] bool selects(const LinkFault& fault) {
+  return fault.api_key || fault.selection.partitions || !fault.selection.group.empty();
 }
 
 }  // namespace
@@ -102,7 +106,8 @@ void Links::lose(Link& link, std::int64_t ppm, Passage& passage, FaultCounts& co
   }
 }
 
-void Links::pass_faults(Link& link, const Frame& frame, Passage& passage, FaultCounts& counts) {
+void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
+                        FaultCounts& counts) {
   const bool datagram = options_.transport == Transport::kDatagram;
   const auto slow = [&](const LinkFault& fault) {
     const Duration by = fault.delay.draw(link.random);
@@ -110,26 +115,30 @@ void Links::pass_faults(Link& link, const Frame& frame, Passage& passage, FaultC
     passage.hindrance = passage.hindrance + by;
     counts.add(fault.kind);
   };
-  const auto hits = [&](Running& one) {
-    if (one.fault.messages_max && one.messages >= *one.fault.messages_max) return false;
-    if (!matches(one.fault, frame) || !happens(link.random, one.fault.ppm)) return false;
-    ++one.messages;
-    return true;
+  const Message& message = *exchange.message.body;
+  const auto hits = [&](FaultId id, Running& one) {
+    if (selects(one.fault) && exchange.hidden_from(id)) return false;
+    return matches(one.fault, message.api_key(), message.direction()) &&
+           one.selector.takes(exchange, link.random);
   };
   for (const FaultId id : link.faults) {
     Running& running = faults_.find(id)->second;
     const LinkFault& fault = running.fault;
     switch (fault.kind) {
-      case FaultKind::kLoss:
+      case FaultKind::kLoss: {
+        const std::uint64_t before = counts.of(FaultKind::kLoss);
         lose(link, fault.ppm, passage, counts);
+        if (counts.of(FaultKind::kLoss) > before) running.selector.count();
         break;
+      }
       case FaultKind::kDelay:
-        if (hits(running)) slow(fault);
+        if (hits(id, running)) slow(fault);
         break;
       case FaultKind::kReorder:
         // Over tcp a connection keeps its order; messages of other connections overtake.
         if (!happens(link.random, fault.ppm)) break;
         slow(fault);
+        running.selector.count();
         passage.out_of_order = datagram;
         break;
       case FaultKind::kDuplicate:
@@ -139,8 +148,9 @@ void Links::pass_faults(Link& link, const Frame& frame, Passage& passage, FaultC
         counts.add(FaultKind::kDuplicate);
         break;
       case FaultKind::kFilter:
-        if (!hits(running)) break;
+        if (!hits(id, running)) break;
         passage.filtered = true;
+        passage.silenced = fault.silent;
         counts.add(FaultKind::kFilter);
         break;
       default:
@@ -149,7 +159,7 @@ void Links::pass_faults(Link& link, const Frame& frame, Passage& passage, FaultC
   }
 }
 
-Passage Links::pass(LinkIndex index, Instant now, const Frame& frame, std::int64_t bytes,
+Passage Links::pass(LinkIndex index, Instant now, const Exchange& exchange, std::int64_t bytes,
                     FaultCounts& counts) {
   Link& link = links_[index];
   ++link.messages;
@@ -163,11 +173,40 @@ Passage Links::pass(LinkIndex index, Instant now, const Frame& frame, std::int64
     if (link.limited_by_fault) {
       passage.hindrance = wait - wire_time(bytes, link.options.bytes_per_second);
       counts.add(FaultKind::kBandwidth);
+      count_hit(link, FaultKind::kBandwidth);
     }
   }
   if (link.options.loss_ppm > 0) lose(link, link.options.loss_ppm, passage, counts);
-  pass_faults(link, frame, passage, counts);
+  pass_faults(link, exchange, passage, counts);
   return passage;
+}
+
+void Links::count_hit(const Link& link, FaultKind kind) {
+  for (auto& [id, running] : faults_) {
+    const LinkFault& fault = running.fault;
+    if (fault.kind == kind && covers(fault, link.from, link.to)) running.selector.count();
+  }
+}
+
+void Links::count_cut(LinkIndex link, FaultCounts& counts) {
+  counts.add(FaultKind::kCut);
+  count_hit(links_[link], FaultKind::kCut);
+}
+
+std::optional<FaultId> Links::first_to_take(NodeIndex server, const Exchange& request) const {
+  const std::uint32_t client = request.sender.value();
+  const std::int16_t api_key = request.message.body->api_key();
+  for (const auto& [id, running] : faults_) {
+    const LinkFault& fault = running.fault;
+    if (!selects(fault)) continue;
+    const bool there = covers(fault, client, server.value()) &&
+                       matches(fault, api_key, Message::Direction::kRequest);
+    const bool back = covers(fault, server.value(), client) &&
+                      matches(fault, api_key, Message::Direction::kResponse) &&
+                      has_response(*request.message.body);
+    if ((there || back) && running.selector.would_take(request)) return id;
+  }
+  return std::nullopt;
 }
 
 Links::Behind Links::most_behind(Instant now) const {
@@ -209,12 +248,31 @@ void Links::set_options(std::uint32_t from, std::uint32_t to, const LinkOptions&
 
 void Links::begin_fault(FaultId id, const LinkFault& fault) {
   ENSURE(fault.kind != FaultKind::kBandwidth || fault.bytes_per_second > 0);
-  faults_.emplace(id, Running{fault, 0});
+  faults_.emplace(id, Running{fault, Selector(fault.selection, fault.ppm, fault.messages_max)});
+  if (selects(fault)) ++selecting_;
   for (Link& link : links_) apply_faults(link);
 }
 
+void Links::add_to_side(FaultId id, Side side, NodeIndex node) {
+  const auto found = faults_.find(id);
+  if (found == faults_.end()) return;
+  LinkFault& fault = found->second.fault;
+  (side == Side::kFrom ? fault.from : fault.to).push_back(node);
+  for (Link& link : links_) apply_faults(link);
+}
+
+void Links::name_topic(Uuid id, const std::string& name) {
+  for (auto& [fault, running] : faults_) running.selector.selection().name_topic(id, name);
+}
+
+const Tally* Links::tally(FaultId id) const {
+  const auto found = faults_.find(id);
+  return found == faults_.end() ? nullptr : &found->second.selector.tally();
+}
+
 void Links::end_fault(FaultId id) {
-  faults_.erase(id);
+  const auto ended = faults_.extract(id);
+  if (ended && selects(ended.mapped().fault)) --selecting_;
   for (Link& link : links_) {
     const bool limited = link.limited_by_fault;
     apply_faults(link);

@@ -25,6 +25,7 @@ struct Passage {
   Duration hindrance;    // the part of it that slowing faults added
   bool dropped = false;  // filtered, or lost as a datagram
   bool filtered = false;
+  bool silenced = false;      // filtered, and nobody is told
   bool gave_up = false;       // tcp: lost too often; the connection is reset after `delay`
   bool duplicated = false;    // datagram: arrives twice
   bool out_of_order = false;  // datagram: does not wait for earlier messages
@@ -44,8 +45,19 @@ class Links {
   // One latency without message faults: handshakes and resets.
   [[nodiscard]] Duration latency(LinkIndex link);
   // `bytes` is 0 unless measured(link).
-  [[nodiscard]] Passage pass(LinkIndex link, Instant now, const Frame& frame, std::int64_t bytes,
-                             FaultCounts& counts);
+  [[nodiscard]] Passage pass(LinkIndex link, Instant now, const Exchange& exchange,
+                             std::int64_t bytes, FaultCounts& counts);
+  // A message or an attempt to connect did not get through the link's cut.
+  void count_cut(LinkIndex link, FaultCounts& counts);
+  // A filter or delay runs that chooses among the messages.
+  [[nodiscard]] bool any_selects() const { return selecting_ > 0; }
+  // The first of them that would take the request, or the response to it, if that left now.
+  [[nodiscard]] std::optional<FaultId> first_to_take(NodeIndex server,
+                                                     const Exchange& request) const;
+  // For Exchange::ends.
+  [[nodiscard]] std::uint64_t ends(NodeIndex client, NodeIndex server) const {
+    return fold(names_[client.value()], names_[server.value()]);
+  }
   // The link has a bandwidth limit, so that message sizes matter.
   [[nodiscard]] bool measured(LinkIndex link) const { return links_[link].bytes_per_second > 0; }
   // The link that a message sent now would wait for the longest, behind earlier ones, and how long.
@@ -66,6 +78,12 @@ class Links {
   void set_options(std::uint32_t from, std::uint32_t to, const LinkOptions& options);
   void begin_fault(FaultId id, const LinkFault& fault);
   void end_fault(FaultId id);
+  // One node more on a side of a running fault, which names some there already.
+  enum class Side : std::uint8_t { kFrom, kTo };
+  void add_to_side(FaultId id, Side side, NodeIndex node);
+  void name_topic(Uuid id, const std::string& name);
+  // Null when no such fault runs.
+  [[nodiscard]] const Tally* tally(FaultId id) const;
   [[nodiscard]] const NetworkOptions& options() const { return options_; }
 
  private:
@@ -85,16 +103,18 @@ class Links {
   };
   struct Running {
     LinkFault fault;
-    std::uint64_t messages = 0;  // hit so far
+    Selector selector;
   };
 
   [[nodiscard]] static bool covers(const LinkFault& fault, std::uint32_t from, std::uint32_t to);
   void apply_faults(Link& link);
-  void pass_faults(Link& link, const Frame& frame, Passage& passage, FaultCounts& counts);
+  void pass_faults(Link& link, const Exchange& exchange, Passage& passage, FaultCounts& counts);
+  void count_hit(const Link& link, FaultKind kind);
   void lose(Link& link, std::int64_t ppm, Passage& passage, FaultCounts& counts);
 
   NetworkOptions options_;
   bool any_measured_ = false;
+  std::size_t selecting_ = 0;  // running faults
   Random root_;
   std::vector<std::uint64_t> names_;  // hashed
   std::vector<Link> links_;

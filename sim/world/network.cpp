@@ -121,7 +121,7 @@ void Network::connect(NetworkScope scope, std::uint32_t from, std::uint32_t inca
   far.link = there;
   bind(from, id, index, 0);
   if (links_.cut(there)) {
-    scope.counts.add(FaultKind::kCut);
+    links_.count_cut(there, scope.counts);
     schedule(scope, scope.now + links_.options().connect_timeout, PendingKind::kConnectFailed,
              index, 0);
     return;
@@ -147,7 +147,7 @@ std::optional<Network::Arrival> Network::on_connect(NetworkScope scope, const Pe
   End& near = connection.ends[0];
   End& far = connection.ends[1];
   const bool cut = links_.cut(far.link) || links_.cut(near.link);
-  if (cut) scope.counts.add(FaultKind::kCut);
+  if (cut) links_.count_cut(links_.cut(far.link) ? far.link : near.link, scope.counts);
   if (cut || answer == Answer::kSilence) {
     schedule(scope, scope.now + links_.options().connect_timeout, PendingKind::kConnectFailed,
              pending.connection, 0);
@@ -259,7 +259,7 @@ void Network::schedule_message(NetworkScope scope, Instant when, std::uint32_t i
 
 void Network::hold(NetworkScope scope, std::uint32_t index, unsigned side, Held message) {
   End& to = connections_[index].ends[side];
-  if (links_.cut(to.link)) scope.counts.add(FaultKind::kCut);
+  if (links_.cut(to.link)) links_.count_cut(to.link, scope.counts);
   to.held.push_back(std::move(message));
   if (to.retransmitting) return;
   to.retransmitting = true;
@@ -267,23 +267,31 @@ void Network::hold(NetworkScope scope, std::uint32_t index, unsigned side, Held 
   schedule(scope, scope.now + timeout(0), PendingKind::kRetransmit, index, side);
 }
 
-void Network::send(NetworkScope scope, std::uint32_t from, ConnectionId id, const Frame& frame,
-                   std::uint64_t hash, std::int64_t bytes) {
+std::optional<NodeIndex> Network::peer(std::uint32_t from, ConnectionId id) const {
+  const Name* name = find(from, id);
+  if (name == nullptr) return std::nullopt;
+  return NodeIndex(connections_[name->connection].ends[other(name->side)].node);
+}
+
+void Network::send(NetworkScope scope, std::uint32_t from, ConnectionId id,
+                   const Exchange& exchange, std::uint64_t hash, std::int64_t bytes) {
+  const Frame& frame = exchange.message;
   const Name* name = find(from, id);
   if (name == nullptr) return;
   const std::uint32_t index = name->connection;
   const unsigned side = other(name->side);
   End& to = connections_[index].ends[side];
   const Origin origin{from, scope.event};
-  if (to.state == EndState::kClosed) return drop(scope, to.node, frame, origin);
+  if (to.state == EndState::kClosed || to.silenced) return drop(scope, to.node, frame, origin);
   const bool tcp = links_.options().transport == Transport::kTcp;
   if (tcp && (blocked(to) || !to.held.empty())) {
     hold(scope, index, side, {frame, hash, origin});
     return;
   }
-  const Passage passage = links_.pass(to.link, scope.now, frame, bytes, scope.counts);
+  const Passage passage = links_.pass(to.link, scope.now, exchange, bytes, scope.counts);
   if (passage.dropped || passage.filtered || passage.gave_up) drop(scope, to.node, frame, origin);
-  if (passage.dropped || (passage.filtered && !tcp)) return;
+  to.silenced = passage.silenced && tcp;
+  if (passage.dropped || passage.silenced || (passage.filtered && !tcp)) return;
   if (passage.gave_up || passage.filtered) {
     reset(scope, index, scope.now + passage.delay);
     return;

@@ -51,8 +51,10 @@ class Network {
   static void refuse(NetworkScope scope, std::uint32_t from, std::uint32_t incarnation,
                      ConnectionId id);
   // Messages on a connection that is not open (any more) vanish; the node is being told.
-  void send(NetworkScope scope, std::uint32_t from, ConnectionId id, const Frame& frame,
+  void send(NetworkScope scope, std::uint32_t from, ConnectionId id, const Exchange& exchange,
             std::uint64_t hash, std::int64_t bytes);
+  // The node at the other end; empty when there is no such connection.
+  [[nodiscard]] std::optional<NodeIndex> peer(std::uint32_t from, ConnectionId id) const;
   [[nodiscard]] bool measured(std::uint32_t from, ConnectionId id) const;
   void disconnect(NetworkScope scope, std::uint32_t from, ConnectionId id);
 
@@ -118,6 +120,7 @@ class Network {
     EndState state = EndState::kNone;
     bool retransmitting = false;  // a kRetransmit is scheduled
     bool ack_check = false;       // a kAckCheck is scheduled
+    bool silenced = false;        // by a filter: nothing comes through any more
     std::int32_t attempts = 0;
     LinkIndex link = 0;       // of the direction
     Instant last_arrival{0};  // nothing on this direction arrives before it

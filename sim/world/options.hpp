@@ -13,6 +13,7 @@
 #include "engine/base/node.hpp"
 #include "engine/base/time.hpp"
 #include "sim/workload/delay.hpp"
+#include "sim/world/selection.hpp"
 #include "sim/world/types.hpp"
 #include "sim/world/wire.hpp"
 
@@ -104,12 +105,16 @@ struct LinkFault {
   std::optional<std::int16_t> api_key;          // filter, delay: null is any
   std::optional<Message::Direction> direction;  // filter, delay: null is both
   std::optional<std::uint64_t> messages_max;    // filter, delay: spent after so many
+  Selection selection;                          // filter, delay
+  // Filter: no reset tells of it; nothing more comes through that way on the connection.
+  bool silent = false;
 };
 
 // A fault of one node's disk.
 struct DiskFault {
   FaultKind kind = FaultKind::kDiskSlow;  // kDiskSlow, kDiskFull, kDiskError
   std::int64_t factor = 10;               // slow: durations times this
+  Duration extra;                         // slow: and so much longer
   std::int64_t ppm = 1'000'000;           // error: of an operation to fail
   bool writes = true, reads = true, syncs = true, others = true;  // error: which operations
   std::string path_prefix;                                        // error: empty is every file
@@ -123,6 +128,9 @@ struct AnswerFault {
   std::int16_t error = -1;       // Kafka's error code; not 0
   std::int64_t ppm = 1'000'000;  // of a request to be answered so. Draws nothing at 1,000,000.
   std::optional<std::uint64_t> answers_max;  // spent after so many
+  std::vector<NodeIndex> from;               // whose requests; empty: anybody's
+  Selection selection;                       // with partitions, the error is for these alone
+  bool handled = false;                      // the request is carried out all the same
 };
 
 // What a fault's notes FaultBegan and FaultEnded carry: its number in the schedule.

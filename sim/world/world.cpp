@@ -52,6 +52,12 @@ void World::set_link(NodeIndex from, NodeIndex to, const LinkOptions& options) {
   network_.links().set_options(from.value(), to.value(), options);
 }
 
+void World::set_calendar(WallTime time) {
+  const Duration by = time - (options_.wall_start + (now_ - Instant{0}));
+  options_.wall_start = options_.wall_start + by;
+  for (Process& process : processes_) process.clock.move_calendar(by);
+}
+
 void World::add_observer(Observer& observer) { observers_.list.push_back(&observer); }
 
 void World::remove_observer(Observer& observer) { std::erase(observers_.list, &observer); }
@@ -121,9 +127,7 @@ void World::happen(Pending& pending) {
       if (!arrival) return;
       auto& received = std::get<Received>(pending.input);
       received.connection = arrival->connection;
-      if (!answers_.idle()) {
-        received.injected_error = answers_.decide(NodeIndex(arrival->node), received.frame);
-      }
+      if (selects()) receive_request(NodeIndex(arrival->node), pending.origin, received);
       return give(NodeIndex(arrival->node), pending.hash, pending.origin, pending.input);
     }
     case PendingKind::kConnect: {
@@ -161,6 +165,8 @@ Network::Answer World::answer_of(const Process& target) {
 template <class T>
 void World::give_arrival(Pending& pending, const std::optional<Network::Arrival>& arrival) {
   if (!arrival) return;
+  if (!exchanges_.empty())
+    exchanges_.connection_ended(NodeIndex(arrival->node), arrival->connection);
   pending.input.emplace<T>(T{arrival->connection});
   give(NodeIndex(arrival->node), 0, {}, pending.input);
 }
@@ -254,6 +260,7 @@ void World::deliver(NodeIndex node, std::uint64_t hash, Origin origin, const Inp
   // Whoever keeps the run keeps the event that broke it too.
   event.broken = !guarded([&] { exit = handle(event, hash); });
   publish(event);
+  if (answers_.any_begun()) publish_host_notes(node);
   if (exit && !failure_) end_process(node, *exit);
 }
 

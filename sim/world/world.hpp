@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,6 +54,10 @@ class World {
   void set_prototype(NodeIndex node, std::shared_ptr<const Node> prototype);
   // Latency, bandwidth and loss of one direction.
   void set_link(NodeIndex from, NodeIndex to, const LinkOptions& options);
+  // Connections to this endpoint reach the node, as those to its name do.
+  void add_address(const Endpoint& endpoint, NodeIndex node) { by_address_[endpoint] = node; }
+  // The calendar says this now, on every machine whose clock is right.
+  void set_calendar(WallTime time);
   // Called after every event, in the order of adding. Not owned; a copy has none. REQUIRES: it
   // outlives the world or is removed.
   void add_observer(Observer& observer);
@@ -131,6 +136,8 @@ class World {
   bool command(NodeIndex node, CommandId id, CommandRef command);
   // Tells the application of a client node. False when its process does not run or stands still.
   bool instruct(NodeIndex client, const workload::Instruction& instruction);
+  // An event of the node with notes that its owner makes for it.
+  void tell(NodeIndex node, std::span<const Note> notes);
   // The process dies, the machine runs on: the page cache stays.
   bool crash(NodeIndex node, FaultTag tag = {});
   // The machine dies: what is not synced is lost, peers hear nothing. Also of a stopped process.
@@ -150,6 +157,12 @@ class World {
 
   // Has servers answer requests with an error (answers.hpp).
   FaultId begin(const AnswerFault& fault, FaultTag tag = {});
+  // One node more on a side of a running LinkFault, or among the senders of an AnswerFault.
+  void add_to_side(FaultId fault, Links::Side side, NodeIndex node);
+  // For faults that select by topic: newer requests have the id in place of the name.
+  void name_topic(Uuid id, const std::string& name);
+  // Of a running LinkFault or AnswerFault; null for any other.
+  [[nodiscard]] const Tally* tally(FaultId fault) const;
 
   // ---- disks ----------------------------------------------------------------------------------
   FaultId begin(NodeIndex node, const DiskFault& fault, FaultTag tag = {});
@@ -251,9 +264,17 @@ class World {
   std::optional<note::EndCause> perform(NodeIndex node, const Effects& effects,
                                         std::uint64_t& hash);
   void send(NodeIndex node, const Send& effect, std::uint64_t& hash);
+  void transmit(NodeIndex node, ConnectionId connection, const Exchange& exchange,
+                std::uint64_t& hash);
   void open_connection(NodeIndex node, const Connect& effect);
   void schedule_disk(NodeIndex node);
   void schedule_disk_at(NodeIndex node, Instant done);
+
+  // world_exchanges.cpp: requests and responses while faults choose among them.
+  [[nodiscard]] bool selects() const { return !answers_.idle() || network_.links().any_selects(); }
+  void send_request(NodeIndex client, const Send& effect, std::uint64_t& hash);
+  void send_response(NodeIndex server, const Send& effect, std::uint64_t& hash);
+  void receive_request(NodeIndex server, Origin origin, Received& received);
 
   // world_faults.cpp: processes, faults and the host's notes, which are gathered and then
   // published as one event of a node.
@@ -275,8 +296,10 @@ class World {
   Scheduler scheduler_;
   Network network_;
   Answers answers_;
+  Exchanges exchanges_;
   std::vector<Process> processes_;
   std::map<std::string, NodeIndex, std::less<>> by_name_;
+  std::map<Endpoint, NodeIndex> by_address_;
   std::map<FaultId, RunningFault> running_faults_;
   FaultId next_fault_{1};
   Digest digest_;

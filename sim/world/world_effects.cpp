@@ -59,6 +59,7 @@ struct World::Performer {
   void disconnect(const Disconnect& effect) {
     hash = absorb(hash, kIndexOf<Disconnect>);
     hash = absorb(hash, effect.connection.value());
+    if (!world.exchanges_.empty()) world.exchanges_.connection_ended(node, effect.connection);
     world.network_.disconnect(world.scope(), node.value(), effect.connection);
   }
   void answer(const Answer& effect) {
@@ -83,22 +84,33 @@ std::optional<note::EndCause> World::perform(NodeIndex node, const Effects& effe
 
 void World::send(NodeIndex node, const Send& effect, std::uint64_t& hash) {
   ENSURE(effect.frame.body != nullptr);
+  if (!selects() && exchanges_.empty())
+    return transmit(node, effect.connection, {effect.frame}, hash);
+  if (effect.frame.body->direction() == Message::Direction::kRequest) {
+    send_request(node, effect, hash);
+  } else {
+    send_response(node, effect, hash);
+  }
+}
+
+void World::transmit(NodeIndex node, ConnectionId connection, const Exchange& exchange,
+                     std::uint64_t& hash) {
+  const Frame& sent = exchange.message;
   ++counters_.messages;
   std::int64_t bytes = 0;
-  if (network_.measured(node.value(), effect.connection)) {
-    const Frame& frame = effect.frame;
-    bytes = static_cast<std::int64_t>(frame.body->encoded_size(frame.api_version)) + kFrameOverhead;
+  if (network_.measured(node.value(), connection)) {
+    bytes = static_cast<std::int64_t>(sent.body->encoded_size(sent.api_version)) + kFrameOverhead;
   }
-  hash = absorb(hash, effect.connection.value());
+  hash = absorb(hash, connection.value());
   if (options_.wire == nullptr) {
     counters_.message_bytes += static_cast<std::uint64_t>(bytes);
-    const std::uint64_t frame = frame_hash(effect.frame);
+    const std::uint64_t frame = frame_hash(sent);
     hash = absorb(hash, frame);
-    network_.send(scope(), node.value(), effect.connection, effect.frame, frame, bytes);
+    network_.send(scope(), node.value(), connection, exchange, frame, bytes);
     return;
   }
   scratch_.wire.clear();
-  const Result<Frame> decoded = options_.wire->round_trip(effect.frame, scratch_.wire);
+  const Result<Frame> decoded = options_.wire->round_trip(sent, scratch_.wire);
   if (!decoded) {
     failure_ = EnsureReport{counters_.events, now_, node, "wire: " + decoded.error().message};
     return;
@@ -106,18 +118,21 @@ void World::send(NodeIndex node, const Send& effect, std::uint64_t& hash) {
   counters_.message_bytes += scratch_.wire.size();
   const std::uint64_t frame = frame_hash(decoded.value());
   hash = absorb(hash, frame);
-  network_.send(scope(), node.value(), effect.connection, decoded.value(), frame, bytes);
+  const Exchange arrives{decoded.value(), exchange.request, exchange.sender, exchange.ends,
+                         exchange.claimed_by};
+  network_.send(scope(), node.value(), connection, arrives, frame, bytes);
 }
 
 void World::open_connection(NodeIndex node, const Connect& effect) {
   const Process& process = at(node);
-  const auto target = by_name_.find(effect.to.host);
-  if (target == by_name_.end()) {
+  const auto address = by_address_.find(effect.to);
+  const std::optional<NodeIndex> target =
+      address == by_address_.end() ? find(effect.to.host) : address->second;
+  if (!target) {
     Network::refuse(scope(), node.value(), process.incarnation, effect.connection);
     return;
   }
-  network_.connect(scope(), node.value(), process.incarnation, effect.connection,
-                   target->second.value());
+  network_.connect(scope(), node.value(), process.incarnation, effect.connection, target->value());
 }
 
 void World::schedule_disk(NodeIndex node) {

@@ -45,6 +45,12 @@ void World::publish_host_notes(NodeIndex node) {
   effects.clear();
 }
 
+void World::tell(NodeIndex node, std::span<const Note> notes) {
+  ENSURE(!in_observer_);
+  for (const Note& note : notes) host_note(note);
+  publish_host_notes(node);
+}
+
 void World::began(FaultKind kind, FaultTag tag) {
   host_note(note::FaultBegan{tag.fault, static_cast<std::int32_t>(kind)});
 }
@@ -147,6 +153,7 @@ void World::forget_process(NodeIndex node, note::EndCause cause) {
   process.busy_until = Instant{0};
   process.draining = false;
   forget_waiting(node);
+  exchanges_.process_ended(node);
   scheduler_.set_wake(node.value(), kNever);
   host_note(note::ProcessEnded{Incarnation(process.incarnation), cause});
 }
@@ -281,6 +288,21 @@ FaultId World::begin(const AnswerFault& fault, FaultTag tag) {
   }
   answers_.begin_fault(next_fault_, fault);
   return remember({FaultKind::kErrorCode, std::nullopt, std::move(nodes), tag});
+}
+
+void World::add_to_side(FaultId fault, Links::Side side, NodeIndex node) {
+  network_.links().add_to_side(fault, side, node);
+  answers_.add_sender(fault, node);
+}
+
+void World::name_topic(Uuid id, const std::string& name) {
+  network_.links().name_topic(id, name);
+  answers_.name_topic(id, name);
+}
+
+const Tally* World::tally(FaultId fault) const {
+  const Tally* of_links = network_.links().tally(fault);
+  return of_links != nullptr ? of_links : answers_.tally(fault);
 }
 
 FaultId World::begin(NodeIndex node, const DiskFault& fault, FaultTag tag) {

@@ -110,7 +110,8 @@ Story read_story(const trace::RunInfo& info) {
   Story out;
   out.simulated = simulated_of(info.outcome);
   if (info.scenario.empty()) return out;
-  const scenario::ReadResult read = scenario::read(info.scenario, info.scenario_name);
+  const scenario::ReadResult read =
+      scenario::read(info.scenario, info.scenario_name, scenario::Naming::kOpen);
   if (!read.ok()) return out;
   const scenario::Plan plan = scenario::resolve(read.model, info.seed);
   out.text = plan.model.story;

@@ -19,6 +19,11 @@ AnswerFault fault_at(std::vector<NodeIndex> nodes) {
   return fault;
 }
 
+std::optional<std::int16_t> error_of(Answers& answers, NodeIndex node, const Frame& frame) {
+  const auto decision = answers.decide(node, {frame, &frame});
+  return decision ? std::optional(decision->error) : std::nullopt;
+}
+
 Frame response() {
   Frame frame;
   frame.body = std::make_shared<Text>("r", kApi, Message::Direction::kResponse);
@@ -41,14 +46,14 @@ TEST_CASE("an injected error strikes requests of its API at its nodes, and nothi
   Answers answers{Random(1)};
   CHECK(answers.idle());
   answers.begin_fault(FaultId(1), fault_at({NodeIndex(1)}));
-  CHECK(answers.decide(NodeIndex(1), text_frame("x", kApi)) == kError);
-  CHECK_FALSE(answers.decide(NodeIndex(0), text_frame("x", kApi)));
-  CHECK_FALSE(answers.decide(NodeIndex(1), text_frame("x", kApi + 1)));
-  CHECK_FALSE(answers.decide(NodeIndex(1), response()));
+  CHECK(error_of(answers, NodeIndex(1), text_frame("x", kApi)) == kError);
+  CHECK_FALSE(error_of(answers, NodeIndex(0), text_frame("x", kApi)));
+  CHECK_FALSE(error_of(answers, NodeIndex(1), text_frame("x", kApi + 1)));
+  CHECK_FALSE(error_of(answers, NodeIndex(1), response()));
   answers.end_fault(FaultId(1));
   CHECK(answers.idle());
   CHECK(answers.any_begun());
-  CHECK_FALSE(answers.decide(NodeIndex(1), text_frame("x", kApi)));
+  CHECK_FALSE(error_of(answers, NodeIndex(1), text_frame("x", kApi)));
 }
 
 TEST_CASE("of two injected errors the one that began first wins until it is spent") {
@@ -60,9 +65,9 @@ TEST_CASE("of two injected errors the one that began first wins until it is spen
   answers.begin_fault(FaultId(1), first);
   answers.begin_fault(FaultId(2), second);
   const Frame frame = text_frame("x", kApi);
-  CHECK(answers.decide(NodeIndex(0), frame) == kError);
-  CHECK(answers.decide(NodeIndex(1), frame) == kError);
-  CHECK(answers.decide(NodeIndex(2), frame) == 19);
+  CHECK(error_of(answers, NodeIndex(0), frame) == kError);
+  CHECK(error_of(answers, NodeIndex(1), frame) == kError);
+  CHECK(error_of(answers, NodeIndex(2), frame) == 19);
 }
 
 TEST_CASE("a share of the requests is drawn from the fault's own stream") {
@@ -76,8 +81,8 @@ TEST_CASE("a share of the requests is drawn from the fault's own stream") {
     if (with_other) answers.begin_fault(FaultId(2), other);
     std::vector<bool> out;
     for (int i = 0; i < 4000; ++i) {
-      if (with_other) (void)answers.decide(NodeIndex(0), text_frame("y", kApi + 1));
-      out.push_back(answers.decide(NodeIndex(0), text_frame("x", kApi)).has_value());
+      if (with_other) (void)error_of(answers, NodeIndex(0), text_frame("y", kApi + 1));
+      out.push_back(error_of(answers, NodeIndex(0), text_frame("x", kApi)).has_value());
     }
     return out;
   };

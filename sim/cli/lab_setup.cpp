@@ -1,0 +1,126 @@
+#include "sim/cli/lab_setup.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <fstream>
+
+#include "engine/base/text_encoding.hpp"
+#include "sim/lab/plans.hpp"
+#include "sim/scenario/config_names.hpp"
+#include "sim/scenario/settings.hpp"
+
+namespace logarium::cli {
+namespace {
+
+constexpr Duration kDetachedIdle = seconds(600);
+
+Result<std::int64_t> amount_of(std::string_view option, scenario::Unit unit,
+                               const std::string& text) {
+  const scenario::UnitValue parsed = parse_unit(unit, text);
+  if (parsed.ok && parsed.value > 0) return parsed.value;
+  return Error{fmt::format("{} {}: expected {}", option, text, unit_example(unit))};
+}
+
+// The first line, without the blanks around it.
+Result<std::string> token_in(const std::string& path) {
+  std::array<char, 4096> bytes{};
+  std::ifstream file(path, std::ios::binary);
+  file.read(bytes.data(), bytes.size());
+  if (!file.is_open() || file.bad()) return Error{"--token-file: cannot read " + path};
+  const std::string text =
+      unicode_text({bytes.data(), static_cast<std::size_t>(file.gcount())}).value_or("");
+  std::string token = text.substr(0, text.find_first_of("\r\n"));
+  token.erase(0, token.find_first_not_of(" \t"));
+  token.erase(token.find_last_not_of(" \t") + 1);
+  const auto is_plain = [](char c) { return c > ' ' && c <= '~'; };
+  if (!token.empty() && std::all_of(token.begin(), token.end(), is_plain)) return token;
+  return Error{fmt::format("--token-file: the first line of {} must be one word of ASCII", path)};
+}
+
+Result<scenario::Model> model_of_lab(const LabVerb& verb) {
+  Result<scenario::Model> model = lab::default_model(verb.brokers, verb.topics);
+  if (!verb.scenario.empty()) {
+    scenario::ReadResult read = scenario::read_file(verb.scenario, scenario::Naming::kOpen);
+    std::string problems;
+    for (const scenario::Problem& problem : read.problems) problems += to_string(problem) + '\n';
+    if (!read.ok()) return Error{problems};
+    model = std::move(read.model);
+  }
+  if (!model) return model;
+  std::vector<std::string> settings = verb.settings;
+  // Topics that clients make have what the servers say, and so do those of --topic.
+  for (std::string& setting : settings) {
+    const Result<scenario::Setting> parsed = scenario::parse_setting(setting);
+    const bool of_servers =
+        parsed && parsed.value().scope == scenario::SettingScope::kAny &&
+        find_config(scenario::ConfigKind::kServer, parsed.value().name) != nullptr;
+    if (of_servers && verb.scenario.empty()) setting.insert(0, "broker:");
+  }
+  model = with_settings(std::move(model).value(), settings, scenario::SameValue::kFine,
+                        scenario::Naming::kOpen);
+  return model ? model : Error{"--set " + model.error().message};
+}
+
+Result<lab::Judging> judging_of(const LabVerb& verb, const scenario::Model& model) {
+  lab::Judging judging;
+  if (!verb.expect.empty()) {
+    lab::Read<scenario::Expect> read = lab::read_expect(verb.expect, model);
+    if (const auto* refusal = std::get_if<lab::Refusal>(&read))
+      return Error{"--expect " + refusal->message};
+    judging.expect = std::get<scenario::Expect>(std::move(read));
+  }
+  judging.unique = lab::parse_unique(verb.unique);
+  if (verb.unique.empty() || judging.unique) return judging;
+  return Error{fmt::format("--unique {}: expected key, value or header:NAME", verb.unique)};
+}
+
+Result<> add_limits(const LabVerb& verb, LabSetup& setup) {
+  const Result<std::int64_t> bytes = amount_of("--memory", scenario::Unit::kBytes, verb.memory);
+  if (!bytes) return bytes.error();
+  setup.lab.bytes_max = bytes.value();
+  if (verb.detach) setup.idle = kDetachedIdle;
+  if (verb.idle.empty()) return Ok{};
+  const Result<std::int64_t> idle = amount_of("--idle", scenario::Unit::kDuration, verb.idle);
+  if (!idle) return idle.error();
+  setup.idle = Duration{idle.value()};
+  return Ok{};
+}
+
+}  // namespace
+
+Result<LabSetup> lab_setup(const LabVerb& verb) {
+  if (!verb.command.empty() && (verb.detach || !verb.idle.empty())) {
+    return Error{"a lab with a command ends with it; --detach and --idle do not go with one"};
+  }
+  LabSetup setup;
+  if (!verb.token_file.empty()) {
+    Result<std::string> token = token_in(verb.token_file);
+    if (!token) return token.error();
+    setup.control.token = std::move(token).value();
+  } else if (!live::is_loopback(verb.host)) {
+    return Error{fmt::format(
+        "--host {} lets other machines break the cluster; that needs --token-file", verb.host)};
+  }
+  if (const Result<> limited = add_limits(verb, setup); !limited) return limited.error();
+  const Result<scenario::Model> model = model_of_lab(verb);
+  if (!model) return model.error();
+  Result<scenario::Plan> plan =
+      plan_of(model.value(), verb.seed.value_or(static_cast<std::uint64_t>(model.value().seed)),
+              verb.clients ? lab::OwnClients::kRun : lab::OwnClients::kLeftOut);
+  if (!plan) return plan.error();
+  Result<lab::Judging> judging = judging_of(verb, plan.value().model);
+  if (!judging) return judging.error();
+  setup.control.judging = std::move(judging).value();
+  setup.lab.plan = std::make_shared<const scenario::Plan>(std::move(plan).value());
+  if (verb.clients && verb.command.empty()) setup.lab.openness = scenario::Openness::kOpen;
+  setup.lab.host = verb.host;
+  setup.lab.advertised_host = verb.advertised_host;
+  setup.lab.port = verb.port;
+  setup.lab.record = verb.record;
+  setup.lab.logs = verb.verbose;
+  return setup;
+}
+
+}  // namespace logarium::cli

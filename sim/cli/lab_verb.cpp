@@ -1,0 +1,199 @@
+#include "sim/cli/lab_verb.hpp"
+
+#include <unistd.h>
+
+#include <csignal>
+#include <cstdio>
+#include <sstream>
+#include <utility>
+
+#include "engine/live/system.hpp"
+#include "sim/cli/lab_process.hpp"
+#include "sim/cli/lab_setup.hpp"
+#include "sim/cli/output.hpp"
+#include "sim/lab/answers.hpp"
+#include "sim/lab/as_scenario.hpp"
+#include "sim/lab/verdict.hpp"
+
+namespace logarium::cli {
+namespace {
+
+using SteadyClock = std::chrono::steady_clock;
+
+ExitCode lab_failed(ExitCode code, const Error& error) {
+  std::istringstream lines(error.message);
+  for (std::string line; std::getline(lines, line);) complain("lab: " + line);
+  return code;
+}
+
+// A lab ends with its command, with its scenario's course, or when its caller has gone.
+class LabSession {
+ public:
+  LabSession(const LabVerb& verb, LabSetup setup) : verb_(verb), setup_(std::move(setup)) {}
+
+  ExitCode run() {
+    loop_.on_signals({SIGINT, SIGTERM, SIGHUP, SIGCHLD}, [this](int number) { on_signal(number); });
+    if (const Result<> opened = open(); !opened)
+      return lab_failed(ExitCode::kOwnFailure, opened.error());
+    if (lab_->run().over()) {
+      const std::string& why = lab_->run().unrest();
+      return lab_failed(ExitCode::kBadInput, {"the cluster did not become ready: " + why});
+    }
+    control_.emplace(loop_, *server_, *lab_, setup_.control);
+    lab_->start({[this] { control_->look_at_held(); }, [this] { on_over(); },
+                 [this](const Error& error) { end(lab_failed(ExitCode::kOwnFailure, error)); }});
+    if (verb_.command.empty()) {
+      announce();
+    } else if (const Result<> started = start_own_command(); !started) {
+      return lab_failed(ExitCode::kBadInput, started.error());
+    }
+    end_chaos_in_time();
+    loop_.run();
+    return finish_recording();
+  }
+
+ private:
+  Result<> open() {
+    auto server = live::HttpServer::open(loop_, {verb_.host, verb_.control_port});
+    if (!server) return server.error();
+    server_ = std::move(server).value();
+    auto opened = lab::Lab::open(loop_, log_, setup_.lab);
+    if (!opened) return opened.error();
+    lab_ = std::move(opened).value();
+    return Ok{};
+  }
+
+  [[nodiscard]] std::string control_url() const {
+    const std::string& host = lab_->gateway().doors().front().advertised.host;
+    return "http://" + live::to_string(Endpoint{host, server_->endpoint().port});
+  }
+
+  void announce() {
+    print(lab::ready_json(*lab_, control_url(), ::getpid()));
+    std::fflush(stdout);
+    if (setup_.idle) end_when_idle();
+    if (verb_.detach) return let_go_of_caller();
+    if (verb_.clients) return;
+    if (stdin_is_held()) {
+      stdin_.emplace(loop_, [this] { end(ExitCode::kAsExpected); });
+    } else if (!verb_.scenario.empty()) {
+      ends_with_chaos_ = true;
+    } else if (!setup_.idle) {
+      complain("lab: stdin is closed, so the lab ends; --detach makes one that stays");
+      end(ExitCode::kAsExpected);
+    }
+  }
+
+  Result<> start_own_command() {
+    std::vector<std::pair<std::string, std::string>> variables = {
+        {"KAFKA_BOOTSTRAP_SERVERS", lab::bootstrap_of(*lab_)}, {"LOGARIUM_CONTROL", control_url()}};
+    const Result<pid_t> started = start_command(verb_.command, variables);
+    if (!started) return started.error();
+    command_ = started.value();
+    return Ok{};
+  }
+
+  // The faults of a scenario end as they do in the simulator, also where the lab goes on.
+  void end_chaos_in_time() {
+    if (verb_.scenario.empty() || setup_.lab.openness != scenario::Openness::kEndless) return;
+    const scenario::Plan& plan = *setup_.lab.plan;
+    chaos_timer_.arm(SteadyClock::now() + std::chrono::nanoseconds(plan.chaos.ns), [this, &plan] {
+      if (ends_with_chaos_) return judge({.judging = {}, .within = plan.quiesce_within}, 0);
+      const std::vector<std::string>& ids = lab_->faults().ids();
+      const std::size_t own = lab_->faults().of_scenario();
+      if (own == 0) return;
+      lab_->advance();
+      lab_->heal({ids.begin(), ids.begin() + static_cast<std::ptrdiff_t>(own)});
+      lab_->advance();
+    });
+  }
+
+  void end_when_idle() {
+    const auto due = std::max(control_->last_heard(), lab_->gateway().last_heard()) +
+                     std::chrono::nanoseconds(setup_.idle->ns);
+    if (due <= SteadyClock::now()) return end(ExitCode::kAsExpected);
+    idle_timer_.arm(due, [this] { end_when_idle(); });
+  }
+
+  void on_signal(int number) {
+    if (command_ && number != SIGCHLD) {
+      ::kill(*command_, number);
+    } else if (command_) {
+      const std::optional<int> code = exit_code_of_command(*command_);
+      if (!code) return;
+      command_.reset();
+      judge({}, *code);
+    } else if (number != SIGCHLD) {
+      const bool was_to_judge = !verb_.command.empty() || verb_.clients || ends_with_chaos_;
+      if (!was_to_judge) return end(ExitCode::kAsExpected);
+      lab_->advance();
+      report(lab::verdict_of(*lab_, setup_.control.judging, "a signal ended the lab early"), 0);
+    }
+  }
+
+  void on_over() {
+    if (command_) ::kill(*command_, SIGTERM);
+    report(lab::verdict_of(*lab_, setup_.control.judging, ""), 0);
+  }
+
+  void judge(const lab::VerdictRequest& request, int code_of_command) {
+    control_->judge_at_rest(request, [this, code_of_command](const run::Outcome& outcome) {
+      report(outcome, code_of_command);
+    });
+  }
+
+  // Stdout belongs to a command, unless JSON is asked for.
+  void report(const run::Outcome& outcome, int code_of_command) {
+    if (std::exchange(reported_, true)) return;
+    if (verb_.format == Format::kJson) {
+      print(lab::verdict_json(*lab_, outcome));
+    } else if (verb_.command.empty()) {
+      print(run::to_text(outcome));
+    } else {
+      std::fputs(run::to_text(outcome).c_str(), stderr);
+    }
+    end(code_of_command == 0 ? exit_code_of(outcome) : static_cast<ExitCode>(code_of_command));
+  }
+
+  void end(ExitCode code) {
+    code_ = code;
+    loop_.stop();
+  }
+
+  ExitCode finish_recording() {
+    if (lab_->recording() == nullptr) return code_;
+    const Result<> written =
+        lab_->recording()->finish({lab::verdict_of(*lab_, setup_.control.judging, ""),
+                                   lab::as_it_ran(*lab_), lab::as_scenario(*lab_)});
+    return written ? code_ : lab_failed(ExitCode::kOwnFailure, written.error());
+  }
+
+  const LabVerb& verb_;
+  LabSetup setup_;
+  live::Loop loop_;
+  live::LogLines log_;
+  std::unique_ptr<live::HttpServer> server_;
+  std::unique_ptr<lab::Lab> lab_;
+  std::optional<lab::Control> control_;
+  std::optional<StdinWatch> stdin_;
+  live::LoopTimer chaos_timer_{loop_}, idle_timer_{loop_};
+  std::optional<pid_t> command_;  // while it runs
+  bool ends_with_chaos_ = false, reported_ = false;
+  ExitCode code_ = ExitCode::kAsExpected;
+};
+
+}  // namespace
+
+ExitCode run_lab(const LabVerb& verb) {
+  Result<LabSetup> setup = lab_setup(verb);
+  if (!setup) return lab_failed(ExitCode::kBadInput, setup.error());
+  if (verb.detach) {
+    const Result<std::optional<int>> parent = detach();
+    if (!parent) return lab_failed(ExitCode::kOwnFailure, parent.error());
+    if (parent.value()) return static_cast<ExitCode>(*parent.value());
+  }
+  live::prepare_to_serve();
+  return LabSession(verb, std::move(setup).value()).run();
+}
+
+}  // namespace logarium::cli

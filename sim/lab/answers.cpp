@@ -1,0 +1,262 @@
+#include "sim/lab/answers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "engine/base/text_encoding.hpp"
+#include "engine/group/coordinator.hpp"
+#include "engine/metadata/partition.hpp"
+#include "sim/lab/verdict.hpp"
+
+namespace logarium::lab {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr int kIndent = 2;
+
+std::string dumped(const Json& json, int indent = kIndent) {
+  return json.dump(indent, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+Json status_json(const FaultStatus& status) {
+  constexpr std::array<const char*, 3> kStates = {"waiting", "on", "ended"};
+  return {{"id", status.id},
+          {"fault", status.action},
+          {"state", kStates[static_cast<std::size_t>(status.state)]},
+          {"targets", status.targets},
+          {"seen", status.tally.seen},
+          {"fired", status.tally.hits},
+          {"fired_at", status.tally.numbers},
+          {"missed", status.missed},
+          {"nearest", status.nearest.empty() ? Json() : Json(status.nearest)},
+          {"remarks", status.remarks}};
+}
+
+Json statuses_json(const Lab& lab, const std::vector<std::string>& ids) {
+  Json list = Json::array();
+  for (const std::string& id : ids) list.push_back(status_json(lab.faults().status(id)));
+  return list;
+}
+
+Json ids_json(const std::vector<NodeId>& nodes) {
+  Json list = Json::array();
+  for (const NodeId id : nodes) list.push_back(id.value());
+  return list;
+}
+
+Json process_json(const world::World& world, NodeIndex node) {
+  const bool up = world.state(node) == world::ProcessState::kUp;
+  return {{"id", world.node_id(node).value()},
+          {"state", !up                  ? "down"
+                    : world.paused(node) ? "paused"
+                                         : "up"}};
+}
+
+Json brokers_json(const Lab& lab) {
+  Json list = Json::array();
+  for (const Gateway::Door& door : lab.gateway().doors()) {
+    const NodeIndex node = lab.run().driver().roster().by_id.at(door.broker);
+    Json broker = process_json(lab.run().world(), node);
+    broker["host"] = door.advertised.host;
+    broker["port"] = door.advertised.port;
+    broker["fenced"] = lab.run().suite().state().node(node).fenced;
+    list.push_back(std::move(broker));
+  }
+  return list;
+}
+
+Json partitions_json(const run::Run& run) {
+  std::map<std::pair<std::string, std::int32_t>, Json> by_name;
+  for (const auto& [ref, placed] : run.driver().watch().partitions()) {
+    const std::string* topic = run.driver().watch().name_of(ref.topic);
+    const checkers::PartitionState* partition = run.suite().state().find(ref);
+    if (topic == nullptr || partition == nullptr || metadata::is_internal(*topic)) continue;
+    const checkers::ReplicaState* leader =
+        placed.leader ? partition->replica(*placed.leader) : nullptr;
+    by_name[{*topic, ref.partition.value()}] = {
+        {"topic", *topic},
+        {"partition", ref.partition.value()},
+        {"leader", placed.leader ? Json(placed.leader->value()) : Json()},
+        {"leader_epoch", placed.leader_epoch.value()},
+        {"replicas", ids_json(placed.replicas)},
+        {"isr", ids_json(placed.isr)},
+        {"log_start", partition->ghost_start.value()},
+        {"high_watermark", partition->ghost_end.value()},
+        {"log_end", leader == nullptr ? Json() : Json(leader->log_end.value())}};
+  }
+  Json list = Json::array();
+  for (auto& [name, partition] : by_name) list.push_back(std::move(partition));
+  return list;
+}
+
+Json offsets_json(const run::Run& run, const checkers::GroupState& group) {
+  Json list = Json::array();
+  for (const checkers::GroupPartition& one : group.partitions) {
+    const std::string* topic = run.driver().watch().name_of(one.ref.topic);
+    const checkers::PartitionState* partition = run.suite().state().find(one.ref);
+    if (topic == nullptr || partition == nullptr || !one.last_written) continue;
+    const Offset committed = one.last_written->offset;
+    list.push_back({{"topic", *topic},
+                    {"partition", one.ref.partition.value()},
+                    {"committed", committed.value()},
+                    {"lag", std::max<std::int64_t>(partition->ghost_end - committed, 0)}});
+  }
+  return list;
+}
+
+Json groups_json(const run::Run& run) {
+  const scenario::Watch& watch = run.driver().watch();
+  Json list = Json::array();
+  for (const checkers::GroupState& group : run.suite().state().groups().all()) {
+    if (group.name.empty()) continue;
+    const note::GroupStateChanged* known = watch.group(group.ref);
+    const note::GroupStateChanged told = known == nullptr ? note::GroupStateChanged{} : *known;
+    const auto home = scenario::home_of(group::kOffsetsTopic, group.name, watch);
+    const std::optional<NodeId> coordinator =
+        home ? watch.partitions().at(*home).leader : std::nullopt;
+    list.push_back({{"group", group.name},
+                    {"state", state_word(told)},
+                    {"generation", told.generation.value()},
+                    {"members", told.members},
+                    {"coordinator", coordinator ? Json(coordinator->value()) : Json()},
+                    {"offsets", offsets_json(run, group)}});
+  }
+  return list;
+}
+
+Json clients_json(const Clients& clients) {
+  Json list = Json::array();
+  for (const auto& [id, client] : clients.all()) {
+    if (client.requests == 0) continue;
+    Json groups = Json::array();
+    for (const auto& [group, membership] : client.groups) groups.push_back(group);
+    list.push_back({{"id", id},
+                    {"software", client.software.empty() ? Json() : Json(client.software)},
+                    {"connections", client.connections},
+                    {"requests", client.requests},
+                    {"groups", std::move(groups)}});
+  }
+  return list;
+}
+
+// Bytes that are no UTF-8 stand as "key_hex".
+void put_bytes(Json& line, const std::string& name, const std::optional<ByteView>& bytes) {
+  const std::string_view text = bytes ? text_of(*bytes) : "";
+  const bool is_text = utf8_prefix(text) == text.size();
+  line[name] = bytes && is_text ? Json(std::string(text)) : Json();
+  if (is_text) return;
+  std::string hex;
+  for (const std::byte byte : *bytes) hex += fmt::format("{:02x}", static_cast<unsigned>(byte));
+  line[name + "_hex"] = std::move(hex);
+}
+
+// `fate`: null for a record of a simulated client.
+Json record_json(PartitionIndex partition, const protocol::RecordView& record, const Fate* fate) {
+  Json line = {{"partition", partition.value()}, {"offset", nullptr}};
+  put_bytes(line, "key", record.key);
+  put_bytes(line, "value", record.value);
+  line["client"] = fate == nullptr ? Json() : Json(fate->last->client->id);
+  line["outcome"] = fate == nullptr ? Json() : Json(fate->outcome());
+  line["appended"] = fate == nullptr ? 1 : (fate->stored + fate->sent() - 1) / fate->sent();
+  line["groups"] = Json::array();
+  return line;
+}
+
+}  // namespace
+
+std::string fault_json(const Lab& lab, const std::string& id) {
+  return dumped(status_json(lab.faults().status(id)), -1);
+}
+
+std::string faults_json(const Lab& lab, const std::vector<std::string>& ids) {
+  return dumped(statuses_json(lab, ids), -1);
+}
+
+std::string posted_json(const Lab& lab, const std::vector<std::string>& ids) {
+  Json all = statuses_json(lab, ids);
+  Json first = all.front();
+  first["faults"] = std::move(all);
+  return dumped(first, -1);
+}
+
+std::string verdict_json(const Lab& lab, const run::Outcome& outcome) {
+  Json json = Json::parse(run::to_json(outcome));
+  json["faults"] = statuses_json(lab, lab.faults().ids());
+  json["report"] = run::to_text(outcome);
+  return dumped(json);
+}
+
+std::string state_json(const Lab& lab) {
+  const run::Run& run = lab.run();
+  Json controllers = Json::array();
+  for (const NodeIndex node : run.driver().roster().controllers) {
+    controllers.push_back(process_json(run.world(), node));
+  }
+  const std::optional<NodeIndex> last = run.driver().watch().controller();
+  const bool active =
+      last && run.suite().state().node(*last).quorum_role == note::QuorumRole::kLeader;
+  return dumped({{"brokers", brokers_json(lab)},
+                 {"controllers", std::move(controllers)},
+                 {"controller", active ? Json(run.world().node_id(*last).value()) : Json()},
+                 {"partitions", partitions_json(run)},
+                 {"groups", groups_json(run)},
+                 {"clients", clients_json(lab.clients())}});
+}
+
+std::string records_json(const Lab& lab, const std::string& topic) {
+  const Fates fates(lab.run(), lab.ledger(), {topic});
+  std::map<std::pair<std::string_view, PartitionRef>, run::OffsetRanges> sent;
+  std::string out;
+  fates.each_stored([&](const StoredRecord& stored) {
+    if (!stored.visible) return;
+    const PartitionRef ref = stored.partition.ref;
+    Json line = record_json(ref.partition, stored.record, fates.find(stored.identity));
+    line["offset"] = stored.record.offset.value();
+    for (const auto& [group, members] : lab.run().driver().roster().foreign_members) {
+      const auto [ranges, fresh] = sent.try_emplace({group, ref});
+      if (fresh) ranges->second = sent_to_group(lab, group, ref);
+      if (ranges->second.contains(stored.record.offset)) line["groups"].push_back(group);
+    }
+    out += dumped(line, -1);
+  });
+  for (const Attempt& attempt : lab.ledger().attempts()) {
+    if (*attempt.topic != topic) continue;
+    Fates::each_sent(attempt, [&](const protocol::RecordView& record, std::uint64_t identity) {
+      const Fate* fate = fates.find(identity);
+      if (fate->stored > 0 || fate->last != &attempt) return;
+      out += dumped(record_json(attempt.partition.partition, record, fate), -1);
+    });
+  }
+  return out;
+}
+
+std::string bootstrap_of(const Lab& lab) {
+  std::string out;
+  for (const Gateway::Door& door : lab.gateway().doors()) {
+    out += (out.empty() ? "" : ",") + live::to_string(door.advertised);
+  }
+  return out;
+}
+
+std::string ready_json(const Lab& lab, const std::string& control, std::int64_t pid) {
+  Json brokers = Json::array();
+  for (const Gateway::Door& door : lab.gateway().doors()) {
+    brokers.push_back({{"id", door.broker.value()},
+                       {"host", door.advertised.host},
+                       {"port", door.advertised.port}});
+  }
+  return dumped({{"ready", true},
+                 {"bootstrap", bootstrap_of(lab)},
+                 {"control", control},
+                 {"brokers", std::move(brokers)},
+                 {"cluster", scenario::kClusterId},
+                 {"pid", pid}},
+                -1);
+}
+
+}  // namespace logarium::lab

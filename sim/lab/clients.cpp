@@ -1,0 +1,59 @@
+#include "sim/lab/clients.hpp"
+
+#include "engine/base/printable.hpp"
+#include "engine/protocol/messages/api_versions.hpp"
+#include "engine/protocol/messages/join_group.hpp"
+#include "sim/lab/relay.hpp"
+#include "sim/world/subjects.hpp"
+
+namespace logarium::lab {
+namespace {
+
+constexpr std::size_t kNodeNameMax = 100;
+
+}  // namespace
+
+Client& Clients::get(const std::string& id) {
+  if (const auto known = clients_.find(id); known != clients_.end()) return known->second;
+  if (clients_.size() >= kClientsMax && id != "others") return get("others");
+  std::string name = id.empty() ? "anonymous" : printable(id.substr(0, kNodeNameMax));
+  while (run_.world().find(name)) name += '\'';
+  Client& client = clients_[id];
+  client.id = id;
+  client.node = run_.add_foreign_client(id, relay_node(std::move(name)));
+  return client;
+}
+
+Client::Membership& Clients::membership(Client& client, const std::string& group) {
+  const auto [at, fresh] = client.groups.try_emplace(group);
+  if (fresh) {
+    at->second.since = run_.world().now();
+    run_.add_foreign_member(group, client.node);
+  }
+  return at->second;
+}
+
+void Clients::hear(Client& client, NodeIndex broker, const Frame& request) {
+  using protocol::ApiKey;
+  const Message& body = *request.body;
+  ++client.requests;
+  client.last[{broker, body.api_key()}] = {request, run_.world().now()};
+  const auto key = static_cast<ApiKey>(body.api_key());
+  if (key == ApiKey::kApiVersions) {
+    const auto& hello = protocol::as<protocol::ApiVersionsRequest>(body);
+    if (hello.client_software_name.empty()) return;
+    client.software = hello.client_software_name + ' ' + hello.client_software_version;
+  } else if (key == ApiKey::kJoinGroup) {
+    const auto& join = protocol::as<protocol::JoinGroupRequest>(body);
+    Client::Membership& member = membership(client, join.group_id);
+    member.joined = true;
+    member.session_timeout_ms = join.session_timeout_ms;
+  } else if (key == ApiKey::kConsumerGroupHeartbeat) {
+    Client::Membership& member = membership(client, world::groups_of(body).front());
+    member.joined = member.newer_protocol = true;
+  } else if (key == ApiKey::kOffsetCommit || key == ApiKey::kTxnOffsetCommit) {
+    membership(client, world::groups_of(body).front());
+  }
+}
+
+}  // namespace logarium::lab

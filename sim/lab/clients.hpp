@@ -1,0 +1,58 @@
+#pragma once
+// Clients: the real clients of a lab, each known by its client.id, and what their requests have
+// told of them. Processes that share a client.id are one client here.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "sim/run/run.hpp"
+
+namespace logarium::lab {
+
+using world::NodeIndex;
+
+struct Client {
+  std::string id;
+  NodeIndex node;
+  std::string software;  // "librdkafka 2.0.2", where it told (KIP-511)
+  std::int64_t connections = 0, requests = 0;
+  // The groups that it joined or committed for.
+  struct Membership {
+    Instant since;
+    bool joined = false, newer_protocol = false;
+    std::int32_t session_timeout_ms = 0;
+  };
+  std::map<std::string, Membership> groups;
+  // Its last request of each API to each broker.
+  struct Asked {
+    Frame request;
+    Instant at;
+  };
+  std::map<std::pair<NodeIndex, std::int16_t>, Asked> last;
+};
+
+class Clients {
+ public:
+  // More than so many ids are one client together, "others".
+  static constexpr std::size_t kClientsMax = 1000;
+
+  // REQUIRES: the run outlives it.
+  explicit Clients(run::Run& run) : run_(run) {}
+
+  // A new one gets its node. The reference stays valid.
+  Client& get(const std::string& id);
+  void hear(Client& client, NodeIndex broker, const Frame& request);
+  [[nodiscard]] const std::map<std::string, Client>& all() const { return clients_; }
+
+ private:
+  Client::Membership& membership(Client& client, const std::string& group);
+
+  run::Run& run_;
+  std::map<std::string, Client> clients_;
+};
+
+}  // namespace logarium::lab

@@ -1,0 +1,113 @@
+#pragma once
+// Gateway: between real sockets and the simulated network. Each broker has a real port, which
+// listens while the broker does. A real connection becomes one of its client's relay (relay.hpp),
+// so that faults hit its messages as they hit any others.
+//
+// What comes from sockets waits until the world has caught up with real time (inject), and what
+// arrives at relays until the world's step is over (deliver).
+
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "engine/live/connection.hpp"
+#include "engine/live/idle_list.hpp"
+#include "engine/live/log_lines.hpp"
+#include "engine/live/port.hpp"
+#include "sim/lab/ledger.hpp"
+
+namespace logarium::lab {
+
+class Gateway final : public live::Connection::Owner {
+ public:
+  struct Door {
+    NodeId broker;
+    live::Port port;
+    Endpoint advertised;
+  };
+  struct Parts {
+    live::Loop& loop;
+    live::LogLines& log;
+    run::Run& run;
+    Clients& clients;
+    Ledger& ledger;
+    std::function<void()> wake;  // there is something to inject
+  };
+
+  // REQUIRES: the parts outlive it, and the brokers run.
+  Gateway(Parts parts, std::vector<Door> doors);
+
+  [[nodiscard]] const std::vector<Door>& doors() const { return doors_; }
+  // When a client last sent anything.
+  [[nodiscard]] std::chrono::steady_clock::time_point last_heard() const { return last_heard_; }
+
+  void on_event(const world::EventView& event);
+  // These three between events. inject() says whether there was anything.
+  bool inject();
+  void deliver();
+  // Reads held lines again, and opens and closes ports. Error: a port cannot be opened.
+  [[nodiscard]] Result<> tend();
+
+ private:
+  struct Asked {
+    Frame request;
+    Ledger::Entry entry;
+  };
+  // One real connection.
+  struct Line {
+    std::unique_ptr<live::Connection> socket;
+    std::size_t door = 0;
+    Client* client = nullptr;  // from its first request on
+    Ledger::Line entered = 0;
+    ConnectionId relayed;  // in the world
+    bool connected = false;
+    std::size_t uninjected = 0;  // frames
+    std::vector<Frame> unsent;   // until it is connected
+    std::deque<Asked> asked;
+    Ledger::Entry answered_last;
+  };
+  // What a socket has brought: a frame, or its end.
+  struct Inbound {
+    ConnectionId line;
+    std::optional<Bytes> frame;
+    bool reset = false;
+  };
+
+  void on_frame(live::Connection& connection, const Bytes& frame) override;
+  bool wants_frames(const live::Connection& connection) override;
+  void on_read(live::Connection& connection) override;
+  void on_broken(live::Connection& connection, const std::string& reason) override;
+
+  void accept(std::size_t door, live::OwnedFd socket);
+  void take_request(ConnectionId id, Line& line, const Bytes& bytes);
+  void dial(ConnectionId id, Line& line);
+  void relay(const Line& line, Action action);
+  void take_response(ConnectionId id, Line& line, const Frame& response);
+  void close(ConnectionId id);
+  void close_idle();
+  [[nodiscard]] NodeIndex broker_of(const Line& line) const;
+
+  Parts parts_;
+  std::vector<Door> doors_;
+  std::size_t request_bytes_max_;
+  std::map<ConnectionId, Line> lines_;
+  std::map<ConnectionId, ConnectionId> by_relayed_;  // lines
+  std::uint64_t next_line_ = 1, next_relayed_ = 2;
+  std::vector<Inbound> inbound_;
+  std::vector<Input> arrived_;  // at relays
+  bool fault_ended_ = false;
+  std::set<ConnectionId> held_;  // lines that are not read for now
+  // Let go of, but perhaps in the middle of a call: destroyed in a later turn of the loop.
+  std::vector<std::unique_ptr<live::Connection>> closed_;
+  live::LoopTimer sweep_timer_, idle_timer_;
+  live::IdleList idle_;
+  bool idle_armed_ = false;
+  std::chrono::steady_clock::time_point last_heard_ = std::chrono::steady_clock::now();
+};
+
+}  // namespace logarium::lab

@@ -1,0 +1,215 @@
+#include "sim/lab/lab.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/live/cluster.hpp"
+#include "engine/server/expire.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
+#include "sim/checkers/unavailability.hpp"
+#include "sim/lab/fates.hpp"
+
+namespace logarium::lab {
+namespace {
+
+// Steps of the world before sockets get their turn.
+constexpr int kStepsPerTurn = 2000;
+
+Result<std::vector<Gateway::Door>> bind_doors(const LabOptions& options) {
+  const std::int64_t brokers = options.plan->model.cluster.brokers.value();
+  if (options.port != 0 && options.port + brokers - 1 > 0xffff) {
+    return Error{
+        fmt::format("ports from {} on do not suffice for {} brokers", options.port, brokers)};
+  }
+  const std::string host = options.advertised_host.empty() ? live::advertised_host(options.host)
+                                                           : options.advertised_host;
+  std::vector<Gateway::Door> doors;
+  for (std::int32_t i = 0; i < brokers; ++i) {
+    const auto number = static_cast<std::uint16_t>(options.port == 0 ? 0 : options.port + i);
+    Result<live::Port> port = live::Port::bind({options.host, number});
+    if (!port) return port.error();
+    const Endpoint advertised{host, port.value().endpoint().port};
+    doors.push_back({NodeId(i + 1), std::move(port).value(), advertised});
+  }
+  return doors;
+}
+
+run::RunOptions with_addresses(const std::vector<Gateway::Door>& doors) {
+  run::RunOptions options;
+  for (const Gateway::Door& door : doors) options.addresses[door.broker] = door.advertised;
+  return options;
+}
+
+std::string unrest_of(const run::Run& run, const checkers::PartitionState& partition) {
+  const checkers::ReplicaState* leader =
+      partition.leader ? partition.replica(*partition.leader) : nullptr;
+  if (leader == nullptr || !partition.legitimate(*leader)) {
+    const bool for_good =
+        explained_unavailability(run.suite().state(), run.world(), partition).has_value();
+    return for_good ? "" : "has no leader";
+  }
+  const auto in_sync = [&partition](NodeId id) { return partition.in(partition.isr, id); };
+  const bool whole = std::all_of(partition.replicas.begin(), partition.replicas.end(), in_sync);
+  return whole ? "" : "has a replica that is not in the ISR";
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Lab>> Lab::open(live::Loop& loop, live::LogLines& log,
+                                       const LabOptions& options) {
+  Result<std::vector<Gateway::Door>> doors = bind_doors(options);
+  if (!doors) return doors.error();
+  if (!options.record.empty()) {
+    if (Result<> made = Recording::prepare(options.record); !made) return made.error();
+  }
+  return std::make_unique<Lab>(loop, log, options, std::move(doors).value());
+}
+
+Lab::Lab(live::Loop& loop, live::LogLines& log, const LabOptions& options,
+         std::vector<Gateway::Door> doors)
+    : log_(log),
+      logs_(options.logs),
+      run_(options.plan, with_addresses(doors), options.openness),
+      ledger_(run_, options.bytes_max),
+      timer_(loop) {
+  if (!options.record.empty()) recording_ = std::make_unique<Recording>(run_, options.record);
+  while (run_.step() && run_.driver().stage() == scenario::Stage::kStarting) {
+  }
+  if (run_.over()) return;
+  faults_.emplace(run_, clients_);
+  waits_.emplace(run_, *faults_);
+  gateway_.emplace(Gateway::Parts{loop, log, run_, clients_, ledger_, [this] { advance(); }},
+                   std::move(doors));
+  run_.add_observer(*this);
+}
+
+void Lab::start(Callbacks callbacks) {
+  ENSURE(!run_.over());
+  callbacks_ = std::move(callbacks);
+  origin_ = std::chrono::steady_clock::now() - std::chrono::nanoseconds(run_.world().now().ns);
+  const std::chrono::nanoseconds wall = std::chrono::system_clock::now().time_since_epoch();
+  run_.world().set_calendar(WallTime{wall.count()});
+  advance();
+}
+
+Instant Lab::real_now() const {
+  return Instant{std::chrono::nanoseconds(std::chrono::steady_clock::now() - origin_).count()};
+}
+
+void Lab::on_event(const world::EventView& event) {
+  if (event.broken) return;
+  gateway_->on_event(event);
+  waits_->on_event(event);
+  for (const Note& note : event.effects->notes) ledger_.on_note(note);
+  if (logs_) log_notes(event);
+}
+
+void Lab::log_notes(const world::EventView& event) {
+  const server::ServerNode* server = checkers::server_at(run_.world(), event.node);
+  const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
+  const live::NameSources names =
+      server == nullptr ? live::NameSources{}
+                        : live::NameSources{image.get(), server->groups(), server->transactions()};
+  const auto& faults = run_.plan().model.faults;
+  for (const Note& note : event.effects->notes) {
+    live::NoteLine line = live::line_of(note, names);
+    const auto* began = std::get_if<note::FaultBegan>(&note);
+    const auto* ended = std::get_if<note::FaultEnded>(&note);
+    const auto index = static_cast<std::size_t>(began ? began->fault : ended ? ended->fault : -1);
+    if (index < faults.size()) {
+      line.text = fmt::format("fault {} {}: {}", faults[index].label, began ? "began" : "ended",
+                              action_text(faults[index].action));
+    }
+    if (!line.text.empty()) log_.line(line.level, run_.world().name(event.node), line.text);
+  }
+}
+
+void Lab::catch_up() {
+  Instant now = real_now();
+  for (int steps = 0; !run_.over(); ++steps) {
+    const Instant due = next_time();
+    if (due > now) now = real_now();
+    if (due > now) {
+      run_.world().run_until(now);
+      return;
+    }
+    if (steps >= kStepsPerTurn && due > run_.world().now()) return;
+    run_.step();
+    gateway_->deliver();
+  }
+}
+
+void Lab::advance() {
+  again_ = true;
+  if (std::exchange(advancing_, true)) return;
+  while (std::exchange(again_, false)) {
+    catch_up();
+    if (!run_.over() && gateway_->inject()) catch_up();
+    if (const Result<> tended = gateway_->tend(); !tended) callbacks_.on_failure(tended.error());
+    callbacks_.on_change();
+  }
+  advancing_ = false;
+  if (run_.over()) {
+    if (!std::exchange(told_over_, true)) callbacks_.on_over();
+    return;
+  }
+  // A timer that fires too early finds nothing due; that is cheaper than moving it each time.
+  if (next_time() >= armed_for_) return;
+  armed_for_ = next_time();
+  timer_.arm(origin_ + std::chrono::nanoseconds(armed_for_.ns), [this] {
+    armed_for_ = kNever;
+    advance();
+  });
+}
+
+void Lab::heal(const std::vector<std::string>& labels) {
+  if (run_.over()) return;
+  if (labels.empty()) end_sessions_of_dead_brokers();
+  for (const std::string& id : faults_->ids()) {
+    if (fits_any(labels, id)) faults_->withdraw(id);
+  }
+  if (labels.empty()) run_.driver().start_servers(run_.world());
+}
+
+// A broker that comes back is refused for as long as its old session lasts.
+void Lab::end_sessions_of_dead_brokers() {
+  world::World& world = run_.world();
+  for (const NodeIndex broker : run_.driver().roster().brokers) {
+    if (world.state(broker) == world::ProcessState::kUp) continue;
+    auto expire = std::make_shared<server::Expire>();
+    expire->broker = world.node_id(broker);
+    for (const NodeIndex controller : run_.driver().roster().controllers) {
+      world.command(controller, CommandId(0), expire);
+    }
+  }
+}
+
+std::string Lab::unrest() const {
+  const world::World& world = run_.world();
+  const checkers::ClusterState& state = run_.suite().state();
+  for (const NodeIndex server : run_.driver().roster().servers) {
+    if (world.state(server) == world::ProcessState::kUp) continue;
+    const std::string& why = world.gave_up(server);
+    return fmt::format("{} does not run{}{}", world.name(server), why.empty() ? "" : ": ", why);
+  }
+  for (const NodeIndex broker : run_.driver().roster().brokers) {
+    const bool serves = state.node(broker).broker_state == note::BrokerState::kRunning;
+    if (state.node(broker).fenced || !serves) return world.name(broker) + " is fenced";
+  }
+  for (const auto& [ref, placed] : run_.driver().watch().partitions()) {
+    const checkers::PartitionState* partition = state.find(ref);
+    const std::string* topic = run_.driver().watch().name_of(ref.topic);
+    if (partition == nullptr || topic == nullptr) continue;
+    const std::string why = unrest_of(run_, *partition);
+    if (!why.empty()) return fmt::format("{}-{} {}", *topic, ref.partition.value(), why);
+  }
+  for (const std::string& id : faults_->ids()) {
+    if (faults_->asking(id)) return fmt::format("the cluster has not answered fault {}", id);
+  }
+  return {};
+}
+
+}  // namespace logarium::lab

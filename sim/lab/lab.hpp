@@ -1,0 +1,97 @@
+#pragma once
+// Lab: a run of the simulator that keeps pace with the real clock, with real clients on real
+// sockets (sim/adr/0008). Its start takes no real time: the run is ready before the first client
+// can come.
+//
+// On a busy machine the run falls behind and catches up in order, so no timeout among the servers
+// passes for want of a processor.
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "sim/lab/fault_book.hpp"
+#include "sim/lab/gateway.hpp"
+#include "sim/lab/recording.hpp"
+#include "sim/lab/waits.hpp"
+
+namespace logarium::lab {
+
+struct LabOptions {
+  scenario::PlanRef plan;  // each fault has a label
+  // kOpen: it ends as a simulated run does.
+  scenario::Openness openness = scenario::Openness::kEndless;
+  std::string host = "127.0.0.1";
+  std::string advertised_host;  // empty: as `host` suggests
+  std::uint16_t port = 0;       // of the first broker, the others follow; 0: any free ones
+  std::int64_t bytes_max = 0;   // of the records that it keeps
+  std::string record;           // a directory; empty: nothing is recorded
+  bool logs = false;            // what the servers do, on stderr
+};
+
+class Lab final : private world::Observer {
+ public:
+  struct Callbacks {
+    // Something may have changed, and nothing is under way at this instant.
+    std::function<void()> on_change;
+    // The run has come to its end, or an ENSURE has failed in it.
+    std::function<void()> on_over;
+    std::function<void(const Error&)> on_failure;
+  };
+
+  // Binds the ports, and runs the cluster until it is ready or has given up (`run().over()`).
+  // REQUIRES: loop and log outlive it.
+  [[nodiscard]] static Result<std::unique_ptr<Lab>> open(live::Loop& loop, live::LogLines& log,
+                                                         const LabOptions& options);
+  Lab(live::Loop& loop, live::LogLines& log, const LabOptions& options,
+      std::vector<Gateway::Door> doors);
+
+  // Real time begins, and the ports listen. REQUIRES: the run is not over.
+  void start(Callbacks callbacks);
+  // Lets all happen that is due by the real clock. To be called before and after any change.
+  void advance();
+
+  // The faults end and strike no more. Without labels: all, and servers that are down start.
+  void heal(const std::vector<std::string>& labels);
+  // What keeps a healed cluster from being whole; empty: nothing.
+  [[nodiscard]] std::string unrest() const;
+
+  [[nodiscard]] const run::Run& run() const { return run_; }
+  [[nodiscard]] const Clients& clients() const { return clients_; }
+  [[nodiscard]] const Ledger& ledger() const { return ledger_; }
+  [[nodiscard]] const Gateway& gateway() const { return *gateway_; }
+  [[nodiscard]] const FaultBook& faults() const { return *faults_; }
+  [[nodiscard]] FaultBook& faults() { return *faults_; }
+  [[nodiscard]] Waits& waits() { return *waits_; }
+  // Null when nothing is recorded.
+  [[nodiscard]] Recording* recording() { return recording_.get(); }
+
+ private:
+  void on_event(const world::EventView& event) override;
+  void log_notes(const world::EventView& event);
+  [[nodiscard]] Instant real_now() const;
+  [[nodiscard]] Instant next_time() const { return run_.driver().next_time(run_.world()); }
+  void catch_up();
+  void end_sessions_of_dead_brokers();
+
+  live::LogLines& log_;
+  bool logs_;
+  run::Run run_;
+  Clients clients_{run_};
+  Ledger ledger_;
+  std::unique_ptr<Recording> recording_;
+  // From ready on:
+  std::optional<FaultBook> faults_;
+  std::optional<Waits> waits_;
+  std::optional<Gateway> gateway_;
+  Callbacks callbacks_;
+  std::chrono::steady_clock::time_point origin_;  // of the world's time
+  live::LoopTimer timer_;
+  Instant armed_for_ = kNever;
+  bool advancing_ = false, again_ = false, told_over_ = false;
+};
+
+}  // namespace logarium::lab

@@ -1,0 +1,206 @@
+#include "sim/lab/ledger.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "engine/protocol/messages/end_txn.hpp"
+#include "engine/protocol/messages/fetch.hpp"
+#include "engine/protocol/messages/produce.hpp"
+#include "sim/checkers/stored_batch.hpp"
+
+namespace logarium::lab {
+namespace {
+
+using protocol::ErrorCode;
+
+// What a batch costs beside its bytes: here, in three logs and in the checkers.
+constexpr std::int64_t kBatchOverheadBytes = 1500;
+
+}  // namespace
+
+Ledger::Line Ledger::open_line() {
+  closed_.push_back(kNever);
+  return closed_.size() - 1;
+}
+
+Uuid Ledger::id_of(const std::string& name, Uuid id) const {
+  return name.empty() ? id : run_.driver().watch().topic_id(name).value_or(kZeroUuid);
+}
+
+Ledger::Entry Ledger::requested(Line line, const Client& client, const Message& request) {
+  Entry entry{attempts_.size(), 0};
+  if (!protocol::is<protocol::ProduceRequest>(request) || totals_.full) return entry;
+  const auto& produce = protocol::as<protocol::ProduceRequest>(request);
+  for (const auto& topic : produce.topic_data) {
+    const Uuid id = id_of(topic.name, topic.topic_id);
+    const std::string* known = topic.name.empty() ? run_.driver().watch().name_of(id) : nullptr;
+    const std::string& name = *topics_.insert(known == nullptr ? topic.name : *known).first;
+    for (const auto& partition : topic.partition_data) {
+      // A broker takes exactly one batch for a partition.
+      if (!partition.records || partition.records->empty()) continue;
+      Attempt& attempt = attempts_.emplace_back();
+      attempt.client = &client;
+      attempt.topic = &name;
+      attempt.partition = {id, PartitionIndex(partition.index)};
+      attempt.batch = partition.records->front();
+      attempt.acks = produce.acks;
+      attempt.outcome = produce.acks == 0 ? Attempt::Outcome::kUnanswered : Attempt::Outcome::kOpen;
+      attempt.sent = run_.world().now();
+      attempt.line = line;
+      totals_.open += produce.acks == 0 ? 0 : 1;
+      totals_.bytes += static_cast<std::int64_t>(attempt.batch.size_bytes()) + kBatchOverheadBytes;
+      ++entry.count;
+    }
+  }
+  if (totals_.bytes > bytes_max_) refuse_more();
+  return entry;
+}
+
+// No client sends again after this error.
+void Ledger::refuse_more() {
+  totals_.full = true;
+  world::AnswerFault refusal;
+  refusal.api_key = static_cast<std::int16_t>(protocol::ApiKey::kProduce);
+  refusal.error = static_cast<std::int16_t>(ErrorCode::kPolicyViolation);
+  run_.world().begin(refusal, {std::numeric_limits<std::int32_t>::max()});
+}
+
+void Ledger::answered(const Client& client, Entry entry, const Message& request,
+                      const Message& response) {
+  if (protocol::is<protocol::ProduceResponse>(response)) {
+    acknowledge(protocol::as<protocol::ProduceResponse>(response), entry);
+  } else if (protocol::is<protocol::FetchResponse>(response)) {
+    deliver(client, protocol::as<protocol::FetchResponse>(response));
+  } else if (protocol::is<protocol::EndTxnResponse>(response) &&
+             protocol::as<protocol::EndTxnResponse>(response).error_code == ErrorCode::kNone) {
+    ++(protocol::as<protocol::EndTxnRequest>(request).committed ? totals_.committed
+                                                                : totals_.aborted);
+  }
+  run_.world().tell(client.node, notes_);
+  notes_.clear();
+}
+
+void Ledger::acknowledge(const protocol::ProduceResponse& response, Entry entry) {
+  std::multimap<std::pair<std::string_view, std::int32_t>, Attempt*> open;
+  for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
+    Attempt& attempt = attempts_[i];
+    open.insert({{*attempt.topic, attempt.partition.partition.value()}, &attempt});
+  }
+  for (const auto& topic : response.responses) {
+    const std::string* known = run_.driver().watch().name_of(topic.topic_id);
+    const std::string& name = topic.name.empty() && known != nullptr ? *known : topic.name;
+    for (const auto& answer : topic.partition_responses) {
+      const auto found = open.extract({name, answer.index});
+      if (!found) continue;
+      Attempt& attempt = *found.mapped();
+      attempt.error = static_cast<std::int16_t>(answer.error_code);
+      const bool stored = answer.error_code == ErrorCode::kNone;
+      end(attempt, stored ? Attempt::Outcome::kAcked : Attempt::Outcome::kRefused);
+      if (!stored) continue;
+      const Offset base(answer.base_offset);
+      totals_.told_acked += attempt.batch.record_count;
+      notes_.emplace_back(note::BatchAcked{attempt.partition, base, attempt.batch.record_count,
+                                           attempt.acks, content_as_stored(attempt, base)});
+    }
+  }
+  for (const auto& [place, attempt] : open) end(*attempt, Attempt::Outcome::kUnknown);
+}
+
+// A leader packs a batch anew where the topic asks for another codec.
+std::uint64_t Ledger::content_as_stored(const Attempt& attempt, Offset base) const {
+  auto at = written_.lower_bound({attempt.partition, base, LeaderEpoch(-1)});
+  for (; at != written_.end(); ++at) {
+    const protocol::Batch& stored = at->second;
+    if (std::get<0>(at->first) != attempt.partition || stored.base_offset != base) break;
+    const bool same = stored.record_count == attempt.batch.record_count &&
+                      stored.base_timestamp == attempt.batch.base_timestamp;
+    if (same && stored.codec() != attempt.batch.codec()) return stored.content();
+  }
+  return attempt.batch.content();
+}
+
+void Ledger::unanswered(Entry entry) {
+  for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
+    end(attempts_[i], Attempt::Outcome::kUnknown);
+  }
+}
+
+void Ledger::end(Attempt& attempt, Attempt::Outcome outcome) {
+  const bool was_open = attempt.outcome == Attempt::Outcome::kOpen;
+  attempt.outcome = outcome;
+  if (!was_open) return;
+  --totals_.open;
+  attempt.ended = run_.world().now();
+  if (attempt.partition.topic != kZeroUuid) run_.foreign_write_ended(write_of(attempt));
+}
+
+// While a leader is dead no request shows that records wait; their timestamps do.
+run::Availability::Write Ledger::write_of(const Attempt& attempt) const {
+  const std::int64_t began_ms = run_.world().options().wall_start.unix_ms();
+  const std::int64_t stamped_ms = attempt.batch.base_timestamp;
+  Instant since = attempt.sent;
+  if (stamped_ms >= began_ms && stamped_ms - began_ms < Duration{since.ns}.whole_ms() - 1) {
+    const Instant made{milliseconds(stamped_ms - began_ms + 1).ns};
+    if (made >= *run_.driver().ready_at()) since = made;
+  }
+  const bool acked = attempt.outcome == Attempt::Outcome::kAcked;
+  return {attempt.partition, attempt.batch.record_count, since, acked};
+}
+
+Instant Ledger::repeatable_from(const Attempt& attempt) const {
+  const bool content = attempt.outcome == Attempt::Outcome::kAcked ||
+                       attempt.outcome == Attempt::Outcome::kUnanswered;
+  return content ? closed_[attempt.line] : attempt.ended;
+}
+
+void Ledger::deliver(const Client& client, const protocol::FetchResponse& response) {
+  for (const auto& topic : response.responses) {
+    for (const auto& partition : topic.partitions) {
+      if (!partition.records || partition.records->empty()) continue;
+      const PartitionRef ref{id_of(topic.topic, topic.topic_id),
+                             PartitionIndex(partition.partition_index)};
+      const auto [read, fresh] = reads_.try_emplace({client.node, ref});
+      if (fresh) read->second.since = run_.world().now();
+      for (const protocol::Batch& batch : *partition.records) {
+        if (!batch.readable()) continue;
+        read->second.offsets.add(batch.base_offset, batch.next_offset());
+        if (batch.is_control()) continue;
+        notes_.emplace_back(note::Delivered{ref, batch.base_offset, batch.next_offset(),
+                                            batch.partition_leader_epoch, batch.content()});
+      }
+    }
+  }
+}
+
+void Ledger::on_note(const Note& note) {
+  if (const auto* commit = std::get_if<note::OffsetCommitted>(&note)) {
+    first_commits_.try_emplace({commit->group, commit->partition}, commit->offset);
+  }
+  const auto* appended = std::get_if<note::Appended>(&note);
+  if (appended == nullptr || appended->role != note::Role::kLeader || attempts_.empty()) return;
+  const std::string* topic = run_.driver().watch().name_of(appended->partition.topic);
+  const checkers::PartitionState* partition = run_.suite().state().find(appended->partition);
+  if (topic == nullptr || partition == nullptr || !topics_.contains(*topic)) return;
+  const checkers::LogEntry entry{.base = appended->base,
+                                 .next = appended->next,
+                                 .leader_epoch = appended->leader_epoch,
+                                 .content = appended->content};
+  if (auto batch = checkers::stored_batch(run_.world(), *partition, entry)) {
+    written_.insert_or_assign({partition->ref, entry.base, entry.leader_epoch}, *std::move(batch));
+  }
+}
+
+std::optional<protocol::Batch> Ledger::stored(const checkers::PartitionState& partition,
+                                              const checkers::LogEntry& entry) const {
+  const auto found = written_.find({partition.ref, entry.base, entry.leader_epoch});
+  if (found != written_.end()) return found->second;
+  if (entry.next <= partition.ghost_start) return std::nullopt;
+  return checkers::stored_batch(run_.world(), partition, entry);
+}
+
+std::optional<Offset> Ledger::first_commit(GroupRef group, PartitionRef partition) const {
+  const auto found = first_commits_.find({group, partition});
+  return found == first_commits_.end() ? std::nullopt : std::optional(found->second);
+}
+
+}  // namespace logarium::lab

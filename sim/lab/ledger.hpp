@@ -1,0 +1,114 @@
+#pragma once
+// Ledger: what real clients wrote and were sent, read off the wire, and the batches that leaders
+// stored. It shares the records' bytes with the logs and does not look into them; fates.hpp does.
+// What a client was told is stored or was sent becomes notes of its node, for checkers and viewer.
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "engine/protocol/batch.hpp"
+#include "sim/lab/clients.hpp"
+#include "sim/run/skipped.hpp"
+
+namespace logarium::protocol {
+struct FetchResponse;
+struct ProduceResponse;
+}  // namespace logarium::protocol
+
+namespace logarium::lab {
+
+// One batch in one Produce request.
+struct Attempt {
+  enum class Outcome : std::uint8_t {
+    kOpen,
+    kAcked,
+    kRefused,     // it may be stored all the same
+    kUnknown,     // the connection ended before the client had read an answer
+    kUnanswered,  // acks=0
+  };
+  const Client* client = nullptr;
+  const std::string* topic = nullptr;
+  PartitionRef partition;  // the topic's id is zero where there was no such topic
+  protocol::Batch batch;
+  std::int16_t acks = 0, error = 0;
+  Outcome outcome = Outcome::kOpen;
+  Instant sent;
+  Instant ended = kNever;  // when the client had its answer, or lost the connection
+  std::size_t line = 0;
+};
+
+class Ledger {
+ public:
+  // Names a connection.
+  using Line = std::size_t;
+  // The attempts of one request.
+  struct Entry {
+    std::size_t first = 0, count = 0;
+  };
+  struct Read {
+    Instant since;
+    run::OffsetRanges offsets;
+  };
+  using Reads = std::map<std::pair<NodeIndex, PartitionRef>, Read>;
+
+  // Once it holds `bytes_max`, brokers refuse to store more. REQUIRES: the run outlives it.
+  Ledger(run::Run& run, std::int64_t bytes_max) : run_(run), bytes_max_(bytes_max) {}
+
+  // ---- between events ---------------------------------------------------------------------------
+  [[nodiscard]] Line open_line();
+  [[nodiscard]] Entry requested(Line line, const Client& client, const Message& request);
+  void answered(const Client& client, Entry entry, const Message& request, const Message& response);
+  // The client did not get the answer, or did not read it.
+  void unanswered(Entry entry);
+  void close_line(Line line) { closed_[line] = run_.world().now(); }
+  // Of a server. REQUIRES: the run's checkers have seen the event.
+  void on_note(const Note& note);
+
+  [[nodiscard]] const std::deque<Attempt>& attempts() const { return attempts_; }
+  // From when on the same records, sent once more, are a repetition of the attempt.
+  [[nodiscard]] Instant repeatable_from(const Attempt& attempt) const;
+  // What the client's application waited for, as availability wants it.
+  [[nodiscard]] run::Availability::Write write_of(const Attempt& attempt) const;
+  // Of an entry of the partition's committed log; empty when nobody has it any more.
+  [[nodiscard]] std::optional<protocol::Batch> stored(const checkers::PartitionState& partition,
+                                                      const checkers::LogEntry& entry) const;
+  [[nodiscard]] const Reads& reads() const { return reads_; }
+  [[nodiscard]] std::optional<Offset> first_commit(GroupRef group, PartitionRef partition) const;
+
+  struct Totals {
+    std::int64_t open = 0;                    // attempts
+    std::int64_t told_acked = 0;              // records in notes, repetitions included
+    std::int64_t committed = 0, aborted = 0;  // transactions, as their producers were told
+    std::int64_t bytes = 0;
+    bool full = false;
+  };
+  [[nodiscard]] const Totals& totals() const { return totals_; }
+
+ private:
+  void acknowledge(const protocol::ProduceResponse& response, Entry entry);
+  void end(Attempt& attempt, Attempt::Outcome outcome);
+  [[nodiscard]] std::uint64_t content_as_stored(const Attempt& attempt, Offset base) const;
+  void deliver(const Client& client, const protocol::FetchResponse& response);
+  [[nodiscard]] Uuid id_of(const std::string& name, Uuid id) const;
+  void refuse_more();
+
+  run::Run& run_;
+  std::int64_t bytes_max_;
+  std::deque<Attempt> attempts_;
+  std::set<std::string> topics_;
+  std::vector<Instant> closed_;  // by line
+  // As leaders wrote them; retention and compaction take nothing away here.
+  std::map<std::tuple<PartitionRef, Offset, LeaderEpoch>, protocol::Batch> written_;
+  Reads reads_;
+  std::map<std::pair<GroupRef, PartitionRef>, Offset> first_commits_;
+  std::vector<Note> notes_;  // to be told
+  Totals totals_;
+};
+
+}  // namespace logarium::lab

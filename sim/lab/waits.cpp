@@ -1,0 +1,129 @@
+#include "sim/lab/waits.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/lab/misses.hpp"
+#include "sim/run/note_word.hpp"
+
+namespace logarium::lab {
+
+std::string state_word(const note::GroupStateChanged& group) {
+  std::string word = run::word_of(group, "state");
+  std::replace(word.begin(), word.end(), '-', ' ');
+  return word;
+}
+
+void Waits::remember(const scenario::Occurrence& occurrence) {
+  const std::uint64_t strike = run_.driver().strikes();
+  std::vector<Stretch>& stretches = history_[occurrence];
+  if (stretches.empty() || stretches.back().strike != strike) stretches.push_back({strike, 0});
+  ++stretches.back().times;
+}
+
+void Waits::on_event(const world::EventView& event) {
+  const bool remembers = run_.driver().strikes() > 0;
+  if (!remembers && unmet_.empty()) return;
+  const scenario::Situation situation = run_.driver().situation();
+  for (const Note& note : event.effects->notes) {
+    if (remembers) remember(scenario::occurrence_of(event.node, note));
+    triggers_.on_note(situation, event.node, note, fired_);
+  }
+  if (const auto request = scenario::request_in(event)) {
+    if (remembers) remember(*request);
+    triggers_.on_request(situation, *request, fired_);
+  }
+  for (const scenario::Triggers::Key key : fired_) unmet_.erase(key);
+  fired_.clear();
+}
+
+Waits::Id Waits::add(std::vector<scenario::When> conditions, std::string after) {
+  const Id id = next_++;
+  Wait& wait = waits_[id];
+  wait.after = std::move(after);
+  for (scenario::When& when : conditions) wait.conditions.push_back({std::move(when), next_++});
+  if (wait.after.empty()) arm(wait, std::nullopt);
+  return id;
+}
+
+void Waits::arm(const Wait& wait, std::optional<std::uint64_t> since) {
+  for (const auto& [when, key] : wait.conditions) {
+    if (when.what == scenario::when_fault()) continue;
+    std::uint64_t seen = 0;
+    auto at = since ? history_.lower_bound({.what = when.what}) : history_.end();
+    for (; at != history_.end() && at->first.what == when.what; ++at) {
+      if (!counts_for(when, run_.driver().situation(), at->first)) continue;
+      for (const Stretch& stretch : at->second)
+        seen += stretch.strike >= *since ? stretch.times : 0;
+    }
+    if (triggers_.arm(key, when, run_.driver().watch(), seen)) unmet_.insert(key);
+  }
+}
+
+bool Waits::is_met(const Condition& condition) const {
+  const scenario::When& when = condition.when;
+  if (when.what != scenario::when_fault()) return !unmet_.contains(condition.key);
+  return faults_.fired(when.of) >= static_cast<std::uint64_t>(when.fired.value());
+}
+
+bool Waits::is_met(Id id) {
+  Wait& wait = waits_.at(id);
+  if (!wait.after.empty()) {
+    const scenario::Realised* struck = run_.driver().last_realised(wait.after);
+    if (struck == nullptr) return false;
+    wait.after.clear();
+    arm(wait, struck->strike);
+  }
+  return std::all_of(wait.conditions.begin(), wait.conditions.end(),
+                     [this](const Condition& condition) { return is_met(condition); });
+}
+
+std::string Waits::instead(const Condition& condition) const {
+  const scenario::When& when = condition.when;
+  const scenario::Watch& watch = run_.driver().watch();
+  if (when.what == scenario::when_fault()) {
+    const FaultStatus status = faults_.status(when.of);
+    return fmt::format("it has fired {} times{}{}", status.tally.hits,
+                       status.nearest.empty() ? "" : "; nearest: ", status.nearest);
+  }
+  if (when.what == scenario::when_group()) {
+    const note::GroupStateChanged* group = watch.group(group_ref(when.of));
+    if (group == nullptr) return missing_group(run_, when.of);
+    return fmt::format("it is {} with {} members in generation {}", state_word(*group),
+                       group->members, group->generation.value());
+  }
+  if (when.what != scenario::when_isr() && when.what != scenario::when_high_watermark()) {
+    return fmt::format("seen {} times", triggers_.seen(condition.key).value_or(0));
+  }
+  if (std::string missing = missing_partition(run_, when.of); !missing.empty()) return missing;
+  const scenario::Watch::Partition& partition = watch.partitions().at(*watch.ref_of(when.of));
+  std::vector<std::int32_t> isr;
+  for (const NodeId id : partition.isr) isr.push_back(id.value());
+  return fmt::format("its ISR is [{}], its high watermark {}", fmt::join(isr, ", "),
+                     partition.high_watermark.value_or(Offset(0)).value());
+}
+
+std::string Waits::unmet_text(Id id) const {
+  const Wait& wait = waits_.at(id);
+  if (!wait.after.empty()) {
+    return fmt::format("fault {} has not struck: {}", wait.after,
+                       faults_.status(wait.after).nearest);
+  }
+  std::vector<std::string> parts;
+  for (const Condition& condition : wait.conditions) {
+    if (!is_met(condition)) parts.push_back(when_text(condition.when) + ": " + instead(condition));
+  }
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+void Waits::remove(Id id) {
+  for (const Condition& condition : waits_.at(id).conditions) {
+    if (unmet_.erase(condition.key) > 0) triggers_.disarm(condition.key);
+  }
+  waits_.erase(id);
+}
+
+}  // namespace logarium::lab

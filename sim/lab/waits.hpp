@@ -1,0 +1,64 @@
+#pragma once
+// Waits: conditions that tests wait for. Each is met once it has been true, so that a short state
+// is not missed; events may count from a fault's strike on, before the wait began.
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/lab/fault_book.hpp"
+#include "sim/scenario/triggers.hpp"
+
+namespace logarium::lab {
+
+class Waits {
+ public:
+  using Id = std::uint64_t;
+
+  // REQUIRES: both outlive it.
+  Waits(const run::Run& run, const FaultBook& faults) : run_(run), faults_(faults) {}
+
+  // REQUIRES: the run's driver has seen the event.
+  void on_event(const world::EventView& event);
+
+  // `after`: the id of a fault, or empty. REQUIRES: the conditions were checked.
+  [[nodiscard]] Id add(std::vector<scenario::When> conditions, std::string after);
+  [[nodiscard]] bool is_met(Id id);
+  // Each condition that is not met, with what is true instead.
+  [[nodiscard]] std::string unmet_text(Id id) const;
+  void remove(Id id);
+
+ private:
+  struct Condition {
+    scenario::When when;
+    scenario::Triggers::Key key = 0;
+  };
+  struct Wait {
+    std::vector<Condition> conditions;
+    std::string after;  // until that has struck
+  };
+  // How often something occurred between a strike and the next.
+  struct Stretch {
+    std::uint64_t strike = 0, times = 0;
+  };
+
+  void remember(const scenario::Occurrence& occurrence);
+  void arm(const Wait& wait, std::optional<std::uint64_t> since);
+  [[nodiscard]] bool is_met(const Condition& condition) const;
+  [[nodiscard]] std::string instead(const Condition& condition) const;
+
+  const run::Run& run_;
+  const FaultBook& faults_;
+  std::map<Id, Wait> waits_;
+  scenario::Triggers triggers_;
+  std::set<scenario::Triggers::Key> unmet_;
+  scenario::Triggers::Fired fired_;
+  std::map<scenario::Occurrence, std::vector<Stretch>> history_;  // from the first strike on
+  std::uint64_t next_ = 1;                                        // of ids and keys
+};
+
+// "preparing rebalance", as scenarios say it.
+[[nodiscard]] std::string state_word(const note::GroupStateChanged& group);
+
+}  // namespace logarium::lab

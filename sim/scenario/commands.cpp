@@ -1,0 +1,37 @@
+#include "sim/scenario/commands.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace logarium::scenario {
+
+std::optional<CommandId> Commands::give(world::World& world, CommandRef command, Asked asked) {
+  if (given_ >= kPerRunMax) return std::nullopt;
+  const CommandId id(workload::kFirstOwnerCommand + given_++);
+  if (!world.command(asked.node, id, std::move(command))) return std::nullopt;
+  open_.emplace(id, std::move(asked));
+  return id;
+}
+
+bool Commands::any_of(std::size_t fault) const {
+  return std::any_of(open_.begin(), open_.end(),
+                     [fault](const auto& one) { return one.second.fault == fault; });
+}
+
+std::vector<Commands::Answered> Commands::take_answers(const world::EventView& event) {
+  std::vector<Answered> out;
+  for (const logarium::Action& action : event.effects->actions) {
+    const auto* answer = std::get_if<Answer>(&action);
+    if (answer == nullptr) continue;
+    if (auto open = open_.extract(answer->command)) {
+      out.push_back({std::move(open.mapped()), answer->result});
+    }
+  }
+  return out;
+}
+
+void Commands::process_ended(world::NodeIndex node) {
+  std::erase_if(open_, [node](const auto& one) { return one.second.node == node; });
+}
+
+}  // namespace logarium::scenario

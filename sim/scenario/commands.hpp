@@ -1,0 +1,39 @@
+#pragma once
+// Commands: what faults have asked of nodes (the admin client, or servers) and is not answered yet.
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "sim/world/world.hpp"
+
+namespace logarium::scenario {
+
+class Commands {
+ public:
+  struct Asked {
+    std::size_t fault = 0;  // index into the plan's faults
+    world::NodeIndex node;
+    CommandRef then;  // for the same node, once this is answered; null: nothing
+  };
+  struct Answered {
+    Asked asked;
+    CommandResultRef result;
+  };
+
+  // Empty when the node does not run, or a run has given too many.
+  [[nodiscard]] std::optional<CommandId> give(world::World& world, CommandRef command, Asked asked);
+  [[nodiscard]] bool empty() const { return open_.empty(); }
+  [[nodiscard]] bool any_of(std::size_t fault) const;
+  // Those that the event answers.
+  [[nodiscard]] std::vector<Answered> take_answers(const world::EventView& event);
+  void process_ended(world::NodeIndex node);
+
+ private:
+  static constexpr std::uint64_t kPerRunMax = 1'000'000;
+
+  std::map<CommandId, Asked> open_;
+  std::uint64_t given_ = 0;
+};
+
+}  // namespace logarium::scenario

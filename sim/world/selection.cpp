@@ -1,0 +1,61 @@
+#include "sim/world/selection.hpp"
+
+#include <algorithm>
+
+#include "engine/base/hash.hpp"
+
+namespace logarium::world {
+
+Mismatch Selection::mismatch(const Exchange& exchange) const {
+  const Message* request = exchange.request == nullptr ? nullptr : exchange.request->body.get();
+  const Message& message = *exchange.message.body;
+  // In a fetch session only the response may name a partition.
+  const auto about = [&](const PartitionChoice& choice) {
+    return is_about(message, choice) || (request != nullptr && is_about(*request, choice));
+  };
+  if (partitions && !about(*partitions)) {
+    return about({partitions->topic, std::nullopt, partitions->ids}) ? Mismatch::kPartition
+                                                                     : Mismatch::kTopic;
+  }
+  if (!group.empty()) {
+    const std::vector<std::string> named = groups_of(request != nullptr ? *request : message);
+    if (std::find(named.begin(), named.end(), group) == named.end()) return Mismatch::kGroup;
+  }
+  const std::int16_t version = exchange.message.api_version;
+  return version < version_min || version > version_max ? Mismatch::kVersion : Mismatch::kNone;
+}
+
+void Selection::name_topic(Uuid id, const std::string& name) {
+  if (partitions && partitions->topic == name) partitions->ids.push_back(id);
+}
+
+bool Selector::matches(const Exchange& exchange) const {
+  if (hits_max_ && tally_.hits >= *hits_max_) return false;
+  return selection_.mismatch(exchange) == Mismatch::kNone;
+}
+
+bool Selector::drawn(std::uint64_t ends, std::uint64_t number) const {
+  return selection_.draws->derive("match", fold(ends, number)).chance_ppm(ppm_);
+}
+
+bool Selector::takes(const Exchange& exchange, Random& stream) {
+  if (!matches(exchange) || ++tally_.seen < selection_.nth) return false;
+  if (ppm_ < kAlwaysPpm) {
+    const bool hit = selection_.draws ? drawn(exchange.ends, ++seen_by_ends_[exchange.ends])
+                                      : stream.chance_ppm(ppm_);
+    if (!hit) return false;
+  }
+  ++tally_.hits;
+  if (tally_.numbers.size() < Tally::kNumbersMax) tally_.numbers.push_back(tally_.seen);
+  return true;
+}
+
+bool Selector::would_take(const Exchange& exchange) const {
+  if (!matches(exchange) || tally_.seen + 1 < selection_.nth) return false;
+  if (ppm_ >= kAlwaysPpm) return true;
+  if (!selection_.draws) return false;
+  const auto seen = seen_by_ends_.find(exchange.ends);
+  return drawn(exchange.ends, seen == seen_by_ends_.end() ? 1 : seen->second + 1);
+}
+
+}  // namespace logarium::world
