@@ -144,6 +144,11 @@ Buffer gzip(ByteView in) {
   return out;
 }
 
+// Members may follow each other (RFC 1952). Other bytes behind one are passed over, as Java does.
+bool gzip_member_follows(const z_stream& stream) {
+  return stream.avail_in >= 2 && stream.next_in[0] == 0x1f && stream.next_in[1] == 0x8b;
+}
+
 Result<Buffer> gunzip(ByteView in) {
   auto context = take_inflate();
   if (context == nullptr) return damaged(Codec::kGzip, "out of memory");
@@ -160,6 +165,7 @@ Result<Buffer> gunzip(ByteView in) {
     status = inflate(&stream, Z_NO_FLUSH);
     out.resize(out.size() - stream.avail_out);
     if (status == Z_OK && stream.avail_in == 0 && stream.avail_out != 0) status = Z_DATA_ERROR;
+    if (status == Z_STREAM_END && gzip_member_follows(stream)) status = inflateReset(&stream);
   }
   if (out.size() > kDecompressedBytesMax) return too_large(Codec::kGzip);
   if (status == Z_OK) return too_large(Codec::kGzip);
@@ -265,6 +271,12 @@ Buffer zstd(ByteView in) {
   return out;
 }
 
+// Frames may follow each other (RFC 8878).
+bool zstd_frame_begins(ByteView rest) {
+  constexpr std::uint32_t kMagic = 0x28b52ffd;
+  return rest.size() >= 4 && load_big_endian<std::uint32_t>(rest.data()) == kMagic;
+}
+
 Result<Buffer> unzstd(ByteView in) {
   auto context = take_unzstd();
   if (context == nullptr) return damaged(Codec::kZstd, "out of memory");
@@ -281,6 +293,7 @@ Result<Buffer> unzstd(ByteView in) {
     out.resize(before + output.pos);
     if (ZSTD_isError(left) != 0) break;
     progress = output.pos != 0 || input.pos != consumed;
+    if (left == 0 && zstd_frame_begins(in.subspan(input.pos))) left = 1;
   }
   if (out.size() > kDecompressedBytesMax) return too_large(Codec::kZstd);
   if (left != 0) return damaged(Codec::kZstd, "damaged or cut");

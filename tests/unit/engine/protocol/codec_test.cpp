@@ -39,6 +39,22 @@ std::optional<Buffer> unpack(Codec codec, ByteView bytes) {
 
 }  // namespace
 
+TEST_CASE("frames of gzip and zstd that follow each other are all unpacked") {
+  Random random(3);
+  for (const Codec codec : {Codec::kGzip, Codec::kZstd}) {
+    Buffer whole, packed;
+    for (int frames = 1; frames <= 20; ++frames) {
+      INFO(name_of(codec) << ", frames: " << frames);
+      const Buffer bytes = some_bytes(random);
+      const Buffer frame = compress(codec, bytes);
+      whole.insert(whole.end(), bytes.begin(), bytes.end());
+      packed.insert(packed.end(), frame.begin(), frame.end());
+      CHECK(unpack(codec, packed) == whole);
+      CHECK_FALSE(unpack(codec, ByteView(packed).first(packed.size() - 1)));
+    }
+  }
+}
+
 TEST_CASE("a batch is packed and unpacked alike whatever came before it, damaged bytes too") {
   for (const Codec codec : kCodecs) {
     Random random(5);
