@@ -82,7 +82,7 @@ enum class ApiKey : std::int16_t {
   kGetTelemetrySubscriptions = 71,
   kPushTelemetry = 72,
   kAssignReplicasToDirs = 73,
-  kListClientMetricsResources = 74,
+  kListConfigResources = 74,
   kDescribeTopicPartitions = 75,
   kShareGroupHeartbeat = 76,
   kShareGroupDescribe = 77,

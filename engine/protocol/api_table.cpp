@@ -7,6 +7,7 @@
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
 #include "engine/protocol/messages/allocate_producer_ids.hpp"
+#include "engine/protocol/messages/alter_configs.hpp"
 #include "engine/protocol/messages/alter_partition.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/api_versions.hpp"
@@ -25,6 +26,7 @@
 #include "engine/protocol/messages/describe_cluster.hpp"
 #include "engine/protocol/messages/describe_configs.hpp"
 #include "engine/protocol/messages/describe_groups.hpp"
+#include "engine/protocol/messages/describe_log_dirs.hpp"
 #include "engine/protocol/messages/describe_producers.hpp"
 #include "engine/protocol/messages/describe_quorum.hpp"
 #include "engine/protocol/messages/describe_topic_partitions.hpp"
@@ -41,6 +43,7 @@
 #include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
+#include "engine/protocol/messages/list_config_resources.hpp"
 #include "engine/protocol/messages/list_groups.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/list_partition_reassignments.hpp"
@@ -110,6 +113,12 @@ Table admin_apis() {
           "Raises the log start offset of partitions.", {0, 2}),
       entry<DescribeConfigsRequest, DescribeConfigsResponse>(
           "Reads the configs of topics and brokers.", {1, 4}),
+      entry<AlterConfigsRequest, AlterConfigsResponse>(
+          "Replaces all dynamic configs of topics, brokers or groups.", {0, 2}),
+      entry<DescribeLogDirsRequest, DescribeLogDirsResponse>(
+          "The log directory of a broker, and the size of each replica in it.", {1, 5}),
+      entry<ListConfigResourcesRequest, ListConfigResourcesResponse>(
+          "Names the topics, brokers and groups that have configs.", {0, 1}),
       entry<CreatePartitionsRequest, CreatePartitionsResponse>(
           "Raises the partition count of topics.", {0, 3}),
       entry<ElectLeadersRequest, ElectLeadersResponse>(

@@ -10,6 +10,7 @@
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
 #include "engine/protocol/messages/allocate_producer_ids.hpp"
+#include "engine/protocol/messages/alter_configs.hpp"
 #include "engine/protocol/messages/alter_partition.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/api_versions.hpp"
@@ -28,6 +29,7 @@
 #include "engine/protocol/messages/describe_cluster.hpp"
 #include "engine/protocol/messages/describe_configs.hpp"
 #include "engine/protocol/messages/describe_groups.hpp"
+#include "engine/protocol/messages/describe_log_dirs.hpp"
 #include "engine/protocol/messages/describe_producers.hpp"
 #include "engine/protocol/messages/describe_quorum.hpp"
 #include "engine/protocol/messages/describe_topic_partitions.hpp"
@@ -43,6 +45,7 @@
 #include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
+#include "engine/protocol/messages/list_config_resources.hpp"
 #include "engine/protocol/messages/list_groups.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/list_partition_reassignments.hpp"
@@ -248,6 +251,15 @@ MessageRef refuse(const DescribeConfigsRequest& request, const Why& why) {
     result.error_message = why.message;
     result.resource_type = resource.resource_type;
     result.resource_name = resource.resource_name;
+  }
+  return response;
+}
+
+MessageRef refuse(const AlterConfigsRequest& request, const Why& why) {
+  auto response = std::make_shared<AlterConfigsResponse>();
+  for (const auto& resource : request.resources) {
+    response->responses.push_back(
+        {why.code, why.message, resource.resource_type, resource.resource_name});
   }
   return response;
 }
@@ -505,6 +517,8 @@ constexpr std::array kRows = {
     Row{ApiKey::kWriteTxnMarkers, &each<WriteTxnMarkersRequest>},
     Row{ApiKey::kTxnOffsetCommit, &each<TxnOffsetCommitRequest>},
     Row{ApiKey::kDescribeConfigs, &each<DescribeConfigsRequest>},
+    Row{ApiKey::kAlterConfigs, &each<AlterConfigsRequest>},
+    Row{ApiKey::kDescribeLogDirs, &top<DescribeLogDirsResponse>},
     Row{ApiKey::kCreatePartitions, &each<CreatePartitionsRequest>},
     Row{ApiKey::kDeleteGroups, &each<DeleteGroupsRequest>},
     Row{ApiKey::kElectLeaders, &each<ElectLeadersRequest>},
@@ -530,6 +544,7 @@ constexpr std::array kRows = {
     Row{ApiKey::kConsumerGroupDescribe, &each<ConsumerGroupDescribeRequest>},
     Row{ApiKey::kControllerRegistration, &told<ControllerRegistrationResponse>},
     Row{ApiKey::kAssignReplicasToDirs, &top<AssignReplicasToDirsResponse>},
+    Row{ApiKey::kListConfigResources, &top<ListConfigResourcesResponse>},
     Row{ApiKey::kDescribeTopicPartitions, &each<DescribeTopicPartitionsRequest>},
 };
 

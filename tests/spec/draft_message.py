@@ -88,7 +88,7 @@ def member(field):
     if kind == "ErrorCode":
         value = "ErrorCode::kNone"
     elif kind == "bool":
-        value = default or "false"
+        value = default.lower() or "false"
     elif kind in NUMBERS.values():
         value = number_text(kind, int(default or "0", 0))
     else:

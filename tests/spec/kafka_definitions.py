@@ -14,7 +14,8 @@ Envelope AssignReplicasToDirs DescribeTopicPartitions
 FindCoordinator JoinGroup SyncGroup Heartbeat LeaveGroup OffsetCommit OffsetFetch DescribeGroups
 ListGroups DeleteGroups OffsetDelete ConsumerGroupHeartbeat ConsumerGroupDescribe
 AddPartitionsToTxn AddOffsetsToTxn EndTxn WriteTxnMarkers TxnOffsetCommit DescribeProducers
-DescribeTransactions ListTransactions""".split()
+DescribeTransactions ListTransactions
+AlterConfigs DescribeLogDirs ListConfigResources""".split()
 
 # The records of the metadata log that engine/metadata has structs for.
 RECORDS = """RegisterBroker UnregisterBroker Topic Partition Config PartitionChange FenceBroker
