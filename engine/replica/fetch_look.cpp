@@ -170,7 +170,7 @@ bool Fetches::gather(Env& env, Session& session, Arrival arrival) {
     bytes += finding.bytes;
     if (!news) found_.pop_back();
   }
-  return now || (bytes > 0 && bytes >= session.serving->min_bytes);
+  return now || bytes >= session.serving->min_bytes;
 }
 
 void Fetches::put_back(Session& session) {

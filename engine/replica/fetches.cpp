@@ -61,14 +61,19 @@ void Fetches::handle(Env& env, const rpc::Request& request) {
   session.last_used = env.now();
   forget(env, *at, asked);
   take_interests(env, *at, asked);
+  if (session.id != 0 && session.used == 0) {
+    // A session ends with its last partition; the id 0 of the answer says so (KIP-227).
+    close_session(env, *at);
+    env.port.answer(request.id, std::make_shared<protocol::FetchResponse>());
+    return;
+  }
   Serving& serving = session.serving.emplace();
   serving.request = request.id;
   serving.listener = request.listener;
   serving.version = request.api_version;
   serving.full = asked.session_epoch == kInitialEpoch || asked.session_epoch == kFinalEpoch;
-  const std::int64_t most = session.reader.replica ? std::numeric_limits<std::int32_t>::max()
-                                                   : env.setup.config->fetch_max_bytes;
-  serving.max_bytes = std::clamp<std::int64_t>(asked.max_bytes, 0, most);
+  serving.max_bytes =
+      std::clamp<std::int64_t>(asked.max_bytes, 0, env.setup.config->fetch_max_bytes);
   serving.min_bytes = std::min<std::int64_t>(asked.min_bytes, serving.max_bytes);
   serve(env, *at, asked.max_wait_ms);
 }

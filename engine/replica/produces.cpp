@@ -76,9 +76,6 @@ void Produces::append(Env& env, Operation& operation, Part& part,
       operation.response.responses[part.topic_at].partition_responses[part.partition_at];
   const ErrorCode error = append_to(env, *partition, operation, part, records);
   answered.log_start_offset = partition->log_start().value();
-  if (partition->topic().log->log_append_time && error == ErrorCode::kNone) {
-    answered.log_append_time_ms = env.port.step.wall().unix_ms();
-  }
   if (error != ErrorCode::kNone) {
     end(env, operation, part, error);
   } else if (satisfied(env.setup, *partition, operation, part)) {
@@ -104,11 +101,13 @@ ErrorCode Produces::append_to(Env& env, Partition& partition, Operation& operati
   if (door != ErrorCode::kNone) return door;
   if (acks == kAcksAll && partition.too_few_in_sync(env.setup))
     return ErrorCode::kNotEnoughReplicas;
+  auto& answered =
+      operation.response.responses[part.topic_at].partition_responses[part.partition_at];
+  const bool stamps = partition.topic().log->log_append_time;
   const auto wrong =
       log::admit(batch, *partition.topic().log, env.port.step.wall(), env.setup.rules);
   if (wrong) {
-    tell(*wrong,
-         operation.response.responses[part.topic_at].partition_responses[part.partition_at]);
+    tell(*wrong, answered);
     return wrong->error;
   }
   const log::SequenceCheck sequence = partition.log().check_producer(batch);
@@ -116,6 +115,7 @@ ErrorCode Produces::append_to(Env& env, Partition& partition, Operation& operati
   if (const auto* duplicate = std::get_if<log::SequenceDuplicate>(&sequence)) {
     part.base = duplicate->base_offset;
     part.next = duplicate->base_offset + (batch.last_offset_delta + 1LL);
+    if (stamps) answered.log_append_time_ms = duplicate->timestamp_ms;
     return ErrorCode::kNone;
   }
   const ErrorCode outdated = partition.log().check_transaction(batch, part.guard);
@@ -124,6 +124,7 @@ ErrorCode Produces::append_to(Env& env, Partition& partition, Operation& operati
       partition.log().append_as_leader(env.port.step, std::move(batch), *partition.leader_epoch());
   part.base = appended.base;
   part.next = appended.next;
+  if (stamps) answered.log_append_time_ms = env.port.step.wall().unix_ms();
   return ErrorCode::kNone;
 }
 

@@ -52,6 +52,80 @@ TEST_CASE("a fetch that nothing wakes is answered empty after max.wait") {
   CHECK(c.fetched(waiting).records->empty());
 }
 
+TEST_CASE("a fetch that wants no bytes at least is answered at once") {
+  Cluster c;
+  c.create_orders({1, 2, 3});
+  c.run_ms(20);
+  auto request = fetch_request(0);
+  request->min_bytes = 0;
+  const auto asked = c.ask(1, request, 17);
+  c.run_ms(5);
+  CHECK(c.answer(asked) != nullptr);
+}
+
+TEST_CASE("a fetch session ends with its last partition") {
+  Cluster c;
+  c.create_orders({1, 2, 3});
+  c.run_ms(20);
+  const auto answer_to = [&c](const std::shared_ptr<protocol::FetchRequest>& request) {
+    const auto asked = c.ask(1, request, 17);
+    c.run_ms(600);
+    return protocol::as<protocol::FetchResponse>(c.answer(asked));
+  };
+  auto first = fetch_request(0);
+  first->session_epoch = 0;
+  const std::int32_t session = answer_to(first).session_id;
+  REQUIRE(session != 0);
+  const auto next = [session](std::int32_t epoch) {
+    auto request = std::make_shared<protocol::FetchRequest>();
+    request->session_id = session;
+    request->session_epoch = epoch;
+    request->forgotten_topics_data.push_back({.topic_id = kOrders, .partitions = {0}});
+    return request;
+  };
+  const auto last = answer_to(next(1));
+  CHECK(last.error_code == ErrorCode::kNone);
+  CHECK(last.session_id == 0);
+  CHECK(answer_to(next(2)).error_code == ErrorCode::kFetchSessionIdNotFound);
+}
+
+TEST_CASE("the broker's fetch.max.bytes holds for followers, too") {
+  ClusterSpec spec;
+  spec.config.fetch_max_bytes = 1024;
+  Cluster c(spec);
+  c.create_orders({1, 2, 3});
+  c.kill(2);
+  for (int i = 0; i < 3; ++i) c.produce(1, std::string(100, 'x'), 1);
+  c.run_ms(50);
+  REQUIRE(c.leo(1) == 300);
+  auto request = fetch_request(0);
+  request->replica_state.replica_id = 2;
+  const auto asked = c.ask(1, request, 17);
+  c.run_ms(5);
+  CHECK(text_of(*c.fetched(asked).records).size() == 100);
+}
+
+TEST_CASE("a duplicate is told the time at which its batch was appended") {
+  Cluster c;
+  c.create_orders({1, 2, 3});
+  c.configure_orders("message.timestamp.type", "LogAppendTime");
+  c.run_ms(20);
+  const auto append_time = [&c] {
+    protocol::BatchBuilder builder({.producer_id = ProducerId(7),
+                                    .producer_epoch = ProducerEpoch(0),
+                                    .base_sequence = Sequence(0)});
+    builder.append({.timestamp = 1});
+    const auto sent = c.produce_batch(1, builder.build(), 1);
+    c.run_ms(50);
+    const auto& answer = protocol::as<protocol::ProduceResponse>(c.answer(sent));
+    return answer.responses.at(0).partition_responses.at(0).log_append_time_ms;
+  };
+  const std::int64_t first = append_time();
+  CHECK(first > 1);
+  CHECK(append_time() == first);
+  CHECK(c.leo(1) == 1);
+}
+
 TEST_CASE("consumers see committed records only") {
   ClusterSpec spec;
   SECTION("rule on") {}
