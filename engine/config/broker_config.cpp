@@ -89,7 +89,9 @@ void replication_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "leader.imbalance.check.interval.seconds", c.leader_imbalance_check_interval_seconds,
         kPositive, "Seconds between checks for leaders that are not preferred.");
   field(v, "leader.imbalance.per.broker.percentage", c.leader_imbalance_per_broker_percentage,
-        Range{0, 100}, "Share of a broker's preferred partitions led elsewhere that is borne.");
+        Range{0, 100},
+        "Percent of a broker's preferred partitions that may stay with other leaders. Kafka 4 has "
+        "no such config and acts as with 0.");
   field(v, "unclean.leader.election.interval.ms", c.unclean_leader_election_interval_ms, kPositive,
         "Time between checks for leaderless partitions that may elect uncleanly.");
 }
@@ -133,6 +135,8 @@ void serving_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "logarium.log.directory", c.logarium_log_directory, kAnyText,
         "Folder of the partitions below the node's data directory; empty for that directory "
         "itself.");
+  field(v, "logarium.log.advertised.directory", c.logarium_log_advertised_directory, kAnyText,
+        "The path that clients are told as log.dirs; a live broker tells its real one.");
   field(v, "logarium.log.tail.bytes", c.logarium_log_tail_bytes, kNonNegative,
         "Bytes of a partition's newest batches that are served from memory.");
   field(v, "logarium.log.tail.unreplicated.bytes", c.logarium_log_tail_unreplicated_bytes,

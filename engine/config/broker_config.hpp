@@ -53,7 +53,7 @@ struct BrokerConfig {
   std::string replica_selector_class;  // empty, or Kafka's RackAwareReplicaSelector
   bool auto_leader_rebalance_enable = true;
   std::int64_t leader_imbalance_check_interval_seconds = 300;
-  std::int64_t leader_imbalance_per_broker_percentage = 10;
+  std::int64_t leader_imbalance_per_broker_percentage = 0;  // Kafka 4 has none, and acts as with 0
   std::int64_t unclean_leader_election_interval_ms = 300'000;
   bool auto_create_topics_enable = true;
   bool delete_topic_enable = true;
@@ -111,6 +111,8 @@ struct BrokerConfig {
   // Folder of the partitions below the node's data directory; empty: that directory itself, as
   // Kafka has it.
   std::string logarium_log_directory = "logs";
+  // What clients are told as the log directory. A node itself knows relative paths only.
+  std::string logarium_log_advertised_directory = "/logs";
   // Bytes of each partition's newest batches that are kept in memory and served without a read.
   std::int64_t logarium_log_tail_bytes = 256 * 1024;
   // The same for what is not replicated yet, where that is more: the followers ask for it soon.

@@ -3,43 +3,63 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/config/dynamic_config.hpp"
 #include "engine/config/group_config.hpp"
+#include "engine/config/kafka_names.hpp"
 #include "engine/controller/index.hpp"
 #include "engine/controller/new_partitions.hpp"
+#include "engine/controller/topics.hpp"
 
 namespace logarium::controller {
 
 using metadata::ConfigResource;
 using metadata::ResourceType;
+using protocol::AlterConfigsRequest;
 using protocol::ErrorCode;
 using protocol::IncrementalAlterConfigsRequest;
-using protocol::IncrementalAlterConfigsResponse;
 
 namespace {
 
 enum class Operation : std::int8_t { kSet = 0, kDelete = 1, kAppend = 2, kSubtract = 3 };
 
 constexpr const char* kMinIsr = "min.insync.replicas";
+// The longest string that DescribeConfigs can tell in every version.
+constexpr std::size_t kValueBytesMax = 32'767;
 
 // Without the blanks that people put behind commas.
-std::set<std::string> words_of(const std::string& list) {
-  std::set<std::string> out;
+std::vector<std::string> words_of(const std::string& list) {
+  std::vector<std::string> out;
   std::size_t at = 0;
   while (at < list.size()) {
     const std::size_t comma = std::min(list.find(',', at), list.size());
     const std::size_t first = std::min(list.find_first_not_of(' ', at), comma);
     std::size_t end = comma;
     while (end > first && list[end - 1] == ' ') --end;
-    if (end > first) out.insert(list.substr(first, end - first));
+    if (end > first) out.push_back(list.substr(first, end - first));
     at = comma + 1;
   }
   return out;
 }
 
-std::string joined(const std::set<std::string>& words) {
+// The list with these words at its end, or without them; each word once.
+std::string changed_list(const std::string& list, Operation operation, const std::string& words) {
+  std::set<std::string> left_out;
+  if (operation == Operation::kSubtract) {
+    for (std::string& word : words_of(words)) left_out.insert(std::move(word));
+  }
   std::string out;
-  for (const std::string& word : words) out += (out.empty() ? "" : ",") + word;
+  for (const std::string& word : words_of(list + "," + words)) {
+    if (left_out.insert(word).second) out += (out.empty() ? "" : ",") + word;
+  }
   return out;
+}
+
+bool is_list(const ConfigResource& resource, const std::string& name) {
+  if (resource.type == ResourceType::kTopic) {
+    return name == "cleanup.policy" || name.ends_with(".throttled.replicas");
+  }
+  const auto known = find_kafka_config(name);
+  return resource.type == ResourceType::kBroker && known && known->type == ConfigType::kList;
 }
 
 // The value in force, which appending and subtracting start from.
@@ -48,9 +68,9 @@ std::string present_value(const View& view, const ConfigResource& resource,
   const Properties& own = view.image.config(resource.type, resource.name);
   const auto found = own.find(name);
   if (found != own.end()) return found->second;
-  if (resource.type != ResourceType::kTopic) return "";
-  for (const ConfigEntry& entry : config_entries(view.topic_config(resource.name))) {
-    if (entry.name == name) return entry.value;
+  const bool of_topic = resource.type == ResourceType::kTopic;
+  for (const ConfigEntry& entry : config_entries(view.topic_config(""))) {
+    if ((of_topic ? entry.name : entry.server_name) == name) return entry.value;
   }
   return "";
 }
@@ -66,20 +86,18 @@ Refusal apply_operation(const View& view, const ConfigResource& resource,
   if (!config.value) {
     return {ErrorCode::kInvalidRequest, "Null value not supported for config " + config.name};
   }
-  std::set<std::string> words;
   switch (operation) {
     case Operation::kSet:
       target[config.name] = *config.value;
       return {};
     case Operation::kAppend:
-      words = words_of(present_value(view, resource, config.name));
-      words.merge(words_of(*config.value));
-      target[config.name] = joined(words);
-      return {};
     case Operation::kSubtract:
-      words = words_of(present_value(view, resource, config.name));
-      for (const std::string& word : words_of(*config.value)) words.erase(word);
-      target[config.name] = joined(words);
+      if (!is_list(resource, config.name)) {
+        return {ErrorCode::kInvalidConfig,
+                "config " + config.name + " is no list; nothing can be appended or subtracted"};
+      }
+      target[config.name] =
+          changed_list(present_value(view, resource, config.name), operation, *config.value);
       return {};
     case Operation::kDelete:
       break;
@@ -89,19 +107,31 @@ Refusal apply_operation(const View& view, const ConfigResource& resource,
                                           config.name};
 }
 
+Refusal check_topic_resource(const View& view, const std::string& name) {
+  if (view.image.topic(name) != nullptr) return {};
+  if (name.empty()) return {ErrorCode::kInvalidRequest, "Default topic resources are not allowed."};
+  const std::string wrong = topic_name_error(name);
+  if (!wrong.empty()) return {ErrorCode::kInvalidTopicException, wrong};
+  return {ErrorCode::kUnknownTopicOrPartition, "The topic '" + name + "' does not exist."};
+}
+
+Refusal check_broker_resource(const View& view, const std::string& name) {
+  if (name.empty()) return {};
+  // A broker looks for its configs under one spelling of its id.
+  const bool number = name.size() < 10 &&
+                      name.find_first_not_of("0123456789") == std::string::npos &&
+                      std::to_string(std::stoi(name)) == name;
+  if (!number) return {ErrorCode::kInvalidRequest, "'" + name + "' is no id of a broker."};
+  if (view.image.broker(NodeId(std::stoi(name))) != nullptr) return {};
+  return {ErrorCode::kBrokerIdNotRegistered, "No broker has the id " + name + "."};
+}
+
 Refusal check_resource(const View& view, const ConfigResource& resource) {
   switch (resource.type) {
     case ResourceType::kTopic:
-      if (view.image.topic(resource.name) != nullptr) return {};
-      return {ErrorCode::kUnknownTopicOrPartition,
-              "The topic '" + resource.name + "' does not exist."};
-    case ResourceType::kBroker: {
-      if (resource.name.empty()) return {};
-      const bool number = resource.name.size() < 10 &&
-                          resource.name.find_first_not_of("0123456789") == std::string::npos;
-      if (number && view.image.broker(NodeId(std::stoi(resource.name))) != nullptr) return {};
-      return {ErrorCode::kInvalidRequest, "No such broker as " + resource.name};
-    }
+      return check_topic_resource(view, resource.name);
+    case ResourceType::kBroker:
+      return check_broker_resource(view, resource.name);
     // A group has configs before it has members.
     case ResourceType::kGroup:
       if (!resource.name.empty()) return {};
@@ -112,22 +142,59 @@ Refusal check_resource(const View& view, const ConfigResource& resource) {
                                           "; topics (2), brokers (4) and groups (32) have configs"};
 }
 
-Refusal check_values(const View& view, const ConfigResource& resource, const Properties& target) {
-  const Result<> valid = [&]() -> Result<> {
-    if (resource.type == ResourceType::kTopic) {
-      const Result<TopicConfig> parsed = parse_topic_config(view.config.topic_defaults, target);
-      if (!parsed) return parsed.error();
-    } else if (resource.type == ResourceType::kGroup) {
-      const Result<GroupConfig> parsed = parse_group_config(view.config.broker, target);
-      if (!parsed) return parsed.error();
-    } else {
-      const Result<ServerConfig> parsed = parse_server_config(target, view.config);
-      if (!parsed) return parsed.error();
-    }
-    return Ok{};
-  }();
-  if (!valid) return {ErrorCode::kInvalidConfig, valid.error().message};
+Refusal check_broker_entry(const std::string& name, const std::string& value, ConfigScope scope) {
+  if (!find_kafka_config(name)) {
+    const Result<ServerConfig> parsed = parse_server_config({{name, value}});
+    if (!parsed) return {ErrorCode::kInvalidConfig, parsed.error().message};
+  }
+  if (name == kMinIsr && scope == ConfigScope::kBroker) {
+    return {ErrorCode::kInvalidConfig,
+            "config min.insync.replicas can be set for the cluster or a topic, not for one broker"};
+  }
+  const Result<> allowed = check_dynamic_config(name, value, scope);
+  if (!allowed) return {ErrorCode::kInvalidRequest, allowed.error().message};
   return {};
+}
+
+// Kafka's brokers check these before the controller does, and call a wrong one INVALID_REQUEST.
+// Only what the request sets is judged by its name: what an earlier version has stored must not
+// block every further change.
+Refusal check_broker_values(const View& view, const ConfigResource& resource,
+                            const Properties& target, const std::set<std::string>& named) {
+  const ConfigScope scope = resource.name.empty() ? ConfigScope::kCluster : ConfigScope::kBroker;
+  for (const auto& [name, value] : target) {
+    if (!named.contains(name)) continue;
+    Refusal refusal = check_broker_entry(name, value, scope);
+    if (refusal.code != ErrorCode::kNone) return refusal;
+  }
+  ServerConfig below = view.config;
+  if (scope == ConfigScope::kBroker) {
+    below = effective_server_config(below, view.image.config(ResourceType::kBroker, ""), {});
+  }
+  const Result<ServerConfig> parsed = parse_server_config(dynamic_in_force(target, scope), below);
+  if (!parsed) return {ErrorCode::kInvalidRequest, parsed.error().message};
+  return {};
+}
+
+// `target`: all configs that the resource is to have; `named`: those of the request.
+Refusal check_values(const View& view, const ConfigResource& resource, const Properties& target,
+                     const std::set<std::string>& named) {
+  for (const auto& [name, value] : target) {
+    if (value.size() <= kValueBytesMax || !named.contains(name)) continue;
+    return {ErrorCode::kInvalidConfig, "config " + name + " would have more than " +
+                                           std::to_string(kValueBytesMax) + " bytes"};
+  }
+  if (resource.type == ResourceType::kTopic) {
+    const Result<TopicConfig> parsed = parse_topic_config(view.config.topic_defaults, target);
+    if (!parsed) return {ErrorCode::kInvalidConfig, parsed.error().message};
+    return {};
+  }
+  if (resource.type == ResourceType::kGroup) {
+    const Result<GroupConfig> parsed = parse_group_config(view.config.broker, target);
+    if (!parsed) return {ErrorCode::kInvalidConfig, parsed.error().message};
+    return {};
+  }
+  return check_broker_values(view, resource, target, named);
 }
 
 void empty_elr(const View& view, PartitionRef ref, std::vector<metadata::Record>& records) {
@@ -174,13 +241,13 @@ void add_records(const View& view, const ConfigResource& resource, const Propert
   if (min_isr) empty_elrs(view, resource, records);
 }
 
+// `target`: the configs that the operations start from.
 Refusal alter(const View& view, const IncrementalAlterConfigsRequest::AlterConfigsResource& wanted,
-              std::vector<metadata::Record>& records) {
+              Properties target, std::vector<metadata::Record>& records) {
   const ConfigResource resource{static_cast<ResourceType>(wanted.resource_type),
                                 wanted.resource_name};
   Refusal refusal = check_resource(view, resource);
   if (refusal.code != ErrorCode::kNone) return refusal;
-  Properties target = view.image.config(resource.type, resource.name);
   std::set<std::string> names;
   for (const auto& config : wanted.configs) {
     if (!names.insert(config.name).second) {
@@ -189,16 +256,32 @@ Refusal alter(const View& view, const IncrementalAlterConfigsRequest::AlterConfi
     refusal = apply_operation(view, resource, config, target);
     if (refusal.code != ErrorCode::kNone) return refusal;
   }
-  refusal = check_values(view, resource, target);
+  refusal = check_values(view, resource, target, names);
   if (refusal.code == ErrorCode::kNone) add_records(view, resource, target, records);
   return refusal;
 }
 
-}  // namespace
+Refusal alter(const View& view, const IncrementalAlterConfigsRequest::AlterConfigsResource& wanted,
+              std::vector<metadata::Record>& records) {
+  const auto type = static_cast<ResourceType>(wanted.resource_type);
+  return alter(view, wanted, view.image.config(type, wanted.resource_name), records);
+}
 
-Decision alter_configs(const View& view, const IncrementalAlterConfigsRequest& request) {
+Refusal alter(const View& view, const AlterConfigsRequest::AlterConfigsResource& wanted,
+              std::vector<metadata::Record>& records) {
+  IncrementalAlterConfigsRequest::AlterConfigsResource as_sets{wanted.resource_type,
+                                                               wanted.resource_name};
+  for (const auto& config : wanted.configs) {
+    as_sets.configs.push_back(
+        {config.name, static_cast<std::int8_t>(Operation::kSet), config.value});
+  }
+  return alter(view, as_sets, {}, records);
+}
+
+template <class Response, class Request>
+Decision alter_each(const View& view, const Request& request) {
   Decision decision;
-  auto response = std::make_shared<IncrementalAlterConfigsResponse>();
+  auto response = std::make_shared<Response>();
   std::map<std::pair<std::int8_t, std::string>, int> times;
   for (const auto& wanted : request.resources) {
     ++times[{wanted.resource_type, wanted.resource_name}];
@@ -208,16 +291,25 @@ Decision alter_configs(const View& view, const IncrementalAlterConfigsRequest& r
     if (times[{wanted.resource_type, wanted.resource_name}] == 1) {
       refusal = alter(view, wanted, decision.records);
     }
-    IncrementalAlterConfigsResponse::AlterConfigsResourceResponse result;
+    auto& result = response->responses.emplace_back();
     result.error_code = refusal.code;
     if (refusal.code != ErrorCode::kNone) result.error_message = std::move(refusal.message);
     result.resource_type = wanted.resource_type;
     result.resource_name = wanted.resource_name;
-    response->responses.push_back(std::move(result));
   }
   if (request.validate_only) decision.records.clear();
   decision.response = std::move(response);
   return decision;
+}
+
+}  // namespace
+
+Decision alter_configs(const View& view, const IncrementalAlterConfigsRequest& request) {
+  return alter_each<protocol::IncrementalAlterConfigsResponse>(view, request);
+}
+
+Decision replace_configs(const View& view, const AlterConfigsRequest& request) {
+  return alter_each<protocol::AlterConfigsResponse>(view, request);
 }
 
 }  // namespace logarium::controller

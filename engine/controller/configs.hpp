@@ -1,7 +1,9 @@
 #pragma once
-// Dynamic configs of topics and brokers: IncrementalAlterConfigs (KIP-339).
+// Dynamic configs of topics, brokers and groups: IncrementalAlterConfigs (KIP-339) and the older
+// AlterConfigs (KIP-133).
 
 #include "engine/controller/decision.hpp"
+#include "engine/protocol/messages/alter_configs.hpp"
 #include "engine/protocol/messages/incremental_alter_configs.hpp"
 
 namespace logarium::controller {
@@ -11,5 +13,8 @@ namespace logarium::controller {
 // their members (KIP-966).
 [[nodiscard]] Decision alter_configs(const View& view,
                                      const protocol::IncrementalAlterConfigsRequest& request);
+// The same, but each resource is left with the configs of the request and no others.
+[[nodiscard]] Decision replace_configs(const View& view,
+                                       const protocol::AlterConfigsRequest& request);
 
 }  // namespace logarium::controller

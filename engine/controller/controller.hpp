@@ -70,7 +70,7 @@ class Controller {
   // Whether requests of this API come here.
   [[nodiscard]] static bool handles(std::int16_t api_key);
   // BrokerRegistration, BrokerHeartbeat, UnregisterBroker, ControllerRegistration, CreateTopics,
-  // DeleteTopics, CreatePartitions, IncrementalAlterConfigs, ElectLeaders,
+  // DeleteTopics, CreatePartitions, (Incremental)AlterConfigs, ElectLeaders,
   // AlterPartitionReassignments, ListPartitionReassignments, AllocateProducerIds, AlterPartition.
   // Each is answered once, now or later; NOT_CONTROLLER when not active.
   void handle(rpc::Port& port, const rpc::Request& request);

@@ -1,10 +1,11 @@
 #include "engine/controller/describe_configs.hpp"
 
 #include <algorithm>
-#include <set>
 
+#include "engine/config/dynamic_config.hpp"
 #include "engine/config/group_config.hpp"
 #include "engine/config/kafka_names.hpp"
+#include "engine/controller/topics.hpp"
 
 namespace logarium::controller {
 
@@ -60,49 +61,73 @@ Line line_of(const ConfigEntry& entry, Source source, const DescribeOptions& opt
   return line;
 }
 
-// One table of topic configs three times: as it holds for the topic, without the topic's own
-// entries, and without the cluster's too. Where a value comes from shows in which of them it
-// appears first.
-struct TopicTable {
-  std::vector<ConfigEntry> topic;
-  std::vector<ConfigEntry> cluster;
-  std::vector<ConfigEntry> file;
+// The dynamic configs that are in force at the answering broker.
+struct Dynamic {
+  Dynamic(const Image& image, NodeId id)
+      : broker(dynamic_in_force(image.config(ResourceType::kBroker, std::to_string(id.value())),
+                                ConfigScope::kBroker)),
+        cluster(dynamic_in_force(image.config(ResourceType::kBroker, ""), ConfigScope::kCluster)) {}
+  Properties broker;
+  Properties cluster;
 };
 
-void describe_table(const TopicTable& table, const Properties& own, const AskedResource& asked,
-                    const DescribeOptions& options, Answer& answer) {
-  for (std::size_t i = 0; i < table.topic.size(); ++i) {
-    const ConfigEntry& entry = table.topic[i];
-    if (!wanted(asked, entry.name)) continue;
-    Source source = Source::kDefault;
-    if (own.contains(entry.name)) {
-      source = Source::kDynamicTopic;
-    } else if (table.cluster[i].value != table.file[i].value) {
-      source = Source::kDynamicDefaultBroker;
-    } else if (!table.file[i].is_default()) {
-      source = Source::kStaticBroker;
-    }
-    answer.configs.push_back(line_of(entry, source, options));
+// A config whose value in the server's file is `file`, with all that goes over it: its synonyms are
+// the values that it has at each place, the one that counts first.
+Line layered_line(const ConfigEntry& file, const Properties& of_topic, const Dynamic& dynamic,
+                  const DescribeOptions& options) {
+  Line line = line_of(file, Source::kDefault, {.documentation = options.documentation});
+  const auto add = [&](const std::string& name, const std::string& value, Source source) {
+    line.synonyms.push_back({name, value, static_cast<std::int8_t>(source)});
+  };
+  const auto add_if_set = [&](const Properties& layer, const std::string& name, Source source) {
+    if (const auto at = layer.find(name); at != layer.end()) add(name, at->second, source);
+  };
+  add_if_set(of_topic, file.name, Source::kDynamicTopic);
+  add_if_set(dynamic.broker, file.server_name, Source::kDynamicBroker);
+  add_if_set(dynamic.cluster, file.server_name, Source::kDynamicDefaultBroker);
+  if (!file.is_default()) add(file.server_name, file.value, Source::kStaticBroker);
+  line.is_default = line.synonyms.empty();
+  if (line.is_default || !file.default_value.empty()) {
+    add(file.server_name, file.default_value, Source::kDefault);
   }
+  line.value = line.synonyms.front().value;
+  line.config_source = line.synonyms.front().source;
+  if (!options.synonyms) line.synonyms.clear();
+  return line;
 }
 
-void describe_topic(const Image& image, const ServerConfig& config, const AskedResource& asked,
+// One table of topic configs twice: as the server's file has it, and as it holds for the topic.
+struct TopicTable {
+  std::vector<ConfigEntry> file;
+  std::vector<ConfigEntry> topic;
+};
+
+void describe_topic(const Image& image, const AnsweringServer& server, const AskedResource& asked,
                     const DescribeOptions& options, Answer& answer) {
   if (image.topic(asked.resource_name) == nullptr) {
-    answer.error_code = ErrorCode::kUnknownTopicOrPartition;
-    answer.error_message = "This server does not host this topic-partition.";
+    const std::string wrong = topic_name_error(asked.resource_name);
+    answer.error_code =
+        wrong.empty() ? ErrorCode::kUnknownTopicOrPartition : ErrorCode::kInvalidTopicException;
+    answer.error_message =
+        wrong.empty() ? "This server does not host this topic-partition." : wrong;
     return;
   }
   const Properties& own = image.config(ResourceType::kTopic, asked.resource_name);
-  const Properties& cluster = image.config(ResourceType::kBroker, "");
-  const TopicConfig& file = config.topic_defaults;
-  describe_table({config_entries(effective_topic_config(file, cluster, own)),
-                  config_entries(effective_topic_config(file, cluster, {})), config_entries(file)},
-                 own, asked, options, answer);
-  describe_table(
-      {config_entries(unused_topic_config(cluster, own)),
-       config_entries(unused_topic_config(cluster, {})), config_entries(UnusedTopicConfig{})},
-      own, asked, options, answer);
+  const Dynamic dynamic(image, server.id);
+  Properties defaults = dynamic.broker;
+  defaults.insert(dynamic.cluster.begin(), dynamic.cluster.end());
+  const TopicConfig& file = server.config.topic_defaults;
+  for (const TopicTable& table :
+       {TopicTable{config_entries(file),
+                   config_entries(effective_topic_config(file, defaults, own))},
+        TopicTable{config_entries(UnusedTopicConfig{}),
+                   config_entries(unused_topic_config(defaults, own))}}) {
+    for (std::size_t i = 0; i < table.file.size(); ++i) {
+      if (!wanted(asked, table.file[i].name)) continue;
+      answer.configs.push_back(layered_line(table.file[i], own, dynamic, options));
+      answer.configs.back().value = table.topic[i].value;  // as it was understood
+    }
+  }
 }
 
 // Also of a group that does not exist: what it would have.
@@ -120,7 +145,7 @@ void describe_group(const Image& image, const ServerConfig& config, const AskedR
 }
 
 void describe_dynamic(const Properties& properties, Source source, const AskedResource& asked,
-                      Answer& answer) {
+                      const DescribeOptions& options, Answer& answer) {
   for (const auto& [name, value] : properties) {
     if (!wanted(asked, name)) continue;
     Line line;
@@ -131,40 +156,34 @@ void describe_dynamic(const Properties& properties, Source source, const AskedRe
       line.is_sensitive = known->type == ConfigType::kPassword;
     }
     if (!line.is_sensitive) line.value = value;
+    if (options.synonyms) line.synonyms.push_back({name, line.value, line.config_source});
     answer.configs.push_back(std::move(line));
   }
 }
 
 // What a broker was started with: its process, its own configs, and the defaults of topics under
-// the server's names. Only the last can change while it runs.
-void describe_static(const ServerConfig& config, const Properties& process,
-                     const std::set<std::string>& dynamic, const AskedResource& asked,
-                     const DescribeOptions& options, Answer& answer) {
-  const auto add = [&](const ConfigEntry& entry, bool read_only) {
-    if (dynamic.contains(entry.name) || !wanted(asked, entry.name)) return;
-    const Source source = entry.is_default() ? Source::kDefault : Source::kStaticBroker;
-    answer.configs.push_back(line_of(entry, source, options));
-    answer.configs.back().read_only = read_only;
-  };
-  for (const auto& [name, value] : process) {
-    ConfigEntry entry;
+// the server's names.
+std::vector<ConfigEntry> entries_of_file(const AnsweringServer& server) {
+  std::vector<ConfigEntry> entries;
+  for (const auto& [name, value] : server.process) {
+    ConfigEntry& entry = entries.emplace_back();
     entry.name = name;
     entry.server_name = name;
     entry.value = value;
-    add(entry, true);
   }
-  for (const ConfigEntry& entry : config_entries(config.broker)) add(entry, true);
-  for (ConfigEntry entry : config_entries(config.topic_defaults)) {
-    entry.name = entry.server_name;
-    add(entry, false);
+  for (const ConfigEntry& entry : config_entries(server.config.broker)) entries.push_back(entry);
+  for (const ConfigEntry& entry : config_entries(server.config.topic_defaults)) {
+    entries.push_back(entry);
+    entries.back().name = entry.server_name;
   }
+  return entries;
 }
 
 void describe_broker(const Image& image, const AnsweringServer& server, const AskedResource& asked,
                      const DescribeOptions& options, Answer& answer) {
-  const Properties& cluster = image.config(ResourceType::kBroker, "");
   if (asked.resource_name.empty()) {
-    describe_dynamic(cluster, Source::kDynamicDefaultBroker, asked, answer);
+    describe_dynamic(image.config(ResourceType::kBroker, ""), Source::kDynamicDefaultBroker, asked,
+                     options, answer);
     return;
   }
   const std::string self = std::to_string(server.id.value());
@@ -174,15 +193,19 @@ void describe_broker(const Image& image, const AnsweringServer& server, const As
                            " or empty string, but received " + asked.resource_name;
     return;
   }
-  const Properties& own = image.config(ResourceType::kBroker, asked.resource_name);
-  describe_dynamic(own, Source::kDynamicBroker, asked, answer);
-  std::set<std::string> dynamic;
-  for (const auto& [name, value] : own) dynamic.insert(name);
-  for (const auto& [name, value] : cluster) {
-    if (!dynamic.insert(name).second) continue;
-    describe_dynamic({{name, value}}, Source::kDynamicDefaultBroker, asked, answer);
+  Dynamic dynamic(image, server.id);
+  for (const ConfigEntry& entry : entries_of_file(server)) {
+    if (wanted(asked, entry.name)) {
+      answer.configs.push_back(layered_line(entry, {}, dynamic, options));
+      answer.configs.back().read_only = update_mode(entry.name) == UpdateMode::kReadOnly;
+    }
+    dynamic.broker.erase(entry.name);
+    dynamic.cluster.erase(entry.name);
   }
-  describe_static(server.config, server.process, dynamic, asked, options, answer);
+  // What is left has no effect here.
+  for (const auto& [name, value] : dynamic.broker) dynamic.cluster.erase(name);
+  describe_dynamic(dynamic.broker, Source::kDynamicBroker, asked, options, answer);
+  describe_dynamic(dynamic.cluster, Source::kDynamicDefaultBroker, asked, options, answer);
 }
 
 }  // namespace
@@ -198,7 +221,7 @@ std::shared_ptr<DescribeConfigsResponse> describe_configs(const Image& image,
     answer.resource_name = asked.resource_name;
     const auto type = static_cast<ResourceType>(asked.resource_type);
     if (type == ResourceType::kTopic) {
-      describe_topic(image, server.config, asked, options, answer);
+      describe_topic(image, server, asked, options, answer);
     } else if (type == ResourceType::kBroker) {
       describe_broker(image, server, asked, options, answer);
     } else if (type == ResourceType::kGroup) {

@@ -18,6 +18,7 @@ bool is_controller_api(std::int16_t api_key) {
     case ApiKey::kCreateTopics:
     case ApiKey::kDeleteTopics:
     case ApiKey::kCreatePartitions:
+    case ApiKey::kAlterConfigs:
     case ApiKey::kIncrementalAlterConfigs:
     case ApiKey::kElectLeaders:
     case ApiKey::kAlterPartitionReassignments:

@@ -62,6 +62,8 @@ Decision Controller::decide(rpc::Port& port, const rpc::Request& request) const 
       return delete_topics(v, as<protocol::DeleteTopicsRequest>(body), request.api_version);
     case ApiKey::kCreatePartitions:
       return create_partitions(v, as<protocol::CreatePartitionsRequest>(body), port.step.random());
+    case ApiKey::kAlterConfigs:
+      return replace_configs(v, as<protocol::AlterConfigsRequest>(body));
     case ApiKey::kIncrementalAlterConfigs:
       return alter_configs(v, as<protocol::IncrementalAlterConfigsRequest>(body));
     case ApiKey::kElectLeaders:

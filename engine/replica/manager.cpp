@@ -7,6 +7,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/api_key.hpp"
+#include "engine/replica/describe_log_dirs.hpp"
 #include "engine/replica/describe_producers.hpp"
 #include "engine/replica/manager_state.hpp"
 
@@ -41,6 +42,8 @@ Manager::State::State(Options options)
             .topic_defaults = std::move(options.topic_defaults),
             .rules = options.rules,
             .listeners = std::move(options.listeners)},
+      started_with(
+          std::make_shared<const ServerConfig>(ServerConfig{*setup.config, setup.topic_defaults})),
       storage(log::DirectoryIdentity{.root = std::move(options.directory),
                                      .cluster = options.cluster,
                                      .node = options.self,
@@ -114,6 +117,9 @@ void Manager::handle(rpc::Port& port, const rpc::Request& request) {
       break;
     case ApiKey::kDescribeProducers:
       describe_producers(env, request);
+      break;
+    case ApiKey::kDescribeLogDirs:
+      describe_log_dirs(env, request);
       break;
     case ApiKey::kFetch:
       state_->fetches.handle(env, request);

@@ -80,8 +80,8 @@ class Manager {
                       const metadata::Delta& delta);
 
   // Produce, Fetch (not of the metadata partition), ListOffsets, OffsetForLeaderEpoch,
-  // DeleteRecords, WriteTxnMarkers, DescribeProducers. Each is answered through the port once, now
-  // or in a later step.
+  // DeleteRecords, WriteTxnMarkers, DescribeProducers, DescribeLogDirs. Each is answered through
+  // the port once, now or in a later step.
   void handle(rpc::Port& port, const rpc::Request& request);
   // The answer to VerificationWanted: the coordinator's error for each of its partitions, or
   // COORDINATOR_NOT_AVAILABLE or NETWORK_EXCEPTION.

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "engine/base/ensure.hpp"
+#include "engine/config/dynamic_config.hpp"
 #include "engine/metadata/delta.hpp"
 #include "engine/replica/manager_state.hpp"
 
@@ -26,6 +27,7 @@ std::optional<BrokerView> view_of_broker(const metadata::Image& image, NodeId no
 // topic made anew under an old name needs the old one's path.
 void Manager::State::apply_first(Env& env) {
   published = true;
+  apply_broker_configs();
   std::vector<NodeId> nodes;
   for (const auto& [id, broker] : image->brokers()) nodes.push_back(id);
   apply_brokers(env, nodes);
@@ -114,11 +116,21 @@ void Manager::State::remove(Env& env, Slot slot) {
   fetchers.on_removed(slot);
 }
 
+void Manager::State::apply_broker_configs() {
+  constexpr auto kBroker = metadata::ResourceType::kBroker;
+  ServerConfig in_force =
+      effective_server_config(*started_with, image->config(kBroker, ""),
+                              image->config(kBroker, std::to_string(setup.self.value())));
+  setup.config = std::make_shared<const BrokerConfig>(std::move(in_force.broker));
+  setup.topic_defaults = std::move(in_force.topic_defaults);
+}
+
 void Manager::State::apply_topic_configs(Env& env, const metadata::Delta& delta) {
   std::vector<Uuid> changed;
   for (const auto& change : delta.configs) {
     if (change.key.type == metadata::ResourceType::kBroker) {
-      // Dynamic defaults of all brokers reach every topic.
+      // Dynamic configs of brokers reach every topic.
+      apply_broker_configs();
       changed.clear();
       for (const auto& [id, info] : topics.all()) changed.push_back(id);
       break;

@@ -47,9 +47,11 @@ struct Manager::State {
   void apply_brokers(Env& env, const std::vector<NodeId>& changed);
   void place(Env& env, PartitionRef ref, const metadata::Partition& placement);
   void remove(Env& env, Slot slot);
+  void apply_broker_configs();
   void apply_topic_configs(Env& env, const metadata::Delta& delta);
 
   Setup setup;
+  std::shared_ptr<const ServerConfig> started_with;  // before any dynamic config
   Brokers brokers;
   metadata::ImageRef image;
   bool published = false;  // the first image was applied

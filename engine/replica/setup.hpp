@@ -18,7 +18,8 @@
 
 namespace logarium::replica {
 
-// Fixed for the life of the process.
+// `config` and `topic_defaults` are those in force: the file's, with the dynamic configs of the
+// cluster and of this broker over them. The rest is fixed for the life of the process.
 struct Setup {
   NodeId self;
   std::shared_ptr<const BrokerConfig> config;

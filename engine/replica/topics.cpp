@@ -5,7 +5,9 @@ namespace {
 
 TopicInfoRef resolve(const Setup& setup, const metadata::Image& image,
                      const metadata::Topic& topic) {
-  const TopicConfig config = image.topic_config(setup.topic_defaults, topic.name);
+  // The defaults have the dynamic ones in them already, this broker's over the cluster's.
+  const TopicConfig config = effective_topic_config(
+      setup.topic_defaults, {}, image.config(metadata::ResourceType::kTopic, topic.name));
   auto info = std::make_shared<TopicInfo>();
   info->id = topic.id;
   info->name = topic.name;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/protocol/messages/alter_configs.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/create_partitions.hpp"
 #include "engine/protocol/messages/create_topics.hpp"
@@ -45,6 +46,8 @@ bool says_not_controller(const MessageRef& response) {
       return in_all(protocol::as<protocol::DeleteTopicsResponse>(message).responses);
     case ApiKey::kCreatePartitions:
       return in_all(protocol::as<protocol::CreatePartitionsResponse>(message).results);
+    case ApiKey::kAlterConfigs:
+      return in_all(protocol::as<protocol::AlterConfigsResponse>(message).responses);
     case ApiKey::kIncrementalAlterConfigs:
       return in_all(protocol::as<protocol::IncrementalAlterConfigsResponse>(message).responses);
     case ApiKey::kDescribeConfigs:

@@ -31,7 +31,10 @@ Properties process_configs(const ServerSetup& setup) {
   return {{"node.id", id},
           {"broker.id", id},
           {"process.roles", roles},
+          // A node does not know at which addresses its host listens for it.
+          {"listeners", listeners},
           {"advertised.listeners", listeners},
+          {"log.dirs", setup.config.broker.logarium_log_advertised_directory},
           {"controller.listener.names", of_controller},
           {"inter.broker.listener.name", std::string(inter_broker_listener(setup))},
           {"controller.quorum.voters", voters}};

@@ -15,6 +15,7 @@ Answerer on_broker(ApiKey key) {
     case ApiKey::kDescribeConfigs:
     case ApiKey::kDescribeTopicPartitions:
     case ApiKey::kFindCoordinator:
+    case ApiKey::kListConfigResources:
       return Answerer::kHandlers;
     case ApiKey::kMetadata:
       return Answerer::kMetadata;
@@ -25,6 +26,7 @@ Answerer on_broker(ApiKey key) {
     case ApiKey::kDeleteRecords:
     case ApiKey::kWriteTxnMarkers:
     case ApiKey::kDescribeProducers:
+    case ApiKey::kDescribeLogDirs:
       return Answerer::kReplicas;
     case ApiKey::kInitProducerId:
       return Answerer::kProducerIds;
@@ -51,6 +53,7 @@ Answerer on_broker(ApiKey key) {
     case ApiKey::kCreateTopics:
     case ApiKey::kDeleteTopics:
     case ApiKey::kCreatePartitions:
+    case ApiKey::kAlterConfigs:
     case ApiKey::kIncrementalAlterConfigs:
     case ApiKey::kElectLeaders:
     case ApiKey::kAlterPartitionReassignments:
@@ -79,6 +82,7 @@ Answerer on_controller(ApiKey key) {
     case ApiKey::kCreateTopics:
     case ApiKey::kDeleteTopics:
     case ApiKey::kCreatePartitions:
+    case ApiKey::kAlterConfigs:
     case ApiKey::kIncrementalAlterConfigs:
     case ApiKey::kElectLeaders:
     case ApiKey::kAlterPartitionReassignments:
@@ -125,6 +129,8 @@ MessageRef answer(const HandlerContext& context, const rpc::Request& request) {
       return answer_describe_topic_partitions(context, request);
     case ApiKey::kFindCoordinator:
       return answer_find_coordinator(context, request);
+    case ApiKey::kListConfigResources:
+      return answer_list_config_resources(context, request);
     default:
       ENSURE(false && "an API that the handlers do not answer");
   }

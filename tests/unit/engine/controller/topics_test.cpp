@@ -186,7 +186,7 @@ TEST_CASE("configs are set, deleted, appended and subtracted") {
   CHECK(alter(lab, 2, "a", {{"retention.ms", 0, "9"}}) == ErrorCode::kNone);
   CHECK(effective().retention_ms == 9);
   CHECK(alter(lab, 2, "a", {{"cleanup.policy", 2, "compact"}}) == ErrorCode::kNone);
-  CHECK(effective().cleanup_policy == "compact,delete");
+  CHECK(effective().cleanup_policy == "delete,compact");
   CHECK(alter(lab, 2, "a", {{"cleanup.policy", 3, "delete"}}) == ErrorCode::kNone);
   CHECK(effective().cleanup_policy == "compact");
   CHECK(alter(lab, 2, "a", {{"cleanup.policy", 0, "compact, delete"}}) == ErrorCode::kNone);
@@ -197,7 +197,7 @@ TEST_CASE("configs are set, deleted, appended and subtracted") {
   CHECK(effective().retention_ms == lab.config.topic_defaults.retention_ms);
   CHECK(alter(lab, 4, "", {{"log.retention.ms", 0, "77"}}) == ErrorCode::kNone);
   CHECK(effective().retention_ms == 77);
-  CHECK(alter(lab, 4, "2", {{"replica.lag.time.max.ms", 0, "5"}}) == ErrorCode::kNone);
+  CHECK(alter(lab, 4, "2", {{"log.cleaner.backoff.ms", 0, "5"}}) == ErrorCode::kNone);
   // What is refused changes nothing.
   const std::uint64_t before = lab.image->hash();
   CHECK(alter(lab, 2, "b", {}) == ErrorCode::kUnknownTopicOrPartition);
@@ -205,13 +205,27 @@ TEST_CASE("configs are set, deleted, appended and subtracted") {
   CHECK(alter(lab, 2, "a", {{"retention", 0, "1"}}) == ErrorCode::kInvalidConfig);
   CHECK(alter(lab, 2, "a", {{"retention.ms", 0, std::nullopt}}) == ErrorCode::kInvalidRequest);
   CHECK(alter(lab, 2, "a", {{"retention.ms", 9, "1"}}) == ErrorCode::kInvalidRequest);
-  CHECK(alter(lab, 4, "9", {}) == ErrorCode::kInvalidRequest);
+  CHECK(alter(lab, 4, "9", {}) == ErrorCode::kBrokerIdNotRegistered);
   CHECK(alter(lab, 4, "x", {}) == ErrorCode::kInvalidRequest);
   CHECK(alter(lab, 16, "x", {}) == ErrorCode::kInvalidRequest);
   CHECK(alter(lab, 32, "", {}) == ErrorCode::kInvalidRequest);
   CHECK(alter(lab, 32, "g", {{"consumer.session.timeout.ms", 0, "1"}}) ==
         ErrorCode::kInvalidConfig);
   CHECK(lab.image->hash() == before);
+}
+
+TEST_CASE("a single partition of many goes back to its preferred leader") {
+  Lab lab = three_brokers();
+  Creatable topic{"a", -1, -1};
+  for (std::int32_t index = 0; index < 12; ++index) topic.assignments.push_back({index, {1, 2}});
+  metadata::PartitionChangeRecord moved;
+  moved.topic_id = create(lab, topic).topic_id;
+  moved.partition_id = 0;
+  moved.leader = 2;
+  lab.apply({moved});
+  REQUIRE(lab.index.imbalanced().size() == 1);
+  lab.apply(balance_leaders(lab.view()));
+  CHECK(lab.index.imbalanced().empty());
 }
 
 TEST_CASE("lowering min.insync.replicas empties the ELR chosen under the old value") {
