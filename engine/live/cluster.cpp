@@ -39,6 +39,14 @@ std::string id_of_voters(const std::map<NodeId, Endpoint>& voters) {
   return to_string(Uuid{hash_text(text), hash_text("cluster of " + text)});
 }
 
+// The absolute path of the directory that holds a node's partitions.
+std::string log_directory_of(const std::string& data, const BrokerConfig& config) {
+  std::error_code ignored;
+  const std::filesystem::path path =
+      std::filesystem::absolute(data, ignored) / config.logarium_log_directory / "";
+  return path.lexically_normal().parent_path().string();
+}
+
 const server::ServerNode& server_of(const NodeHost& host) {
   return dynamic_cast<const server::ServerNode&>(host.node());
 }
@@ -157,6 +165,11 @@ Result<> Cluster::make_host(Member& member, const std::map<NodeId, Endpoint>& vo
   // A directory of 0.2.0's first days has its partitions in a folder of their own.
   if (std::filesystem::exists(plan.directory + "/logs/meta.properties")) {
     setup->config.broker.logarium_log_directory = "logs";
+  }
+  setup->config.broker.logarium_log_advertised_directory =
+      log_directory_of(plan.directory, setup->config.broker);
+  if (plan_.first_sequence == FirstSequence::kAny) {
+    setup->rules.switch_off(Rule::kBeginAtSequenceZero);
   }
   setup->empty_image = empty;
   NodeOptions options;
@@ -312,8 +325,19 @@ void Cluster::stop() {
                                                plan_.stop_patience.count()));
     check_over();
   });
+  stop_next();
+}
+
+// Brokers need their controllers for a stop in good order, so nodes that are nothing else go last.
+void Cluster::stop_next() {
+  const bool brokers_run = std::any_of(members_.begin(), members_.end(), [](const Member& member) {
+    return member.plan.roles.broker && !member.host->ended();
+  });
   for (Member& member : members_) {
-    if (!member.host->ended()) member.host->request_shutdown();
+    if (member.host->ended() || member.asked_to_stop) continue;
+    if (brokers_run && !member.plan.roles.broker) continue;
+    member.asked_to_stop = true;
+    member.host->request_shutdown();
   }
 }
 
@@ -329,6 +353,7 @@ void Cluster::on_exit(NodeHost& node, const Exit& exit) {
     if (alive.expired() || ended_) return;
     // A cluster that loses a node before it ever served is not what was asked for.
     if (!ready_ && !stopping_) stop();
+    if (stopping_) stop_next();
     if (running_ > 0 && (stopping_ || !clean_) && quorum_is_lost()) {
       drop_the_rest(Level::kInfo, "the controllers have stopped before it");
     }

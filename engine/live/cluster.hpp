@@ -74,7 +74,8 @@ class Cluster final : public NodeWatcher {
     std::vector<server::Listener> advertised;  // as `listeners`
     std::unique_ptr<Recording> recording;      // null: it is not recorded
     std::unique_ptr<NodeHost> host;
-    bool admits_clients = false;      // its brokers' listeners are served
+    bool admits_clients = false;  // its brokers' listeners are served
+    bool asked_to_stop = false;
     std::set<std::string> strangers;  // of whom the log tells already
     int awaits_stranger = 5;          // seconds, for its own request, which tells its cluster
   };
@@ -95,6 +96,7 @@ class Cluster final : public NodeWatcher {
   void admit_clients();
   void check_ready();
   void tell_stranger(Member& member);
+  void stop_next();
   [[nodiscard]] bool quorum_is_lost() const;
   void drop_the_rest(Level level, const std::string& why);
   void check_over();

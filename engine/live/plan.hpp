@@ -42,6 +42,12 @@ struct NodePlan {
   ServerConfig config;
 };
 
+// The sequence with which an idempotent producer may begin in a partition that never held a record.
+enum class FirstSequence : std::uint8_t {
+  kAny,   // as Kafka 4.0 to 4.4: a producer outlives a topic that is deleted and made again
+  kZero,  // as Kafka 4.5: no batch overtakes the producer's first one (KAFKA-15591)
+};
+
 struct ClusterPlan {
   std::vector<NodePlan> nodes;  // of this process
   // controller.quorum.voters; empty: the controllers among `nodes`, wherever they listen.
@@ -49,6 +55,7 @@ struct ClusterPlan {
   // Empty: what the directories say, else one derived from the voters, else a fresh one.
   std::string cluster_id;
   Durability durability = Durability::kDevice;
+  FirstSequence first_sequence = FirstSequence::kAny;
   // How long a stop waits for the controller to let brokers go; then they end as by kill -9.
   // Kafka's BrokerServer.shutdown waits as long.
   std::chrono::milliseconds stop_patience = std::chrono::minutes(5);

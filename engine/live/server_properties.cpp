@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "engine/base/uuid.hpp"
+#include "engine/live/environment.hpp"
 #include "engine/live/kafka_configs.hpp"
 #include "engine/live/properties_file.hpp"
 #include "engine/live/sockets.hpp"
@@ -21,6 +22,10 @@ namespace logarium::live {
 namespace {
 
 using Entries = std::vector<PropertyLine>;
+
+// PropertyLine::line of entries that are not from the file.
+constexpr int kFromCommandLine = 0;
+constexpr int kFromEnvironment = -1;
 
 std::string_view trimmed(std::string_view text) {
   constexpr std::string_view kBlanks = " \t\f\r\n";
@@ -81,7 +86,8 @@ bool is_secret(std::string_view name) {
 // Reads one node out of the entries, and gathers what is wrong with them.
 class Reader {
  public:
-  Reader(const ServerFile& file, Entries entries) : file_(file), entries_(std::move(entries)) {}
+  // `entries`: those of the file itself.
+  Reader(const ServerFile& file, Entries entries);
 
   Result<ClusterPlan> read();
 
@@ -104,6 +110,8 @@ class Reader {
     return entry == nullptr ? std::string_view{} : std::string_view(entry->value);
   }
   [[nodiscard]] bool roles_known() const { return node_.roles.broker || node_.roles.controller; }
+  [[nodiscard]] std::string source() const { return file_.path.empty() ? "--env" : file_.path; }
+  [[nodiscard]] std::string place_of(const PropertyLine& entry) const;
   void wrong(std::string_view name, std::string_view what);
   [[nodiscard]] std::vector<Named> addresses(std::string_view name);
 
@@ -121,25 +129,49 @@ class Reader {
 
   const ServerFile& file_;
   Entries entries_;
+  Properties variables_;  // by config: the variable that sets it
   ClusterPlan plan_;
   NodePlan node_;
   bool id_known_ = false;
-  // By line; what is missing and what the command line says come last.
+  // By line; what is missing, the environment and the command line come last.
   std::multimap<int, std::string> mistakes_;
 };
 
+Reader::Reader(const ServerFile& file, Entries entries)
+    : file_(file), entries_(std::move(entries)) {
+  for (const EnvironmentSetting& setting : settings_in(file.environment)) {
+    entries_.push_back({setting.name, std::string(trimmed(setting.value)), kFromEnvironment});
+    variables_[setting.name] = setting.variable;
+  }
+  if (variables_.contains("advertised.listeners") && !given("listeners")) {
+    const std::string listeners = listeners_for(std::string(value("advertised.listeners")));
+    entries_.push_back({"listeners", listeners, kFromEnvironment});
+    variables_["listeners"] = "listeners, made from KAFKA_ADVERTISED_LISTENERS";
+  }
+  for (const auto& [name, text] : file.overrides)
+    entries_.push_back({name, text, kFromCommandLine});
+}
+
+std::string Reader::place_of(const PropertyLine& entry) const {
+  if (entry.line == kFromCommandLine) return "of the command line";
+  if (entry.line == kFromEnvironment) return "of " + variables_.at(entry.name);
+  return fmt::format("in line {}", entry.line);
+}
+
 void Reader::wrong(std::string_view name, std::string_view what) {
   constexpr int kMissing = INT_MAX - 1;
-  constexpr int kCommandLine = INT_MAX;
+  constexpr int kLast = INT_MAX;
   const PropertyLine* entry = find(name);
   if (entry == nullptr) {
-    mistakes_.emplace(kMissing, fmt::format("{}: {} {}", file_.path, name, what));
+    mistakes_.emplace(kMissing, fmt::format("{}: {} {}", source(), name, what));
     return;
   }
   const bool secret = is_secret(name) || is_secret(nearest_config(name).name);
   const std::string_view value = secret ? std::string_view("[hidden]") : entry->value;
-  if (entry->line == 0) {
-    mistakes_.emplace(kCommandLine, fmt::format("--set {}={}: {}", name, value, what));
+  if (entry->line == kFromCommandLine) {
+    mistakes_.emplace(kLast, fmt::format("--set {}={}: {}", name, value, what));
+  } else if (entry->line == kFromEnvironment) {
+    mistakes_.emplace(kLast, fmt::format("{}={}: {}", variables_.at(entry->name), value, what));
   } else {
     mistakes_.emplace(entry->line,
                       fmt::format("{}:{}: {}={}: {}", file_.path, entry->line, name, value, what));
@@ -178,9 +210,8 @@ void Reader::read_identity() {
   const PropertyLine* other = find("broker.id");
   if (other == nullptr || parse_number(other->value) == node_.id.value()) return;
   const PropertyLine& entry = *find("node.id");
-  wrong("broker.id", fmt::format("must be the same as node.id={}{}", entry.value,
-                                 entry.line == 0 ? " of the command line"
-                                                 : fmt::format(" in line {}", entry.line)));
+  wrong("broker.id",
+        fmt::format("must be the same as node.id={} {}", entry.value, place_of(entry)));
 }
 
 void Reader::read_roles() {
@@ -366,7 +397,9 @@ void Reader::read_directory() {
   }
   const std::string_view name = given("log.dirs") ? "log.dirs" : "log.dir";
   const std::vector<std::string> directories = split(value(name), ',');
-  if (directories.empty()) {
+  if (directories.empty() && file_.default_log_dir) {
+    node_.directory = *file_.default_log_dir;
+  } else if (directories.empty()) {
     wrong("log.dirs", "is missing; where shall the node keep its logs?");
   } else if (directories.size() > 1) {
     wrong(name, "one log directory per node is supported");
@@ -381,7 +414,7 @@ void Reader::read_config(const PropertyLine& entry, Properties& properties) {
   const std::optional<ConfigUse> use = use_of(entry.name);
   if (!use) {
     const NearestConfig nearest = nearest_config(entry.name);
-    const bool typed = entry.line == 0;
+    const bool typed = entry.line == kFromCommandLine;
     if (!nearest.misspelt && !typed) return;
     const bool near = !nearest.name.empty();
     return wrong(entry.name,
@@ -408,7 +441,7 @@ void Reader::read_configs() {
     read_config(entry, properties);
     in_file[entry.name] = entry.value;
   }
-  tell_unused_configs(file_.path, in_file, plan_);
+  tell_unused_configs(source(), in_file, plan_);
   ServerConfig start;
   start.broker.logarium_log_directory.clear();
   start.broker.logarium_quorum_first_election_ms = 100;
@@ -427,6 +460,10 @@ void Reader::read_configs() {
 }  // namespace
 
 Result<ClusterPlan> plan_from_file(const ServerFile& file) {
+  if (file.path.empty()) {
+    if (!settings_in(file.environment).empty()) return Reader(file, {}).read();
+    return Error{"--env: no KAFKA_... variable is set; without --env `serve` needs no settings"};
+  }
   if (std::error_code ignored; std::filesystem::is_directory(file.path, ignored)) {
     return Error{file.path + " is a directory; expected a server.properties file"};
   }
@@ -435,9 +472,7 @@ Result<ClusterPlan> plan_from_file(const ServerFile& file) {
   if (!in.is_open() || in.bad()) return Error{"cannot read " + file.path};
   const Result<std::string> text = text_from_bytes(bytes);
   if (!text) return Error{file.path + " " + text.error().message};
-  Entries entries = parse_properties(text.value());
-  for (const auto& [name, value] : file.overrides) entries.push_back({name, value, 0});
-  return Reader(file, std::move(entries)).read();
+  return Reader(file, parse_properties(text.value())).read();
 }
 
 }  // namespace logarium::live

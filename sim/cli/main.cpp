@@ -102,16 +102,28 @@ void add_serve(CLI::App& app, Verbs& verbs) {
   serve.add_option("--data", verbs.serve.data,
                    "Data directory; by itself a temporary one, removed at the end");
   CLI::Option& config =
-      *serve.add_option("--config", verbs.serve.config, "Run one node as a server.properties says");
+      *serve
+           .add_option("--config", verbs.serve.configs,
+                       "Run one node as a server.properties says; may be repeated")
+           ->allow_extra_args(false);
+  CLI::Option& environment =
+      *serve.add_flag("--env", verbs.serve.environment,
+                      "Run one node as the KAFKA_... variables of Kafka's container image say");
   serve.add_option("--node", verbs.serve.node, "Its node.id, where the file names none")
       ->check(CLI::Range(0, 2'147'483'647));
   serve.add_option("--set", verbs.serve.settings, "NAME=VALUE of a server config; may be repeated")
       ->allow_extra_args(false);
+  serve
+      .add_option("--first-sequence", verbs.serve.first_sequence,
+                  "Of a producer in an empty partition: any as Kafka 4.0 to 4.4, zero as 4.5")
+      ->check(CLI::IsMember({"any", "zero"}))
+      ->capture_default_str();
   serve.add_option("--record", verbs.serve.record,
                    "Write what every node is told below this directory, for `replay`");
   serve.add_flag("--view", verbs.serve.view,
                  "Show the cluster in the viewer, with all that its nodes do");
   config.excludes(&brokers)->excludes(&port);
+  environment.excludes(&brokers)->excludes(&port);
   add_json(serve, verbs.serve.format);
   serve.callback(
       [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::serve(verbs.serve); }; });

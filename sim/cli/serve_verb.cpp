@@ -2,6 +2,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
@@ -40,6 +41,19 @@ Result<Properties> properties_of(const std::vector<std::string>& settings) {
     properties[setting.substr(0, equals)] = setting.substr(equals + 1);
   }
   return properties;
+}
+
+// The variables that may be settings of Kafka's container image.
+Properties kafka_variables() {
+  Properties variables;
+  for (char** entry = ::environ; *entry != nullptr; ++entry) {
+    const std::string_view text(*entry);
+    const std::size_t equals = text.find('=');
+    const bool ours = text.starts_with("KAFKA_") || text.starts_with("CLUSTER_ID=");
+    if (!ours || equals == std::string_view::npos) continue;
+    variables.emplace(text.substr(0, equals), text.substr(equals + 1));
+  }
+  return variables;
 }
 
 // What goes wrong before the cluster runs.
@@ -83,6 +97,7 @@ class Serving {
       const Result<> shown = show(plan.value());
       if (!shown) return Refused{ExitCode::kOwnFailure, shown.error().message};
     }
+    if (verb_.first_sequence == "zero") plan.value().first_sequence = live::FirstSequence::kZero;
     plan.value().record = verb_.record;
     plan.value().fingerprint = trace::source_fingerprint();
     cluster_ = std::make_unique<live::Cluster>(
@@ -104,14 +119,9 @@ class Serving {
   Result<live::ClusterPlan> make_plan() {
     const auto settings = properties_of(verb_.settings);
     if (!settings) return settings.error();
-    if (!verb_.config.empty()) {
-      live::ServerFile file{.path = verb_.config, .overrides = settings.value()};
-      if (verb_.node) file.node = NodeId(*verb_.node);
-      if (!verb_.data.empty()) file.log_dir = verb_.data;
-      auto plan = live::plan_from_file(file);
-      if (plan) data_ = plan.value().nodes.front().directory;
-      return plan;
-    }
+    std::vector<std::string> paths = verb_.configs;
+    std::erase(paths, "");
+    if (!paths.empty() || verb_.environment) return plan_nodes(paths, settings.value());
     if (verb_.node) return Error{"--node goes with --config FILE"};
     live::QuickCluster quick;
     quick.brokers = verb_.brokers;
@@ -119,9 +129,7 @@ class Serving {
     quick.config = settings.value();
     live::Durability durability = live::Durability::kDevice;
     if (verb_.data.empty()) {
-      auto made = live::TemporaryDirectory::make();
-      if (!made) return made.error();
-      temporary_.emplace(std::move(made).value());
+      if (const Result<> made = make_temporary(); !made) return made.error();
       durability = live::Durability::kPageCache;
     }
     data_ = std::filesystem::absolute(temporary_ ? temporary_->path() : verb_.data).string();
@@ -129,6 +137,38 @@ class Serving {
     auto plan = live::plan_quick_cluster(quick);
     if (plan) plan.value().durability = durability;
     return plan;
+  }
+
+  Result<live::ClusterPlan> plan_nodes(const std::vector<std::string>& paths,
+                                       const Properties& settings) {
+    if (verb_.node && paths.size() > 1) return Error{"--node goes with one --config FILE"};
+    live::ServerFile common{.path = {}, .overrides = settings};
+    if (verb_.node) common.node = NodeId(*verb_.node);
+    if (!verb_.data.empty()) common.log_dir = verb_.data;
+    if (verb_.environment) common.environment = kafka_variables();
+    std::vector<live::ServerFile> files(std::max<std::size_t>(paths.size(), 1), common);
+    for (std::size_t i = 0; i < paths.size(); ++i) files[i].path = paths[i];
+    // A container without a volume keeps nothing, either.
+    if (paths.empty() && verb_.data.empty()) {
+      if (const Result<> made = make_temporary(); !made) return made.error();
+      files.front().default_log_dir = temporary_->path();
+    }
+    auto plan = live::plan_from_files(files);
+    if (!plan) return plan;
+    for (const live::NodePlan& node : plan.value().nodes) {
+      data_ += (data_.empty() ? "" : ",") + node.directory;
+    }
+    if (temporary_ && data_ != temporary_->path()) temporary_.reset();
+    if (temporary_) plan.value().durability = live::Durability::kPageCache;
+    if (!verb_.data.empty()) data_ = verb_.data;
+    return plan;
+  }
+
+  Result<> make_temporary() {
+    auto made = live::TemporaryDirectory::make();
+    if (!made) return made.error();
+    temporary_.emplace(std::move(made).value());
+    return Ok{};
   }
 
   // A line for whoever wonders why nothing happens.
