@@ -106,9 +106,8 @@ void add_serve(CLI::App& app, Verbs& verbs) {
            .add_option("--config", verbs.serve.configs,
                        "Run one node as a server.properties says; may be repeated")
            ->allow_extra_args(false);
-  CLI::Option& environment =
-      *serve.add_flag("--env", verbs.serve.environment,
-                      "Run one node as the KAFKA_... variables of Kafka's container image say");
+  serve.add_flag("--env", verbs.serve.environment,
+                 "Run one node as the KAFKA_... variables of Kafka's container image say");
   serve.add_option("--node", verbs.serve.node, "Its node.id, where the file names none")
       ->check(CLI::Range(0, 2'147'483'647));
   serve.add_option("--set", verbs.serve.settings, "NAME=VALUE of a server config; may be repeated")
@@ -123,10 +122,15 @@ void add_serve(CLI::App& app, Verbs& verbs) {
   serve.add_flag("--view", verbs.serve.view,
                  "Show the cluster in the viewer, with all that its nodes do");
   config.excludes(&brokers)->excludes(&port);
-  environment.excludes(&brokers)->excludes(&port);
   add_json(serve, verbs.serve.format);
-  serve.callback(
-      [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::serve(verbs.serve); }; });
+  serve.callback([&verbs, &brokers, &port] {
+    for (const CLI::Option* other : {&brokers, &port}) {
+      if (verbs.serve.environment && other->count() > 0) {
+        throw CLI::ExcludesError("--env", other->get_name());
+      }
+    }
+    verbs.chosen = [&verbs] { return logarium::cli::serve(verbs.serve); };
+  });
 }
 
 void add_scenario(CLI::App& app, Verbs& verbs) {

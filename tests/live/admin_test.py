@@ -139,6 +139,19 @@ def a_running_broker_forgets_producers_as_it_is_told() -> None:
         eventually(lambda: not producers(), 'the producer is forgotten')
 
 
+def followers_go_on_when_the_number_of_fetchers_changes() -> None:
+    with Server('--port', '0').await_ready() as server:
+        port, at = server.ports()[0], server.ready['bootstrap']
+        for topic, fetchers in (('a', '2'), ('b', '4'), ('c', '2')):
+            check(not set_config(port, BROKER, '', 'num.replica.fetchers', fetchers), fetchers)
+            create_topic(port, topic, 6, 3)
+        for topic in 'abc':
+            logarium(at, 'produce', topic, '--key-separator', ':',
+                     text=''.join(f'{key}:x\n' for key in range(60)))
+        copies = [sorted(sizes(other).values()) for other in server.ports()]
+        check(copies[0] == copies[1] == copies[2] and min(copies[0]) > 0, f'{copies}')
+
+
 def an_empty_transactional_id_is_an_invalid_request() -> None:
     with Server('--brokers', '1', '--port', '0').await_ready() as server:
         response = ask(server.ports()[0], 'InitProducerId', 4, TransactionalId='',
@@ -154,4 +167,5 @@ if __name__ == '__main__':
                    alter_configs_replaces_through_every_broker,
                    dynamic_configs_of_one_broker_take_effect_there,
                    a_running_broker_forgets_producers_as_it_is_told,
+                   followers_go_on_when_the_number_of_fetchers_changes,
                    an_empty_transactional_id_is_an_invalid_request]))

@@ -69,6 +69,9 @@ def mistakes_name_their_variables() -> None:
     with mock.patch.dict(os.environ, clear=True):
         code, text = run('--env')
     check(code == 3 and 'no KAFKA_' in text, f'{code}: {text}')
+    with container():
+        code, text = run('--env', '--port', '0')
+    check(code == 3 and '--env excludes --port' in text, f'{code}: {text}')
 
 
 def files_of_cluster(folder: str) -> list[pathlib.Path]:
