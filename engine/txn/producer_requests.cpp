@@ -99,8 +99,7 @@ void Coordinator::init_producer(StepContext& step, const Call& call, const Decid
   const auto& request = protocol::as<protocol::InitProducerIdRequest>(call.body);
   ENSURE(request.transactional_id.has_value());
   const Waiter waiter = waiter_of(call);
-  if (request.transactional_id->empty() ||
-      (request.producer_id < 0) != (request.producer_epoch < 0)) {
+  if ((request.producer_id < 0) != (request.producer_epoch < 0)) {
     return outcomes_.push_back({waiter, ErrorCode::kInvalidRequest});
   }
   const std::int32_t timeout_ms = request.transaction_timeout_ms;
