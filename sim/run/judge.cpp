@@ -216,7 +216,11 @@ void add_remarks(Outcome& outcome, const Run& run) {
     spared += faults[i].over_budget;
     if (outcome.venue == Venue::kLab) continue;
     std::string idle = without_effect(model, faults, i);
-    if (!idle.empty() && !counts_as_missing(model, i)) outcome.remarks.push_back(std::move(idle));
+    // The strikes of a repeated fault are told once.
+    const bool told = std::count(outcome.remarks.begin(), outcome.remarks.end(), idle) > 0;
+    if (!idle.empty() && !told && !counts_as_missing(model, i)) {
+      outcome.remarks.push_back(std::move(idle));
+    }
     const auto cut =
         model.faults[i].optional ? std::nullopt : scenario::cut_short(model, model.faults[i]);
     if (cut) {

@@ -68,7 +68,7 @@ std::string line_behind_difference(const IncarnationReplay& one) {
 }
 
 std::string line_of(const IncarnationReplay& one) {
-  std::string out = fmt::format("{:<26}", heading(one));
+  std::string out = fmt::format("{:<29} ", heading(one));
   if (one.end == ReplayEnd::kNotReplayed) return out + "not replayed: the one before differs\n";
   if (one.end == ReplayEnd::kUnreadable) return out + "unreadable: " + one.unreadable + '\n';
   out += fmt::format(

@@ -57,7 +57,8 @@ void add_cuts(const Model& model, std::vector<std::string>& out) {
 // Its topics are made with what the scenario says of each.
 void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
   const bool given = model.cluster.config.contains("default.replication.factor");
-  if (!given || brokers_make_topics(model)) return;
+  const bool on_demand = model.cluster.config.contains("auto.create.topics.enable");
+  if (!given || on_demand || brokers_make_topics(model)) return;
   out.emplace_back(
       "default.replication.factor changes nothing: each topic has its \"replication.factor\"");
 }

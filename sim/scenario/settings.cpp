@@ -47,8 +47,11 @@ std::string without_use(const Model& model, const Setting& setting) {
 // Puts a value into force in one part of a scenario after the other, and keeps account of it.
 class Setter {
  public:
-  Setter(Model& model, const Setting& setting)
-      : model_(model), setting_(setting), value_(plain_value(setting.name, setting.value)) {}
+  Setter(Model& model, const Setting& setting, Naming naming = Naming::kClosed)
+      : model_(model),
+        setting_(setting),
+        naming_(naming),
+        value_(plain_value(setting.name, setting.value)) {}
 
   Result<> apply(SameValue same) {
     const bool any = setting_.scope == SettingScope::kAny;
@@ -131,7 +134,8 @@ class Setter {
     const bool shadowed = of_topic != nullptr && every_topic_sets(of_topic->name);
     const bool changed = changed_;
     put(model_.cluster.config, ConfigKind::kServer, name, before);
-    shadow_ = without_use(model_, setting_);
+    // Clients that the scenario does not know may have a use for anything.
+    if (naming_ == Naming::kClosed) shadow_ = without_use(model_, setting_);
     for (BrokerOverride& one : model_.cluster.per_broker) {
       if (one.config.contains(name)) put(one.config, ConfigKind::kServer, name, before);
     }
@@ -230,6 +234,7 @@ class Setter {
 
   Model& model_;
   const Setting& setting_;
+  Naming naming_;
   std::string value_;
   std::string problem_;  // with the value
   std::string shadow_;   // why it changes nothing where it is put
@@ -295,7 +300,7 @@ Result<Model> with_settings(Model model, const std::vector<std::string>& setting
   for (const std::string& text : settings) {
     const Result<Setting> setting = parse_setting(text);
     if (!setting) return setting.error();
-    if (const Result<> applied = apply_setting(model, setting.value(), same); !applied) {
+    if (const Result<> applied = Setter(model, setting.value(), naming).apply(same); !applied) {
       return applied.error();
     }
   }

@@ -29,9 +29,14 @@ namespace {
          (!fault.direction || *fault.direction == way);
 }
 
-// A fault of every message is a property of the link: it takes no request from other faults.
+// A fault of every message is a property of the link.
 [[nodiscard]] bool selects(const LinkFault& fault) {
   return fault.api_key || fault.selection.partitions || !fault.selection.group.empty();
+}
+
+// Such a fault keeps a request from later ones. A delay that is never spent adds to what they do.
+[[nodiscard]] bool competes(const LinkFault& fault) {
+  return selects(fault) && (fault.kind == FaultKind::kFilter || fault.messages_max);
 }
 
 }  // namespace
@@ -117,7 +122,7 @@ void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
   };
   const Message& message = *exchange.message.body;
   const auto hits = [&](FaultId id, Running& one) {
-    if (selects(one.fault) && exchange.hidden_from(id)) return false;
+    if (competes(one.fault) && exchange.hidden_from(id)) return false;
     return matches(one.fault, message.api_key(), message.direction()) &&
            one.selector.takes(exchange, link.random);
   };
@@ -198,7 +203,7 @@ std::optional<FaultId> Links::first_to_take(NodeIndex server, const Exchange& re
   const std::int16_t api_key = request.message.body->api_key();
   for (const auto& [id, running] : faults_) {
     const LinkFault& fault = running.fault;
-    if (!selects(fault)) continue;
+    if (!competes(fault)) continue;
     const bool there = covers(fault, client, server.value()) &&
                        matches(fault, api_key, Message::Direction::kRequest);
     const bool back = covers(fault, server.value(), client) &&

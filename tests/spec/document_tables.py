@@ -92,17 +92,17 @@ def key_rows(node, path, left_out=()):
         if key in left_out:
             continue
         here = f"{path}{key}"
-        rows = list(key_rows(inner, here + ".")) if here != "faults.when" else []
+        rows = list(key_rows(inner, here + ".")) if here not in ("faults.when", "faults.until") else []
         if not rows:
             yield [f"`{here}`", kind(inner), default(inner, key in required), inner["description"]]
         yield from rows
 
 
 def fault_kinds(of_schema):
-    """The keys of a fault that say what it does: all after `chance`."""
+    """The keys of a fault that say what it does: all after `optional`."""
     keys = of_schema["properties"]["faults"]["items"]["properties"]
     order = list(keys)
-    return {key: keys[key] for key in order[order.index("chance") + 1:]}
+    return {key: keys[key] for key in order[order.index("optional") + 1:]}
 
 
 def scenario_keys(ask):
