@@ -288,11 +288,24 @@ MessageRef refuse(const OffsetCommitRequest& request, const Why& why) {
 
 MessageRef refuse(const OffsetFetchRequest& request, const Why& why) {
   auto response = std::make_shared<OffsetFetchResponse>();
-  response->error_code = why.code;
+  // Clients look for this one in the partitions alone.
+  const bool unstable = why.code == ErrorCode::kUnstableOffsetCommit;
+  if (!unstable || !request.topics) response->error_code = why.code;
   for (const auto& group : request.groups) {
-    response->groups.push_back({group.group_id, {}, why.code});
+    auto& answered = response->groups.emplace_back();
+    answered.group_id = group.group_id;
+    if (!unstable || !group.topics) {
+      answered.error_code = why.code;
+      continue;
+    }
+    for (const auto& topic : *group.topics) {
+      answered.topics.push_back({topic.name, topic.topic_id, {}});
+      for (const std::int32_t index : topic.partition_indexes) {
+        answered.topics.back().partitions.push_back({index, kUnknown, kNoEpoch, "", why.code});
+      }
+    }
   }
-  if (why.version >= kOffsetFetchWhole || !request.topics) return response;
+  if ((why.version >= kOffsetFetchWhole && !unstable) || !request.topics) return response;
   for (const auto& topic : *request.topics) {
     auto& answered = response->topics.emplace_back();
     answered.name = topic.name;

@@ -412,8 +412,8 @@ struct ClusterState::Folder {
     partition.elr = n.elr;
     if (!leader) return;
     partition.leaders.try_emplace(n.leader_epoch, *leader);
-    const bool allowed = last_known || (unclean && partition.promise.unclean_leader_election);
-    if (allowed) partition.outsider = n.leader_epoch;
+    const bool allowed = partition.promise.unclean_leader_election || partition.unclean_asked;
+    if (last_known || (unclean && allowed)) partition.outsider = n.leader_epoch;
     // A broker may act by what was committed before the controller tells of it.
     const ReplicaState* replica = partition.replica(*leader);
     const bool leads = replica != nullptr && partition.legitimate(*replica);

@@ -191,6 +191,8 @@ struct PartitionState {
   Instant changed;  // when the committed state, or that the topic is deleted, became known
   Instant placed;   // when the assignment became known
   TopicPromise promise;
+  bool unclean_asked =
+      false;  // an operator has asked for an unclean election, which needs no config
   // Who led in each committed leader epoch.
   std::map<LeaderEpoch, NodeId> leaders;
   LeaderEpoch outsider{-1};  // the newest of them that an election from outside the ISR began
@@ -336,6 +338,7 @@ class ClusterState {
   // Folds one note. Checkers see it after this.
   void apply(const At& at, const Note& note);
   void set_promise(Uuid topic, const TopicPromise& promise);
+  void ask_unclean(std::size_t partition) { partitions_.at(partition).unclean_asked = true; }
 
   [[nodiscard]] const std::vector<PartitionState>& partitions() const { return partitions_; }
   // Null when no note named it yet.

@@ -71,6 +71,9 @@ LossJudgement judge(const PartitionState& partition, const GhostCut& cut) {
   } else if (unclean && partition.promise.unclean_leader_election) {
     judgement.explained = true;
     judgement.reason = "unclean.leader.election.enable=true let a replica lead that lacked records";
+  } else if (unclean && partition.unclean_asked) {
+    judgement.explained = true;
+    judgement.reason = "an operator's unclean election let a replica lead that lacked records";
   } else if (static_cast<std::int64_t>(hit.size()) >= promised) {
     judgement.explained = true;
     judgement.reason = fmt::format("{} lost what {} had stored; {}", replicas_text(hit.size()),

@@ -17,7 +17,8 @@ struct LossJudgement {
 };
 
 // A loss is explained when, after the oldest lost record was written,
-//  - an unclean election of this partition was committed and the topic allows it, or
+//  - an unclean election of this partition was committed and the topic allows it or an operator
+//    asked for it, or
 //  - at least as many of its replicas lost stored bytes (power loss, wipe, damage found by
 //    recovery) as min.insync.replicas promises, or
 //  - the last known leader was elected because at least that many replicas stopped uncleanly

@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/client/client_node.hpp"
+#include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/catalogue.hpp"
 
@@ -95,6 +96,27 @@ void Suite::hear_of_promises(const world::World& world, world::NodeIndex node, c
   }
 }
 
+void Suite::hear_of_election(const world::World& world, world::NodeIndex node,
+                             const Message& message) {
+  constexpr std::int8_t kUnclean = 1;
+  const auto& request = protocol::as<protocol::ElectLeadersRequest>(message);
+  const auto* server = dynamic_cast<const server::ServerNode*>(world.node(node));
+  const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
+  if (request.election_type != kUnclean || image == nullptr) return;
+  if (!request.topic_partitions) {
+    for (const PartitionState& partition : state_.partitions()) state_.ask_unclean(partition.index);
+    return;
+  }
+  for (const auto& named : *request.topic_partitions) {
+    const metadata::Topic* topic = image->topic(named.topic);
+    if (topic == nullptr) continue;
+    for (const std::int32_t number : named.partitions) {
+      const PartitionState* partition = state_.find({topic->id, PartitionIndex(number)});
+      if (partition != nullptr) state_.ask_unclean(partition->index);
+    }
+  }
+}
+
 // A member's configuration has its group's id and its own.
 void Suite::hear_of_member(const world::World& world, world::NodeIndex node) {
   const auto* client = dynamic_cast<const client::ClientNode*>(world.node(node));
@@ -117,6 +139,10 @@ void Suite::each_of(std::uint64_t checkers, Act&& act) {
 }
 
 void Suite::on_event(const world::World& world, const world::EventView& event) {
+  const auto* received = std::get_if<Received>(event.input);
+  if (received != nullptr && protocol::is<protocol::ElectLeadersRequest>(*received->frame.body)) {
+    hear_of_election(world, event.node, *received->frame.body);
+  }
   if (event.effects->notes.empty()) return;
   constexpr NoteSet kOfPromises = NoteSet::of<note::TopicCreated, note::MetadataApplied>();
   const ClusterState::At at{event.number, event.time, event.node};

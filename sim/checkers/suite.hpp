@@ -46,6 +46,7 @@ class Suite {
   void each_of(std::uint64_t checkers, Act&& act);
   void hear_of_promises(const world::World& world, world::NodeIndex node, const Note& note);
   // False when the node does not know the topic (yet).
+  void hear_of_election(const world::World& world, world::NodeIndex node, const Message& message);
   bool learn_promise(const world::World& world, world::NodeIndex node, Uuid topic);
   void hear_of_member(const world::World& world, world::NodeIndex node);
   void learn_changed_promises(const world::World& world, world::NodeIndex node);

@@ -28,7 +28,11 @@ std::vector<std::string> targets_struck(const run::Run& run, std::size_t index) 
                                  [index](const auto& one) { return one.fault == index; });
   std::vector<std::string> out;
   if (last == all.rend()) return out;
+  const scenario::Action& action = run.plan().model.faults[index].action;
   for (const auto* nodes : {&last->nodes, &last->from, &last->to}) {
+    // A side that is left out is everybody else.
+    if (nodes == &last->from && action.from.empty()) continue;
+    if (nodes == &last->to && receivers_of(action).empty()) continue;
     for (const NodeIndex node : *nodes) {
       std::string target = scenario::target_of(node, run.driver().roster());
       if (std::find(out.begin(), out.end(), target) == out.end()) out.push_back(std::move(target));
@@ -153,6 +157,11 @@ FaultStatus FaultBook::status(const std::string& id) const {
   out.tally.hits = fired(id);
   out.targets = targets_struck(run_, last);
   if (out.tally.hits == 0) out.nearest = nearest_miss(run_, clients_, last);
+  // Every name has a coordinator, a misspelt one too.
+  const scenario::Action& action = run_.plan().model.faults[last].action;
+  if (out.tally.hits > 0 && action.kind == ActionKind::kMoveCoordinator) {
+    out.nearest = printable(missing_group(run_, action.group));
+  }
   add_remarks_of(run_, last, out);
   return out;
 }

@@ -21,7 +21,7 @@ struct FaultStatus {
   std::uint64_t missed = 0;          // strikes that named nobody, or were refused
   bool asking = false;               // the cluster has not answered it yet
   bool wanted = true;                // a run in which it never fires shows too little
-  std::string nearest;               // why it has not fired; empty when it has
+  std::string nearest;               // why it has not fired, or in vain; else empty
   std::vector<std::string> remarks;
 };
 

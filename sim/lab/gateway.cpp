@@ -232,7 +232,7 @@ void Gateway::take_response(ConnectionId id, Line& line, const Frame& response) 
   const Asked asked = std::move(line.asked.front());
   line.asked.pop_front();
   line.answered_last = asked.entry;
-  parts_.ledger.answered(*line.client, asked.entry, *asked.request.body, *response.body);
+  parts_.ledger.answered(*line.client, asked.entry, *response.body);
   protocol::Gathered gathered;
   protocol::gather_response(response, gathered);
   line.socket->send(std::move(gathered));

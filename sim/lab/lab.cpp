@@ -178,7 +178,9 @@ void Lab::heal(const std::vector<std::string>& labels) {
 void Lab::end_sessions_of_dead_brokers() {
   world::World& world = run_.world();
   for (const NodeIndex broker : run_.driver().roster().brokers) {
-    if (world.state(broker) == world::ProcessState::kUp) continue;
+    const bool serves =
+        run_.suite().state().node(broker).broker_state == note::BrokerState::kRunning;
+    if (world.state(broker) == world::ProcessState::kUp && serves) continue;
     auto expire = std::make_shared<server::Expire>();
     expire->broker = world.node_id(broker);
     for (const NodeIndex controller : run_.driver().roster().controllers) {

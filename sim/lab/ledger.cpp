@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <limits>
 
-#include "engine/protocol/messages/end_txn.hpp"
 #include "engine/protocol/messages/fetch.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "sim/checkers/stored_batch.hpp"
@@ -65,16 +64,11 @@ void Ledger::refuse_more() {
   run_.world().begin(refusal, {std::numeric_limits<std::int32_t>::max()});
 }
 
-void Ledger::answered(const Client& client, Entry entry, const Message& request,
-                      const Message& response) {
+void Ledger::answered(const Client& client, Entry entry, const Message& response) {
   if (protocol::is<protocol::ProduceResponse>(response)) {
     acknowledge(protocol::as<protocol::ProduceResponse>(response), entry);
   } else if (protocol::is<protocol::FetchResponse>(response)) {
     deliver(client, protocol::as<protocol::FetchResponse>(response));
-  } else if (protocol::is<protocol::EndTxnResponse>(response) &&
-             protocol::as<protocol::EndTxnResponse>(response).error_code == ErrorCode::kNone) {
-    ++(protocol::as<protocol::EndTxnRequest>(request).committed ? totals_.committed
-                                                                : totals_.aborted);
   }
   run_.world().tell(client.node, notes_);
   notes_.clear();
@@ -98,6 +92,7 @@ void Ledger::acknowledge(const protocol::ProduceResponse& response, Entry entry)
       end(attempt, stored ? Attempt::Outcome::kAcked : Attempt::Outcome::kRefused);
       if (!stored) continue;
       const Offset base(answer.base_offset);
+      attempt.base = base;
       totals_.told_acked += attempt.batch.record_count;
       notes_.emplace_back(note::BatchAcked{attempt.partition, base, attempt.batch.record_count,
                                            attempt.acks, content_as_stored(attempt, base)});
@@ -172,7 +167,21 @@ void Ledger::deliver(const Client& client, const protocol::FetchResponse& respon
   }
 }
 
+// A decision may be told again, by a coordinator that takes over.
+void Ledger::count(const note::TransactionChanged& transaction) {
+  using State = note::TransactionState;
+  if (transaction.state == State::kOngoing) undecided_.insert(transaction.transaction);
+  const bool commits =
+      transaction.state == State::kPrepareCommit || transaction.state == State::kCompleteCommit;
+  const bool aborts =
+      transaction.state == State::kPrepareAbort || transaction.state == State::kCompleteAbort;
+  if ((commits || aborts) && undecided_.erase(transaction.transaction) > 0) {
+    ++(commits ? totals_.committed : totals_.aborted);
+  }
+}
+
 void Ledger::on_note(const Note& note) {
+  if (const auto* changed = std::get_if<note::TransactionChanged>(&note)) count(*changed);
   if (const auto* commit = std::get_if<note::OffsetCommitted>(&note)) {
     first_commits_.try_emplace({commit->group, commit->partition}, commit->offset);
   }

@@ -38,6 +38,7 @@ struct Attempt {
   protocol::Batch batch;
   std::int16_t acks = 0, error = 0;
   Outcome outcome = Outcome::kOpen;
+  Offset base{-1};  // where it was acknowledged
   Instant sent;
   Instant ended = kNever;  // when the client had its answer, or lost the connection
   std::size_t line = 0;
@@ -63,7 +64,7 @@ class Ledger {
   // ---- between events ---------------------------------------------------------------------------
   [[nodiscard]] Line open_line();
   [[nodiscard]] Entry requested(Line line, const Client& client, const Message& request);
-  void answered(const Client& client, Entry entry, const Message& request, const Message& response);
+  void answered(const Client& client, Entry entry, const Message& response);
   // The client did not get the answer, or did not read it.
   void unanswered(Entry entry);
   void close_line(Line line) { closed_[line] = run_.world().now(); }
@@ -84,7 +85,7 @@ class Ledger {
   struct Totals {
     std::int64_t open = 0;                    // attempts
     std::int64_t told_acked = 0;              // records in notes, repetitions included
-    std::int64_t committed = 0, aborted = 0;  // transactions, as their producers were told
+    std::int64_t committed = 0, aborted = 0;  // transactions, as their coordinators decided
     std::int64_t bytes = 0;
     bool full = false;
   };
@@ -97,6 +98,7 @@ class Ledger {
   void deliver(const Client& client, const protocol::FetchResponse& response);
   [[nodiscard]] Uuid id_of(const std::string& name, Uuid id) const;
   void refuse_more();
+  void count(const note::TransactionChanged& transaction);
 
   run::Run& run_;
   std::int64_t bytes_max_;
@@ -107,6 +109,7 @@ class Ledger {
   std::map<std::tuple<PartitionRef, Offset, LeaderEpoch>, protocol::Batch> written_;
   Reads reads_;
   std::map<std::pair<GroupRef, PartitionRef>, Offset> first_commits_;
+  std::set<TransactionRef> undecided_;
   std::vector<Note> notes_;  // to be told
   Totals totals_;
 };

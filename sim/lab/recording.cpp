@@ -36,6 +36,7 @@ Result<> Recording::finish(const Ending& ending) {
   const std::string path = fmt::format("{}/{}", directory_, kScenarioFileName);
   std::ofstream scenario(path);
   if (!(scenario << ending.to_sweep).flush()) return Error{"cannot write " + path};
+  inputs_.finish();
   if (inputs_.failure()) return *inputs_.failure();
   return Ok{};
 }

@@ -9,6 +9,7 @@
 #include "engine/protocol/error_code.hpp"
 #include "sim/checkers/catalogue.hpp"
 #include "sim/run/judge.hpp"
+#include "sim/scenario/clients.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -25,6 +26,7 @@ class Amender {
     const Fates fates(run_, lab_.ledger(), judging_.topics);
     keep_what_is_known();
     keep_own_topics();
+    if (run_.plan().model.clients.empty()) keep_acked_losses();
     add_writes(fates);
     add_duplicates(fates);
     add_skipped();
@@ -66,6 +68,30 @@ class Amender {
     });
   }
 
+  // A loss is told of all that was committed, whether a producer has heard of it or not.
+  void keep_acked_losses() {
+    if (outcome_.explained.empty()) return;
+    std::multimap<std::pair<PartitionRef, Offset>, const Attempt*> acked;  // by the last offset
+    for (const Attempt& attempt : lab_.ledger().attempts()) {
+      if (attempt.outcome != Attempt::Outcome::kAcked) continue;
+      acked.insert(
+          {{attempt.partition, attempt.base + (attempt.batch.record_count - 1)}, &attempt});
+    }
+    for (const checkers::ExplainedLoss& loss : outcome_.explained) {
+      if (loss.partition == kMetadataPartition) continue;
+      run::OffsetRanges gone;
+      const auto end = acked.lower_bound({loss.partition, loss.next});
+      for (auto at = acked.lower_bound({loss.partition, loss.base}); at != end; ++at) {
+        if (at->second->sent > loss.time) continue;
+        gone.add(std::max(at->second->base, loss.base), at->first.second + 1);
+      }
+      std::int64_t others = loss.next - loss.base;
+      for (const auto& [from, next] : gone.ranges()) others -= next - from;
+      outcome_.counts["lost"] -= others;
+      outcome_.counts["lost in " + outcome_.topic_names[loss.partition.topic]] -= others;
+    }
+  }
+
   void add_writes(const Fates& fates) {
     const Ledger::Totals& totals = lab_.ledger().totals();
     std::int64_t acked = 0, unknown = 0, failed = 0, unanswered = 0;
@@ -82,8 +108,10 @@ class Amender {
     counts["unknown"] += unknown;
     counts["failed"] += failed;
     counts["sent with acks=0"] += unanswered;
-    counts["committed transactions"] += totals.committed;
-    counts["aborted transactions"] += totals.aborted;
+    if (!scenario::has_transactions(run_.plan().model)) {
+      counts["committed transactions"] = totals.committed;
+      counts["aborted transactions"] = totals.aborted;
+    }
     for (const auto& [error, records] : errors) {
       outcome_.remarks.push_back(
           fmt::format("{} refused with {} and not stored", records,
@@ -132,14 +160,16 @@ class Amender {
     for (const std::string& id : lab_.faults().ids()) {
       if (!fits_any(judging_.labels, id)) continue;
       const FaultStatus status = lab_.faults().status(id);
-      if (status.tally.hits > 0) {
+      if (status.tally.hits > 0 && status.nearest.empty()) {
         const bool expires = status.action.starts_with("expire");
         if (expires)
           outcome_.remarks.insert(outcome_.remarks.end(), status.remarks.begin(),
                                   status.remarks.end());
       } else if (status.wanted) {
-        outcome_.reasons.push_back(fmt::format("fault {} never fired ({}); nearest: {}", id,
-                                               printable(status.action), status.nearest));
+        outcome_.reasons.push_back(
+            fmt::format("fault {} {} ({}); nearest: {}", id,
+                        status.tally.hits > 0 ? "fired in vain" : "never fired",
+                        printable(status.action), status.nearest));
       }
     }
   }

@@ -140,7 +140,9 @@ class AvailabilityTeller {
   [[nodiscard]] std::string_view setting_for(Trouble trouble, const std::string& reader) const {
     if (trouble == Trouble::kUnderMinIsr) return "min.insync.replicas";
     if (trouble == Trouble::kLeaderDown) return "broker.session.timeout.ms";
-    if (trouble == Trouble::kNotReached) return "request.timeout.ms";
+    // What a real client waits for is not known.
+    const bool simulated = run_.driver().roster().foreign.empty();
+    if (trouble == Trouble::kNotReached) return simulated ? "request.timeout.ms" : "";
     if (trouble == Trouble::kOpenTransaction) return "transaction.timeout.ms";
     if (trouble != Trouble::kMemberDied && trouble != Trouble::kMemberHangs) return {};
     const auto& clients = run_.plan().model.clients;

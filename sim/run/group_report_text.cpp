@@ -22,12 +22,15 @@ std::string reasons_text(const GroupReport::Rebalance& one) {
   return out;
 }
 
-std::string rebalance_line(const GroupReport::Rebalance& one, Instant start) {
+// Who has which partition, and whom all waited for, only simulated members tell.
+std::string rebalance_line(const GroupReport::Rebalance& one, Instant start, bool foreign) {
   const std::string waited = one.waited_for.empty()
                                  ? "nobody"
                                  : fmt::format("{}, {} s", one.waited_for, in_seconds(one.waited));
-  std::string out = fmt::format("  {:>9} s  {:>9} s  {:>5}  {:<24}  {}", in_seconds(one.at - start),
-                                in_seconds(one.took), one.moved, waited, reasons_text(one));
+  std::string out =
+      fmt::format("  {:>9} s  {:>9} s  ", in_seconds(one.at - start), in_seconds(one.took));
+  if (!foreign) out += fmt::format("{:>5}  {:<24}  ", one.moved, waited);
+  out += reasons_text(one);
   if (one.end != "stable") out += " (" + one.end + ")";
   return out + "\n";
 }
@@ -47,11 +50,13 @@ std::vector<std::size_t> shown_of(const std::vector<GroupReport::Rebalance>& all
 std::string group_text(const GroupReport& group, Instant start) {
   std::string out = fmt::format("\nGroup {}\n", printable(group.group));
   if (!group.rebalances.empty()) {
-    out += fmt::format("  {:>11}  {:>11}  {:>5}  {:<24}  {}\n", "rebalance", "stable after",
-                       "moved", "all waited for", "reason");
+    out += fmt::format("  {:>11}  {:>11}  ", "rebalance", "stable after");
+    if (!group.foreign) out += fmt::format("{:>5}  {:<24}  ", "moved", "all waited for");
+    out += "reason\n";
   }
   const std::vector<std::size_t> shown = shown_of(group.rebalances);
-  for (const std::size_t i : shown) out += rebalance_line(group.rebalances[i], start);
+  for (const std::size_t i : shown)
+    out += rebalance_line(group.rebalances[i], start, group.foreign);
   if (const std::size_t more = group.rebalances.size() - shown.size(); more > 0) {
     out += fmt::format("  {} shorter ones; --json lists them\n", more);
   }

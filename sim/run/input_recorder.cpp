@@ -64,12 +64,60 @@ Result<> InputRecorder::Log::write(std::span<const ByteView> parts) {
 }
 
 void InputRecorder::on_event(const world::EventView& event) {
-  if (event.input == nullptr || world_.kind(event.node) == world::NodeKind::kClient) return;
+  if (world_.kind(event.node) == world::NodeKind::kClient) return;
+  if (event.input == nullptr) return hear_of_host(event);
   if (!failure_ && std::holds_alternative<Started>(*event.input)) begin(event);
   if (failure_) return;
   const auto log = current_.find(event.node);
-  ENSURE(log != current_.end());
-  record(*log->second, event);
+  if (log != current_.end()) record(*log->second, event);
+}
+
+// A replay makes a disk from the writes. What else changes it has the next log begin with the
+// files.
+void InputRecorder::hear_of_host(const world::EventView& event) {
+  if (directory_.empty()) return;
+  for (const Note& note : event.effects->notes) {
+    const auto* ended = std::get_if<note::ProcessEnded>(&note);
+    const auto* fault = std::get_if<note::FaultBegan>(&note);
+    const bool rots = fault && fault->kind == static_cast<std::int32_t>(world::FaultKind::kBitRot);
+    const bool loses = (ended && ended->cause == note::EndCause::kPowerLoss) ||
+                       std::holds_alternative<note::BytesLost>(note);
+    if (rots || loses) changed_.insert(event.node);
+    if (rots) end_log(event.node);
+  }
+}
+
+void InputRecorder::end_log(world::NodeIndex node) {
+  const auto log = current_.find(node);
+  if (log == current_.end() || world_.state(node) != world::ProcessState::kUp) return;
+  const std::string& path = log->second->path;
+  std::string ended = path.substr(0, path.size() - runtime::kLogExtension.size());
+  ended += runtime::kEndedLogExtension;
+  log->second->file.close();
+  std::error_code error;
+  std::filesystem::rename(path, ended, error);
+  if (error && !failure_) failure_ = Error{"cannot write " + ended};
+  current_.erase(log);
+}
+
+void InputRecorder::finish() {
+  ENSURE(!directory_.empty());
+  for (std::uint32_t node = 0; node < world_.size(); ++node) end_log(world::NodeIndex(node));
+}
+
+Result<> InputRecorder::store_files(Log& log, world::NodeIndex node,
+                                    const runtime::InputLogStart& start) const {
+  constexpr auto kPiece = static_cast<std::int64_t>(runtime::InputLogWriter::kPieceBytesMax);
+  const world::FileSystem& files = world_.files(node);
+  for (std::size_t i = 0; i < start.files.size(); ++i) {
+    const runtime::RecordedFile& file = start.files[i];
+    for (std::int64_t at = 0; at < file.size; at += kPiece) {
+      const Bytes piece =
+          files.file(files.find(file.path)).read(at, std::min(kPiece, file.size - at));
+      if (Result<> written = log.writer.file_content(i, at, piece.view()); !written) return written;
+    }
+  }
+  return Ok{};
 }
 
 void InputRecorder::begin(const world::EventView& event) {
@@ -95,7 +143,11 @@ void InputRecorder::begin(const world::EventView& event) {
       before->second->file.close();
     }
   }
-  if (const Result<> written = log->writer.start(start); !written) failure_ = written.error();
+  const bool stores = changed_.erase(event.node) > 0;
+  if (stores) start.contents = runtime::FileContents::kStored;
+  Result<> written = log->writer.start(start);
+  if (written && stores) written = store_files(*log, event.node, start);
+  if (!written) failure_ = written.error();
   current_[event.node] = log.get();
   logs_[path] = std::move(log);
 }

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,9 @@ class InputRecorder final : public world::Observer {
 
   void on_event(const world::EventView& event) override;
 
+  // The processes that run live on unrecorded. Of a directory only.
+  void finish();
+
   // The first file that could not be written; nothing is recorded after it.
   [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
   // What was recorded into memory so far, by path. The bytes may be changed to see what a replay
@@ -45,6 +49,10 @@ class InputRecorder final : public world::Observer {
     std::ofstream file;
     runtime::InputLogWriter writer;
   };
+  void hear_of_host(const world::EventView& event);
+  void end_log(world::NodeIndex node);
+  [[nodiscard]] Result<> store_files(Log& log, world::NodeIndex node,
+                                     const runtime::InputLogStart& start) const;
   void begin(const world::EventView& event);
   void record(Log& log, const world::EventView& event);
 
@@ -53,6 +61,7 @@ class InputRecorder final : public world::Observer {
   std::string directory_;
   std::optional<Error> failure_;
   std::map<world::NodeIndex, Log*> current_;
+  std::set<world::NodeIndex> changed_;  // whose files are not what their own inputs made them
   std::map<std::string, std::unique_ptr<Log>> logs_;
 };
 

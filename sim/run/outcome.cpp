@@ -429,19 +429,31 @@ std::string judgement_text(const Outcome& outcome) {
   return fmt::format(", expected {}", outcome.expected);
 }
 
+// Test frameworks show the beginning of a report, so that of a lab begins with what is wrong.
+std::string head_text(const Outcome& outcome) {
+  std::string reasons, remarks;
+  for (const std::string& reason : outcome.reasons) reasons += "  " + reason + "\n";
+  for (const std::string& remark : outcome.remarks) remarks += "  note: " + remark + "\n";
+  const std::string judged =
+      fmt::format("{}{}", to_string(outcome.verdict), judgement_text(outcome));
+  if (outcome.venue == Venue::kLab) {
+    const bool misleads = outcome.verdict == Verdict::kPass && !outcome.as_expected;
+    return fmt::format("{}: {}\n{}  seed {}, {} s\n{}{}", outcome.scenario,
+                       misleads && outcome.verdict_fits ? "not as expected" : judged, reasons,
+                       outcome.seed, in_seconds(outcome.simulated), happened_text(outcome),
+                       remarks);
+  }
+  return fmt::format(
+      "{}: {}\n  seed {}, digest {}, {} events, {} simulated seconds in {} s\n{}{}{}",
+      outcome.scenario, judged, outcome.seed, to_hex(outcome.digest), outcome.events,
+      in_seconds(outcome.simulated), in_seconds(outcome.wall), happened_text(outcome), remarks,
+      reasons);
+}
+
 }  // namespace
 
 std::string to_text(const Outcome& outcome) {
-  std::string out = fmt::format("{}: {}{}\n", outcome.scenario, to_string(outcome.verdict),
-                                judgement_text(outcome));
-  out += outcome.venue == Venue::kLab
-             ? fmt::format("  seed {}, {} s\n", outcome.seed, in_seconds(outcome.simulated))
-             : fmt::format("  seed {}, digest {}, {} events, {} simulated seconds in {} s\n",
-                           outcome.seed, to_hex(outcome.digest), outcome.events,
-                           in_seconds(outcome.simulated), in_seconds(outcome.wall));
-  out += happened_text(outcome);
-  for (const std::string& remark : outcome.remarks) out += "  note: " + remark + "\n";
-  for (const std::string& reason : outcome.reasons) out += "  " + reason + "\n";
+  std::string out = head_text(outcome);
   const Instant start = outcome.ready.value_or(Instant{});
   out += to_text(outcome.availability, start) + to_text(outcome.groups, start);
   out += violations_text(outcome);

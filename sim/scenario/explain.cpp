@@ -222,7 +222,10 @@ void add_expect(std::string& out, const Expect& expect) {
 
 std::string action_text(const Action& action) { return differences(action); }
 
-std::string when_text(const When& when) { return differences(when); }
+std::string when_text(const When& when) {
+  const bool untold = when.what == when_isr() && when.size == When{}.size;
+  return differences(when) + (untold ? ", size 1" : "");
+}
 
 std::string explain(const Model& model) {
   std::string out = fmt::format("{}\n", model.name);

@@ -35,7 +35,8 @@ Outcome shop_outcome(const std::string& faults, std::string_view clients = kPlai
   run.to_end();
   Outcome outcome = judge(run);
   INFO(to_text(outcome));
-  REQUIRE(outcome.verdict == Verdict::kPass);
+  REQUIRE(outcome.violations.empty());
+  REQUIRE(outcome.verdict != Verdict::kInconclusive);
   return outcome;
 }
 
@@ -71,7 +72,8 @@ TEST_CASE("two faults are not spent on one request") {
   // The older one takes all; the error would have come first on the request's way.
   const std::string all_lost =
       R"({"at": "0s", "for": "5s", "filter": {"api": "Produce", "messages": "response"}},
-         {"at": "0s", "for": "4s", "error code": {"api": "Produce", "error": "REQUEST_TIMED_OUT"}})";
+         {"at": "0s", "for": "4s",
+          "error code": {"api": "Produce", "error": "REQUEST_TIMED_OUT"}})";
   CHECK(shop_outcome(all_lost).counts.at("error code") == 0);
 }
 
@@ -98,9 +100,9 @@ TEST_CASE("an expired session has a leader elected at once, and until brings the
                                 "until": {"high watermark": "orders-0", "at least": 10}})J";
   CHECK(shop_outcome(kill).counts.at("longest write latency") > 6000);
   const Outcome outcome = shop_outcome(kill + R"(, {"at": "500ms", "expire": "kill.target"},
-      {"when": {"broker registered": "any"}, "clock step": {"target": "controller", "by": "1ms"}})");
+      {"when": {"broker registered": "any"}, "crash": "controller", "for": "1s"})");
   CHECK(outcome.counts.at("longest write latency") < 2000);
-  CHECK(outcome.counts.at("clock") == 1);
+  CHECK(outcome.counts.at("crash") == 2);
 }
 
 TEST_CASE("a leader that is named moves each time") {
@@ -111,6 +113,16 @@ TEST_CASE("a leader that is named moves each time") {
   };
   CHECK(changes("") == 0);
   CHECK(changes(R"J(, "to": "random(follower(orders-0))")J") == 4);
+}
+
+TEST_CASE("an unclean election that an operator asks for explains what it loses") {
+  const Outcome outcome = shop_outcome(R"J(
+      {"label": "behind", "at": "300ms", "stop": "replicas(orders-0)[2]", "for": "4s"},
+      {"label": "both", "at": "4s", "crash": ["replicas(orders-0)[0]", "replicas(orders-0)[1]"]},
+      {"at": "4s", "expire": "both.target"},
+      {"at": "8s", "move leader": {"partition": "orders-0", "election": "unclean"}})J");
+  CHECK(outcome.counts.at("lost") == 8);
+  CHECK(outcome.explained.at(0).explanation.starts_with("an operator's unclean election"));
 }
 
 TEST_CASE("a request sets off the move of a coordinator, and nothing is skipped") {

@@ -202,8 +202,7 @@ TEST_CASE("an injected error needs an API that a server answers, an error's name
   CHECK(contains(inject(R"J("api": "Produce", "error": "NONE")J" + rest), "\"NONE\" is no error"));
   CHECK(contains(inject(R"J("api": "Envelope", "error": "REQUEST_TIMED_OUT")J" + rest),
                  "3:29: no server answers Envelope"));
-  CHECK(contains(inject(R"J("api": "Fetch", "error": "REQUEST_TIMED_OUT")J"),
-                 "\"target\" is missing"));
+  CHECK(inject(R"J("api": "Fetch", "error": "REQUEST_TIMED_OUT")J") == "fine");
   CHECK(contains(inject(R"J("api": "Fetch", "error": "REQUEST_TIMED_OUT", "target": "clients")J"),
                  "a client answers no requests"));
   CHECK(first_problem(with_faults(R"J({"every": "1s", "times": 3, "for": "1s", "error code":
