@@ -55,10 +55,10 @@ def ctest_finds_the_duplicate():
 
 
 if __name__ == '__main__':
-    there = {
-        pytest_finds_the_duplicate: all(map(importlib.util.find_spec, ('pytest', 'confluent_kafka'))),
-        ctest_finds_the_duplicate: all(map(shutil.which, ('curl', 'pkg-config'))) and subprocess.run(
-            ['pkg-config', '--exists', 'rdkafka++']).returncode == 0}
+    modules = all(map(importlib.util.find_spec, ('pytest', 'confluent_kafka')))
+    tools = all(map(shutil.which, ('curl', 'pkg-config')))
+    library = tools and subprocess.run(['pkg-config', '--exists', 'rdkafka++']).returncode == 0
+    there = {pytest_finds_the_duplicate: modules, ctest_finds_the_duplicate: library}
     if main([test for test, found in there.items() if found]):
         sys.exit(1)
     if not all(there.values()):

@@ -88,7 +88,7 @@ def runs_of_go(command, plan):
             continue
         number = int(mark[2])
         if mark[1] in ('PASS', 'FAIL'):
-            why = said.pop(number, '')
+            why = said.pop(number, 'it has failed')
             yield number, None if mark[1] == 'PASS' else why
 
 
@@ -122,11 +122,11 @@ def row(language, plan):
                 good[number] += 1
                 if good[number] == 1:
                     reason = ' '.join(why.rpartition(LEFT_OUT)[2].split())
-                    print(f'{language} {number} fails, as it must: {reason[:400]}', flush=True)
+                    print(f'{language} {number} fails, as it must: {reason[:240]}', flush=True)
             elif why is None and not plan.without_faults:
                 good[number] += 1
             else:
-                print(f'WRONG: {language} {number}: {"it passes" if why is None else why}', flush=True)
+                print(f'WRONG: {language} {number}:', why or 'it passes', flush=True)
         costs = (cpu_s() - begun_cpu_s, time.monotonic() - begun_s)
     return (f'{language:8}' + ''.join(f'{good[number]:6}' for number in plan.tests) +
             ''.join(f'{cost / plan.rounds:9.2f}' for cost in costs),

@@ -3,7 +3,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 
-/** The ten tests with Apache Kafka's client. ../README.md says how it is called and what it prints. */
+/** The ten tests with Apache Kafka's client. ../README.md says how it is called. */
 public final class Ten {
   /** A broker's session outlasts the test, so that only `expire` can end it. */
   private static final String LONG_SESSIONS = "broker.session.timeout.ms=300000";

@@ -29,7 +29,7 @@ class Shop:
     """Writes orders, each with a key of its own. It knows the leader before a test goes on."""
 
     def __init__(self, bootstrap, name, retries=True):
-        self.name, self.sent, self.errors = name, 0, []
+        self.name, self.sent, self.answers = name, 0, []
         self.producer = confluent_kafka.Producer({
             **config(bootstrap, name), 'linger.ms': 1, 'message.timeout.ms': PATIENCE_S * 1000,
             **({'enable.idempotence': True} if retries else {'retries': 0})})
@@ -39,15 +39,18 @@ class Shop:
         for _ in range(count):
             self.sent += 1
             self.producer.produce('orders', 'an order', f'{self.name}/{self.sent}',
-                                  on_delivery=lambda error, _: error and self.errors.append(error))
+                                  on_delivery=lambda error, _: self.answers.append(error))
 
     def unanswered(self):
-        return self.producer.flush(0)
+        self.producer.poll(0)
+        return self.sent - len(self.answers)
 
     def finish(self):
-        assert self.producer.flush(PATIENCE_S) == 0, f'{self.name} gets no answer'
-        if self.errors:
-            raise OrderRefused(self.errors.pop().name())
+        self.producer.flush(PATIENCE_S)
+        assert self.unanswered() == 0, f'{self.name} gets no answer'
+        for error in self.answers:
+            if error is not None:
+                raise OrderRefused(error.name())
 
     def place(self, count):
         self.send(count)

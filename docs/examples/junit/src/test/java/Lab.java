@@ -89,7 +89,7 @@ public final class Lab implements AutoCloseable {
 
   /** The first text with this key. The standard library has no reader of JSON. */
   private static String text(String json, String key) {
-    Matcher found = Pattern.compile("\"" + key + "\":\\s*\"((?:[^\"\\\\]++|\\\\.)*+)").matcher(json);
+    var found = Pattern.compile("\"" + key + "\":\\s*\"((?:[^\"\\\\]++|\\\\.)*+)").matcher(json);
     if (!found.find()) {
       throw new AssertionError("no \"" + key + "\" in " + json);
     }
