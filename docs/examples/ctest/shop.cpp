@@ -6,12 +6,17 @@
 #include <iostream>
 #include <map>
 #include <memory>
-#include <stdexcept>
 #include <string>
 
 namespace {
 
 using Settings = std::map<std::string, std::string>;
+
+// The exit codes 1 and 2 are those of the lab's verdict.
+[[noreturn]] void fail(const std::string& why) {
+  std::cerr << why << '\n';
+  std::exit(3);
+}
 
 class Shop : private RdKafka::DeliveryReportCb {
  public:
@@ -20,13 +25,13 @@ class Shop : private RdKafka::DeliveryReportCb {
     std::string error;
     for (const auto& [name, value] : settings) {
       if (config->set(name, value, error) != RdKafka::Conf::CONF_OK) {
-        throw std::runtime_error(error);
+        fail(error);
       }
     }
     config->set("dr_cb", static_cast<RdKafka::DeliveryReportCb*>(this), error);
     producer_.reset(RdKafka::Producer::create(config.get(), error));
     if (!producer_) {
-      throw std::runtime_error(error);
+      fail(error);
     }
   }
 
@@ -54,8 +59,7 @@ class Shop : private RdKafka::DeliveryReportCb {
 int main(int argc, char** argv) {
   const char* bootstrap = std::getenv("KAFKA_BOOTSTRAP_SERVERS");
   if (argc != 3 || bootstrap == nullptr) {
-    std::cerr << "usage: KAFKA_BOOTSTRAP_SERVERS=HOST:PORT shop mended|careless COUNT\n";
-    return 3;
+    fail("usage: KAFKA_BOOTSTRAP_SERVERS=HOST:PORT shop mended|careless COUNT");
   }
   const bool careless = std::string(argv[1]) == "careless";
   Settings settings = {{"bootstrap.servers", bootstrap}, {"client.id", "shop"}};
@@ -73,8 +77,7 @@ int main(int argc, char** argv) {
       stored = shop.place(order);
     }
     if (!stored) {
-      std::cerr << order << " has failed\n";
-      return 3;
+      fail(order + " has failed");
     }
   }
 }
