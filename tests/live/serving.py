@@ -156,8 +156,8 @@ def neighbouring_ports(count):
 
 # ---- a few requests by hand ---------------------------------------------------------------------
 
-def frame(key, version, correlation, body):
-    head = struct.pack('>hhi', key, version, correlation) + struct.pack('>h', 4) + b'test'
+def frame(key, version, correlation, body, client=b'test'):
+    head = struct.pack('>hhih', key, version, correlation, len(client)) + client
     return struct.pack('>i', len(head) + len(body)) + head + body
 
 

@@ -117,16 +117,27 @@ class _Reader(Fields):
         return data.decode() if kind == 'string' else data
 
 
+def request(api, version, values):
+    """The API's key, and what follows the client id."""
+    key, flexible, fields = _definitions()[api + 'Request', version]
+    return key, b'\0' * flexible + _Writer(version, flexible).fields(fields, values)
+
+
+def response(api, version, data):
+    """Of what follows the correlation id."""
+    _, flexible, fields = _definitions()[api + 'Response', version]
+    reader = _Reader(data, version, flexible)
+    reader.skip_tags()
+    values = reader.fields(fields)
+    check(reader.at == len(reader.data), f'{api} {version}: bytes after the response')
+    return values
+
+
 def ask(port, api, version, **values):
     """The response. ApiVersions has another header from version 3 on, and is not known then."""
-    key, flexible, fields = _definitions()[api + 'Request', version]
-    body = b'\0' * flexible + _Writer(version, flexible).fields(fields, values)
+    key, body = request(api, version, values)
     with Connection(port) as connection:
-        reader = _Reader(connection.ask(key, version, body), version, flexible)
-    reader.skip_tags()
-    response = reader.fields(_definitions()[api + 'Response', version][2])
-    check(reader.at == len(reader.data), f'{api} {version}: bytes after the response')
-    return response
+        return response(api, version, connection.ask(key, version, body))
 
 
 def errors_in(value):
@@ -148,13 +159,27 @@ def _crc32c(data):
     return crc ^ 0xFFFFFFFF
 
 
-def transactional_batch(producer, epoch, sequence, key, value):
-    """A batch of one record."""
-    def sized(data):
-        return _varint(2 * len(data)) + data
+def _sized(data):
+    data = data.encode() if isinstance(data, str) else data
+    return b'\1' if data is None else _varint(2 * len(data)) + data
 
-    now = int(time.time() * 1000)
-    checked = struct.pack('>hiqqqhii', TRANSACTIONAL, 0, now, now, producer, epoch, sequence, 1)
-    checked += sized(b'\0\0\0' + sized(key.encode()) + sized(value.encode()) + b'\0')
+
+def _record(number, key, value, *headers):
+    head = b'\0\0' + _varint(2 * number) + _sized(key) + _sized(value) + _varint(2 * len(headers))
+    return _sized(head + b''.join(_sized(name) + _sized(text) for name, text in headers))
+
+
+def batch(records, producer=(-1, -1, -1), attributes=0, time_ms=None):
+    """A record is (key, value, (name, value) of each header); `producer` is (id, epoch, first
+    sequence)."""
+    time_ms = time_ms or int(time.time() * 1000)
+    checked = struct.pack('>hiqqqhii', attributes, len(records) - 1, time_ms, time_ms, *producer,
+                          len(records))
+    checked += b''.join(_record(number, *record) for number, record in enumerate(records))
     rest = struct.pack('>ibI', -1, 2, _crc32c(checked)) + checked
     return struct.pack('>qi', 0, len(rest)) + rest
+
+
+def transactional_batch(producer, epoch, sequence, key, value):
+    """A batch of one record."""
+    return batch([(key, value)], (producer, epoch, sequence), TRANSACTIONAL)
