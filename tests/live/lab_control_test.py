@@ -83,7 +83,8 @@ def test_list_is_answered_as_its_first_fault_and_is_taken_whole_or_not_at_all():
         same((lab.call('GET', '/faults'), states_of_brokers(lab)), ([], ['up'] * 3))
         told = lab.call('POST', '/faults', [{'pause': 'broker(2)'}, LATER])
         has(told, id='f1', state='on')
-        same([(one['id'], one['state']) for one in told['faults']], [('f1', 'on'), ('f2', 'waiting')])
+        same([(one['id'], one['state']) for one in told['faults']],
+             [('f1', 'on'), ('f2', 'waiting')])
         same(states_of_brokers(lab), ['up', 'paused', 'up'])
 
 
@@ -148,7 +149,7 @@ def test_what_is_wrong_has_its_status_and_words():
         for case in (
                 (400, 'POST', '/faults', {'crsh': 'broker(1)'},
                  '1:2: unknown key "crsh"; did you mean "crash"?'),
-                (400, 'POST', '/faults', refusing('NOT_LEADER_OR_FOLOWER'), 'NOT_LEADER_OR_FOLLOWER'),
+                (400, 'POST', '/faults', refusing('REQUEST_TIMEDOUT'), 'REQUEST_TIMED_OUT'),
                 (400, 'POST', '/faults', {'crash': 'broker(1)', 'for': '2'}, ''),
                 (400, 'POST', '/faults', {'expire': 'nobody.target'}, 'nobody'),
                 (400, 'POST', '/faults', [], 'empty'),
@@ -172,7 +173,8 @@ def test_what_is_wrong_has_its_status_and_words():
                 (422, 'POST', '/faults', {'crash': 'client(shop)'}, 'simulator'),
                 (422, 'POST', '/faults', {'join': 'billing'}, 'simulator'),
                 (422, 'POST', '/verdict', {'expect': {'read back': 'all acked'}}, 'simulated'),
-                (422, 'POST', '/verdict', {'expect': {'at most': {'inputs lost': 0}}}, 'simulated')):
+                (422, 'POST', '/verdict', {'expect': {'at most': {'inputs lost': 0}}},
+                 'simulated')):
             lab.refuses(*case)
         same([one['id'] for one in lab.call('GET', '/faults')], ['kill'])
 
@@ -283,7 +285,8 @@ def test_bodies_as_editors_and_shells_write_them():
             same(lab.ask('POST', '/faults', LATER, {'content-TYPE': kind})[0], 201)
         with contextlib.closing(http_to(lab.control)) as connection:
             for _ in range(2):  # in chunks, and on one connection
-                connection.request('POST', '/faults', iter([b'{"at": "1h", "cra', b'sh": "brokers"}']))
+                chunks = iter([b'{"at": "1h", "cra', b'sh": "brokers"}'])
+                connection.request('POST', '/faults', chunks)
                 has(json.load(connection.getresponse()), fault='crash brokers')
         has(lab.ask('POST', '/verdict', b'')[1], verdict='inconclusive')
 
@@ -326,7 +329,8 @@ def test_token_is_asked_for_by_the_control_port_alone(encoding):
         pathlib.Path(file.name).write_text('sesame \r\nsecond line\r\n', encoding)
         with Lab('--token-file', file.name) as lab:
             lab.refuses(401, 'GET', '/state', saying='Bearer')
-            for wrong in ('sesame', 'Bearer ', 'Bearer sesam', 'Bearer sesamesesame', 'Basic sesame'):
+            for wrong in ('sesame', 'Bearer ', 'Bearer sesam', 'Bearer sesamesesame',
+                          'Basic sesame'):
                 same(lab.ask('POST', '/faults', LATER, {'Authorization': wrong})[0], 401)
             right = {'Authorization': 'Bearer sesame'}
             same(lab.ask('GET', '/faults', None, {**right, 'Host': 'lab.invalid'}), (200, []))

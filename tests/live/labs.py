@@ -173,8 +173,8 @@ class Hand:
         """Sends records or a batch, and returns the broker that is to answer."""
         batch = content if isinstance(content, bytes) else self.batch(content)
         broker = broker or self.lab.leader(topic, index)
-        self.send(broker, 'Produce', 7, Acks=acks, TimeoutMs=PATIENCE_S * 1000,
-                  TopicData=[{'Name': topic, 'PartitionData': [{'Index': index, 'Records': batch}]}])
+        data = [{'Name': topic, 'PartitionData': [{'Index': index, 'Records': batch}]}]
+        self.send(broker, 'Produce', 7, Acks=acks, TimeoutMs=PATIENCE_S * 1000, TopicData=data)
         return broker
 
     def outcome(self, broker):
@@ -213,7 +213,8 @@ class Hand:
         return member
 
     def commit(self, member, offset, group='billing', topic='orders'):
-        offsets = [{'Name': topic, 'Partitions': [{'PartitionIndex': 0, 'CommittedOffset': offset}]}]
+        """For partition 0."""
+        offsets = [{'Name': topic, 'Partitions': [{'CommittedOffset': offset}]}]
         told = self.ask_coordinator(group, 'OffsetCommit', 5, Topics=offsets, **member)
         same(wire.errors_in(told), set())
 
