@@ -517,7 +517,8 @@ def test_fault_that_never_fired_names_its_nearest_miss(case):
             has(verdict, verdict='pass' if optional else 'inconclusive', as_expected=optional)
             check(verdict['faults'][0]['nearest'], verdict['faults'])
             if not optional:
-                says(verdict['report'], 'never fired', nearest)
+                how = 'fired in vain' if 'move coordinator' in fault else 'never fired'
+                says(verdict['report'], how, nearest)
 
 
 # ---- to the simulator, and again ----------------------------------------------------------------
