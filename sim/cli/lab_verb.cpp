@@ -162,9 +162,9 @@ class LabSession {
 
   ExitCode finish_recording() {
     if (lab_->recording() == nullptr) return code_;
-    const Result<> written =
-        lab_->recording()->finish({lab::verdict_of(*lab_, setup_.control.judging, ""),
-                                   lab::as_it_ran(*lab_), lab::as_scenario(*lab_)});
+    const Result<> written = lab_->recording()->finish(
+        {lab::verdict_of(*lab_, setup_.control.judging, ""), lab::as_it_ran(*lab_),
+         lab::as_scenario(*lab_), lab_->clients()});
     return written ? code_ : lab_failed(ExitCode::kOwnFailure, written.error());
   }
 

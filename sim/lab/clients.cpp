@@ -2,6 +2,7 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/protocol/messages/api_versions.hpp"
+#include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 #include "sim/lab/relay.hpp"
 #include "sim/world/subjects.hpp"
@@ -51,6 +52,9 @@ void Clients::hear(Client& client, NodeIndex broker, const Frame& request) {
   } else if (key == ApiKey::kConsumerGroupHeartbeat) {
     Client::Membership& member = membership(client, world::groups_of(body).front());
     member.joined = member.newer_protocol = true;
+  } else if (key == ApiKey::kInitProducerId) {
+    const auto& id = protocol::as<protocol::InitProducerIdRequest>(body).transactional_id;
+    if (id) client.transactional_ids.insert(*id);
   } else if (key == ApiKey::kOffsetCommit || key == ApiKey::kTxnOffsetCommit) {
     membership(client, world::groups_of(body).front());
   }

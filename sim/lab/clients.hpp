@@ -27,6 +27,7 @@ struct Client {
     std::int32_t session_timeout_ms = 0;
   };
   std::map<std::string, Membership> groups;
+  std::set<std::string> transactional_ids;
   // Its last request of each API to each broker.
   struct Asked {
     Frame request;

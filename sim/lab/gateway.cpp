@@ -233,6 +233,7 @@ void Gateway::take_response(ConnectionId id, Line& line, const Frame& response) 
   line.asked.pop_front();
   line.answered_last = asked.entry;
   parts_.ledger.answered(*line.client, asked.entry, *response.body);
+  owners_.answered(*line.client, *asked.request.body, *response.body);
   protocol::Gathered gathered;
   protocol::gather_response(response, gathered);
   line.socket->send(std::move(gathered));

@@ -20,6 +20,7 @@
 #include "engine/live/log_lines.hpp"
 #include "engine/live/port.hpp"
 #include "sim/lab/ledger.hpp"
+#include "sim/lab/owners.hpp"
 
 namespace logarium::lab {
 
@@ -93,6 +94,7 @@ class Gateway final : public live::Connection::Owner {
   [[nodiscard]] NodeIndex broker_of(const Line& line) const;
 
   Parts parts_;
+  Owners owners_{parts_.run};
   std::vector<Door> doors_;
   std::size_t request_bytes_max_;
   std::map<ConnectionId, Line> lines_;

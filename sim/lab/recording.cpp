@@ -54,7 +54,13 @@ Result<> Recording::write_run_file(const Ending& ending) {
     for (const trace::Event& event : events.value()) recorder.add(event);
   }
   if (Result<> flushed = recorder.flush(); !flushed) return flushed;
-  return file.value().finish(run::run_info(run_, ending.outcome, ending.as_run));
+  trace::RunInfo info = run::run_info(run_, ending.outcome, ending.as_run);
+  for (const auto& [id, client] : ending.clients.all()) {
+    for (const auto& [group, membership] : client.groups) info.groups.push_back(group);
+    info.transactional_ids.insert(info.transactional_ids.end(), client.transactional_ids.begin(),
+                                  client.transactional_ids.end());
+  }
+  return file.value().finish(info);
 }
 
 }  // namespace logarium::lab

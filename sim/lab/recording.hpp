@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/lab/clients.hpp"
 #include "sim/run/input_recorder.hpp"
 #include "sim/run/outcome.hpp"
 #include "sim/run/run.hpp"
@@ -27,6 +28,7 @@ class Recording final : private world::Observer {
     run::Outcome outcome;
     std::string as_run;    // a scenario whose faults are the run's, one for one
     std::string to_sweep;  // GET /scenario
+    const Clients& clients;
   };
   // Error: the first file that could not be written. REQUIRES: called once.
   [[nodiscard]] Result<> finish(const Ending& ending);

@@ -102,6 +102,10 @@ Result<RunInfo> read_info(const Database& database) {
   info.fingerprint = std::move(texts["fingerprint"]);
   info.verdict = std::move(texts["verdict"]);
   info.outcome = std::move(texts["outcome"]);
+  for (const auto& [key, name] : texts) {
+    if (key.starts_with("group:")) info.groups.push_back(name);
+    if (key.starts_with("transactional_id:")) info.transactional_ids.push_back(name);
+  }
   Result<std::map<Uuid, std::string>> topics = read_topics(database);
   if (!topics) return topics.error();
   info.topics = std::move(topics).value();

@@ -120,17 +120,18 @@ Result<> RunFileWriter::finish(const RunInfo& info) {
   };
   Result<Statement> meta = state_->database.prepare("INSERT INTO meta VALUES (?1, ?2)");
   if (!meta) return failed(meta.error());
-  const std::pair<std::string_view, std::string> texts[] = {
-      {"scenario", info.scenario},
-      {"scenario_name", info.scenario_name},
-      {"seed", fmt::format("{}", info.seed)},
-      {"fingerprint", info.fingerprint},
-      {"verdict", info.verdict},
-      {"digest", fmt::format("{:016x}", info.digest)},
-      {"events", fmt::format("{}", info.events)},
-      {"outcome", info.outcome}};
+  std::map<std::string, std::string> texts = {{"scenario", info.scenario},
+                                              {"scenario_name", info.scenario_name},
+                                              {"seed", fmt::format("{}", info.seed)},
+                                              {"fingerprint", info.fingerprint},
+                                              {"verdict", info.verdict},
+                                              {"digest", fmt::format("{:016x}", info.digest)},
+                                              {"events", fmt::format("{}", info.events)},
+                                              {"outcome", info.outcome}};
+  for (const std::string& name : info.groups) texts["group:" + name] = name;
+  for (const std::string& name : info.transactional_ids) texts["transactional_id:" + name] = name;
   for (const auto& [key, value] : texts) {
-    meta.value().bind(1, key);
+    meta.value().bind(1, std::string_view(key));
     meta.value().bind(2, std::string_view(value));
     if (const Result<> written = meta.value().run(); !written) return failed(written.error());
   }

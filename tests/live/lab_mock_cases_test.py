@@ -314,6 +314,18 @@ def test_assignment_that_changes_while_offsets_are_fetched_uses_the_right_ones()
         billing.reads(2)
 
 
+def test_offset_that_is_not_stable_yet_is_asked_for_again():
+    with Lab('--topic', 'orders') as lab:
+        fill(lab, 3)
+        billing = Billing(lab)
+        billing.reads(0, 1, 2)
+        billing.commit(2)
+        unstable = lab.fault(error('OffsetFetch', 'UNSTABLE_OFFSET_COMMIT', count=2))
+        asked = [TopicPartition('orders', 0)]
+        same([one.offset for one in billing.client.committed(asked, PATIENCE_S)], [2])
+        lab.wait({'fault': unstable, 'fired': 2})
+
+
 def test_subscription_by_pattern_takes_each_new_topic():
     with Lab() as lab:
         billing = Billing(lab, '^news-.*', topic_metadata_refresh_interval_ms=100)

@@ -132,8 +132,11 @@ void RunIndex::State::read_story() {
   for (const trace::NodeInfo& node : info.nodes) labels.name_transactional_id(node.name);
   for (const std::string& id : story.transactional_ids) labels.name_transactional_id(id);
   for (const std::string& id : info.transactional_ids) labels.name_transactional_id(id);
-  // Clients of a running cluster are known as members of its groups.
-  if (!info.groups.empty()) labels.keep_names_of_clients();
+  // Real clients have names that no scenario tells.
+  const auto is_client = [](const trace::NodeInfo& node) { return node.kind == "client"; };
+  const bool real =
+      story.clients.empty() && std::count_if(info.nodes.begin(), info.nodes.end(), is_client) > 1;
+  if (real || !info.groups.empty()) labels.keep_names_of_clients();
   for (const trace::Event& event : summary->highlights) {
     for (const Note& note : event.notes) {
       const auto* joined = std::get_if<note::MemberJoined>(&note);
