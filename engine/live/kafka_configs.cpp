@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/base/printable.hpp"
 #include "engine/config/broker_config.hpp"
 
 namespace logarium::live {
@@ -85,7 +86,8 @@ void tell_unused_configs(std::string_view where, const Properties& given, Cluste
     const std::optional<ConfigUse> use = use_of(name);
     if (!use) {
       const std::string nearest = nearest_config(name).name;
-      unknown.push_back(name + (nearest.empty() ? "" : " (did you mean " + nearest + "?)"));
+      unknown.push_back(printable(name) +
+                        (nearest.empty() ? "" : " (did you mean " + nearest + "?)"));
     } else if (!has_effect(*use)) {
       unused[asks_for_nothing(name, value) ? ConfigUse::kNoEffect : *use].push_back(name);
     }

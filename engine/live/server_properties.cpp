@@ -12,6 +12,7 @@
 #include <set>
 #include <system_error>
 
+#include "engine/base/printable.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/live/environment.hpp"
 #include "engine/live/kafka_configs.hpp"
@@ -167,7 +168,7 @@ void Reader::wrong(std::string_view name, std::string_view what) {
     return;
   }
   const bool secret = is_secret(name) || is_secret(nearest_config(name).name);
-  const std::string_view value = secret ? std::string_view("[hidden]") : entry->value;
+  const std::string value = secret ? "[hidden]" : printable(entry->value);
   if (entry->line == kFromCommandLine) {
     mistakes_.emplace(kLast, fmt::format("--set {}={}: {}", name, value, what));
   } else if (entry->line == kFromEnvironment) {

@@ -73,7 +73,8 @@ ErrorCode judge(const Env& env, const Partition& partition, const Session& sessi
   if (door != ErrorCode::kNone) return door;
   if (reader.replica) {
     const auto replica = position_of(partition.leading().replicas(), *reader.replica);
-    if (!replica) return ErrorCode::kUnknownLeaderEpoch;  // the assignment is about to change
+    // The assignment is about to change; or a client pretends to be this broker.
+    if (!replica || *reader.replica == env.setup.self) return ErrorCode::kUnknownLeaderEpoch;
     if (stale(env, reader)) return ErrorCode::kNotLeaderOrFollower;
     finding.replica = *replica;
   }

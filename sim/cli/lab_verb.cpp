@@ -152,6 +152,8 @@ class LabSession {
     } else {
       std::fputs(run::to_text(outcome).c_str(), stderr);
     }
+    if (code_of_command != 0)
+      complain("lab: the command FAILED with exit code " + std::to_string(code_of_command));
     end(code_of_command == 0 ? exit_code_of(outcome) : static_cast<ExitCode>(code_of_command));
   }
 

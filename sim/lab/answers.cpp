@@ -70,6 +70,11 @@ Json brokers_json(const Lab& lab) {
   return list;
 }
 
+Offset stable_end_of(const run::Run& run, const checkers::PartitionState& partition) {
+  const checkers::TransactionLedger& transactions = run.suite().state().transactions();
+  return transactions.active() ? transactions.stable_end(partition) : partition.ghost_end;
+}
+
 Json partitions_json(const run::Run& run) {
   std::map<std::pair<std::string, std::int32_t>, Json> by_name;
   for (const auto& [ref, placed] : run.driver().watch().partitions()) {
@@ -87,6 +92,7 @@ Json partitions_json(const run::Run& run) {
         {"isr", ids_json(placed.isr)},
         {"log_start", partition->ghost_start.value()},
         {"high_watermark", partition->ghost_end.value()},
+        {"last_stable", stable_end_of(run, *partition).value()},
         {"log_end", leader == nullptr ? Json() : Json(leader->log_end.value())}};
   }
   Json list = Json::array();
@@ -104,7 +110,7 @@ Json offsets_json(const run::Run& run, const checkers::GroupState& group) {
     list.push_back({{"topic", *topic},
                     {"partition", one.ref.partition.value()},
                     {"committed", committed.value()},
-                    {"lag", std::max<std::int64_t>(partition->ghost_end - committed, 0)}});
+                    {"lag", run::lag_in(run.suite().state(), one)}});
   }
   return list;
 }
@@ -211,9 +217,15 @@ std::string state_json(const Lab& lab) {
 std::string records_json(const Lab& lab, const std::string& topic) {
   const Fates fates(lab.run(), lab.ledger(), {topic});
   std::map<std::pair<std::string_view, PartitionRef>, run::OffsetRanges> sent;
+  std::map<std::uint64_t, const char*> hidden;  // by identity: what their transactions are
   std::string out;
   fates.each_stored([&](const StoredRecord& stored) {
-    if (!stored.visible) return;
+    if (!stored.visible) {
+      const auto outcome = lab.run().suite().state().transactions().outcome_at(
+          stored.partition, stored.record.offset);
+      hidden[stored.identity] = outcome == note::TransactionOutcome::kUnknown ? "open" : "aborted";
+      return;
+    }
     const PartitionRef ref = stored.partition.ref;
     Json line = record_json(ref.partition, stored.record, fates.find(stored.identity));
     line["offset"] = stored.record.offset.value();
@@ -229,7 +241,10 @@ std::string records_json(const Lab& lab, const std::string& topic) {
     Fates::each_sent(attempt, [&](const protocol::RecordView& record, std::uint64_t identity) {
       const Fate* fate = fates.find(identity);
       if (fate->stored > 0 || fate->last != &attempt) return;
-      out += dumped(record_json(attempt.partition.partition, record, fate), -1);
+      Json line = record_json(attempt.partition.partition, record, fate);
+      if (const auto why = hidden.find(identity); why != hidden.end())
+        line["transaction"] = why->second;
+      out += dumped(line, -1);
     });
   }
   return out;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 #include <set>
 
 #include "engine/metadata/image.hpp"
@@ -196,7 +197,6 @@ class Exporter {
     client.config["enable.idempotence"] = config_value(idempotent ? "true" : "false");
     if (first.batch.is_transactional()) left_out_.push_back("the transactions of " + client.name);
     if (first.acks != 0) model_.expect.at_least["acked"] = 1;
-    if (first.acks != -1) model_.expect.verdict = "pass or explained loss";
   }
 
   // Topics that these clients were sent records of, and since when.
@@ -274,23 +274,27 @@ class Exporter {
   void leave_out_what_does_not_read() {
     for (bool again = true; again;) {
       const scenario::ReadResult read = scenario::read(scenario::write(model_), "");
-      again = std::any_of(read.problems.begin(), read.problems.end(), [this](const auto& problem) {
-        return leave_out(problem, "clients", model_.clients, &scenario::Client::name) ||
-               leave_out(problem, "faults", model_.faults, &Fault::label);
-      });
+      again = leave_out(read.problems, "clients[", model_.clients, &scenario::Client::name) ||
+              leave_out(read.problems, "faults[", model_.faults, &Fault::label);
     }
   }
 
   template <class T>
-  bool leave_out(const scenario::Problem& problem, std::string_view list, std::vector<T>& items,
-                 std::string T::*name) {
-    for (std::size_t i = 0; i < items.size(); ++i) {
-      if (!problem.path.starts_with(fmt::format("{}[{}]", list, i))) continue;
-      left_out_.push_back(fmt::format("{} ({})", items[i].*name, problem.message));
-      items.erase(items.begin() + static_cast<std::ptrdiff_t>(i));
-      return true;
+  bool leave_out(const std::vector<scenario::Problem>& problems, std::string_view list,
+                 std::vector<T>& items, std::string T::*name) {
+    std::map<std::size_t, std::string> wrong;
+    for (const scenario::Problem& problem : problems) {
+      if (!problem.path.starts_with(list)) continue;
+      std::size_t index = 0;
+      std::from_chars(&problem.path[list.size()], &problem.path.back(), index);
+      if (index < items.size()) wrong.try_emplace(index, problem.message);
     }
-    return false;
+    for (const auto& [index, why] : wrong)
+      left_out_.push_back(fmt::format("{} ({})", items[index].*name, why));
+    for (auto one = wrong.rbegin(); one != wrong.rend(); ++one) {
+      items.erase(items.begin() + static_cast<std::ptrdiff_t>(one->first));
+    }
+    return !wrong.empty();
   }
 
   const Lab& lab_;

@@ -15,8 +15,11 @@ constexpr std::size_t kNodeNameMax = 100;
 }  // namespace
 
 Client& Clients::get(const std::string& id) {
+  return named(clients_.size() < kClientsMax || clients_.contains(id) ? id : "others");
+}
+
+Client& Clients::named(const std::string& id) {
   if (const auto known = clients_.find(id); known != clients_.end()) return known->second;
-  if (clients_.size() >= kClientsMax && id != "others") return get("others");
   std::string name = id.empty() ? "anonymous" : printable(id.substr(0, kNodeNameMax));
   while (run_.world().find(name)) name += '\'';
   Client& client = clients_[id];
@@ -42,6 +45,7 @@ void Clients::hear(Client& client, NodeIndex broker, const Frame& request) {
   const auto key = static_cast<ApiKey>(body.api_key());
   if (key == ApiKey::kApiVersions) {
     const auto& hello = protocol::as<protocol::ApiVersionsRequest>(body);
+    client.greeted = true;
     if (hello.client_software_name.empty()) return;
     client.software = hello.client_software_name + ' ' + hello.client_software_version;
   } else if (key == ApiKey::kJoinGroup) {

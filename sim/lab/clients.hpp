@@ -19,6 +19,7 @@ struct Client {
   std::string id;
   NodeIndex node;
   std::string software;  // "librdkafka 2.0.2", where it told (KIP-511)
+  bool greeted = false;  // with ApiVersions
   std::int64_t connections = 0, requests = 0;
   // The groups that it joined or committed for.
   struct Membership {
@@ -46,6 +47,8 @@ class Clients {
 
   // A new one gets its node. The reference stays valid.
   Client& get(const std::string& id);
+  // The same beyond the limit, for an id that a fault names.
+  Client& named(const std::string& id);
   void hear(Client& client, NodeIndex broker, const Frame& request);
   [[nodiscard]] const std::map<std::string, Client>& all() const { return clients_; }
 

@@ -223,7 +223,7 @@ Control::Reply Control::post_wait(Ticket ticket, const std::string& body) {
   if (const auto* refusal = std::get_if<Refusal>(&read)) return refused(*refusal);
   WaitRequest& request = std::get<WaitRequest>(read);
   const Duration within{request.within};
-  const Waits::Id id = lab_.waits().add(std::move(request.until), request.after);
+  const Waits::Id id = lab_.waits().add(std::move(request));
   const auto is_met = [this, id] { return lab_.waits().is_met(id); };
   const auto tell = [=, this, since = lab_.run().world().now()] {
     const std::string waited = in_seconds(lab_.run().world().now() - since);
@@ -249,11 +249,16 @@ void Control::hold_for_rest(Ticket ticket, VerdictRequest request,
   const bool whole = request.heals && judging.labels.empty();
   const auto unrest = [this, whole] { return whole ? lab_.unrest() : std::string(); };
   // What waits for its answer now has it first; a client may go on sending for ever.
-  const auto is_ready = [this, unrest, whole, next = std::size_t{0},
-                         sent = lab_.ledger().attempts().size()]() mutable {
+  const auto is_ready = [this, unrest, whole, request, next = std::size_t{0},
+                         sent = lab_.ledger().attempts().size(),
+                         ends = std::optional<Lab::LogEnds>()]() mutable {
     const auto& attempts = lab_.ledger().attempts();
     while (next < sent && attempts[next].outcome != Attempt::Outcome::kOpen) ++next;
-    return !whole || (next == sent && unrest().empty());
+    if (!request.heals) return true;
+    if (whole && (next < sent || !unrest().empty())) return false;
+    // What acks=1 or acks=0 has brought may not be committed yet.
+    if (!ends) ends = lab_.log_ends(request.judging.topics);
+    return lab_.has_committed(*ends);
   };
   const auto judge = [this, unrest, request, take = std::move(take)] {
     const std::string why = unrest();

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 #include <unordered_map>
 
 #include "engine/base/hash.hpp"
@@ -21,8 +22,8 @@ std::uint64_t hash_of_part(const std::optional<ByteView>& part) {
   return part ? hash_bytes(*part) : 0;
 }
 
-// Calls `take` with each record and its identity. Offsets, and times that a leader stamped, have no
-// part in that.
+// Calls `take` with each record and its identity, with and without its timestamp. Offsets, and
+// times that a leader stamped, have no part in that.
 template <class Take>
 void each_record(protocol::Batch batch, const std::string& topic, PartitionIndex partition,
                  Take&& take) {
@@ -31,12 +32,12 @@ void each_record(protocol::Batch batch, const std::string& topic, PartitionIndex
   const std::uint64_t place = fold(hash_text(topic), static_cast<std::uint64_t>(partition.value()));
   protocol::RecordReader reader(batch);
   for (RecordView record; reader.next(record);) {
-    std::uint64_t identity = fold(place, static_cast<std::uint64_t>(record.timestamp));
-    identity = fold(fold(identity, hash_of_part(record.key)), hash_of_part(record.value));
+    std::uint64_t identity =
+        fold(fold(place, hash_of_part(record.key)), hash_of_part(record.value));
     for (const protocol::HeaderView& header : record.headers) {
       identity = fold(fold(identity, hash_text(header.key)), hash_of_part(header.value));
     }
-    take(record, identity);
+    take(record, fold(identity, static_cast<std::uint64_t>(record.timestamp)), identity);
   }
 }
 
@@ -100,6 +101,11 @@ void count_outcome(const Attempt& attempt, Fate& fate) {
   }
 }
 
+auto sequence_of(const Attempt& attempt) {
+  const protocol::Batch& batch = attempt.batch;
+  return std::tuple(batch.producer_id, batch.producer_epoch, batch.base_sequence);
+}
+
 // Of the sendings of one identity, in their order. A record's outcome is that of its last attempt.
 Fate fate_of(std::span<const Sending> sendings, const Ledger& ledger) {
   Fate fate{.identity = sendings.front().identity};
@@ -109,16 +115,30 @@ Fate fate_of(std::span<const Sending> sendings, const Ledger& ledger) {
     return fate;
   }
   // The last attempts of each client's records, by when they may be repeated.
-  std::multimap<std::pair<NodeIndex, Instant>, const Attempt*> records;
+  using Records = std::multimap<std::pair<NodeIndex, Instant>, const Attempt*>;
+  Records records;
+  std::multimap<decltype(sequence_of(*fate.last)), Records::iterator> sequenced;
+  const auto forget = [&](Records::iterator record) {
+    const auto [first, last] = sequenced.equal_range(sequence_of(*record->second));
+    const auto same =
+        std::find_if(first, last, [&](const auto& one) { return one.second == record; });
+    if (same != last) sequenced.erase(same);
+    records.erase(record);
+  };
   for (const Sending& sending : sendings) {
     const Attempt& attempt = ledger.attempts()[sending.attempt];
     const NodeIndex client = attempt.client->node;
+    const auto twin = sequenced.lower_bound(sequence_of(attempt));
     const auto earlier = records.lower_bound({client, Instant{0}});
-    if (earlier != records.end() && earlier->first <= std::pair(client, attempt.sent) &&
-        earlier->second != &attempt) {
-      records.erase(earlier);
+    if (twin != sequenced.end() && twin->first == sequence_of(attempt)) {
+      if (twin->second->second != &attempt) forget(twin->second);
+    } else if (earlier != records.end() && earlier->first <= std::pair(client, attempt.sent) &&
+               earlier->second != &attempt) {
+      forget(earlier);
     }
-    records.emplace(std::pair(client, ledger.repeatable_from(attempt)), &attempt);
+    const auto record =
+        records.emplace(std::pair(client, ledger.repeatable_from(attempt)), &attempt);
+    if (attempt.batch.has_producer_id()) sequenced.emplace(sequence_of(attempt), record);
   }
   for (const auto& [from, attempt] : records) count_outcome(*attempt, fate);
   return fate;
@@ -152,7 +172,10 @@ Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string>
 
 void Fates::each_sent(const Attempt& attempt,
                       const std::function<void(const RecordView&, std::uint64_t)>& take) {
-  each_record(attempt.batch, *attempt.topic, attempt.partition.partition, take);
+  each_record(attempt.batch, *attempt.topic, attempt.partition.partition,
+              [&](const RecordView& record, std::uint64_t stamped, std::uint64_t plain) {
+                take(record, attempt.restamped ? plain : stamped);
+              });
 }
 
 void Fates::gather_sent() {
@@ -208,8 +231,8 @@ void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) co
           !batch->is_transactional() || state.transactions().outcome_at(*partition, entry.base) ==
                                             note::TransactionOutcome::kCommitted;
       each_record(*std::move(batch), *topic, ref.partition,
-                  [&](const RecordView& record, std::uint64_t identity) {
-                    take({*topic, *partition, record, identity, visible});
+                  [&](const RecordView& record, std::uint64_t stamped, std::uint64_t plain) {
+                    take({*topic, *partition, record, find(stamped) ? stamped : plain, visible});
                   });
     }
   }
@@ -230,7 +253,7 @@ Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
     const Fate* repeated = fate != nullptr && is_doubled(*fate) ? fate : nullptr;
     const std::optional<ByteView> part =
         unique ? unique_part(stored.record, *unique) : std::nullopt;
-    if (unique && !part) ++out.without;
+    if (unique) ++(part ? out.compared : out.without);
     if (!part && repeated == nullptr) return;
     const std::uint64_t kind =
         part ? fold(hash_text(stored.topic), hash_bytes(*part)) : stored.identity;

@@ -2,9 +2,10 @@
 // Fates: what became of each record that real clients wrote: the attempts of the ledger beside the
 // committed logs.
 //
-// A record is known by its partition, timestamp, key, value and headers. The same record in a later
-// request is a repetition when the earlier one had ended without an acknowledgement, or its
-// connection had; otherwise it is a second record that looks alike. What the log holds beyond the
+// A record is known by its partition, key, value, headers and, unless its client may stamp each
+// attempt anew, its timestamp. The same record in a later request is a repetition when it has the
+// same sequence, or the client may have missed the acknowledgement of the earlier one; otherwise it
+// is a second record that looks alike. What the log holds beyond the
 // records that were sent is a duplicate. Records of aborted and open transactions count as not
 // stored. Making it costs O(n log n) for n records.
 
@@ -70,8 +71,8 @@ class Fates {
 
   struct Duplicates {
     std::int64_t records = 0;
-    std::vector<std::string> examples;  // the first few, in sentences
-    std::int64_t without = 0;           // records that lack what is to be unique
+    std::vector<std::string> examples;       // the first few, in sentences
+    std::int64_t compared = 0, without = 0;  // records that have, and lack, what is to be unique
   };
   // Of repetitions; with `unique` also of whatever an application has sent twice.
   [[nodiscard]] Duplicates duplicates(const std::optional<Unique>& unique) const;

@@ -95,7 +95,7 @@ std::vector<std::string> FaultBook::add(const std::vector<Fault>& faults) {
         const std::string id = one_client_of(target);
         const auto own = run_.world().find(id);
         if (!id.empty() && !(own && run_.driver().roster().client_of.contains(*own)))
-          clients_.get(id);
+          clients_.named(id);
       }
     }
   }

@@ -119,7 +119,7 @@ bool Gateway::inject() {
     }
     // A socket that is closed with unread bytes resets its connection.
     if (one.reset) parts_.ledger.unanswered(line.answered_last);
-    close(one.line);
+    close(one.line, !one.reset && line.asked.empty());
   }
   return !all.empty();
 }
@@ -160,7 +160,7 @@ void Gateway::relay(const Line& line, Action action) {
 }
 
 // A line that has ended before it was connected stays until what it brought has been sent.
-void Gateway::close(ConnectionId id) {
+void Gateway::close(ConnectionId id, bool orderly) {
   Line& line = lines_.at(id);
   if (line.socket != nullptr) {
     line.socket->abandon();
@@ -171,7 +171,7 @@ void Gateway::close(ConnectionId id) {
     for (const Asked& asked : std::exchange(line.asked, {})) parts_.ledger.unanswered(asked.entry);
     if (line.client != nullptr) {
       --line.client->connections;
-      parts_.ledger.close_line(line.entered);
+      parts_.ledger.close_line(line.entered, orderly);
     }
   }
   const auto expects_nothing = [](const Frame& one) { return !world::has_response(*one.body); };

@@ -89,7 +89,7 @@ class Gateway final : public live::Connection::Owner {
   void dial(ConnectionId id, Line& line);
   void relay(const Line& line, Action action);
   void take_response(ConnectionId id, Line& line, const Frame& response);
-  void close(ConnectionId id);
+  void close(ConnectionId id, bool orderly = false);
   void close_idle();
   [[nodiscard]] NodeIndex broker_of(const Line& line) const;
 

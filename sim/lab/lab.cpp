@@ -214,4 +214,25 @@ std::string Lab::unrest() const {
   return {};
 }
 
+Lab::LogEnds Lab::log_ends(const std::vector<std::string>& topics) const {
+  LogEnds ends;
+  for (const checkers::PartitionState& partition : run_.suite().state().partitions()) {
+    const std::string* topic = run_.driver().watch().name_of(partition.ref.topic);
+    const checkers::ReplicaState* leader =
+        partition.leader ? partition.replica(*partition.leader) : nullptr;
+    if (topic == nullptr || leader == nullptr || partition.ref == kMetadataPartition) continue;
+    if (fits_any(topics, *topic)) ends[partition.ref] = {partition.leader_epoch, leader->log_end};
+  }
+  return ends;
+}
+
+bool Lab::has_committed(const LogEnds& ends) const {
+  return std::all_of(ends.begin(), ends.end(), [this](const auto& one) {
+    const checkers::PartitionState* partition = run_.suite().state().find(one.first);
+    const auto [epoch, end] = one.second;
+    return partition == nullptr || partition->deleted || partition->leader_epoch != epoch ||
+           partition->ghost_end >= end;
+  });
+}
+
 }  // namespace logarium::lab

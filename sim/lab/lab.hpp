@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -58,6 +59,12 @@ class Lab final : private world::Observer {
   void heal(const std::vector<std::string>& labels);
   // What keeps a healed cluster from being whole; empty: nothing.
   [[nodiscard]] std::string unrest() const;
+
+  // Of the leaders of these topics' partitions; without names of all.
+  using LogEnds = std::map<PartitionRef, std::pair<LeaderEpoch, Offset>>;
+  [[nodiscard]] LogEnds log_ends(const std::vector<std::string>& topics) const;
+  // Whether all up to there is committed, or another leader has taken over.
+  [[nodiscard]] bool has_committed(const LogEnds& ends) const;
 
   [[nodiscard]] const run::Run& run() const { return run_; }
   [[nodiscard]] const Clients& clients() const { return clients_; }

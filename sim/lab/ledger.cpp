@@ -14,11 +14,13 @@ using protocol::ErrorCode;
 
 // What a batch costs beside its bytes: here, in three logs and in the checkers.
 constexpr std::int64_t kBatchOverheadBytes = 1500;
+// No client's timeout is shorter.
+constexpr Duration kPromptAnswer = milliseconds(50);
 
 }  // namespace
 
 Ledger::Line Ledger::open_line() {
-  closed_.push_back(kNever);
+  closed_.emplace_back();
   return closed_.size() - 1;
 }
 
@@ -46,6 +48,7 @@ Ledger::Entry Ledger::requested(Line line, const Client& client, const Message& 
       attempt.outcome = produce.acks == 0 ? Attempt::Outcome::kUnanswered : Attempt::Outcome::kOpen;
       attempt.sent = run_.world().now();
       attempt.line = line;
+      attempt.restamped = client.greeted && client.software.empty();
       totals_.open += produce.acks == 0 ? 0 : 1;
       totals_.bytes += static_cast<std::int64_t>(attempt.batch.size_bytes()) + kBatchOverheadBytes;
       ++entry.count;
@@ -145,7 +148,11 @@ run::Availability::Write Ledger::write_of(const Attempt& attempt) const {
 Instant Ledger::repeatable_from(const Attempt& attempt) const {
   const bool content = attempt.outcome == Attempt::Outcome::kAcked ||
                        attempt.outcome == Attempt::Outcome::kUnanswered;
-  return content ? closed_[attempt.line] : attempt.ended;
+  if (!content) return attempt.ended;
+  // A client that gives up waiting may close while the answer is on its way.
+  const bool late = attempt.acks != 0 && attempt.ended - attempt.sent > kPromptAnswer;
+  const Closed& closed = closed_[attempt.line];
+  return closed.orderly && !late ? kNever : closed.at;
 }
 
 void Ledger::deliver(const Client& client, const protocol::FetchResponse& response) {

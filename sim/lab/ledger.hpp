@@ -38,6 +38,8 @@ struct Attempt {
   protocol::Batch batch;
   std::int16_t acks = 0, error = 0;
   Outcome outcome = Outcome::kOpen;
+  // Its client has not named its software; kafkajs is such a one, and stamps each attempt anew.
+  bool restamped = false;
   Offset base{-1};  // where it was acknowledged
   Instant sent;
   Instant ended = kNever;  // when the client had its answer, or lost the connection
@@ -67,7 +69,8 @@ class Ledger {
   void answered(const Client& client, Entry entry, const Message& response);
   // The client did not get the answer, or did not read it.
   void unanswered(Entry entry);
-  void close_line(Line line) { closed_[line] = run_.world().now(); }
+  // `orderly`: the client has closed it, and had read all.
+  void close_line(Line line, bool orderly) { closed_[line] = {run_.world().now(), orderly}; }
   // Of a server. REQUIRES: the run's checkers have seen the event.
   void on_note(const Note& note);
 
@@ -104,7 +107,11 @@ class Ledger {
   std::int64_t bytes_max_;
   std::deque<Attempt> attempts_;
   std::set<std::string> topics_;
-  std::vector<Instant> closed_;  // by line
+  struct Closed {
+    Instant at = kNever;
+    bool orderly = false;
+  };
+  std::vector<Closed> closed_;  // by line
   // As leaders wrote them; retention and compaction take nothing away here.
   std::map<std::tuple<PartitionRef, Offset, LeaderEpoch>, protocol::Batch> written_;
   Reads reads_;

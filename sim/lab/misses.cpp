@@ -212,7 +212,9 @@ std::string missing_topic(const run::Run& run, const std::string& topic) {
   const scenario::Watch& watch = run.driver().watch();
   if (watch.find(topic, 0) != nullptr) return {};
   std::vector<std::string> known;
-  for (const auto& [id, name] : watch.names()) known.push_back(name);
+  for (const auto& [id, name] : watch.names()) {
+    if (watch.find(name, 0) != nullptr) known.push_back(name);
+  }
   return there_is_no("topic", topic, known);
 }
 

@@ -115,6 +115,29 @@ std::optional<Refusal> check_posted(const std::vector<scenario::Fault>& faults,
   return refusal_of(findings);
 }
 
+struct Lag {
+  std::int64_t most = 0;
+  void fields(scenario::Visitor& v) {
+    v.integer({"lag", "At most so many records."}, most, {scenario::Unit::kCount, 0, 1LL << 60});
+  }
+};
+
+// No trigger has "lag", so it is taken out of the conditions before they are read.
+std::map<std::size_t, std::int64_t> take_lags(Value& conditions, Findings& findings) {
+  std::map<std::size_t, std::int64_t> out;
+  for (std::size_t i = 0; i < conditions.items.size(); ++i) {
+    Value& condition = conditions.items[i];
+    if (!member_of(condition, "lag") || !member_of(condition, "group")) continue;
+    Value alone = condition;
+    std::erase_if(alone.members, [](const auto& member) { return member.key != "lag"; });
+    std::erase_if(condition.members, [](const auto& member) { return member.key == "lag"; });
+    Lag lag;
+    scenario::Reader(findings).read(alone, scenario::bound(lag), fmt::format("until[{}]", i));
+    out[i] = lag.most;
+  }
+  return out;
+}
+
 struct Quiesce {
   std::int64_t within = VerdictRequest{}.within.ns;
   void fields(scenario::Visitor& v) { v.integer({"within", "The deadline."}, within, kHeldTime); }
@@ -219,9 +242,12 @@ Read<WaitRequest> read_wait(std::string_view body, const scenario::Model& model)
   Read<Value> parsed = parse_body(body);
   if (auto* refusal = std::get_if<Refusal>(&parsed)) return std::move(*refusal);
   auto& value = std::get<Value>(parsed);
-  if (Value* until = member_of(value, "until")) make_list(*until);
   WaitRequest out;
   Findings findings("");
+  if (Value* until = member_of(value, "until")) {
+    make_list(*until);
+    out.lags = take_lags(*until, findings);
+  }
   scenario::Reader(findings).read(value, scenario::bound(out), "");
   if (auto refusal = refusal_of(findings)) return *std::move(refusal);
   if (out.until.empty() || out.until.size() > kConditionsMax) {

@@ -1,6 +1,7 @@
 #pragma once
 // Requests: the bodies of the control port, read as strictly as a scenario file and in its words.
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,6 +34,7 @@ struct FaultsRequest {
 
 struct WaitRequest {
   std::vector<scenario::When> until;
+  std::map<std::size_t, std::int64_t> lags;  // of some conditions on groups: at most so much
   std::string after;
   std::int64_t within = seconds(30).ns;
   void fields(scenario::Visitor& v);

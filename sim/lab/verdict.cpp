@@ -6,10 +6,13 @@
 #include <utility>
 
 #include "engine/base/printable.hpp"
+#include "engine/config/definition.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/checkers/catalogue.hpp"
+#include "sim/lab/standing.hpp"
 #include "sim/run/judge.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/topic_count.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -31,6 +34,11 @@ class Amender {
     add_duplicates(fates);
     add_skipped();
     add_faults();
+    add_lag();
+    add_unknown_names();
+    const std::vector<std::string> undone =
+        left_undone(run_, lab_.clients(), fates, judging_.topics);
+    outcome_.remarks.insert(outcome_.remarks.begin(), undone.begin(), undone.end());
     if (lab_.ledger().totals().full) {
       outcome_.reasons.emplace_back(
           "the lab is full: it keeps every record, and has refused more with POLICY_VIOLATION; "
@@ -78,7 +86,6 @@ class Amender {
           {{attempt.partition, attempt.base + (attempt.batch.record_count - 1)}, &attempt});
     }
     for (const checkers::ExplainedLoss& loss : outcome_.explained) {
-      if (loss.partition == kMetadataPartition) continue;
       run::OffsetRanges gone;
       const auto end = acked.lower_bound({loss.partition, loss.next});
       for (auto at = acked.lower_bound({loss.partition, loss.base}); at != end; ++at) {
@@ -88,7 +95,9 @@ class Amender {
       std::int64_t others = loss.next - loss.base;
       for (const auto& [from, next] : gone.ranges()) others -= next - from;
       outcome_.counts["lost"] -= others;
-      outcome_.counts["lost in " + outcome_.topic_names[loss.partition.topic]] -= others;
+      const auto of_topic =
+          outcome_.counts.find("lost in " + outcome_.topic_names[loss.partition.topic]);
+      if (of_topic != outcome_.counts.end()) of_topic->second -= others;
     }
   }
 
@@ -129,8 +138,9 @@ class Amender {
     outcome_.counts["duplicates"] += found.records;
     for (const std::string& example : found.examples) outcome_.remarks.push_back(example);
     if (found.without == 0) return;
-    outcome_.remarks.push_back(
-        fmt::format("{} records lack what is to be unique, and were not compared", found.without));
+    (found.compared == 0 ? outcome_.reasons : outcome_.remarks)
+        .push_back(fmt::format("{} records lack what is to be unique, and were not compared",
+                               found.without));
   }
 
   void add_skipped() {
@@ -153,6 +163,40 @@ class Amender {
             printable(name), skipped.records, topic, partition.ref.partition.value(),
             skipped.first->value()));
       }
+    }
+  }
+
+  void add_lag() {
+    if (judging_.topics.empty()) return;
+    std::int64_t& lag = outcome_.counts["lag"] = 0;
+    for (const checkers::GroupState& group : run_.suite().state().groups().all()) {
+      lag += lag_of(run_, group.name, judging_.topics).value_or(0);
+    }
+  }
+
+  // A name that fits nothing would let everything pass.
+  void add_unknown_names() {
+    std::vector<std::string> topics, wanted = judging_.topics;
+    for (const auto& [id, name] : outcome_.topic_names) topics.push_back(name);
+    const scenario::Expect& expect = judging_.expect ? *judging_.expect : run_.plan().model.expect;
+    for (const auto& [name, most] : expect.at_most) {
+      if (const auto of_topic = scenario::topic_count(name)) wanted.emplace_back(of_topic->topic);
+    }
+    add_unfitting("topic", wanted, topics);
+    add_unfitting("fault", judging_.labels, lab_.faults().ids());
+  }
+
+  void add_unfitting(std::string_view kind, const std::vector<std::string>& patterns,
+                     const std::vector<std::string>& names) {
+    for (const std::string& pattern : patterns) {
+      const auto fits = [&pattern](const auto& name) {
+        return scenario::fits_pattern(pattern, name);
+      };
+      if (std::any_of(names.begin(), names.end(), fits)) continue;
+      const std::string near = nearest_name(pattern, names);
+      outcome_.reasons.push_back(
+          printable(fmt::format("there has been no {} \"{}\"{}", kind, pattern,
+                                near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near))));
     }
   }
 
@@ -199,7 +243,17 @@ std::vector<std::string> leave_out_unknowable(scenario::Expect& expect) {
 
 run::OffsetRanges sent_to_group(const Lab& lab, const std::string& group, PartitionRef partition) {
   run::OffsetRanges sent;
-  for (const NodeIndex member : lab.run().driver().roster().foreign_members.at(group)) {
+  std::vector<NodeIndex> readers = lab.run().driver().roster().foreign_members.at(group);
+  // Who commits for a group that nobody joins need not be who reads.
+  bool joined = false;
+  std::vector<NodeIndex> alone;
+  for (const auto& [id, client] : lab.clients().all()) {
+    const auto own = client.groups.find(group);
+    joined = joined || (own != client.groups.end() && own->second.joined);
+    if (client.groups.empty()) alone.push_back(client.node);
+  }
+  if (!joined) readers.insert(readers.end(), alone.begin(), alone.end());
+  for (const NodeIndex member : readers) {
     const auto read = lab.ledger().reads().find({member, partition});
     if (read != lab.ledger().reads().end()) sent.add(read->second.offsets);
   }
@@ -218,9 +272,12 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
       copy.foreign_write_ended(lab.ledger().write_of(attempt));
     }
   }
+  const std::string as_it_stands = unrest.empty() && !copy.over() ? lab.unrest() : "";
   copy.conclude(std::move(unrest));
   run::Outcome outcome = run::judge(copy, [&](run::Outcome& so_far) {
     Amender(lab, judging, so_far).amend();
+    if (!as_it_stands.empty())
+      so_far.remarks.push_back("the cluster is not whole: " + as_it_stands);
     for (const std::string& name : left_out) {
       so_far.remarks.push_back(
           fmt::format("\"{}\" is known of simulated clients only, and is not judged", name));

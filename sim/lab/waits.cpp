@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/lab/misses.hpp"
+#include "sim/lab/standing.hpp"
 #include "sim/run/note_word.hpp"
 
 namespace logarium::lab {
@@ -40,17 +41,19 @@ void Waits::on_event(const world::EventView& event) {
   fired_.clear();
 }
 
-Waits::Id Waits::add(std::vector<scenario::When> conditions, std::string after) {
+Waits::Id Waits::add(WaitRequest request) {
   const Id id = next_++;
   Wait& wait = waits_[id];
-  wait.after = std::move(after);
-  for (scenario::When& when : conditions) wait.conditions.push_back({std::move(when), next_++});
+  wait.after = std::move(request.after);
+  for (scenario::When& when : request.until)
+    wait.conditions.push_back({std::move(when), next_++, {}});
+  for (const auto& [number, lag] : request.lags) wait.conditions[number].lag = lag;
   if (wait.after.empty()) arm(wait, std::nullopt);
   return id;
 }
 
 void Waits::arm(const Wait& wait, std::optional<std::uint64_t> since) {
-  for (const auto& [when, key] : wait.conditions) {
+  for (const auto& [when, key, lag] : wait.conditions) {
     if (when.what == scenario::when_fault()) continue;
     std::uint64_t seen = 0;
     auto at = since ? history_.lower_bound({.what = when.what}) : history_.end();
@@ -65,6 +68,10 @@ void Waits::arm(const Wait& wait, std::optional<std::uint64_t> since) {
 
 bool Waits::is_met(const Condition& condition) const {
   const scenario::When& when = condition.when;
+  if (condition.lag) {
+    const std::optional<std::int64_t> lag = lag_of(run_, when.of);
+    if (!lag || *lag > *condition.lag) return false;
+  }
   if (when.what != scenario::when_fault()) return !unmet_.contains(condition.key);
   return faults_.fired(when.of) >= static_cast<std::uint64_t>(when.fired.value());
 }
@@ -92,8 +99,12 @@ std::string Waits::instead(const Condition& condition) const {
   if (when.what == scenario::when_group()) {
     const note::GroupStateChanged* group = watch.group(group_ref(when.of));
     if (group == nullptr) return missing_group(run_, when.of);
-    return fmt::format("it is {} with {} members in generation {}", state_word(*group),
-                       group->members, group->generation.value());
+    const std::optional<std::int64_t> lag = lag_of(run_, when.of);
+    return fmt::format("it is {} with {} members in generation {}{}", state_word(*group),
+                       group->members, group->generation.value(),
+                       !condition.lag ? ""
+                       : lag          ? fmt::format(", and its lag is {}", *lag)
+                                      : ", and has had no partition");
   }
   if (when.what != scenario::when_isr() && when.what != scenario::when_high_watermark()) {
     return fmt::format("seen {} times", triggers_.seen(condition.key).value_or(0));

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/lab/fault_book.hpp"
+#include "sim/lab/requests.hpp"
 #include "sim/scenario/triggers.hpp"
 
 namespace logarium::lab {
@@ -22,8 +23,8 @@ class Waits {
   // REQUIRES: the run's driver has seen the event.
   void on_event(const world::EventView& event);
 
-  // `after`: the id of a fault, or empty. REQUIRES: the conditions were checked.
-  [[nodiscard]] Id add(std::vector<scenario::When> conditions, std::string after);
+  // REQUIRES: the request was checked.
+  [[nodiscard]] Id add(WaitRequest request);
   [[nodiscard]] bool is_met(Id id);
   // Each condition that is not met, with what is true instead.
   [[nodiscard]] std::string unmet_text(Id id) const;
@@ -33,6 +34,7 @@ class Waits {
   struct Condition {
     scenario::When when;
     scenario::Triggers::Key key = 0;
+    std::optional<std::int64_t> lag;
   };
   struct Wait {
     std::vector<Condition> conditions;

@@ -80,10 +80,11 @@ constexpr std::array<CountWords, 52> kCountWords = {{
 }};
 
 // What only a lab's report tells by itself, or in other words: it counts duplicates in the log.
-constexpr std::array<CountWords, 4> kLabWords = {{
+constexpr std::array<CountWords, 5> kLabWords = {{
     {"unknown", "with an unknown outcome", "with an unknown outcome"},
     {"duplicates", "duplicate in the log", "duplicates in the log"},
     {"skipped", "record skipped by a group", "records skipped by groups"},
+    {"lag", "record of lag", "records of lag"},
     {"coordinator changes", "change of a group's coordinator", "changes of groups' coordinators"},
 }};
 

@@ -134,6 +134,14 @@ std::int64_t skipped_by_groups(const Run& run) {
   return found;
 }
 
+std::int64_t lag_of_groups(const checkers::ClusterState& state) {
+  std::int64_t lag = 0;
+  for (const checkers::GroupState& group : state.groups().all()) {
+    for (const checkers::GroupPartition& one : group.partitions) lag += lag_in(state, one);
+  }
+  return lag;
+}
+
 // Of the partitions that keep groups.
 std::int64_t coordinator_changes(const checkers::ClusterState& state) {
   std::set<PartitionRef> counted;
@@ -396,6 +404,7 @@ std::map<std::string, std::int64_t> counts_of(const Run& run, const SendFates& f
       {"never processed", never_processed_by_groups(run)},
       {"unknown", unknown_sends(run)},
       {"skipped", skipped_by_groups(run)},
+      {"lag", lag_of_groups(run.suite().state())},
       {"coordinator changes", coordinator_changes(run.suite().state())},
       {"elections", number(seen.elections)},
       {"unclean elections", number(seen.unclean_elections)},

@@ -6,6 +6,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
 #include "engine/protocol/framing.hpp"
+#include "engine/protocol/messages/api_versions.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/trace/run_file.hpp"
 
@@ -29,6 +30,18 @@ void list_files(const world::FileSystem& files, const std::string& directory,
     file.size = content.size();
     file.hash = hash_bytes(content.read(0, content.size()).view());
   }
+}
+
+// Of an ApiVersions that is newer than we know only the header counts.
+void put_request(const Frame& frame, std::vector<std::byte>& bytes) {
+  constexpr std::size_t kVersionAt = kLengthBytes + 2;
+  Frame known = frame;
+  if (protocol::is<protocol::ApiVersionsRequest>(*frame.body)) {
+    known.api_version = std::min(frame.api_version, protocol::ApiVersionsRequest::kVersions.max);
+  }
+  protocol::encode_request(known, bytes);
+  bytes.at(kVersionAt) = static_cast<std::byte>(frame.api_version >> 8);
+  bytes.at(kVersionAt + 1) = static_cast<std::byte>(frame.api_version & 0xff);
 }
 
 class MemorySource final : public runtime::LogSource {
@@ -163,7 +176,7 @@ void InputRecorder::record(Log& log, const world::EventView& event) {
     std::vector<std::byte> bytes;
     const Frame& frame = received->frame;
     if (frame.body->direction() == Message::Direction::kRequest) {
-      protocol::encode_request(frame, bytes);
+      put_request(frame, bytes);
     } else {
       protocol::encode_response(frame, bytes);
     }

@@ -53,4 +53,14 @@ Skipped skipped_by(const checkers::ClusterState& state, const checkers::GroupPar
   return out;
 }
 
+std::int64_t lag_in(const checkers::ClusterState& state,
+                    const checkers::GroupPartition& committed) {
+  const checkers::PartitionState* partition = state.find(committed.ref);
+  if (partition == nullptr || partition->deleted) return 0;
+  Offset from = partition->ghost_start;
+  if (committed.last_written) from = std::max(from, committed.last_written->offset);
+  if (state.transactions().active()) from = state.transactions().next_visible(*partition, from);
+  return std::max<std::int64_t>(partition->ghost_end - from, 0);
+}
+
 }  // namespace logarium::run

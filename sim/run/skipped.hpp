@@ -1,6 +1,6 @@
 #pragma once
 // Skipped records: those that a consumer group has committed past although none of its members got
-// them.
+// them; and those that it has not committed yet.
 
 #include <cstdint>
 #include <map>
@@ -33,5 +33,10 @@ struct Skipped {
 [[nodiscard]] Skipped skipped_by(const checkers::ClusterState& state,
                                  const checkers::GroupPartition& committed, const OffsetRanges& got,
                                  std::optional<Offset> first_commit = {});
+
+// Records beyond what the group has committed, or all where it has committed nothing. Markers and
+// aborted records count only between others.
+[[nodiscard]] std::int64_t lag_in(const checkers::ClusterState& state,
+                                  const checkers::GroupPartition& committed);
 
 }  // namespace logarium::run

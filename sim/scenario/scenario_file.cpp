@@ -180,6 +180,7 @@ const std::vector<std::string>& count_names() {
                                     "longest end-to-end latency",
                                     "unknown",
                                     "skipped",
+                                    "lag",
                                     "coordinator changes"};
     for (std::size_t i = 0; i < world::kFaultKinds; ++i) {
       out.emplace_back(world::fault_name(static_cast<world::FaultKind>(i)));
