@@ -7,6 +7,7 @@
 
 #include "engine/base/hash.hpp"
 #include "engine/live/buffers.hpp"
+#include "engine/live/node_meters.hpp"
 #include "engine/live/system.hpp"
 #include "engine/raft/quorum.hpp"
 #include "engine/server/lifecycle.hpp"
@@ -161,7 +162,10 @@ Result<> Cluster::make_host(Member& member, const std::map<NodeId, Endpoint>& vo
   setup->empty_image = empty;
   NodeOptions options;
   options.name = fmt::format("node-{}", plan.id.value());
-  options.node = std::make_unique<server::ServerNode>();
+  auto node = std::make_unique<server::ServerNode>();
+  if (plan_.metered) member.meters = std::make_unique<NodeMeters>(*node);
+  options.meters = member.meters.get();
+  options.node = std::move(node);
   options.request_bytes_max = static_cast<std::size_t>(plan.config.broker.socket_request_max_bytes);
   if (const std::int64_t idle_ms = plan.config.broker.connections_max_idle_ms; idle_ms >= 0) {
     options.idle_max = std::chrono::milliseconds(idle_ms);
@@ -201,6 +205,15 @@ void Cluster::start() {
       member.host->serve(*member.listeners[i], static_cast<std::uint16_t>(i));
     }
   }
+}
+
+std::vector<Cluster::Metered> Cluster::metered_nodes() const {
+  std::vector<Metered> nodes;
+  for (const Member& member : members_) {
+    if (!member.meters || !member.host || member.host->ended()) continue;
+    nodes.push_back({member.plan.id, &server_of(*member.host), member.meters.get()});
+  }
+  return nodes;
 }
 
 // Two clusters that should be one: each node says so once per stranger, and what to do.

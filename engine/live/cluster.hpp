@@ -66,6 +66,14 @@ class Cluster final : public NodeWatcher {
   [[nodiscard]] const std::string& cluster_id() const { return cluster_id_; }
   [[nodiscard]] bool stopping() const { return stopping_; }
 
+  struct Metered {
+    NodeId id;
+    const server::ServerNode* node = nullptr;
+    const NodeMeters* meters = nullptr;
+  };
+  // The nodes that run; none unless the plan is `metered`. Valid until the next step of any.
+  [[nodiscard]] std::vector<Metered> metered_nodes() const;
+
  private:
   struct Member {
     NodePlan plan;
@@ -73,6 +81,7 @@ class Cluster final : public NodeWatcher {
     std::vector<std::unique_ptr<Listener>> listeners;
     std::vector<server::Listener> advertised;  // as `listeners`
     std::unique_ptr<Recording> recording;      // null: it is not recorded
+    std::unique_ptr<NodeMeters> meters;        // null: no metrics are served
     std::unique_ptr<NodeHost> host;
     bool admits_clients = false;  // its brokers' listeners are served
     bool asked_to_stop = false;

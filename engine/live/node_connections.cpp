@@ -7,6 +7,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/live/node_host.hpp"
+#include "engine/live/node_meters.hpp"
 
 namespace logarium::live {
 namespace {
@@ -82,6 +83,7 @@ void NodeHost::close(ConnectionId id) {
   closed_.push_back(std::move(at->second.connection));
   connections_.erase(at);
   idle_.remove(id);
+  if (meters_ != nullptr) meters_->closed(id);
   if (closed_.size() > 1) return;
   loop_.post([this, alive = std::weak_ptr<int>(alive_)] {
     if (!alive.expired()) closed_.clear();
@@ -226,6 +228,7 @@ void NodeHost::send(Send& effect) {
   } else {
     protocol::gather_response(effect.frame, gathered);
     idle_.touch(effect.connection, std::chrono::steady_clock::now());
+    if (meters_ != nullptr) meters_->answered(now().monotonic, effect);
   }
   open.connection->send(std::move(gathered));
   if (!std::exchange(open.dirty, true)) dirty_.push_back(effect.connection);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/live/node_meters.hpp"
 
 namespace logarium::live {
 namespace {
@@ -32,6 +33,7 @@ NodeHost::NodeHost(Loop& loop, LogLines& log, NodeWatcher& watcher, NodeOptions 
       request_bytes_max_(options.request_bytes_max),
       origin_(std::chrono::steady_clock::now()),
       runner_(std::make_unique<runtime::Runner>(std::move(options.node), *this, options.recording)),
+      meters_(options.meters),
       timer_(loop),
       idle_(options.idle_max),
       idle_timer_(loop) {
@@ -104,15 +106,16 @@ void NodeHost::finish_turn() {
 }
 
 void NodeHost::step(const Pending& pending) {
+  const Now at = now();
+  step_began_ = at.monotonic;
   try {
     if (const auto* arrived = std::get_if<ArrivedFrame>(&pending)) {
       if (connections_.contains(arrived->connection.value())) {
-        runner_->receive(now(), arrived->connection, arrived->frame);
+        runner_->receive(at, arrived->connection, arrived->frame);
       }
       return;
     }
     const auto& input = std::get<Input>(pending);
-    const Now at = now();
     // What came before it may have disarmed the timer.
     if (std::holds_alternative<Wake>(input) && runner_->next_deadline() > at.monotonic) return;
     runner_->step(at, input);
@@ -159,6 +162,7 @@ void NodeHost::file(FileOp& effect) {
 
 void NodeHost::answer(Answer& effect) { watcher_.on_answer(*this, effect); }
 void NodeHost::stepped(const Input& input, const std::vector<Note>& notes) {
+  if (meters_ != nullptr) meters_->stepped(step_began_, input, notes);
   watcher_.on_step(*this, input, notes);
 }
 void NodeHost::notes(std::span<const Note> notes) { watcher_.on_notes(*this, notes); }

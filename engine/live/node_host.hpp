@@ -39,6 +39,7 @@
 namespace logarium::live {
 
 class NodeHost;
+class NodeMeters;
 
 // Told what a node says; called between steps.
 class NodeWatcher {
@@ -68,6 +69,8 @@ struct NodeOptions {
   std::optional<std::chrono::milliseconds> idle_max;
   // Where its inputs are recorded; null: nowhere. Not owned, outlives the host.
   runtime::InputLogWriter* recording = nullptr;
+  // What counts its work; null: nothing. Not owned, outlives the host.
+  NodeMeters* meters = nullptr;
 };
 
 class NodeHost final : public runtime::Host, public Connection::Owner {
@@ -162,6 +165,8 @@ class NodeHost final : public runtime::Host, public Connection::Owner {
   std::size_t request_bytes_max_;
   std::chrono::steady_clock::time_point origin_;
   std::unique_ptr<runtime::Runner> runner_;
+  NodeMeters* meters_;
+  Instant step_began_;
   std::unique_ptr<Disk> disk_;
   LoopTimer timer_;
   Instant armed_for_ = kNever;

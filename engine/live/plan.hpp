@@ -62,6 +62,7 @@ struct ClusterPlan {
   // Where the inputs of every node are recorded; empty: nowhere.
   std::string record;
   std::string fingerprint;  // of the program's sources, for the recording
+  bool metered = false;     // the work of every node is counted, for a MetricsPort
   // For the log: which configs have no effect here, and what is not as they promise.
   std::vector<std::string> remarks;
   std::vector<std::string> warnings;

@@ -123,6 +123,14 @@ void add_serve(CLI::App& app, Verbs& verbs) {
                    "Write what every node is told below this directory, for `replay`");
   serve.add_flag("--view", verbs.serve.view,
                  "Show the cluster in the viewer, with all that its nodes do");
+  CLI::Option* metrics =
+      serve.add_option("--metrics-port", verbs.serve.metrics_port,
+                       "Serve /metrics for Prometheus at this port; 0: any free one");
+  serve
+      .add_option("--metrics-host", verbs.serve.metrics_host,
+                  "The address at which /metrics is served")
+      ->needs(metrics)
+      ->capture_default_str();
   config.excludes(&brokers)->excludes(&port);
   add_json(serve, verbs.serve.format);
   serve.callback([&verbs, &brokers, &port] {

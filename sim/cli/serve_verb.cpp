@@ -11,6 +11,7 @@
 
 #include "engine/base/json_string.hpp"
 #include "engine/live/cluster.hpp"
+#include "engine/live/metrics_port.hpp"
 #include "engine/live/server_properties.hpp"
 #include "engine/live/system.hpp"
 #include "sim/cli/output.hpp"
@@ -72,6 +73,7 @@ class Serving {
         "not ready yet: waiting for a quorum leader, or for the controller to unfence a broker");
     loop_.run();
     if (view_) view_->end();
+    metrics_.reset();
     cluster_.reset();
     if (temporary_) temporary_->remove();
     if (fatal_signal_ != 0) {
@@ -90,6 +92,7 @@ class Serving {
       if (!shown) return Refused{ExitCode::kOwnFailure, shown.error().message};
     }
     if (verb_.first_sequence == "zero") plan.value().first_sequence = live::FirstSequence::kZero;
+    plan.value().metered = verb_.metrics_port.has_value();
     plan.value().record = verb_.record;
     plan.value().fingerprint = trace::source_fingerprint();
     cluster_ = std::make_unique<live::Cluster>(
@@ -98,6 +101,11 @@ class Serving {
                                  view_ ? view_->on_step() : nullptr});
     const Result<> opened = cluster_->open();
     if (!opened) return Refused{ExitCode::kOwnFailure, opened.error().message};
+    if (!verb_.metrics_port) return std::nullopt;
+    auto port =
+        live::MetricsPort::open(loop_, {verb_.metrics_host, *verb_.metrics_port}, *cluster_);
+    if (!port) return Refused{ExitCode::kOwnFailure, port.error().message};
+    metrics_ = std::move(port).value();
     return std::nullopt;
   }
 
@@ -182,16 +190,18 @@ class Serving {
                       broker.id.value(), json_quoted(broker.endpoint.host), broker.endpoint.port);
     }
     const auto pid = ::getpid();
+    const std::string metrics = metrics_ ? ", metrics " + metrics_->url() : "";
     if (verb_.format == Format::kJson) {
-      print(
-          fmt::format("{{\"ready\":true,\"bootstrap\":{},\"brokers\":[{}],\"cluster\":{},"
-                      "\"data\":{},\"pid\":{}}}\n",
-                      json_quoted(bootstrap), brokers, json_quoted(cluster_->cluster_id()),
-                      json_quoted(data_), pid));
+      print(fmt::format(
+          "{{\"ready\":true,\"bootstrap\":{},\"brokers\":[{}],\"cluster\":{},"
+          "\"data\":{},\"pid\":{}{}}}\n",
+          json_quoted(bootstrap), brokers, json_quoted(cluster_->cluster_id()), json_quoted(data_),
+          pid, metrics_ ? ",\"metrics\":" + json_quoted(metrics_->url()) : ""));
     } else if (bootstrap.empty()) {
-      print(fmt::format("ready: a controller, data {}, pid {}\n", data_, pid));
+      print(fmt::format("ready: a controller{}, data {}, pid {}\n", metrics, data_, pid));
     } else {
-      print(fmt::format("ready: bootstrap {}, data {}, pid {}\n", bootstrap, data_, pid));
+      print(
+          fmt::format("ready: bootstrap {}{}, data {}, pid {}\n", bootstrap, metrics, data_, pid));
     }
   }
 
@@ -219,6 +229,7 @@ class Serving {
   live::LoopTimer patience_{loop_};
   std::unique_ptr<ServedView> view_;
   std::unique_ptr<live::Cluster> cluster_;
+  std::unique_ptr<live::MetricsPort> metrics_;
   ExitCode code_ = ExitCode::kAsExpected;
   int fatal_signal_ = 0;
 };

@@ -17,7 +17,8 @@ RDKAFKA_CLIENT = os.path.join(os.path.dirname(PROGRAM), 'rdkafka_client')
 class Cluster:
     """Three combined nodes in `folder`, recorded if told so; killed with their block."""
 
-    def __init__(self, folder, recorded=False, settings=()):
+    def __init__(self, folder, recorded=False, settings=(), options=()):
+        self.options = options  # more of `serve`
         self.settings = settings  # NAME=VALUE of more server configs
         self.folder = pathlib.Path(folder)
         self.recording = self.folder / 'recording' if recorded else None
@@ -64,7 +65,7 @@ broker.session.timeout.ms=1500
         self.starts += 1
         more = ['--record', str(self.recording)] if self.recording else []
         self.servers[node] = self.stack.enter_context(
-            Server('--node', str(node), '--config', str(self._config(node)), *more))
+            Server('--node', str(node), '--config', str(self._config(node)), *more, *self.options))
 
     def create_topic(self, name, partitions):
         code = create_topic(self.ports[NODES[0]], name, partitions, len(NODES))
