@@ -16,6 +16,10 @@ std::size_t utf8_length(std::string_view text) {
                              : first >= 0xf0 && first <= 0xf4 ? 4U
                                                               : 0U;
   if (length == 0 || text.size() < length) return 0;
+  // RFC 3629: no longer form than needed, no surrogate, nothing beyond U+10FFFF.
+  const auto second = length > 1 ? static_cast<unsigned char>(text[1]) : 0U;
+  if ((first == 0xe0 && second < 0xa0) || (first == 0xf0 && second < 0x90)) return 0;
+  if ((first == 0xed && second >= 0xa0) || (first == 0xf4 && second >= 0x90)) return 0;
   const auto continues = [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) == 0x80; };
   const std::string_view rest = text.substr(1, length - 1);
   return std::all_of(rest.begin(), rest.end(), continues) ? length : 0;

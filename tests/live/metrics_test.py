@@ -22,6 +22,7 @@ REPLICAS = 'kafka_server_replicamanager_'
 CONTROLLER = 'kafka_controller_kafkacontroller_'
 REQUESTS = 'kafka_network_requestmetrics_'
 LAG = 'kafka_consumergroup_lag'
+UNCLEAN = 'kafka_controller_controllerstats_uncleanleaderelections_total'
 NOT_LEADER = 6
 
 
@@ -168,10 +169,15 @@ def groups_have_their_lag_under_any_name():
         check(page.values('kafka_topic_partition_current_offset', **place) == [100], 'the end')
         commit(server, 'readers', 100)
         check(Page(server).values(LAG, consumergroup='readers') == [0], 'none')
-        for name in (b'latin-\xe4', b'latin-\xf6', b'latin-\xfc'):
+        # Latin-1 twice, a surrogate, two forms that are too long, and one beyond the last letter.
+        wrong = (b'\xe4', b'\xf6', b'\xed\xa0\x80', b'\xe0\x9f\xbf', b'\xf0\x8f\xbf\xbf',
+                 b'\xf4\x90\x80\x80')
+        edges = '\u0800\ud7ff\U00010000\U0010ffff'
+        for name in (*wrong, edges):
             commit(server, name, 5)
         names = Page(server).labels('consumergroup')
-        check(names == {'readers', odd, 'latin-\ufffd'}, f'what is no UTF-8 is replaced: {names}')
+        check(names == {'readers', odd, edges, *('\ufffd' * len(name) for name in wrong)},
+              f'what is no UTF-8 is replaced: {names}')
 
 
 def the_manual_lists_every_metric():
@@ -205,6 +211,28 @@ def a_killed_node_is_missed_until_it_is_back():
         check(page(NODES).sum(REPLICAS + 'isrexpands_total') >= 3, 'ISRs grew')
 
 
+def a_partition_is_offline_until_an_unclean_election():
+    with (tempfile.TemporaryDirectory() as folder,
+          Cluster(folder, options=('--metrics-port', '0')) as cluster):
+        def page(*nodes):
+            return Page(*(cluster.servers[node] for node in nodes))
+
+        topic = {'Name': 'orders', 'NumPartitions': -1, 'ReplicationFactor': -1,
+                 'Assignments': [{'BrokerIds': [2, 3]}]}
+        ask(cluster.ports[1], 'CreateTopics', 4, Topics=[topic], timeoutMs=1000 * PATIENCE_S)
+        cluster.kill(3)
+        eventually(lambda: page(2).sum(REPLICAS + 'underminisrpartitioncount') == 1, 'one is left')
+        cluster.kill(2)
+        cluster.restart(3)
+        eventually(lambda: page(1, 3).values(CONTROLLER + 'offlinepartitionscount') == [1, 1],
+                   'nobody may lead')
+        check(page(1, 3).sum(UNCLEAN) == 0, 'not by itself')
+        ask(cluster.ports[1], 'ElectLeaders', 1, ElectionType=1,
+            TopicPartitions=[{'Topic': 'orders', 'Partitions': [0]}])
+        eventually(lambda: page(1, 3).sum(CONTROLLER + 'offlinepartitionscount') == 0, 'a leader')
+        check(page(1, 3).sum(UNCLEAN) == 1, 'one unclean election')
+
+
 def the_port_serves_metrics_only_and_only_when_asked_for():
     with serve() as server:
         check(server.await_ready().ready['metrics'].startswith('http://127.0.0.1:'), 'loopback')
@@ -233,5 +261,6 @@ if __name__ == '__main__':
         groups_have_their_lag_under_any_name,
         the_manual_lists_every_metric,
         a_killed_node_is_missed_until_it_is_back,
+        a_partition_is_offline_until_an_unclean_election,
         the_port_serves_metrics_only_and_only_when_asked_for,
     ]))
