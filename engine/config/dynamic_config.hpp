@@ -7,23 +7,18 @@
 #include <string_view>
 
 #include "engine/config/broker_config.hpp"
+#include "engine/config/kafka_names.hpp"
 
 namespace logarium {
 
-// Kafka's update modes.
-enum class UpdateMode : std::uint8_t {
-  kReadOnly,     // only in the file; also every name that Kafka does not have
-  kPerBroker,    // for one broker
-  kClusterWide,  // for one broker, or as the default of all
-};
-// As in Kafka 4.1, except that listeners and their protocols are read-only.
+// As in Kafka 4.4, except that listeners and their protocols are read-only.
 [[nodiscard]] UpdateMode update_mode(std::string_view name);
 
 // For whom a dynamic config is set.
 enum class ConfigScope : std::uint8_t { kCluster, kBroker };
 
-// Whether this config may be set for this scope, with a value of its type. Error: why not. Ranges
-// are parse_server_config's matter.
+// Whether this config may be set for this scope, with a value of its type. Error: why not. The
+// range of one with an effect is parse_server_config's matter.
 [[nodiscard]] Result<> check_dynamic_config(const std::string& name, const std::string& value,
                                             ConfigScope scope);
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "engine/config/kafka_values.hpp"
+
 namespace logarium {
 namespace {
 
@@ -40,6 +42,8 @@ Result<GroupConfig> parse_group_config(const BrokerConfig& broker, const Propert
   GroupConfig config = group_defaults(broker);
   PropertyReader reader(overrides, NameKind::kOwn);
   config.fields(reader);
+  const Result<> unused = accept_unused(kafka_group_configs(), overrides, reader);
+  if (!unused) return unused.error();
   if (const Result<> end = reader.finish(); !end) return end.error();
   const Result<> session = check(
       config.consumer_session_timeout_ms,

@@ -1,7 +1,10 @@
 #pragma once
-// The configs of Kafka's servers: every name that Kafka 3.9 or 4.x takes in server.properties, with
-// its type and with what it does here. Names that Kafka does not have ("logarium.") and the configs
-// of topics are in the tables of BrokerConfig, TopicConfig and UnusedTopicConfig.
+// Every config that Kafka 3.9 or 4.x has for servers, topics and groups: its type, default, range
+// and update mode in Kafka 4.4, and what it does here. tests/live/kafka_config_facts.py compares
+// the tables with Kafka's own definitions.
+//
+// A config with an effect is read by its row of BrokerConfig, TopicConfig or GroupConfig, whose
+// range may be another. Names that Kafka does not have ("logarium.") are only there.
 
 #include <cstdint>
 #include <optional>
@@ -24,7 +27,7 @@ enum class ConfigType : std::int8_t {
 };
 
 enum class ConfigUse : std::uint8_t {
-  kApplied,   // a row of BrokerConfig, or the default of a row of TopicConfig
+  kApplied,   // a row of BrokerConfig, TopicConfig or GroupConfig
   kProcess,   // read where a process is set up: identity, roles, listeners, directories
   kNoEffect,  // accepted, and nothing more
   // Accepted without effect, although whoever sets it counts on being protected by it.
@@ -37,15 +40,41 @@ enum class ConfigUse : std::uint8_t {
   return use == ConfigUse::kApplied || use == ConfigUse::kProcess;
 }
 
+// Kafka's update modes.
+enum class UpdateMode : std::uint8_t {
+  kReadOnly,     // only in the file; also every name that Kafka does not have
+  kPerBroker,    // for one broker
+  kClusterWide,  // for one broker, or as the default of all
+  kDynamic,      // of a topic or a group: at any time
+};
+
+// DescribeConfigs tells a config that is not current only where it is set.
+enum class ConfigStatus : std::uint8_t {
+  kCurrent,
+  kInternal,  // Kafka takes it, and does not list it
+  kRemoved,   // Kafka 3.9 has it, 4.4 does not
+};
+
 struct KafkaConfig {
   std::string_view name;
   ConfigType type;
   ConfigUse use;
+  std::optional<std::string_view> default_value = {};
+  // Words and ranges with bars between them, "1..9|-1"; a range may lack its end. Of a list, what
+  // each item may be. Empty: any value of the type.
+  std::string_view allowed = {};
+  UpdateMode mode = UpdateMode::kReadOnly;
+  ConfigStatus status = ConfigStatus::kCurrent;
 };
 
-// In the order of names.
+// Each in the order of names.
 [[nodiscard]] std::span<const KafkaConfig> kafka_server_configs();
-// The row of this name. A name for one listener or one SASL mechanism of it
+[[nodiscard]] std::span<const KafkaConfig> kafka_topic_configs();
+[[nodiscard]] std::span<const KafkaConfig> kafka_group_configs();
+// In one of these; null when it has no such row.
+[[nodiscard]] const KafkaConfig* find_in(std::span<const KafkaConfig> table, std::string_view name);
+
+// The server's row of this name. A name for one listener or one SASL mechanism of it
 // ("listener.name.internal.ssl.keystore.location") has the row of what follows, and never an
 // effect. Nothing: Kafka does not know the name either; it leaves such names to plugins.
 [[nodiscard]] std::optional<KafkaConfig> find_kafka_config(std::string_view name);

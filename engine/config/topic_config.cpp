@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/kafka_values.hpp"
 
 namespace logarium {
 namespace {
@@ -217,8 +218,11 @@ Result<TopicConfig> parse_topic_config(const TopicConfig& defaults, const Proper
   PropertyReader reader(overrides, NameKind::kOwn);
   config.fields(reader);
   unused.fields(reader);
-  if (const Result<> end = reader.finish(); !end) return end.error();
+  if (const Result<> read = reader.finish_known(); !read) return read.error();
   if (const Result<> checked = check_texts(config, unused); !checked) return checked.error();
+  const Result<> others = accept_unused(kafka_topic_configs(), overrides, reader);
+  if (!others) return others.error();
+  if (const Result<> end = reader.finish(); !end) return end.error();
   return config;
 }
 

@@ -55,11 +55,14 @@ std::string changed_list(const std::string& list, Operation operation, const std
 }
 
 bool is_list(const ConfigResource& resource, const std::string& name) {
-  if (resource.type == ResourceType::kTopic) {
-    return name == "cleanup.policy" || name.ends_with(".throttled.replicas");
+  if (resource.type == ResourceType::kBroker) {
+    const auto known = find_kafka_config(name);
+    return known && known->type == ConfigType::kList;
   }
-  const auto known = find_kafka_config(name);
-  return resource.type == ResourceType::kBroker && known && known->type == ConfigType::kList;
+  const bool of_topic = resource.type == ResourceType::kTopic;
+  const KafkaConfig* known =
+      find_in(of_topic ? kafka_topic_configs() : kafka_group_configs(), name);
+  return known != nullptr && known->type == ConfigType::kList;
 }
 
 // The value in force, which appending and subtracting start from.

@@ -1,6 +1,8 @@
 #include "engine/controller/describe_configs.hpp"
 
 #include <algorithm>
+#include <initializer_list>
+#include <set>
 
 #include "engine/config/dynamic_config.hpp"
 #include "engine/config/group_config.hpp"
@@ -32,9 +34,11 @@ enum class Source : std::int8_t {
 
 ConfigType type_of(const ConfigEntry& entry) {
   if (const auto known = find_kafka_config(entry.server_name)) return known->type;
+  for (const auto table : {kafka_topic_configs(), kafka_group_configs()}) {
+    if (const KafkaConfig* known = find_in(table, entry.name)) return known->type;
+  }
   if (entry.type == "boolean") return ConfigType::kBoolean;
-  if (entry.type == "long") return ConfigType::kLong;
-  return entry.name.ends_with(".throttled.replicas") ? ConfigType::kList : ConfigType::kString;
+  return entry.type == "long" ? ConfigType::kLong : ConfigType::kString;
 }
 
 struct DescribeOptions {
@@ -96,6 +100,44 @@ Line layered_line(const ConfigEntry& file, const Properties& of_topic, const Dyn
   return line;
 }
 
+// Configs that are set at one place.
+struct Layer {
+  const Properties& values;
+  Source source;
+};
+
+// Adds the configs of Kafka's table that the answer lacks. The first layer that has one counts.
+void describe_rest(std::span<const KafkaConfig> table, std::initializer_list<Layer> layers,
+                   const AskedResource& asked, const DescribeOptions& options, Answer& answer) {
+  std::set<std::string, std::less<>> told;
+  for (const Line& line : answer.configs) told.insert(line.name);
+  for (const KafkaConfig& config : table) {
+    Line line;
+    line.name = config.name;
+    if (told.contains(config.name) || !wanted(asked, line.name)) continue;
+    line.config_type = static_cast<std::int8_t>(config.type);
+    line.read_only = config.mode == UpdateMode::kReadOnly;
+    line.is_sensitive = config.type == ConfigType::kPassword;
+    const auto add = [&](std::string_view value, Source source) {
+      line.synonyms.push_back({line.name, std::nullopt, static_cast<std::int8_t>(source)});
+      if (!line.is_sensitive) line.synonyms.back().value = std::string(value);
+    };
+    for (const Layer& layer : layers) {
+      const auto at = layer.values.find(line.name);
+      if (at != layer.values.end()) add(at->second, layer.source);
+    }
+    line.is_default = line.synonyms.empty();
+    if (line.is_default && config.status != ConfigStatus::kCurrent) continue;
+    if (config.default_value) add(*config.default_value, Source::kDefault);
+    line.value = line.synonyms.empty() ? std::nullopt : line.synonyms.front().value;
+    line.config_source = line.synonyms.empty() ? static_cast<std::int8_t>(Source::kDefault)
+                                               : line.synonyms.front().source;
+    if (options.documentation && !has_effect(config.use)) line.documentation = "No effect here.";
+    if (!options.synonyms) line.synonyms.clear();
+    answer.configs.push_back(std::move(line));
+  }
+}
+
 // One table of topic configs twice: as the server's file has it, and as it holds for the topic.
 struct TopicTable {
   std::vector<ConfigEntry> file;
@@ -128,6 +170,7 @@ void describe_topic(const Image& image, const AnsweringServer& server, const Ask
       answer.configs.back().value = table.topic[i].value;  // as it was understood
     }
   }
+  describe_rest(kafka_topic_configs(), {{own, Source::kDynamicTopic}}, asked, options, answer);
 }
 
 // Also of a group that does not exist: what it would have.
@@ -142,6 +185,7 @@ void describe_group(const Image& image, const ServerConfig& config, const AskedR
                                                    : Source::kStaticBroker;
     answer.configs.push_back(line_of(entry, source, options));
   }
+  describe_rest(kafka_group_configs(), {{own, Source::kGroup}}, asked, options, answer);
 }
 
 void describe_dynamic(const Properties& properties, Source source, const AskedResource& asked,
@@ -195,14 +239,20 @@ void describe_broker(const Image& image, const AnsweringServer& server, const As
   }
   Dynamic dynamic(image, server.id);
   for (const ConfigEntry& entry : entries_of_file(server)) {
-    if (wanted(asked, entry.name)) {
-      answer.configs.push_back(layered_line(entry, {}, dynamic, options));
-      answer.configs.back().read_only = update_mode(entry.name) == UpdateMode::kReadOnly;
-    }
-    dynamic.broker.erase(entry.name);
-    dynamic.cluster.erase(entry.name);
+    if (!wanted(asked, entry.name)) continue;
+    answer.configs.push_back(layered_line(entry, {}, dynamic, options));
+    answer.configs.back().read_only = update_mode(entry.name) == UpdateMode::kReadOnly;
   }
-  // What is left has no effect here.
+  describe_rest(kafka_server_configs(),
+                {{dynamic.broker, Source::kDynamicBroker},
+                 {dynamic.cluster, Source::kDynamicDefaultBroker},
+                 {server.others, Source::kStaticBroker}},
+                asked, options, answer);
+  // What is left belongs to one listener.
+  for (const Line& line : answer.configs) {
+    dynamic.broker.erase(line.name);
+    dynamic.cluster.erase(line.name);
+  }
   for (const auto& [name, value] : dynamic.broker) dynamic.cluster.erase(name);
   describe_dynamic(dynamic.broker, Source::kDynamicBroker, asked, options, answer);
   describe_dynamic(dynamic.cluster, Source::kDynamicDefaultBroker, asked, options, answer);

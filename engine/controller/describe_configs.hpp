@@ -15,6 +15,8 @@ struct AnsweringServer {
   const ServerConfig& config;
   // node.id, process.roles and others that the process itself reads, as far as it tells them.
   Properties process{};
+  // The rest of its file: other_server_configs().
+  Properties others{};
 };
 
 // The empty broker name stands for the cluster's dynamic defaults.

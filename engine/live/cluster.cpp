@@ -148,6 +148,7 @@ Result<> Cluster::make_host(Member& member, const std::map<NodeId, Endpoint>& vo
   setup->inter_broker_listener = plan.inter_broker_listener;
   setup->voters = voters;
   setup->config = plan.config;
+  setup->other_configs = plan.other_configs;
   // The hashes are for those who compare: replays, and the checkers of simulated runs.
   if (plan_.record.empty()) setup->config.broker.logarium_log_hash_chain = false;
   // A directory of 0.2.0's first days has its partitions in a folder of their own.

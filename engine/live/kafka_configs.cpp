@@ -7,6 +7,7 @@
 #include <map>
 
 #include "engine/config/broker_config.hpp"
+#include "engine/config/kafka_values.hpp"
 
 namespace logarium::live {
 namespace {
@@ -58,6 +59,17 @@ std::string_view missing_protection(ConfigUse use) {
   return {};
 }
 
+// A warning and no error: nothing here depends on the value. A config provider's is not known.
+void warn_of_value(std::string_view where, const std::string& name, const std::string& value,
+                   ClusterPlan& plan) {
+  const std::optional<KafkaConfig> config = find_kafka_config(name);
+  if (!config || value.find("${") != std::string::npos) return;
+  if (const Result<> checked = check_kafka_value(*config, value); !checked) {
+    plan.warnings.push_back(
+        fmt::format("{}: Kafka would refuse this: {}", where, checked.error().message));
+  }
+}
+
 }  // namespace
 
 std::optional<ConfigUse> use_of(std::string_view name) {
@@ -88,6 +100,7 @@ void tell_unused_configs(std::string_view where, const Properties& given, Cluste
       unknown.push_back(name + (nearest.empty() ? "" : " (did you mean " + nearest + "?)"));
     } else if (!has_effect(*use)) {
       unused[asks_for_nothing(name, value) ? ConfigUse::kNoEffect : *use].push_back(name);
+      warn_of_value(where, name, value, plan);
     }
   }
   for (const auto& [use, names] : unused) {

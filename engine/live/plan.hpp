@@ -40,6 +40,7 @@ struct NodePlan {
   // inter.broker.listener.name; empty: the first that serves as a broker.
   std::string inter_broker_listener;
   ServerConfig config;
+  Properties other_configs;  // as in ServerSetup
 };
 
 // The sequence with which an idempotent producer may begin in a partition that never held a record.

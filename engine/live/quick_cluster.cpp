@@ -1,3 +1,4 @@
+#include "engine/config/kafka_values.hpp"
 #include "engine/live/kafka_configs.hpp"
 #include "engine/live/plan.hpp"
 
@@ -48,6 +49,7 @@ Result<ClusterPlan> plan_quick_cluster(const QuickCluster& options) {
       node.listeners.push_back({"CONTROLLER", quorum, {options.host, 0}, {}});
     }
     node.config = config.value();
+    node.other_configs = other_server_configs(options.config);
     plan.nodes.push_back(std::move(node));
   }
   return plan;

@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "engine/base/uuid.hpp"
+#include "engine/config/kafka_values.hpp"
 #include "engine/live/environment.hpp"
 #include "engine/live/kafka_configs.hpp"
 #include "engine/live/properties_file.hpp"
@@ -442,6 +443,7 @@ void Reader::read_configs() {
     in_file[entry.name] = entry.value;
   }
   tell_unused_configs(source(), in_file, plan_);
+  node_.other_configs = other_server_configs(in_file);
   ServerConfig start;
   start.broker.logarium_log_directory.clear();
   start.broker.logarium_quorum_first_election_ms = 100;

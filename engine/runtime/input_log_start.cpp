@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/config/kafka_values.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/runtime/input_log_coding.hpp"
 
@@ -27,23 +28,32 @@ Endpoint get_endpoint(FieldReader& in, std::string_view name) {
 
 // All rows, defaults too: a default that changes later does not change a recording.
 template <class C>
-void put_config(std::vector<std::byte>& out, const C& config) {
+void put_config(std::vector<std::byte>& out, const C& config, const Properties& others = {}) {
   const std::vector<ConfigEntry> entries = config_entries(config);
-  put_varint(out, entries.size());
+  put_varint(out, entries.size() + others.size());
   for (const ConfigEntry& entry : entries) {
     put_text(out, entry.name);
     put_text(out, entry.value);
   }
+  for (const auto& [name, value] : others) {
+    put_text(out, name);
+    put_text(out, value);
+  }
 }
 
+// `others`: where the configs of servers go that have no row; null: there are none.
 template <class C>
-void get_config(FieldReader& in, std::string_view name, C& config) {
+void get_config(FieldReader& in, std::string_view name, C& config, Properties* others = nullptr) {
   Properties properties;
   for (std::size_t n = in.count(name, 2); n > 0 && !in.failed(); --n) {
     std::string key = in.text(name);
     properties[std::move(key)] = in.text(name);
   }
   if (in.failed()) return;
+  if (others != nullptr) {
+    *others = other_server_configs(properties);
+    for (const auto& other : *others) properties.erase(other.first);
+  }
   Result<C> parsed = parse_config<C>(properties);
   if (!parsed) return in.fail(parsed.error().message);
   config = std::move(parsed).value();
@@ -93,7 +103,7 @@ void put_setup(std::vector<std::byte>& out, const server::ServerSetup& setup) {
     put_signed(out, node.value());
     put_endpoint(out, endpoint);
   }
-  put_config(out, setup.config.broker);
+  put_config(out, setup.config.broker, setup.other_configs);
   put_config(out, setup.config.topic_defaults);
   std::vector<std::string_view> off;
   for (const RuleInfo& rule : rule_table()) {
@@ -119,7 +129,7 @@ std::shared_ptr<const server::ServerSetup> get_setup(FieldReader& in) {
     const NodeId node = get_node_id(in, "voters");
     setup->voters[node] = get_endpoint(in, "voters");
   }
-  get_config(in, "broker config", setup->config.broker);
+  get_config(in, "broker config", setup->config.broker, &setup->other_configs);
   get_config(in, "topic defaults", setup->config.topic_defaults);
   for (std::size_t n = in.count("rules", 1); n > 0 && !in.failed(); --n) {
     const std::string name = in.text("rules");

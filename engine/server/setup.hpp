@@ -48,6 +48,8 @@ struct ServerSetup final : NodeSetup {
   std::map<NodeId, Endpoint> voters;
   // server.properties: the broker's configs and the static topic defaults (log.segment.bytes, ...).
   ServerConfig config;
+  // The rest of that file, only to be told by DescribeConfigs: other_server_configs().
+  Properties other_configs;
   Rules rules;
   // What metadata starts from. All nodes of a simulated cluster carry the same object, so that a
   // batch of the metadata log is applied once and its result shared (engine/metadata/image.hpp).

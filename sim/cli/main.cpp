@@ -26,6 +26,7 @@ struct Verbs {
   ServeVerb serve;
   ScenarioVerb scenario;
   RulesVerb rules;
+  ConfigsVerb configs;
   PropertiesVerb properties;
   ProtocolVerb protocol;
   TraceVerb trace;
@@ -174,6 +175,12 @@ void add_documents(CLI::App& app, Verbs& verbs) {
   add_json(rules, verbs.rules.format);
   rules.callback(
       [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::rules(verbs.rules); }; });
+
+  CLI::App& configs = *app.add_subcommand("configs", "List Kafka's configs and their effect here");
+  configs.add_option("TEXT", verbs.configs.part, "Only those whose name has this text");
+  add_json(configs, verbs.configs.format);
+  configs.callback(
+      [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::configs(verbs.configs); }; });
 
   CLI::App& properties = *app.add_subcommand("properties", "List what runs are judged by");
   CLI::Option& prove = *properties.add_flag(

@@ -127,6 +127,12 @@ struct RulesVerb {
 };
 [[nodiscard]] ExitCode rules(const RulesVerb& verb);
 
+struct ConfigsVerb {
+  std::string part;  // of the names that are listed; empty: all
+  Format format = Format::kText;
+};
+[[nodiscard]] ExitCode configs(const ConfigsVerb& verb);
+
 struct PropertiesVerb {
   bool prove = false;  // run each property's scenario with its rules off and on
   std::string folder = "scenarios/properties";  // where the scenarios are

@@ -155,8 +155,8 @@ def broker_configs(s):
 @step('configs', 'all of a broker')
 def all_broker_configs(s):
     text = s.run('--broker', 1, '--describe', '--all')
-    has(text, ' node.id=1 ', ' auto.leader.rebalance.enable=false .*STATIC_BROKER_CONFIG')
-    return None if ' num.io.threads=8 ' in text else 'only those with an effect'
+    has(text, ' node.id=1 ', ' auto.leader.rebalance.enable=false .*STATIC_BROKER_CONFIG',
+        ' num.io.threads=8 .*DEFAULT_CONFIG', ' ssl.key.password=null sensitive=true')
 
 
 @step('configs', 'of a group')

@@ -19,11 +19,11 @@ from serving import Failure, Server
 MANUAL = pathlib.Path(__file__).parents[2] / 'docs' / 'kafka-tools.md'
 
 
-def install(folder, *options):
-    """Gets the jars, with these options of Maven, unless they are there; their folder."""
+def install(folder, pom='pom.xml', *options):
+    """Gets the jars that a file of clients/kafka names, unless they are there; their folder."""
     if not (folder / 'lib').exists():
         folder.mkdir(parents=True, exist_ok=True)
-        shutil.copy(CLIENTS / 'kafka' / 'pom.xml', folder)
+        shutil.copy(CLIENTS / 'kafka' / pom, folder / 'pom.xml')
         subprocess.run(['mvn', '-q', 'dependency:copy-dependencies', '-DoutputDirectory=lib',
                         *options], cwd=folder, stdout=sys.stderr, check=True)
     return folder / 'lib'

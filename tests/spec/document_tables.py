@@ -152,6 +152,22 @@ def configs(of):
     return table
 
 
+def kafka_configs(resource):
+    """What `logarium configs` lists of one kind of resource."""
+
+    def code(text):
+        return f"`{text}`" if text else ""
+
+    def table(ask):
+        rows = [[code(row["name"]) + ("" if row["status"] == "current" else f" ({row['status']})"),
+                 row["type"], code(row["allowed"]), code(row["default"]), row["update"],
+                 "yes" if row["effect"] else "no"]
+                for row in json.loads(ask("configs --json")) if row["resource"] == resource]
+        return grid(["config", "type", "allowed", "default", "update", "effect"], rows)
+
+    return table
+
+
 # ---- from the viewer's one table of commands ----------------------------------------------------
 
 COMMAND = re.compile(
@@ -187,5 +203,8 @@ TABLES = {
     "topic-configs": configs("topicConfig"),
     "producer-configs": configs("producerConfig"),
     "consumer-configs": configs("consumerConfig"),
+    "kafka-server-configs": kafka_configs("server"),
+    "kafka-topic-configs": kafka_configs("topic"),
+    "kafka-group-configs": kafka_configs("group"),
     "viewer-commands": viewer_commands,
 }

@@ -44,9 +44,10 @@ Properties process_configs(const ServerSetup& setup) {
 
 MessageRef answer_describe_configs(const HandlerContext& context, const rpc::Request& request) {
   const metadata::Image& image = context.image ? *context.image : *context.setup.empty_image;
-  return controller::describe_configs(
-      image, {context.setup.node_id, context.setup.config, process_configs(context.setup)},
-      protocol::as<protocol::DescribeConfigsRequest>(request.body));
+  return controller::describe_configs(image,
+                                      {context.setup.node_id, context.setup.config,
+                                       process_configs(context.setup), context.setup.other_configs},
+                                      protocol::as<protocol::DescribeConfigsRequest>(request.body));
 }
 
 }  // namespace logarium::server

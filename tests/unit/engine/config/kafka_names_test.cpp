@@ -6,6 +6,8 @@
 #include <string>
 
 #include "engine/config/broker_config.hpp"
+#include "engine/config/group_config.hpp"
+#include "engine/config/kafka_values.hpp"
 
 namespace logarium {
 namespace {
@@ -52,6 +54,76 @@ TEST_CASE("a server takes every name of Kafka's, and topics theirs") {
     const auto known = find_kafka_config(entry.server_name);
     CHECK((!known || !has_effect(known->use)));
   }
+}
+
+TEST_CASE("configs of topics and groups are said to be applied when they have a row") {
+  const auto compare = [](std::span<const KafkaConfig> table, const auto& entries) {
+    std::set<std::string> applied, with_rows;
+    for (const KafkaConfig& row : table) {
+      CHECK(find_in(table, row.name) == &row);
+      if (has_effect(row.use)) applied.emplace(row.name);
+    }
+    for (const ConfigEntry& entry : entries) with_rows.insert(entry.name);
+    CHECK(applied == with_rows);
+  };
+  compare(kafka_topic_configs(), config_entries(TopicConfig{}));
+  compare(kafka_group_configs(), config_entries(GroupConfig{}));
+}
+
+TEST_CASE("defaults are Kafka's") {
+  std::set<std::string> others;
+  const auto compare = [&](std::span<const KafkaConfig> table, const auto& entries) {
+    for (const ConfigEntry& entry : entries) {
+      const KafkaConfig* row = find_in(table, entry.name);
+      if (row != nullptr && row->default_value.value_or("") != entry.value)
+        others.insert(entry.name);
+    }
+  };
+  compare(kafka_server_configs(), config_entries(BrokerConfig{}));
+  compare(kafka_topic_configs(), config_entries(TopicConfig{}));
+  compare(kafka_topic_configs(), config_entries(UnusedTopicConfig{}));
+  compare(kafka_group_configs(), config_entries(GroupConfig{}));
+  // Kafka 3.9 has 10 percent; Kafka 4 acts as with 0.
+  CHECK(others == std::set<std::string>{"leader.imbalance.per.broker.percentage"});
+}
+
+TEST_CASE("every default is a value that its row allows") {
+  for (const auto table : {kafka_server_configs(), kafka_topic_configs(), kafka_group_configs()}) {
+    for (const KafkaConfig& row : table) {
+      INFO(row.name);
+      if (row.default_value) CHECK(check_kafka_value(row, *row.default_value).ok());
+    }
+  }
+}
+
+TEST_CASE("a value without effect is checked by its type and its range") {
+  const auto ok = [](const char* name, const char* value) {
+    return check_kafka_value(*find_kafka_config(name), value).ok();
+  };
+  for (const char* value : {"1", " 8 ", "+8", "2147483647"}) CHECK(ok("num.io.threads", value));
+  for (const char* value : {"", "0", "8x", "1.5", "1..", "2147483648"}) {
+    CHECK_FALSE(ok("num.io.threads", value));
+  }
+  CHECK(ok("compression.gzip.level", "-1"));
+  CHECK_FALSE(ok("compression.gzip.level", "0"));
+  CHECK_FALSE(ok("compression.gzip.level", "10"));
+  CHECK(ok("log.preallocate", "TRUE"));
+  CHECK_FALSE(ok("log.preallocate", "yes"));
+  CHECK(ok("group.coordinator.rebalance.protocols", "classic, consumer"));
+  CHECK_FALSE(ok("group.coordinator.rebalance.protocols", "classic,modern"));
+  CHECK(ok("log.cleaner.io.max.bytes.per.second", "1e6"));
+  CHECK_FALSE(ok("log.cleaner.io.max.bytes.per.second", "fast"));
+  CHECK_FALSE(ok("listener.name.x.max.connections", "-1"));
+}
+
+TEST_CASE("the rest of a file is kept without its secrets") {
+  CHECK(other_server_configs({{"num.io.threads", "3"},
+                              {"num.partitions", "3"},
+                              {"log.retention.ms", "3"},
+                              {"ssl.key.password", "secret"},
+                              {"listener.name.x.plugin.token", "secret"},
+                              {"plugin.token", "secret"}}) ==
+        Properties{{"num.io.threads", "3"}, {"ssl.key.password", ""}});
 }
 
 TEST_CASE("a name for one listener is known by what follows") {

@@ -1,0 +1,26 @@
+#pragma once
+// Values of the configs that no struct here has a member for: they are checked by Kafka's tables
+// (kafka_names.hpp), kept as text, and told by DescribeConfigs.
+
+#include <span>
+#include <string_view>
+
+#include "engine/config/definition.hpp"
+#include "engine/config/kafka_names.hpp"
+
+namespace logarium {
+
+// Whether the value has the row's type and is allowed. Words may have any case, and of a double
+// only the form is checked. Error: what is allowed.
+[[nodiscard]] Result<> check_kafka_value(const KafkaConfig& config, std::string_view value);
+
+// Checks the entries that have no effect by this table, and tells the reader that their names are
+// no mistakes. Error: the first invalid one.
+[[nodiscard]] Result<> accept_unused(std::span<const KafkaConfig> table, const Properties& given,
+                                     PropertyReader& reader);
+
+// The entries of a server's file that Kafka knows and ServerConfig does not hold under their name.
+// Passwords are emptied. Those for one listener are left out: a plugin's may be secret.
+[[nodiscard]] Properties other_server_configs(const Properties& given);
+
+}  // namespace logarium
