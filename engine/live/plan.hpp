@@ -40,6 +40,7 @@ struct NodePlan {
   // inter.broker.listener.name; empty: the first that serves as a broker.
   std::string inter_broker_listener;
   ServerConfig config;
+  Properties other_configs;  // as in ServerSetup
 };
 
 // The sequence with which an idempotent producer may begin in a partition that never held a record.
@@ -62,6 +63,7 @@ struct ClusterPlan {
   // Where the inputs of every node are recorded; empty: nowhere.
   std::string record;
   std::string fingerprint;  // of the program's sources, for the recording
+  bool metered = false;     // the work of every node is counted, for a MetricsPort
   // For the log: which configs have no effect here, and what is not as they promise.
   std::vector<std::string> remarks;
   std::vector<std::string> warnings;

@@ -26,6 +26,7 @@ struct Verbs {
   ServeVerb serve;
   ScenarioVerb scenario;
   RulesVerb rules;
+  ConfigsVerb configs;
   PropertiesVerb properties;
   ProtocolVerb protocol;
   TraceVerb trace;
@@ -123,6 +124,14 @@ void add_serve(CLI::App& app, Verbs& verbs) {
                    "Write what every node is told below this directory, for `replay`");
   serve.add_flag("--view", verbs.serve.view,
                  "Show the cluster in the viewer, with all that its nodes do");
+  CLI::Option* metrics =
+      serve.add_option("--metrics-port", verbs.serve.metrics_port,
+                       "Serve /metrics for Prometheus at this port; 0: any free one");
+  serve
+      .add_option("--metrics-host", verbs.serve.metrics_host,
+                  "The address at which /metrics is served")
+      ->needs(metrics)
+      ->capture_default_str();
   config.excludes(&brokers)->excludes(&port);
   add_json(serve, verbs.serve.format);
   serve.callback([&verbs, &brokers, &port] {
@@ -166,6 +175,12 @@ void add_documents(CLI::App& app, Verbs& verbs) {
   add_json(rules, verbs.rules.format);
   rules.callback(
       [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::rules(verbs.rules); }; });
+
+  CLI::App& configs = *app.add_subcommand("configs", "List Kafka's configs and their effect here");
+  configs.add_option("TEXT", verbs.configs.part, "Only those whose name has this text");
+  add_json(configs, verbs.configs.format);
+  configs.callback(
+      [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::configs(verbs.configs); }; });
 
   CLI::App& properties = *app.add_subcommand("properties", "List what runs are judged by");
   CLI::Option& prove = *properties.add_flag(
