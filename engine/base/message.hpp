@@ -27,6 +27,9 @@ class Message {
   [[nodiscard]] virtual std::size_t encoded_size(std::int16_t version) const = 0;
   // Appends the body in this version.
   virtual void encode(std::vector<std::byte>& out, std::int16_t version) const = 0;
+  // Kafka's throttle_time_ms: for so long the server takes no more requests from the connection
+  // (KIP-219). 0 in a message without that field.
+  [[nodiscard]] virtual std::int32_t throttle_ms() const { return 0; }
 };
 
 using MessageRef = std::shared_ptr<const Message>;

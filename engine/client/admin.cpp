@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/protocol/messages/alter_client_quotas.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/create_partitions.hpp"
 #include "engine/protocol/messages/create_topics.hpp"
@@ -40,6 +41,8 @@ ErrorCode error_of(const Message& response) {
       return misdirected(as<protocol::CreatePartitionsResponse>(response).results);
     case ApiKey::kIncrementalAlterConfigs:
       return misdirected(as<protocol::IncrementalAlterConfigsResponse>(response).responses);
+    case ApiKey::kAlterClientQuotas:
+      return misdirected(as<protocol::AlterClientQuotasResponse>(response).entries);
     case ApiKey::kElectLeaders:
       return as<protocol::ElectLeadersResponse>(response).error_code;
     case ApiKey::kAlterPartitionReassignments:
@@ -69,6 +72,7 @@ bool goes_to_controller(ApiKey key) {
     case ApiKey::kDeleteTopics:
     case ApiKey::kCreatePartitions:
     case ApiKey::kIncrementalAlterConfigs:
+    case ApiKey::kAlterClientQuotas:
     case ApiKey::kElectLeaders:
     case ApiKey::kAlterPartitionReassignments:
     case ApiKey::kListPartitionReassignments:

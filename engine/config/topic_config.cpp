@@ -155,10 +155,10 @@ void UnusedTopicConfig::fields(FieldVisitor& v) {
     "Level of zstd where compression.type is zstd. No effect here.");
   t("leader.replication.throttled.replicas", "leader.replication.throttled.replicas",
     leader_replication_throttled_replicas, kAnyText,
-    "Replicas whose leaders throttle replication. No effect here.");
+    "Replicas that count for leader.replication.throttled.rate while they lead.");
   t("follower.replication.throttled.replicas", "follower.replication.throttled.replicas",
     follower_replication_throttled_replicas, kAnyText,
-    "Replicas whose followers throttle replication. No effect here.");
+    "Replicas that count for follower.replication.throttled.rate while they follow.");
   t("remote.storage.enable", "remote.storage.enable", remote_storage_enable,
     "Whether closed segments go to tiered storage. No effect here: all stay on disk.");
   t("local.retention.ms", "log.local.retention.ms", local_retention_ms, kLocal,

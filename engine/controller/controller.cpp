@@ -343,6 +343,7 @@ void Controller::Active::describe(StateVisitor& v) const {
   visit(v, "committed", committed);
   visit(v, "image", image);
   visit(v, "sessions", sessions);
+  mutations.describe(v);
   visit(v, "next offset", next_offset);
   visit(v, "in flight", in_flight);
 }

@@ -27,6 +27,7 @@
 
 #include "engine/controller/decision.hpp"
 #include "engine/controller/index.hpp"
+#include "engine/controller/mutations.hpp"
 #include "engine/controller/sessions.hpp"
 #include "engine/rpc/outbound.hpp"
 
@@ -70,7 +71,7 @@ class Controller {
   // Whether requests of this API come here.
   [[nodiscard]] static bool handles(std::int16_t api_key);
   // BrokerRegistration, BrokerHeartbeat, UnregisterBroker, ControllerRegistration, CreateTopics,
-  // DeleteTopics, CreatePartitions, (Incremental)AlterConfigs, ElectLeaders,
+  // DeleteTopics, CreatePartitions, (Incremental)AlterConfigs, AlterClientQuotas, ElectLeaders,
   // AlterPartitionReassignments, ListPartitionReassignments, AllocateProducerIds, AlterPartition.
   // Each is answered once, now or later; NOT_CONTROLLER when not active.
   void handle(rpc::Port& port, const rpc::Request& request);
@@ -133,6 +134,7 @@ class Controller {
     metadata::ImageRef image;  // with everything in flight
     Index index;               // over `image`
     Sessions sessions;
+    Mutations mutations;
     Offset next_offset;  // where the next append is expected to land
     std::deque<InFlight> in_flight;
     // Partitions whose assignment it has told. Once for each that changes in its epoch: what the
@@ -150,7 +152,8 @@ class Controller {
   // REQUIRES: active().
   void tell(rpc::Port& port, const metadata::Image& image, const metadata::Delta& delta);
   [[nodiscard]] View view() const;
-  [[nodiscard]] Decision decide(rpc::Port& port, const rpc::Request& request) const;
+  [[nodiscard]] Decision decide(rpc::Port& port, const rpc::Request& request, const View& v) const;
+  [[nodiscard]] Decision decide_within_quota(rpc::Port& port, const rpc::Request& request);
   void handle_heartbeat(rpc::Port& port, const rpc::Request& request);
   void handle_registration(rpc::Port& port, const rpc::Request& request);
   // Appends the decision's records and lets its answer wait for them; without records the answer

@@ -14,6 +14,7 @@
 
 namespace logarium::controller {
 
+class Allowance;
 class Index;
 
 // What decisions are made from: the image with everything appended so far, committed or not, and
@@ -23,6 +24,8 @@ struct View {
   const Index& index;
   const ServerConfig& config;
   const Rules& rules;
+  // Of the client that asks, if it has a controller_mutation_rate.
+  Allowance* allowance = nullptr;
 
   // The topic's configs in force.
   [[nodiscard]] TopicConfig topic_config(const std::string& topic) const {

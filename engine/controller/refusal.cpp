@@ -20,6 +20,7 @@ bool is_controller_api(std::int16_t api_key) {
     case ApiKey::kCreatePartitions:
     case ApiKey::kAlterConfigs:
     case ApiKey::kIncrementalAlterConfigs:
+    case ApiKey::kAlterClientQuotas:
     case ApiKey::kElectLeaders:
     case ApiKey::kAlterPartitionReassignments:
     case ApiKey::kListPartitionReassignments:

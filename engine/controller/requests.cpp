@@ -9,9 +9,11 @@
 #include "engine/controller/leadership.hpp"
 #include "engine/controller/lifecycle.hpp"
 #include "engine/controller/producer_ids.hpp"
+#include "engine/controller/quotas.hpp"
 #include "engine/controller/reassignment.hpp"
 #include "engine/controller/refusal.hpp"
 #include "engine/controller/topics.hpp"
+#include "engine/protocol/message_tools.hpp"
 
 namespace logarium::controller {
 
@@ -38,7 +40,7 @@ void Controller::handle(rpc::Port& port, const rpc::Request& request) {
   } else if (key == ApiKey::kBrokerRegistration) {
     handle_registration(port, request);
   } else {
-    Decision decision = decide(port, request);
+    Decision decision = decide_within_quota(port, request);
     if (key == ApiKey::kUnregisterBroker && !decision.records.empty()) {
       const auto& body = as<protocol::UnregisterBrokerRequest>(*request.body);
       active_->sessions.remove(NodeId(body.broker_id));
@@ -48,9 +50,20 @@ void Controller::handle(rpc::Port& port, const rpc::Request& request) {
   }
 }
 
-Decision Controller::decide(rpc::Port& port, const rpc::Request& request) const {
+Decision Controller::decide_within_quota(rpc::Port& port, const rpc::Request& request) {
+  View v = view();
+  std::optional<Allowance> allowance =
+      active_->mutations.allowance(v.image.quotas(), request, port.step.now());
+  if (!allowance) return decide(port, request, v);
+  v.allowance = &*allowance;
+  Decision decision = decide(port, request, v);
+  decision.response =
+      protocol::wire_message(*decision.response).with_throttle_ms(allowance->throttle_ms());
+  return decision;
+}
+
+Decision Controller::decide(rpc::Port& port, const rpc::Request& request, const View& v) const {
   const Message& body = *request.body;
-  const View v = view();
   switch (static_cast<ApiKey>(body.api_key())) {
     case ApiKey::kUnregisterBroker:
       return unregister_broker(v, as<protocol::UnregisterBrokerRequest>(body));
@@ -66,6 +79,8 @@ Decision Controller::decide(rpc::Port& port, const rpc::Request& request) const 
       return replace_configs(v, as<protocol::AlterConfigsRequest>(body));
     case ApiKey::kIncrementalAlterConfigs:
       return alter_configs(v, as<protocol::IncrementalAlterConfigsRequest>(body));
+    case ApiKey::kAlterClientQuotas:
+      return alter_client_quotas(v, as<protocol::AlterClientQuotasRequest>(body));
     case ApiKey::kElectLeaders:
       return elect_leaders(v, as<protocol::ElectLeadersRequest>(body));
     case ApiKey::kAlterPartitionReassignments:

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/controller/index.hpp"
+#include "engine/controller/mutations.hpp"
 #include "engine/controller/new_partitions.hpp"
 #include "engine/controller/partition_change.hpp"
 #include "engine/controller/refusal.hpp"
@@ -42,6 +43,14 @@ std::int8_t source_of(const ConfigEntry& entry, const Properties& own) {
   return entry.is_default() ? kDefaultConfig : kStaticBrokerConfig;
 }
 
+// Takes the partitions from the client's controller_mutation_rate, if it has one.
+Refusal charge(const View& view, std::size_t partitions) {
+  if (view.allowance == nullptr || view.allowance->take(static_cast<std::int64_t>(partitions))) {
+    return {};
+  }
+  return {ErrorCode::kThrottlingQuotaExceeded, "The client is over its controller_mutation_rate."};
+}
+
 // One CreateTopics request in progress.
 class Creation {
  public:
@@ -62,6 +71,7 @@ class Creation {
       placement = place_partitions(wanted);
       refusal = placement.refusal;
     }
+    if (refusal.code == ErrorCode::kNone) refusal = charge(view_, placement.replicas.size());
     if (refusal.code != ErrorCode::kNone) {
       result.error_code = refusal.code;
       result.error_message = std::move(refusal.message);
@@ -217,6 +227,7 @@ Refusal add_partitions(const View& view,
     placement = place(view, static_cast<std::int32_t>(additional),
                       static_cast<std::int32_t>(factor), random);
   }
+  if (placement.refusal.code == ErrorCode::kNone) placement.refusal = charge(view, additional);
   if (placement.refusal.code == ErrorCode::kNone) {
     add_partition_records(view, topic->id, present, placement.replicas, records);
   }
@@ -295,6 +306,11 @@ class Deletion {
     }
   }
   void remove(const Topic& topic) {
+    Refusal refusal = charge(view_, topic.partitions.size());
+    if (refusal.code != ErrorCode::kNone) {
+      answer(topic.name, topic.id, refusal.code, std::move(refusal.message));
+      return;
+    }
     records_.emplace_back(metadata::RemoveTopicRecord{topic.id});
     response_->responses.push_back({topic.name, topic.id, ErrorCode::kNone, std::nullopt});
   }

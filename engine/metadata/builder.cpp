@@ -52,7 +52,8 @@ enum class Part : std::uint64_t {
   kController,
   kConfig,
   kFeature,
-  kId
+  kId,
+  kQuota
 };
 
 std::uint64_t part_hash(Part part, std::uint64_t key, std::uint64_t value) {
@@ -86,6 +87,7 @@ struct ImageBuilder::Work {
   std::map<NodeId, Change<NodeId, Broker>> brokers;
   std::map<NodeId, Change<NodeId, ControllerNode>> controllers;
   std::map<ConfigResource, Change<ConfigResource, Properties>> configs;
+  std::map<QuotaEntity, Change<QuotaEntity, QuotaValues>> quotas;
   bool features_changed = false;
   bool producer_ids_changed = false;
 
@@ -347,6 +349,30 @@ struct ImageBuilder::Work {
     return Ok{};
   }
 
+  Result<> add(const ClientQuotaRecord& r) {
+    const Result<QuotaEntity> named = quota_entity(r.entity);
+    if (!named) return Error{"quota of an entity that cannot be: " + named.error().message};
+    const QuotaEntity& entity = named.value();
+    const auto* present = next->quotas_.find(entity);
+    const auto before = present == nullptr ? nullptr : *present;
+    auto values = std::make_shared<QuotaValues>(before ? *before : QuotaValues{});
+    if (r.remove) {
+      values->erase(r.key);
+    } else {
+      (*values)[r.key] = r.value;
+    }
+    quotas.emplace(entity, Change<QuotaEntity, QuotaValues>{entity, before, nullptr});
+    quotas[entity].after = values->empty() ? nullptr : values;
+    if (before) hash() -= part_hash(Part::kQuota, key_hash(entity), state_hash(*before));
+    if (values->empty()) {
+      next->quotas_.erase(entity);
+      return Ok{};
+    }
+    hash() += part_hash(Part::kQuota, key_hash(entity), state_hash(*values));
+    next->quotas_.set(entity, std::move(values));
+    return Ok{};
+  }
+
   Result<> add(const NoOpRecord&) { return Ok{}; }
 };
 
@@ -371,6 +397,7 @@ Applied ImageBuilder::finish(Position position) {
   delta->brokers = real_changes(work.brokers);
   delta->controllers = real_changes(work.controllers);
   delta->configs = real_changes(work.configs);
+  delta->quotas_changed = !real_changes(work.quotas).empty();
   delta->features_changed = work.features_changed;
   delta->producer_ids_changed = work.producer_ids_changed;
   return {std::move(work.next), std::move(delta)};

@@ -42,10 +42,11 @@ struct Delta {
   std::vector<Change<ConfigResource, Properties>> configs;
   bool features_changed = false;
   bool producer_ids_changed = false;
+  bool quotas_changed = false;
 
   [[nodiscard]] bool empty() const {
     return topics.empty() && partitions.empty() && brokers.empty() && controllers.empty() &&
-           configs.empty() && !features_changed && !producer_ids_changed;
+           configs.empty() && !features_changed && !producer_ids_changed && !quotas_changed;
   }
 };
 using DeltaRef = std::shared_ptr<const Delta>;

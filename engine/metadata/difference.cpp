@@ -76,6 +76,10 @@ DeltaRef difference(const Image& from, const Image& to) {
   drop_equal(delta->configs);
   delta->features_changed = from.features() != to.features();
   delta->producer_ids_changed = from.next_producer_id() != to.next_producer_id();
+  std::vector<Change<QuotaEntity, QuotaValues>> quotas;
+  compare(from.quotas(), to.quotas(), quotas);
+  drop_equal(quotas);
+  delta->quotas_changed = !quotas.empty();
   return delta;
 }
 

@@ -15,6 +15,7 @@ Image::Image(const Image& other)
       brokers_(other.brokers_),
       controllers_(other.controllers_),
       configs_(other.configs_),
+      quotas_(other.quotas_),
       features_(other.features_),
       next_producer_id_(other.next_producer_id_),
       partition_count_(other.partition_count_),
@@ -107,6 +108,17 @@ void Image::describe_contents(StateVisitor& v) const {
     visit(v, "type", entry.key.type);
     visit(v, "name", entry.key.name);
     visit(v, "entries", *entry.value);
+    v.close();
+  }
+  v.close();
+  if (quotas_.empty()) return;
+  v.open_list("quotas", quotas_.size());
+  for (const auto& entry : quotas_) {
+    v.open_struct("");
+    visit(v, "user", std::pair(entry.key.user.kind, entry.key.user.name));
+    visit(v, "client id", std::pair(entry.key.client_id.kind, entry.key.client_id.name));
+    visit(v, "ip", std::pair(entry.key.ip.kind, entry.key.ip.name));
+    visit(v, "values", *entry.value);
     v.close();
   }
   v.close();

@@ -17,6 +17,7 @@
 #include "engine/config/topic_config.hpp"
 #include "engine/metadata/delta.hpp"
 #include "engine/metadata/persistent_map.hpp"
+#include "engine/metadata/quotas.hpp"
 
 namespace logarium::metadata {
 
@@ -69,6 +70,7 @@ class Image {
   [[nodiscard]] const Brokers& brokers() const { return brokers_; }
   [[nodiscard]] const Controllers& controllers() const { return controllers_; }
   [[nodiscard]] const Configs& configs() const { return configs_; }
+  [[nodiscard]] const Quotas& quotas() const { return quotas_; }
   [[nodiscard]] const Features& features() const { return features_; }
   // First id of the next block of producer ids.
   [[nodiscard]] ProducerId next_producer_id() const { return next_producer_id_; }
@@ -116,6 +118,7 @@ class Image {
   Brokers brokers_;
   Controllers controllers_;
   Configs configs_;
+  Quotas quotas_;
   Features features_;
   ProducerId next_producer_id_{0};
   std::size_t partition_count_ = 0;

@@ -156,6 +156,20 @@ void RegisterControllerRecord::describe(V& v, M& m) {
   v("Features", m.features, since(0));
 }
 
+template <class V, class M>
+void ClientQuotaRecord::EntityData::describe(V& v, M& m) {
+  v("EntityType", m.entity_type, since(0));
+  v("EntityName", m.entity_name, since(0).nullable());
+}
+
+template <class V, class M>
+void ClientQuotaRecord::describe(V& v, M& m) {
+  v("Entity", m.entity, since(0));
+  v("Key", m.key, since(0));
+  v("Value", m.value, since(0));
+  v("Remove", m.remove, since(0));
+}
+
 namespace {
 
 constexpr std::uint64_t kFrameVersion = 1;
@@ -173,6 +187,7 @@ constexpr std::array<std::string_view, std::variant_size_v<Record>> kNames = {
     "RemoveTopicRecord",    "FeatureLevelRecord",
     "ProducerIdsRecord",    "BrokerRegistrationChangeRecord",
     "NoOpRecord",           "RegisterControllerRecord",
+    "ClientQuotaRecord",
 };
 
 template <class T>

@@ -12,6 +12,7 @@
 #include "engine/base/bytes.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/uuid.hpp"
+#include "engine/protocol/float64.hpp"
 
 namespace logarium::protocol {
 class FieldVisitor;
@@ -293,11 +294,35 @@ struct RegisterControllerRecord {
   static void describe(V& v, M& m);
 };
 
-using Record =
-    std::variant<RegisterBrokerRecord, UnregisterBrokerRecord, TopicRecord, PartitionRecord,
-                 ConfigRecord, PartitionChangeRecord, FenceBrokerRecord, UnfenceBrokerRecord,
-                 RemoveTopicRecord, FeatureLevelRecord, ProducerIdsRecord,
-                 BrokerRegistrationChangeRecord, NoOpRecord, RegisterControllerRecord>;
+// One quota of a user, a client or an address was set or removed (KIP-546).
+struct ClientQuotaRecord {
+  static constexpr std::int16_t kApiKey = 14;
+  static constexpr std::int16_t kVersion = 0;
+  static constexpr std::int16_t kFlexibleFrom = 0;
+
+  struct EntityData {
+    std::string entity_type = {};
+    std::optional<std::string> entity_name = {};
+    bool operator==(const EntityData&) const = default;
+    template <class V, class M>
+    static void describe(V& v, M& m);
+  };
+
+  std::vector<EntityData> entity = {};
+  std::string key = {};
+  protocol::Float64 value = {};
+  bool remove = false;
+
+  bool operator==(const ClientQuotaRecord&) const = default;
+  template <class V, class M>
+  static void describe(V& v, M& m);
+};
+
+using Record = std::variant<RegisterBrokerRecord, UnregisterBrokerRecord, TopicRecord,
+                            PartitionRecord, ConfigRecord, PartitionChangeRecord, FenceBrokerRecord,
+                            UnfenceBrokerRecord, RemoveTopicRecord, FeatureLevelRecord,
+                            ProducerIdsRecord, BrokerRegistrationChangeRecord, NoOpRecord,
+                            RegisterControllerRecord, ClientQuotaRecord>;
 
 [[nodiscard]] std::int16_t api_key(const Record& record);
 // "PartitionChangeRecord", ...

@@ -88,6 +88,12 @@ std::vector<Record> snapshot_records(const Image& image) {
           ConfigRecord{static_cast<std::int8_t>(entry.key.type), entry.key.name, name, value});
     }
   }
+  for (const auto& entry : image.quotas()) {
+    for (const auto& [key, value] : *entry.value) {
+      out.emplace_back(
+          ClientQuotaRecord{entity_data<ClientQuotaRecord::EntityData>(entry.key), key, value});
+    }
+  }
   if (image.next_producer_id() != ProducerId(0)) {
     ProducerIdsRecord ids;
     ids.broker_id = -1;

@@ -7,6 +7,7 @@
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
 #include "engine/protocol/messages/allocate_producer_ids.hpp"
+#include "engine/protocol/messages/alter_client_quotas.hpp"
 #include "engine/protocol/messages/alter_configs.hpp"
 #include "engine/protocol/messages/alter_partition.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
@@ -23,6 +24,7 @@
 #include "engine/protocol/messages/delete_groups.hpp"
 #include "engine/protocol/messages/delete_records.hpp"
 #include "engine/protocol/messages/delete_topics.hpp"
+#include "engine/protocol/messages/describe_client_quotas.hpp"
 #include "engine/protocol/messages/describe_cluster.hpp"
 #include "engine/protocol/messages/describe_configs.hpp"
 #include "engine/protocol/messages/describe_groups.hpp"
@@ -31,6 +33,7 @@
 #include "engine/protocol/messages/describe_quorum.hpp"
 #include "engine/protocol/messages/describe_topic_partitions.hpp"
 #include "engine/protocol/messages/describe_transactions.hpp"
+#include "engine/protocol/messages/describe_user_scram_credentials.hpp"
 #include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/protocol/messages/end_quorum_epoch.hpp"
 #include "engine/protocol/messages/end_txn.hpp"
@@ -119,6 +122,12 @@ Table admin_apis() {
           "The log directory of a broker, and the size of each replica in it.", {1, 5}),
       entry<ListConfigResourcesRequest, ListConfigResourcesResponse>(
           "Names the topics, brokers and groups that have configs.", {0, 1}),
+      entry<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
+          "Reads the quotas of users and clients.", {0, 1}),
+      entry<AlterClientQuotasRequest, AlterClientQuotasResponse>(
+          "Sets or removes quotas of users and clients.", {0, 1}),
+      entry<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
+          "Tells that no user has a SCRAM credential.", {0, 0}),
       entry<CreatePartitionsRequest, CreatePartitionsResponse>(
           "Raises the partition count of topics.", {0, 3}),
       entry<ElectLeadersRequest, ElectLeadersResponse>(

@@ -10,6 +10,7 @@
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
 #include "engine/protocol/messages/allocate_producer_ids.hpp"
+#include "engine/protocol/messages/alter_client_quotas.hpp"
 #include "engine/protocol/messages/alter_configs.hpp"
 #include "engine/protocol/messages/alter_partition.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
@@ -26,6 +27,7 @@
 #include "engine/protocol/messages/delete_groups.hpp"
 #include "engine/protocol/messages/delete_records.hpp"
 #include "engine/protocol/messages/delete_topics.hpp"
+#include "engine/protocol/messages/describe_client_quotas.hpp"
 #include "engine/protocol/messages/describe_cluster.hpp"
 #include "engine/protocol/messages/describe_configs.hpp"
 #include "engine/protocol/messages/describe_groups.hpp"
@@ -34,6 +36,7 @@
 #include "engine/protocol/messages/describe_quorum.hpp"
 #include "engine/protocol/messages/describe_topic_partitions.hpp"
 #include "engine/protocol/messages/describe_transactions.hpp"
+#include "engine/protocol/messages/describe_user_scram_credentials.hpp"
 #include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/protocol/messages/end_quorum_epoch.hpp"
 #include "engine/protocol/messages/end_txn.hpp"
@@ -260,6 +263,14 @@ MessageRef refuse(const AlterConfigsRequest& request, const Why& why) {
   for (const auto& resource : request.resources) {
     response->responses.push_back(
         {why.code, why.message, resource.resource_type, resource.resource_name});
+  }
+  return response;
+}
+
+MessageRef refuse(const AlterClientQuotasRequest& request, const Why& why) {
+  auto response = std::make_shared<AlterClientQuotasResponse>();
+  for (const auto& entry : request.entries) {
+    response->entries.push_back({why.code, why.message, entry.entity});
   }
   return response;
 }
@@ -526,6 +537,9 @@ constexpr std::array kRows = {
     Row{ApiKey::kAlterPartitionReassignments, &each<AlterPartitionReassignmentsRequest>},
     Row{ApiKey::kListPartitionReassignments, &each<ListPartitionReassignmentsRequest>},
     Row{ApiKey::kOffsetDelete, &top<OffsetDeleteResponse>},
+    Row{ApiKey::kDescribeClientQuotas, &told<DescribeClientQuotasResponse>},
+    Row{ApiKey::kAlterClientQuotas, &each<AlterClientQuotasRequest>},
+    Row{ApiKey::kDescribeUserScramCredentials, &told<DescribeUserScramCredentialsResponse>},
     Row{ApiKey::kVote, &top<VoteResponse>},
     Row{ApiKey::kBeginQuorumEpoch, &top<BeginQuorumEpochResponse>},
     Row{ApiKey::kEndQuorumEpoch, &top<EndQuorumEpochResponse>},

@@ -32,6 +32,7 @@ enum class FieldType : std::uint8_t {
   kBytes,
   kRecords,
   kStruct,
+  kFloat64,
 };
 // As in Kafka's definitions: "int32", "string"; an ErrorCode is an "int16".
 [[nodiscard]] std::string_view name_of(FieldType type);
@@ -47,7 +48,7 @@ class FieldVisitor {
  public:
   virtual ~FieldVisitor() = default;
 
-  // bool, integers and ErrorCode.
+  // bool, integers, ErrorCode, and the bits of a Float64.
   virtual void number(const FieldInfo& field, std::int64_t& value) = 0;
   virtual void text(const FieldInfo& field, std::string& value) = 0;
   virtual void uuid(const FieldInfo& field, Uuid& value) = 0;

@@ -31,6 +31,8 @@ class WireMessage : public Message {
   virtual void walk(FieldVisitor& visitor, std::int16_t version) const = 0;
   // The same on the message itself: what the visitor writes stays.
   virtual void fill(FieldVisitor& visitor, std::int16_t version) = 0;
+  // A copy with this throttle_time_ms, if the message has that field.
+  [[nodiscard]] virtual MessageRef with_throttle_ms(std::int32_t time_ms) const = 0;
 };
 
 // Base of the message T. Its members are defined in codec/wire.hpp and instantiated in the .cpp of
@@ -48,6 +50,8 @@ struct Wire : WireMessage {
   void gather(Gathered& out, std::int16_t version) const final;
   void walk(FieldVisitor& visitor, std::int16_t version) const final;
   void fill(FieldVisitor& visitor, std::int16_t version) final;
+  [[nodiscard]] std::int32_t throttle_ms() const final;
+  [[nodiscard]] MessageRef with_throttle_ms(std::int32_t time_ms) const final;
 
   // An empty message of this kind, to be filled at run time.
   [[nodiscard]] static std::shared_ptr<WireMessage> make();

@@ -3,6 +3,7 @@
 #include "engine/base/digest.hpp"
 #include "engine/protocol/codec.hpp"
 #include "engine/protocol/field_visitor.hpp"
+#include "engine/protocol/float64.hpp"
 #include "engine/protocol/json_text.hpp"
 #include "engine/protocol/message_tools.hpp"
 
@@ -17,6 +18,8 @@ class JsonWriter final : public FieldVisitor {
     key(f);
     if (f.type == FieldType::kBool) {
       json.raw(v != 0 ? "true" : "false");
+    } else if (f.type == FieldType::kFloat64) {
+      json.raw(json_of(static_cast<Float64>(v)));
     } else {
       json.number(v);
     }

@@ -8,6 +8,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/protocol/field_visitor.hpp"
+#include "engine/protocol/float64.hpp"
 #include "engine/protocol/json_text.hpp"
 
 namespace logarium::protocol {
@@ -121,6 +122,10 @@ class Randomiser final : public FieldVisitor {
         return integer<std::uint32_t>();
       case FieldType::kInt64:
         return integer<std::int64_t>();
+      case FieldType::kFloat64:
+        return random_.below(2) == 0
+                   ? integer<std::int64_t>()
+                   : static_cast<std::int64_t>(float64_of(random_.between(0, 100)));
       default:
         return integer<std::int16_t>();
     }
@@ -167,9 +172,9 @@ class Randomiser final : public FieldVisitor {
 }  // namespace
 
 std::string_view name_of(FieldType type) {
-  static constexpr std::string_view kNames[] = {"bool",   "int8",    "int16", "uint16", "int32",
-                                                "uint32", "int64",   "int16", "string", "uuid",
-                                                "bytes",  "records", "struct"};
+  static constexpr std::string_view kNames[] = {"bool",   "int8",    "int16",  "uint16", "int32",
+                                                "uint32", "int64",   "int16",  "string", "uuid",
+                                                "bytes",  "records", "struct", "float64"};
   return kNames[static_cast<std::size_t>(type)];
 }
 

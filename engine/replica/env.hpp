@@ -19,6 +19,7 @@ struct Env {
   const metadata::Image* image;  // null before the first metadata
   std::optional<BrokerEpoch> broker_epoch;
   Replicas& replicas;
+  Throttles& throttles;
 
   [[nodiscard]] Instant now() const { return port.step.now(); }
   [[nodiscard]] Scene scene() const { return {port.step, setup, brokers}; }

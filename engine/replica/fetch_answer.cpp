@@ -29,6 +29,20 @@ void put_records(const Env& env, Slot slot, protocol::Records records,
   part.records = std::move(records);
 }
 
+// What an answer to a follower takes from the leader's throttle.
+void count_throttled(Env& env, const protocol::FetchResponse& response) {
+  for (const auto& topic : response.responses) {
+    for (const auto& part : topic.partitions) {
+      if (!part.records || part.records->empty()) continue;
+      const PartitionIndex index(part.partition_index);
+      const auto slot = locate(env, topic.topic, topic.topic_id, index).slot;
+      if (slot && env.replicas.get(*slot).topic().throttled_as_leader.lists(index)) {
+        env.throttles.leader.add(env.now(), protocol::size_bytes(*part.records));
+      }
+    }
+  }
+}
+
 }  // namespace
 
 void Fetches::collect(Env& env, SessionAt at) {
@@ -129,7 +143,7 @@ bool Fetches::collect_one(Env& env, SessionAt at, const Finding& finding, std::i
     }
     serving.has_data = serving.has_data || reads;
   }
-  return told || finding.bytes > 0 || interest.revisit ||
+  return told || finding.bytes > 0 || finding.throttled || interest.revisit ||
          high_watermark != partition.high_watermark();
 }
 
@@ -200,6 +214,7 @@ void Fetches::answer(Env& env, SessionAt at) {
     const Located located = locate(env, topic.topic, topic.topic_id, index);
     hint_leader(env, {located.topic, index}, serving.listener, serving.part(place), response);
   }
+  if (env.throttles.leader.limits() && session.reader.replica) count_throttled(env, response);
   env.port.answer(serving.request, std::make_shared<protocol::FetchResponse>(std::move(response)));
   session.serving.reset();
   if (session.id != 0) return;

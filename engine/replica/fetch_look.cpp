@@ -94,6 +94,13 @@ std::optional<NodeId> preferred_replica(const Env& env, const Partition& partiti
   return chosen;
 }
 
+// KIP-73: a follower outside the ISR gets no data while the leader is over its rate.
+bool held_back(const Env& env, const Partition& partition, const Finding& finding) {
+  return partition.topic().throttled_as_leader.lists(partition.index()) &&
+         !contains(partition.leading().isr().maximal(), finding.replica) &&
+         env.throttles.leader.exceeded(env.now());
+}
+
 }  // namespace
 
 const Partition* look(Env& env, Session& session, Finding& finding) {
@@ -119,6 +126,9 @@ const Partition* look(Env& env, Session& session, Finding& finding) {
     return partition;
   }
   if (interest.fetch_offset < finding.bound) {
+    finding.throttled = env.throttles.leader.limits() && session.reader.replica &&
+                        held_back(env, *partition, finding);
+    if (finding.throttled) return partition;
     const auto bytes =
         partition->log().bytes_between(interest.fetch_offset, finding.bound,
                                        std::max<std::int64_t>(1, session.serving->min_bytes));
@@ -152,7 +162,7 @@ bool examine(Env& env, Session& session, Arrival arrival, Finding& finding) {
       *interest.told_high_watermark < high_watermark) {
     finding.answer_now = true;  // KIP-392: its own consumers wait for this
   }
-  return news || finding.answer_now || finding.bytes > 0 || interest.revisit;
+  return news || finding.answer_now || finding.bytes > 0 || finding.throttled || interest.revisit;
 }
 
 }  // namespace

@@ -20,6 +20,19 @@ std::uint8_t fetcher_number(const Env& env, PartitionRef ref) {
       hash % static_cast<std::uint64_t>(env.setup.config->num_replica_fetchers));
 }
 
+bool counts_for_throttle(const Env& env, const Partition& partition) {
+  return env.throttles.follower.limits() &&
+         partition.topic().throttled_as_follower.lists(partition.index());
+}
+
+// KIP-73: a follower that lacks committed records does not ask while its broker is over the rate.
+bool waits_for_throttle(const Env& env, const Partition& partition) {
+  if (!counts_for_throttle(env, partition)) return false;
+  const std::optional<Offset> committed = partition.following().leader_high_watermark;
+  return committed && partition.log_end() < *committed &&
+         env.throttles.follower.exceeded(env.now());
+}
+
 }  // namespace
 
 // ---- who follows whom ---------------------------------------------------------------------------
@@ -80,8 +93,13 @@ void Fetchers::settled(Env& env, Slot slot) {
 }
 
 void Fetchers::resume(Env& env, Slot slot) {
-  env.replicas.touch(slot).set_fetching(Fetching::kFetching);
-  fetcher_of(slot)->activate(slot);
+  Partition& partition = env.replicas.touch(slot);
+  if (waits_for_throttle(env, partition)) {
+    back_off(env, slot);
+  } else {
+    partition.set_fetching(Fetching::kFetching);
+    fetcher_of(slot)->activate(slot);
+  }
   mark_due(*of_slot_[slot]);
 }
 
@@ -175,6 +193,9 @@ void Fetchers::take_data(Env& env, Slot slot, Fetcher::Entry& entry, const Data&
   Partition& partition = env.replicas.touch(slot);
   bool damaged = false;
   if (data.records) {
+    if (counts_for_throttle(env, partition) && !data.records->empty()) {
+      env.throttles.follower.add(env.now(), protocol::size_bytes(*data.records));
+    }
     for (const protocol::Batch& batch : *data.records) {
       // KAFKA-17862: the leader may have appended in a later epoch meanwhile, which this fetch was
       // not checked against.

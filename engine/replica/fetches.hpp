@@ -27,6 +27,7 @@ struct Finding {
   Offset bound;                     // data may be read below it
   std::int64_t bytes = 0;           // between the fetch offset and the bound
   bool answer_now = false;
+  bool throttled = false;  // there is data, which the leader's throttle holds back
 };
 
 // Fills in what the partition of `finding.interest` has to say to the fetch that the session

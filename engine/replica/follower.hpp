@@ -5,6 +5,7 @@
 //   kWaiting    a leader is known and the log is ready             kFetching
 //   kFetching   a fetched batch is being written, or a truncation  kWriting
 //   kWriting    the log is ready and all writes are done           kFetching
+//   kWriting    the same, but the replication throttle holds it    kBackingOff
 //   kFetching   the leader refused, or is not ready                kBackingOff
 //   kFetching   OFFSET_OUT_OF_RANGE: ask where the leader's log is kResolving
 //   kResolving  answered                                           kFetching (or kBackingOff)

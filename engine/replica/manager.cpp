@@ -314,6 +314,9 @@ void Manager::describe(StateVisitor& v) const {
   visit(v, "isr channel", state_->isr_channel);
   visit(v, "internal partitions", state_->internal_partitions);
   visit(v, "compactions", state_->compactions);
+  const Throttles& throttles = state_->throttles;
+  if (throttles.leader.limits()) visit(v, "leader throttle", throttles.leader);
+  if (throttles.follower.limits()) visit(v, "follower throttle", throttles.follower);
   visit(v, "watched", state_->watched.size()), visit(v, "events", state_->events.size());
 }
 

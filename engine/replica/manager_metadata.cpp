@@ -123,6 +123,8 @@ void Manager::State::apply_broker_configs() {
                               image->config(kBroker, std::to_string(setup.self.value())));
   setup.config = std::make_shared<const BrokerConfig>(std::move(in_force.broker));
   setup.topic_defaults = std::move(in_force.topic_defaults);
+  throttles.leader.configure(*image, setup.self, "leader.replication.throttled.rate");
+  throttles.follower.configure(*image, setup.self, "follower.replication.throttled.rate");
 }
 
 void Manager::State::apply_topic_configs(Env& env, const metadata::Delta& delta) {

@@ -25,7 +25,7 @@ struct Manager::State {
   explicit State(Options options);
 
   [[nodiscard]] Env env(rpc::Port& port) {
-    return {port, setup, brokers, image.get(), broker_epoch, replicas};
+    return {port, setup, brokers, image.get(), broker_epoch, replicas, throttles};
   }
   // Takes what the touched partitions did, until nothing more happens.
   void settle(Env& env);
@@ -58,6 +58,7 @@ struct Manager::State {
   std::optional<BrokerEpoch> broker_epoch;
   Topics topics;
   Replicas replicas;
+  Throttles throttles;
   Storage storage;
   Produces produces;
   Fetches fetches;

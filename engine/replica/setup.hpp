@@ -15,6 +15,7 @@
 #include "engine/config/topic_config.hpp"
 #include "engine/log/config.hpp"
 #include "engine/replica/brokers.hpp"
+#include "engine/replica/throttle.hpp"
 
 namespace logarium::replica {
 
@@ -42,6 +43,7 @@ struct TopicInfo {
   bool internal = false;  // belongs to Kafka itself; a coordinator may use it
   log::ConfigRef log;
   std::int64_t min_insync_replicas = 1;
+  ThrottledReplicas throttled_as_leader{}, throttled_as_follower{};
 };
 using TopicInfoRef = std::shared_ptr<const TopicInfo>;
 

@@ -5,15 +5,21 @@ namespace {
 
 TopicInfoRef resolve(const Setup& setup, const metadata::Image& image,
                      const metadata::Topic& topic) {
+  const Properties& own = image.config(metadata::ResourceType::kTopic, topic.name);
   // The defaults have the dynamic ones in them already, this broker's over the cluster's.
-  const TopicConfig config = effective_topic_config(
-      setup.topic_defaults, {}, image.config(metadata::ResourceType::kTopic, topic.name));
+  const TopicConfig config = effective_topic_config(setup.topic_defaults, {}, own);
   auto info = std::make_shared<TopicInfo>();
   info->id = topic.id;
   info->name = topic.name;
   info->internal = metadata::is_internal(topic.name);
   info->log = std::make_shared<const log::Config>(log::Config::from(config, *setup.config));
   info->min_insync_replicas = config.min_insync_replicas;
+  const auto throttled = [&](const std::string& name) {
+    const auto list = own.find(name);
+    return list == own.end() ? ThrottledReplicas() : ThrottledReplicas(list->second, setup.self);
+  };
+  info->throttled_as_leader = throttled("leader.replication.throttled.replicas");
+  info->throttled_as_follower = throttled("follower.replication.throttled.replicas");
   return info;
 }
 

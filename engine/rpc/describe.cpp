@@ -32,6 +32,8 @@ void Inbound::Connection::describe(StateVisitor& v) const {
   visit(v, "connection", id);
   if (!peer_host.empty()) visit(v, "peer host", peer_host);
   visit(v, "in progress", in_progress);
+  if (to_hold) visit(v, "answer is held", true);
+  if (muted) visit(v, "muted", muted);
   v.open_list("waiting", waiting.size());
   for (const auto& [frame, injected_error] : waiting) {
     v.open_struct("");
@@ -82,6 +84,7 @@ void Outbound::Link::describe(StateVisitor& v) const {
   visit(v, "retry at", retry_at);
   visit(v, "request timeout", request_timeout);
   visit(v, "setup deadline", setup_deadline);
+  if (muted_until != Instant{0}) visit(v, "muted until", muted_until);
   visit(v, "queued", queued);
   visit(v, "sent", sent);
 }

@@ -40,6 +40,7 @@ void Inbound::accepted(ConnectionId connection, std::uint16_t listener, std::str
 void Inbound::drop_connection(ConnectionId connection) {
   const Connection* found = find(connection);
   if (found == nullptr) return;
+  if (found->to_hold) --to_hold_;
   if (found->in_progress) {
     const InProgress* request = find(*found->in_progress);
     ENSURE(request != nullptr);
@@ -64,7 +65,7 @@ void Inbound::received(StepContext& ctx, ConnectionId connection, const Frame& f
     drop_connection(connection);
     return;
   }
-  if (found->in_progress) {
+  if (found->in_progress || found->muted) {
     found->waiting.push_back({frame, injected_error});
   } else {
     begin(*found, {frame, injected_error});
@@ -97,13 +98,16 @@ std::optional<Inbound::InProgress> Inbound::finish(RequestId id) {
   Connection* connection = find(request.connection);
   ENSURE(connection != nullptr && connection->in_progress == id);
   connection->in_progress.reset();
-  if (!connection->waiting.empty()) begin(*connection, connection->waiting.pop_front());
+  if (!connection->waiting.empty() && !connection->muted) {
+    begin(*connection, connection->waiting.pop_front());
+  }
   return request;
 }
 
 void Inbound::answer(StepContext& ctx, RequestId id, MessageRef response) {
   ENSURE(response != nullptr);
   ENSURE(response->direction() == Message::Direction::kResponse);
+  if (to_hold_ > 0 && hold(id, response)) return;
   const auto request = finish(id);
   if (!request) return;
   if (request->connection == kLoopback) {
@@ -114,7 +118,44 @@ void Inbound::answer(StepContext& ctx, RequestId id, MessageRef response) {
                Frame{std::move(response), request->correlation_id, request->api_version, nullptr}});
 }
 
-void Inbound::finish_silently(RequestId id) { finish(id); }
+void Inbound::finish_silently(RequestId id) {
+  if (to_hold_ == 0 || !hold(id, nullptr)) finish(id);
+}
+
+void Inbound::hold_answer(const Request& request) {
+  Connection* connection = find(request.connection);
+  ENSURE(connection != nullptr && connection->in_progress == request.id);
+  ENSURE(!connection->to_hold);
+  connection->to_hold = request;
+  ++to_hold_;
+}
+
+bool Inbound::hold(RequestId id, const MessageRef& response) {
+  const InProgress* request = find(id);
+  Connection* connection = request == nullptr ? nullptr : find(request->connection);
+  if (connection == nullptr || !connection->to_hold) return false;
+  held_.push_back({std::move(*connection->to_hold), response});
+  connection->to_hold.reset();
+  --to_hold_;
+  return true;
+}
+
+void Inbound::release(StepContext& ctx, const HeldAnswer& held, Then then) {
+  Connection* connection = find(held.request.connection);
+  if (connection == nullptr || connection->in_progress != held.request.id) return;
+  connection->muted = then == Then::kMute;
+  if (held.response == nullptr) {
+    finish_silently(held.request.id);
+  } else {
+    answer(ctx, held.request.id, held.response);
+  }
+}
+
+void Inbound::unmute(ConnectionId id) {
+  Connection* connection = find(id);
+  if (connection == nullptr || !std::exchange(connection->muted, false)) return;
+  if (!connection->waiting.empty()) begin(*connection, connection->waiting.pop_front());
+}
 
 void Inbound::close(StepContext& ctx, RequestId id) {
   const auto request = finish(id);

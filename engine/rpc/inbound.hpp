@@ -32,9 +32,9 @@ class Inbound {
   // A request of a machine of this process; its answer comes back through take_loopback().
   RequestId local(const MessageRef& body, std::int16_t api_version);
 
-  // Whether next() or take_loopback() may have something.
+  // Whether next(), take_loopback() or take_held() may have something.
   [[nodiscard]] bool has_work() const {
-    return !ready_.empty() || !local_.empty() || !loopback_.empty();
+    return !ready_.empty() || !local_.empty() || !loopback_.empty() || !held_.empty();
   }
   // The next request to handle; empty when every connection is idle or has one in progress.
   [[nodiscard]] std::optional<Request> next() {
@@ -65,6 +65,23 @@ class Inbound {
     return loopback_.pop_front();
   }
 
+  // For quotas: the answer to this request does not leave at once. It comes out of take_held() and
+  // leaves with release(), in the same step. REQUIRES: the request is in progress on a connection.
+  void hold_answer(const Request& request);
+  struct HeldAnswer {
+    Request request;
+    MessageRef response;  // null: there is none (acks=0)
+  };
+  [[nodiscard]] std::optional<HeldAnswer> take_held() {
+    if (held_.empty()) return std::nullopt;
+    return held_.pop_front();
+  }
+  // With kMute the connection's next request waits until unmute() (KIP-219).
+  enum class Then : std::uint8_t { kGoOn, kMute };
+  void release(StepContext& ctx, const HeldAnswer& held, Then then);
+  // Does nothing when the connection is gone.
+  void unmute(ConnectionId connection);
+
   void describe(StateVisitor& v) const;
 
  private:
@@ -77,7 +94,9 @@ class Inbound {
     std::uint16_t listener = 0;
     std::string peer_host;
     std::optional<RequestId> in_progress;
-    Ring<Waiting> waiting;  // behind the one in progress
+    Ring<Waiting> waiting;           // behind the one in progress
+    std::optional<Request> to_hold;  // the one in progress, after hold_answer()
+    bool muted = false;
     void describe(StateVisitor& v) const;
   };
   struct InProgress {
@@ -94,6 +113,8 @@ class Inbound {
   [[nodiscard]] const InProgress* find(RequestId id) const;
   // Takes the request out of progress; empty when its connection is gone.
   std::optional<InProgress> finish(RequestId id);
+  // Whether the answer was put aside for take_held().
+  bool hold(RequestId id, const MessageRef& response);
   void drop_connection(ConnectionId connection);
 
   std::vector<Connection> connections_;  // ascending ids
@@ -102,6 +123,8 @@ class Inbound {
   // first.
   Ring<Request> ready_, local_;
   Ring<LoopbackAnswer> loopback_;
+  Ring<HeldAnswer> held_;
+  std::size_t to_hold_ = 0;  // connections that have such a request
   std::uint64_t next_id_ = 1;
 };
 

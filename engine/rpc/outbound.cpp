@@ -100,6 +100,7 @@ void Outbound::send(StepContext& ctx, Inbound& loopback, Peer to, MessageRef req
   Pending pending;
   pending.api_key = request->api_key();
   pending.body = std::move(request);
+  pending.client_id = options.client_id;
   pending.cookie = cookie;
   pending.timeout = options.timeout;
   pending.deadline = ctx.now() + options.timeout;
@@ -208,9 +209,10 @@ void Outbound::send_now(StepContext& ctx, Link& link, Pending&& pending) {
   const std::int32_t correlation = link.next_correlation;
   link.next_correlation = correlation == 0x7fffffff ? 0 : correlation + 1;
   pending.number = static_cast<std::uint64_t>(correlation);
-  pending.deadline = ctx.now() + pending.timeout;
-  ctx.act(Send{link.connection, Frame{std::exchange(pending.body, nullptr), correlation,
-                                      pending.api_version, client_id_}});
+  pending.deadline = std::max(ctx.now(), link.muted_until) + pending.timeout;
+  ctx.act(Send{link.connection,
+               Frame{std::exchange(pending.body, nullptr), correlation, pending.api_version,
+                     pending.client_id ? pending.client_id : client_id_}});
   if (pending.response == SendOptions::Response::kNone) {
     finish(link, pending, Outcome::kAnswered);
   } else {
@@ -280,6 +282,7 @@ void Outbound::take_down(StepContext& ctx, Link& link, Failure failure) {
     forget_connection(link);
     link.state = State::kIdle;
     link.versions = nullptr;
+    link.muted_until = Instant{0};
     link.setup_deadline = kNever;
     if (failure != Failure::kClosedByUs) {
       link.retry_at = ctx.now() + grown(ctx.random(), options_.reconnect_backoff,
@@ -331,10 +334,20 @@ bool Outbound::received(StepContext& ctx, ConnectionId connection, const Frame& 
       return true;
     }
     const Pending pending = link->sent.erase(i);
+    // The throttle time of a request that was passed on is its client's, not this connection's.
+    const std::int32_t time_ms = pending.client_id ? 0 : frame.body->throttle_ms();
+    if (time_ms > 0) throttled(*link, ctx.now(), milliseconds(time_ms));
     finish(*link, pending, Outcome::kAnswered, frame.body);
     return true;
   }
   return true;
+}
+
+void Outbound::throttled(Link& link, Instant now, Duration time) {
+  link.muted_until = now + time;
+  for (std::size_t i = 0; i < link.sent.size(); ++i) {
+    link.sent[i].deadline = std::max(link.sent[i].deadline, now + time + link.sent[i].timeout);
+  }
 }
 
 void Outbound::loopback_answered(const Inbound::LoopbackAnswer& answer) {

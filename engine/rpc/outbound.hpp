@@ -87,6 +87,8 @@ struct SendOptions {
   // The version to send it in, if the peer knows that; else, or when empty, the newest common one.
   // For a request that is passed on in the shape in which it came.
   std::optional<std::int16_t> version{};
+  // In place of OutboundOptions::client_id, for a request that is passed on.
+  std::shared_ptr<const std::string> client_id{};
 };
 
 class Outbound {
@@ -151,7 +153,8 @@ class Outbound {
   enum class State : std::uint8_t { kIdle, kConnecting, kHandshake, kReady };
 
   struct Pending {
-    MessageRef body;  // kept until it is sent
+    MessageRef body;                               // kept until it is sent
+    std::shared_ptr<const std::string> client_id;  // null: this node's own
     Cookie cookie;
     Instant deadline;
     Duration timeout;
@@ -173,10 +176,11 @@ class Outbound {
     Instant retry_at{0};               // end of the reconnect backoff
     Duration request_timeout{0};       // of the newest request
     Instant setup_deadline = kNever;   // of kConnecting or kHandshake
-    VersionsRef versions;              // set in kReady
-    Ring<Pending> queued;              // not sent yet
-    Ring<Pending> sent;                // in the order of sending
-    TimerHandle timer;                 // fires at or before the earliest deadline of this link
+    Instant muted_until{0};  // the peer throttles this connection, and reads nothing before
+    VersionsRef versions;    // set in kReady
+    Ring<Pending> queued;    // not sent yet
+    Ring<Pending> sent;      // in the order of sending
+    TimerHandle timer;       // fires at or before the earliest deadline of this link
     void describe(StateVisitor& v) const;
   };
   struct Named {
@@ -212,6 +216,8 @@ class Outbound {
   void send_local(Inbound& loopback, Link& link, Pending&& pending);
   // Takes the link down: every request of it ends in kDisconnected.
   void take_down(StepContext& ctx, Link& link, Failure failure);
+  // The time for which the peer throttles a connection counts for no timeout (KIP-219).
+  static void throttled(Link& link, Instant now, Duration time);
   void forget_connection(Link& link);
   // Ends what is overdue. True when a request that had been sent timed out.
   bool expire(Link& link, Instant now);

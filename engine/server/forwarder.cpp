@@ -1,6 +1,7 @@
 #include "engine/server/forwarder.hpp"
 
 #include <memory>
+#include <utility>
 
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/error_response.hpp"
@@ -9,8 +10,10 @@
 
 namespace logarium::server {
 
-void Forwarder::forward(rpc::Port& port, const rpc::Request& request) {
-  const Waiting waiting{request.body, request.api_version, port.step.now() + kGiveUpAfter};
+void Forwarder::forward(rpc::Port& port, const rpc::Request& request,
+                        std::shared_ptr<const std::string> client_id) {
+  const Waiting waiting{request.body, request.api_version, port.step.now() + kGiveUpAfter,
+                        std::move(client_id)};
   waiting_.emplace(request.id, waiting);
   send(port, request.id, waiting);
 }
@@ -22,7 +25,7 @@ void Forwarder::send(rpc::Port& port, rpc::RequestId id, const Waiting& waiting)
   }
   port.send({*controller_, rpc::Lane::kForward, 0}, waiting.body,
             handler_cookie(HandlerAsk::kForward, id.value()),
-            {.timeout = kAttempt, .version = waiting.version});
+            {.timeout = kAttempt, .version = waiting.version, .client_id = waiting.client_id});
 }
 
 void Forwarder::retry_later(rpc::Port& port, rpc::RequestId id) {

@@ -9,7 +9,9 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
+#include <string>
 
 #include "engine/rpc/outbound.hpp"
 
@@ -24,8 +26,10 @@ class Forwarder {
   static constexpr Duration kGiveUpAfter = seconds(60);
 
   void set_controller(std::optional<NodeId> controller) { controller_ = controller; }
-  // Takes the request over; it is answered or its connection closed later.
-  void forward(rpc::Port& port, const rpc::Request& request);
+  // Takes the request over; it is answered or its connection closed later. It goes on under
+  // `client_id`; null: under this process's own.
+  void forward(rpc::Port& port, const rpc::Request& request,
+               std::shared_ptr<const std::string> client_id);
   void on_reply(rpc::Port& port, const rpc::Reply& reply);
   void on_timer(rpc::Port& port, Cookie cookie);
   void describe(StateVisitor& v) const;
@@ -35,6 +39,7 @@ class Forwarder {
     MessageRef body;
     std::int16_t version = 0;
     Instant give_up;
+    std::shared_ptr<const std::string> client_id;
     void describe(StateVisitor& v) const;
   };
   void send(rpc::Port& port, rpc::RequestId id, const Waiting& waiting);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/protocol/messages/alter_client_quotas.hpp"
 #include "engine/protocol/messages/alter_configs.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/create_partitions.hpp"
@@ -50,6 +51,8 @@ bool says_not_controller(const MessageRef& response) {
       return in_all(protocol::as<protocol::AlterConfigsResponse>(message).responses);
     case ApiKey::kIncrementalAlterConfigs:
       return in_all(protocol::as<protocol::IncrementalAlterConfigsResponse>(message).responses);
+    case ApiKey::kAlterClientQuotas:
+      return in_all(protocol::as<protocol::AlterClientQuotasResponse>(message).entries);
     case ApiKey::kDescribeConfigs:
       return in_all(protocol::as<protocol::DescribeConfigsResponse>(message).results);
     case ApiKey::kElectLeaders:

@@ -31,7 +31,7 @@ std::vector<std::string> listener_names(const ServerSetup& setup) {
 
 rpc::OutboundOptions outbound_options(const ServerSetup& setup) {
   rpc::OutboundOptions options;
-  options.client_id = "logarium-" + std::to_string(setup.node_id.value());
+  options.client_id = rpc::server_client_id(setup.node_id);
   options.self = setup.node_id;
   return options;
 }
@@ -146,6 +146,9 @@ void Process::handler_timer_fired(rpc::Port& port, Cookie cookie) {
     case HandlerAsk::kVerify:
       verifier_.on_timer(port);
       return;
+    case HandlerAsk::kUnmute:
+      ClientQuotas::on_timer(port, cookie);
+      return;
     case HandlerAsk::kAutoCreate:  // arms none
       break;
   }
@@ -191,6 +194,9 @@ void Process::drain_rpc(rpc::Port& port) {
   while (auto answer = inbound_.take_loopback()) outbound_.loopback_answered(*answer);
   while (auto reply = outbound_.next_reply()) route(port, *reply);
   while (auto request = inbound_.next()) handle(port, *request);
+  while (auto held = inbound_.take_held()) {
+    client_quotas_.release(port, loader_.published()->quotas(), std::move(*held));
+  }
 }
 
 bool Process::drain_machines(rpc::Port& port) {
@@ -272,6 +278,8 @@ void Process::route_to_handler(rpc::Port& port, const rpc::Reply& reply) {
     case HandlerAsk::kDirectories:
       directories_.on_reply(port, reply);
       return;
+    case HandlerAsk::kUnmute:  // asks nothing
+      break;
   }
   ENSURE(false && "a reply to a handler that asks nothing");
 }
@@ -508,6 +516,7 @@ void Process::describe(StateVisitor& v) const {
   visit(v, "groups", groups_);
   visit(v, "transactions", transactions_);
   visit(v, "verifier", verifier_);
+  client_quotas_.describe(v);
   visit(v, "lifecycle", lifecycle_);
   visit(v, "stopping", stopping_);
 }

@@ -13,6 +13,7 @@
 #include "engine/rpc/inbound.hpp"
 #include "engine/rpc/outbound.hpp"
 #include "engine/server/auto_topics.hpp"
+#include "engine/server/client_quotas.hpp"
 #include "engine/server/directory_assigner.hpp"
 #include "engine/server/forwarder.hpp"
 #include "engine/server/groups.hpp"
@@ -86,7 +87,10 @@ class Process {
   void route_to_handler(rpc::Port& port, const rpc::Reply& reply);
   // process_requests.cpp
   void provide_topics(rpc::Port& port, const Message& request);
-  void handle(rpc::Port& port, const rpc::Request& request);
+  // Null while the cluster has none.
+  [[nodiscard]] const metadata::Quotas* quotas() const;
+  void handle(rpc::Port& port, rpc::Request& request);
+  void forward(rpc::Port& port, const rpc::Request& request);
   void answer_with_error(rpc::Port& port, const rpc::Request& request);
   [[nodiscard]] Roles roles_for(const rpc::Request& request) const;
   [[nodiscard]] Answerer answerer_for(const rpc::Request& request) const;
@@ -124,6 +128,7 @@ class Process {
   ProducerIds producer_ids_;
   DirectoryAssigner directories_;
   Verifier verifier_;
+  ClientQuotas client_quotas_;
   std::optional<raft::Quorum> quorum_;
   std::optional<controller::Controller> controller_;
   std::optional<replica::Manager> replicas_;

@@ -78,8 +78,28 @@ void Process::answer_with_error(rpc::Port& port, const rpc::Request& request) {
   }
 }
 
-void Process::handle(rpc::Port& port, const rpc::Request& request) {
+const metadata::Quotas* Process::quotas() const {
+  const metadata::ImageRef& image = loader_.published();
+  return image == nullptr || image->quotas().empty() ? nullptr : &image->quotas();
+}
+
+// The controller needs the client's id to tell its controller_mutation_rate.
+void Process::forward(rpc::Port& port, const rpc::Request& request) {
+  std::shared_ptr<const std::string> client_id;
+  if (const auto tenant = quotas() == nullptr ? std::nullopt : rpc::tenant_of(request)) {
+    client_id = std::make_shared<const std::string>(
+        rpc::forwarding_client_id(setup_->node_id, tenant->client_id));
+  }
+  forwarder_.forward(port, request, std::move(client_id));
+}
+
+void Process::handle(rpc::Port& port, rpc::Request& request) {
   const Answerer answerer = answerer_for(request);
+  if (const metadata::Quotas* in_force = quotas()) {
+    if (answerer != Answerer::kNobody && roles_for(request).broker) {
+      ClientQuotas::admit(port, *in_force, request);
+    }
+  }
   if (request.injected_error && answerer != Answerer::kNobody) {
     answer_with_error(port, request);
     return;
@@ -106,7 +126,7 @@ void Process::handle(rpc::Port& port, const rpc::Request& request) {
       controller_->handle(port, request);
       return;
     case Answerer::kForward:
-      forwarder_.forward(port, request);
+      forward(port, request);
       return;
     case Answerer::kReplicas:
       replicas_->handle(port, request);

@@ -10,7 +10,8 @@ import time
 
 from serving import Connection, Fields, check
 
-NUMBERS = {'bool': '?', 'int8': 'b', 'int16': 'h', 'int32': 'i', 'int64': 'q', 'uuid': '16s'}
+NUMBERS = {'bool': '?', 'int8': 'b', 'int16': 'h', 'int32': 'i', 'int64': 'q', 'uuid': '16s',
+           'float64': 'd'}
 TRANSACTIONAL = 0x10
 
 
@@ -67,6 +68,8 @@ class _Writer:
             return field.default.lower() == 'true'
         if field.kind.startswith('int'):
             return int(field.default or '0', 0)
+        if field.kind == 'float64':
+            return 0.0
         return None if field.default == 'null' else b''
 
     def value(self, field, kind, value):

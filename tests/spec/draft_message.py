@@ -21,9 +21,10 @@ MESSAGES = pathlib.Path(__file__).parents[2] / "engine" / "protocol" / "messages
 NUMBERS = {"int8": "std::int8_t", "int16": "std::int16_t", "uint16": "std::uint16_t",
            "int32": "std::int32_t", "uint32": "std::uint32_t", "int64": "std::int64_t"}
 TYPES = {**NUMBERS, "bool": "bool", "string": "std::string", "uuid": "Uuid", "bytes": "Bytes",
-         "records": "Records"}
+         "records": "Records", "float64": "Float64"}
 HEADERS = {"Uuid": "engine/base/uuid.hpp", "Bytes": "engine/base/bytes.hpp",
            "Records": "engine/protocol/batch.hpp", "ErrorCode": "engine/protocol/error_code.hpp",
+           "Float64": "engine/protocol/float64.hpp",
            "std::int": "cstdint", "std::uint": "cstdint", "std::numeric_limits": "limits",
            "std::optional": "optional", "std::string": "string", "std::vector": "vector"}
 

@@ -15,12 +15,13 @@ FindCoordinator JoinGroup SyncGroup Heartbeat LeaveGroup OffsetCommit OffsetFetc
 ListGroups DeleteGroups OffsetDelete ConsumerGroupHeartbeat ConsumerGroupDescribe
 AddPartitionsToTxn AddOffsetsToTxn EndTxn WriteTxnMarkers TxnOffsetCommit DescribeProducers
 DescribeTransactions ListTransactions
-AlterConfigs DescribeLogDirs ListConfigResources""".split()
+AlterConfigs DescribeLogDirs ListConfigResources
+DescribeClientQuotas AlterClientQuotas DescribeUserScramCredentials""".split()
 
 # The records of the metadata log that engine/metadata has structs for.
 RECORDS = """RegisterBroker UnregisterBroker Topic Partition Config PartitionChange FenceBroker
 UnfenceBroker RemoveTopic FeatureLevel ProducerIds BrokerRegistrationChange NoOp
-RegisterController""".split()
+RegisterController ClientQuota""".split()
 
 # What groups put into __consumer_offsets and into the byte fields of JoinGroup and SyncGroup.
 GROUP_DATA = """OffsetCommitKey OffsetCommitValue GroupMetadataKey GroupMetadataValue

@@ -45,6 +45,9 @@ class Maker:
         if kind in LIMITS:
             value = self.number(LIMITS[kind])
             return value, value
+        if kind == "float64":
+            value = self.random.choice([0.0, 0.25, -12.5, 1024.0, 1e9])
+            return value, value
         if kind == "string":
             value = self.random.choice(WORDS)
             return value, value

@@ -7,6 +7,7 @@
 #include "engine/protocol/codec/schema.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "engine/protocol/field_visitor.hpp"
+#include "engine/protocol/float64.hpp"
 
 namespace logarium::protocol {
 
@@ -16,6 +17,8 @@ template <class T>
     return field_type_of<typename T::value_type>();
   } else if constexpr (std::is_same_v<T, ErrorCode>) {
     return FieldType::kErrorCode;
+  } else if constexpr (std::is_same_v<T, Float64>) {
+    return FieldType::kFloat64;
   } else if constexpr (std::is_same_v<T, bool>) {
     return FieldType::kBool;
   } else if constexpr (std::is_same_v<T, std::uint16_t>) {

@@ -55,6 +55,27 @@ void Wire<T, key, way>::fill(FieldVisitor& visitor, std::int16_t version) {
   T::describe(walker, static_cast<T&>(*this));
 }
 
+template <class T>
+concept HasThrottleTime = requires(T message) {
+  message.throttle_time_ms;
+};
+
+template <class T, ApiKey key, Message::Direction way>
+std::int32_t Wire<T, key, way>::throttle_ms() const {
+  if constexpr (HasThrottleTime<T>) {
+    return static_cast<const T&>(*this).throttle_time_ms;
+  } else {
+    return 0;
+  }
+}
+
+template <class T, ApiKey key, Message::Direction way>
+MessageRef Wire<T, key, way>::with_throttle_ms([[maybe_unused]] std::int32_t time_ms) const {
+  auto copy = std::make_shared<T>(static_cast<const T&>(*this));
+  if constexpr (HasThrottleTime<T>) copy->throttle_time_ms = time_ms;
+  return copy;
+}
+
 template <class T, ApiKey key, Message::Direction way>
 std::shared_ptr<WireMessage> Wire<T, key, way>::make() {
   return std::make_shared<T>();

@@ -16,6 +16,8 @@ Answerer on_broker(ApiKey key) {
     case ApiKey::kDescribeTopicPartitions:
     case ApiKey::kFindCoordinator:
     case ApiKey::kListConfigResources:
+    case ApiKey::kDescribeClientQuotas:
+    case ApiKey::kDescribeUserScramCredentials:
       return Answerer::kHandlers;
     case ApiKey::kMetadata:
       return Answerer::kMetadata;
@@ -55,6 +57,7 @@ Answerer on_broker(ApiKey key) {
     case ApiKey::kCreatePartitions:
     case ApiKey::kAlterConfigs:
     case ApiKey::kIncrementalAlterConfigs:
+    case ApiKey::kAlterClientQuotas:
     case ApiKey::kElectLeaders:
     case ApiKey::kAlterPartitionReassignments:
     case ApiKey::kListPartitionReassignments:
@@ -84,6 +87,7 @@ Answerer on_controller(ApiKey key) {
     case ApiKey::kCreatePartitions:
     case ApiKey::kAlterConfigs:
     case ApiKey::kIncrementalAlterConfigs:
+    case ApiKey::kAlterClientQuotas:
     case ApiKey::kElectLeaders:
     case ApiKey::kAlterPartitionReassignments:
     case ApiKey::kListPartitionReassignments:
@@ -131,6 +135,10 @@ MessageRef answer(const HandlerContext& context, const rpc::Request& request) {
       return answer_find_coordinator(context, request);
     case ApiKey::kListConfigResources:
       return answer_list_config_resources(context, request);
+    case ApiKey::kDescribeClientQuotas:
+      return answer_describe_client_quotas(context, request);
+    case ApiKey::kDescribeUserScramCredentials:
+      return answer_describe_user_scram_credentials(request);
     default:
       ENSURE(false && "an API that the handlers do not answer");
   }

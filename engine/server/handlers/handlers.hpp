@@ -1,8 +1,8 @@
 #pragma once
 // The requests that a server answers from what it knows, without asking a machine: ApiVersions,
-// DescribeCluster, DescribeConfigs, DescribeTopicPartitions, FindCoordinator, ListConfigResources;
-// Metadata has its own header. One file per API; each translates between the wire struct and the
-// metadata image, nothing else.
+// DescribeCluster, DescribeConfigs, DescribeTopicPartitions, FindCoordinator, ListConfigResources,
+// DescribeClientQuotas, DescribeUserScramCredentials; Metadata has its own header. One file per
+// API; each translates between the wire struct and the metadata image, nothing else.
 
 #include <memory>
 #include <string_view>
@@ -62,5 +62,8 @@ enum class Answerer : std::uint8_t {
                                                  const rpc::Request& request);
 [[nodiscard]] MessageRef answer_list_config_resources(const HandlerContext& context,
                                                       const rpc::Request& request);
+[[nodiscard]] MessageRef answer_describe_client_quotas(const HandlerContext& context,
+                                                       const rpc::Request& request);
+[[nodiscard]] MessageRef answer_describe_user_scram_credentials(const rpc::Request& request);
 
 }  // namespace logarium::server

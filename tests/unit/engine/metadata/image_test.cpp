@@ -108,6 +108,28 @@ struct Misfit {
   std::vector<Record> records;
 };
 
+TEST_CASE("the most specific of eight levels gives a client its quota") {
+  using Entity = std::vector<ClientQuotaRecord::EntityData>;
+  const ClientQuotaRecord::EntityData user{"user", "ANONYMOUS"}, any_user{"user", std::nullopt},
+      client{"client-id", "a"}, any_client{"client-id", std::nullopt};
+  const std::vector<Entity> levels = {
+      {user, client},         {any_client, user}, {user},   {any_user, client},
+      {any_user, any_client}, {any_user},         {client}, {any_client}};
+  const std::string key(kProducerByteRate);
+  ImageRef image = after(Image::empty(), {ClientQuotaRecord{{{"user", "alice"}}, key}});
+  CHECK_FALSE(quota_for(image->quotas(), "a", key).has_value());
+  for (std::int64_t level = 8; level > 0; --level) {
+    const Entity& entity = levels[static_cast<std::size_t>(level - 1)];
+    image = after(image, {ClientQuotaRecord{entity, key, protocol::float64_of(level)}});
+    const std::optional<Quota> quota = quota_for(image->quotas(), "a", key);
+    REQUIRE(quota.has_value());
+    CHECK(quota->thousandths == level * 1000);
+    CHECK(quota->group == (level == 3 || level == 6 ? QuotaGroup() : QuotaGroup("a")));
+  }
+  CHECK(quota_for(image->quotas(), "b", key)->thousandths == 2000);
+  CHECK_FALSE(quota_for(image->quotas(), "a", kConsumerByteRate).has_value());
+}
+
 TEST_CASE("a record that does not fit the image is an error") {
   PartitionChangeRecord unknown;
   unknown.topic_id = kOrders;

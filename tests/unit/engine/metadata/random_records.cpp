@@ -36,6 +36,16 @@ RegisterBrokerRecord registration(Random& random) {
   return r;
 }
 
+ClientQuotaRecord any_quota(Random& random) {
+  ClientQuotaRecord r;
+  if (random.below(2) == 0) r.entity.push_back({"user", std::nullopt});
+  r.entity.push_back({"client-id", std::to_string(random.below(2))});
+  r.key = random.below(2) == 0 ? kProducerByteRate : kConsumerByteRate;
+  r.value = protocol::float64_of(random.between(1, 3));
+  r.remove = random.below(3) == 0;
+  return r;
+}
+
 }  // namespace
 
 std::string delta_text(const Delta& delta) {
@@ -66,7 +76,7 @@ Record RecordSource::one(const Image& image) {
     topic = (*at).value.get();
   }
   const Broker* broker = image.broker(NodeId(static_cast<std::int32_t>(random_.between(1, 6))));
-  const std::uint64_t kind = random_.below(12);
+  const std::uint64_t kind = random_.below(13);
   if (kind < 2 && topic != nullptr && !topic->partitions.empty()) {
     PartitionChangeRecord r;
     r.topic_id = topic->id;
@@ -106,6 +116,7 @@ Record RecordSource::one(const Image& image) {
   }
   if (kind == 10) return FeatureLevelRecord{"f", static_cast<std::int16_t>(random_.below(3))};
   if (kind == 11) return ProducerIdsRecord{1, 1, random_.between(1, 9) * 1000};
+  if (kind == 12) return any_quota(random_);
   const Uuid id = random_.uuid();
   return TopicRecord{"topic-" + to_string(id), id};
 }

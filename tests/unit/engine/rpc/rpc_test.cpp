@@ -99,6 +99,44 @@ struct Wire {
 
 MessageRef metadata() { return std::make_shared<MetadataRequest>(); }
 
+TEST_CASE("the time for which a server throttles a connection counts for no timeout") {
+  Wire w;
+  w.connect();
+  w.send(metadata(), 1, {.timeout = seconds(1)});
+  w.send(metadata(), 2, {.timeout = seconds(1)});
+  w.deliver_to_server();
+  w.answer_versions(9);
+  w.deliver_to_server();
+  const RequestId first = w.server.next()->id;
+  const MessageRef response = MetadataResponse().with_throttle_ms(5000);
+  w.serve([&](StepContext& ctx) { w.server.answer(ctx, first, response); });
+  w.deliver_to_client();
+  CHECK(w.outbound.next_reply()->outcome == Outcome::kAnswered);
+  w.send(metadata(), 3, {.timeout = seconds(1)});
+  while (!w.outbound.has_replies()) w.fire();
+  CHECK(w.now == Instant{0} + seconds(6));
+  CHECK(w.outbound.next_reply()->outcome == Outcome::kTimedOut);
+}
+
+TEST_CASE("a request that is passed on has its own client id, and its throttle delays no other") {
+  Wire w;
+  w.connect();
+  w.send(metadata(), 1, {.client_id = std::make_shared<const std::string>("other")});
+  w.send(metadata(), 2, {.timeout = seconds(1)});
+  w.deliver_to_server();
+  w.answer_versions(9);
+  w.deliver_to_server();
+  const auto first = w.server.next();
+  CHECK(*first->client_id == "other");
+  const MessageRef response = MetadataResponse().with_throttle_ms(5000);
+  w.serve([&](StepContext& ctx) { w.server.answer(ctx, first->id, response); });
+  CHECK(*w.server.next()->client_id == "test");
+  w.deliver_to_client();
+  CHECK(w.outbound.next_reply()->outcome == Outcome::kAnswered);
+  while (!w.outbound.has_replies()) w.fire();
+  CHECK(w.now == Instant{0} + seconds(1));
+}
+
 TEST_CASE("a request waits for the connection and the version handshake, then is answered") {
   Wire w;
   w.connect();

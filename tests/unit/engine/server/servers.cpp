@@ -200,7 +200,7 @@ std::int32_t Servers::Client::send(const MessageRef& request, std::int16_t versi
   const std::int32_t id = next_correlation_++;
   sent_[id] = {static_cast<protocol::ApiKey>(request->api_key()), version};
   std::vector<std::byte> framed;
-  protocol::encode_request({request, id, version, std::make_shared<const std::string>("test")},
+  protocol::encode_request({request, id, version, std::make_shared<const std::string>(client_id_)},
                            framed);
   send(without_length(framed));
   return id;

@@ -53,6 +53,11 @@ class Servers {
     }
     // Runs until the answer is there.
     MessageRef await(std::int32_t correlation_id);
+    // The client id of its requests from now on; "test" at first.
+    Client& named(const std::string& client_id) {
+      client_id_ = client_id;
+      return *this;
+    }
     [[nodiscard]] bool closed() const { return closed_; }
     // Correlation ids of the answers so far, in the order in which they came.
     [[nodiscard]] const std::vector<std::int32_t>& answered() const { return answered_; }
@@ -69,6 +74,7 @@ class Servers {
     };
     Servers* servers_ = nullptr;
     int node_ = 0;
+    std::string client_id_ = "test";
     ConnectionId server_end_;
     bool closed_ = false;
     std::int32_t next_correlation_ = 1;

@@ -1,0 +1,51 @@
+#pragma once
+// Throttle: the limit of one broker on what it replicates as a leader, or as a follower (KIP-73).
+// All bytes of the replicas that their topic lists are counted. Only replicas that are not in sync
+// are held back.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/metadata/image.hpp"
+#include "engine/rpc/quota.hpp"
+
+namespace logarium::replica {
+
+// The partitions of a topic that leader.replication.throttled.replicas, or that of followers,
+// lists for one broker.
+class ThrottledReplicas {
+ public:
+  ThrottledReplicas() = default;
+  // `list` is "*", or PARTITION:BROKER,...
+  ThrottledReplicas(std::string_view list, NodeId self);
+  [[nodiscard]] bool lists(PartitionIndex partition) const;
+
+ private:
+  bool all_ = false;
+  std::vector<std::int64_t> partitions_;  // sorted
+};
+
+class Throttle {
+ public:
+  // Takes the rate from the dynamic config `name` of this broker, or else of the cluster.
+  void configure(const metadata::Image& image, NodeId self, const std::string& name);
+  [[nodiscard]] bool limits() const { return limit_.has_value(); }
+  void add(Instant now, std::size_t bytes) { rate_.add(now, static_cast<std::int64_t>(bytes)); }
+  [[nodiscard]] bool exceeded(Instant now) const {
+    return limit_ && rate_.throttle_ms(now, *limit_) > 0;
+  }
+  void describe(StateVisitor& v) const { rate_.describe(v); }
+
+ private:
+  std::optional<rpc::PerSecond> limit_;
+  rpc::SampledRate rate_;
+};
+
+struct Throttles {
+  Throttle leader, follower;
+};
+
+}  // namespace logarium::replica
