@@ -53,6 +53,21 @@ void Availability::on_event(const Seen& seen, const world::EventView& event) {
   if (open_transactions_.any()) passed(seen, event.node, *client.reader);
 }
 
+void Availability::look_for_throttle(const world::EventView& event) {
+  const auto* received = event.input == nullptr ? nullptr : std::get_if<Received>(event.input);
+  if (received == nullptr || received->frame.body == nullptr) return;
+  const std::int32_t time_ms = received->frame.body->throttle_ms();
+  if (time_ms <= 0 || event.node.value() >= clients_.size()) return;
+  Client& client = clients_[event.node.value()];
+  if (event.time > client.throttled_until + kStall) client.throttled_from = event.time;
+  client.throttled_until = std::max(client.throttled_until, event.time + milliseconds(time_ms));
+}
+
+bool Availability::Client::throttled(Instant from, Instant to) const {
+  return to > from &&
+         (std::min(to, throttled_until) - std::max(from, throttled_from)) * 2 >= to - from;
+}
+
 // ---- writing ------------------------------------------------------------------------------------
 
 void Availability::sent(const History& history, Client& client, Instant now) {
@@ -63,7 +78,7 @@ void Availability::sent(const History& history, Client& client, Instant now) {
     const bool unanswered = !acked && send.error == 0;  // acks=0, or nobody will ever hear of it
     if (!since || unanswered || send.partition == workload::SendOp::kNoPartition) continue;
     if (acked) writes_.add(now - *since);
-    ended(history.partitions()[send.partition], acked, *since, now);
+    ended(history.partitions()[send.partition], acked, *since, now, &client);
   }
   if (history.begun() == client.begun) return;
   // What an application sends is numbered without gaps; its number is in each uid.
@@ -77,7 +92,7 @@ void Availability::sent(const History& history, Client& client, Instant now) {
 
 void Availability::wrote(const Write& write, Instant now) {
   for (std::int32_t i = 0; write.acked && i < write.records; ++i) writes_.add(now - write.since);
-  ended(write.partition, write.acked, write.since, now);
+  ended(write.partition, write.acked, write.since, now, nullptr);
 }
 
 std::optional<Instant> Availability::sent_at(workload::Uid uid) const {
@@ -98,7 +113,8 @@ bool Availability::read_first(workload::Uid uid) {
   return true;
 }
 
-void Availability::ended(PartitionRef partition, bool acked, Instant since, Instant now) {
+void Availability::ended(PartitionRef partition, bool acked, Instant since, Instant now,
+                         const Client* client) {
   Writes& one = partitions_[partition];
   // It waited through earlier gaps, too.
   for (auto gap = one.gaps.rbegin(); gap != one.gaps.rend() && gap->to > since; ++gap) {
@@ -113,6 +129,9 @@ void Availability::ended(PartitionRef partition, bool acked, Instant since, Inst
   } else if (now - after > kStall) {
     one.gaps.push_back({after, from, now});
   }
+  if (client != nullptr && now - from > kStall && client->throttled(from, now)) {
+    one.gaps.back().throttled = true;
+  }
   if (acked) one.acked = now;
 }
 
@@ -126,7 +145,8 @@ std::map<PartitionRef, std::vector<Stall>> Availability::unwritable(const Seen& 
                                       ? Troubles::Part{}
                                       : seen.troubles.main(*partition, gap.from, gap.to);
       const bool told = main.lasted * 2 >= gap.to - gap.from;
-      out[ref].push_back({gap.from, gap.to, told ? main.trouble : Trouble::kNotReached, false});
+      const Trouble otherwise = gap.throttled ? Trouble::kThrottled : Trouble::kNotReached;
+      out[ref].push_back({gap.from, gap.to, told ? main.trouble : otherwise, false});
     }
   }
   return out;
@@ -151,7 +171,10 @@ void Availability::read(const Seen& seen, world::NodeIndex node, const History& 
       const Duration waited = now - *one.waiting;
       longest_unread_ = std::max(longest_unread_, waited);
       if (waited > kStall) {
-        const auto stall = unread(seen, *client.reader, *partition, *one.waiting, now);
+        auto stall = unread(seen, *client.reader, *partition, *one.waiting, now);
+        if (stall && stall->why == Trouble::kNotReached && client.throttled(stall->from, now)) {
+          stall->why = Trouble::kThrottled;
+        }
         if (stall) one.stalls.push_back(*stall);
       }
     }

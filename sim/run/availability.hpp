@@ -59,6 +59,8 @@ class Availability {
     const Standstills& standstills;
   };
   void on_event(const Seen& seen, const world::EventView& event);
+  // Before on_event(), in runs that may have quotas: notes for how long a client is told to wait.
+  void look_for_throttle(const world::EventView& event);
 
   // Of a client that keeps no history: records that were acknowledged, or were not, at `now`.
   struct Write {
@@ -87,6 +89,7 @@ class Availability {
   struct Gap {
     Instant after;  // the acknowledgement before
     Instant from, to;
+    bool throttled = false;  // a client that waited in it was
   };
   struct Writes {
     std::optional<Instant> acked;  // last
@@ -103,10 +106,14 @@ class Availability {
     std::uint64_t begun = 0;
     std::size_t ended = 0, polls = 0;
     std::optional<Instant> polls_since;  // a member that waits for records, and has got none
+    Instant throttled_from{0}, throttled_until{0};  // its last throttle times in a row
+    // For half of that time or more.
+    [[nodiscard]] bool throttled(Instant from, Instant to) const;
   };
 
   void sent(const workload::History& history, Client& client, Instant now);
-  void ended(PartitionRef partition, bool acked, Instant since, Instant now);
+  // `client`: null when it keeps no history.
+  void ended(PartitionRef partition, bool acked, Instant since, Instant now, const Client* client);
   void read(const Seen& seen, world::NodeIndex node, const workload::History& history,
             Client& client, Instant now);
   void passed(const Seen& seen, world::NodeIndex node, ReaderNumber reader);

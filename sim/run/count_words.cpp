@@ -16,7 +16,7 @@ struct CountWords {
   std::string_view name, one, many;
   bool told_apart = false;  // a report has its own lines for it
 };
-constexpr std::array<CountWords, 52> kCountWords = {{
+constexpr std::array<CountWords, 53> kCountWords = {{
     {"acked", "acked", "acked"},
     {"sent with acks=0", "sent with acks=0", "sent with acks=0"},
     {"failed", "failed", "failed"},
@@ -71,6 +71,7 @@ constexpr std::array<CountWords, 52> kCountWords = {{
     {"median end-to-end latency", "", "", true},
     {"p99 end-to-end latency", "", "", true},
     {"longest end-to-end latency", "", "", true},
+    {"throttled responses", "response with a throttle time", "responses with a throttle time"},
     {"truncations", "truncation of a log", "truncations of logs"},
     {"records truncated", "record truncated", "records truncated"},
     {"bytes lost", "byte lost", "bytes lost"},

@@ -405,6 +405,7 @@ std::map<std::string, std::int64_t> counts_of(const Run& run, const SendFates& f
       {"records truncated", number(seen.records_truncated)},
       {"bytes lost", faults.bytes_lost},
       {"votes refused", number(seen.votes_refused)},
+      {"throttled responses", number(run.hindrances().throttled())},
       {"messages", number(run.world().counters().messages)},
       {"events", number(run.world().events())},
   };

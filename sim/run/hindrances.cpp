@@ -6,8 +6,21 @@
 #include "engine/protocol/api_key.hpp"
 
 namespace logarium::run {
+namespace {
+
+std::uint64_t throttled_in(const Effects& effects) {
+  std::uint64_t responses = 0;
+  for (const Action& action : effects.actions) {
+    const auto* send = std::get_if<Send>(&action);
+    if (send != nullptr && send->frame.body->throttle_ms() > 0) ++responses;
+  }
+  return responses;
+}
+
+}  // namespace
 
 void Hindrances::on_event(const world::EventView& event) {
+  if (quotas_) throttled_ += throttled_in(*event.effects);
   for (const Note& note : event.effects->notes) {
     if (const auto* answered = std::get_if<note::ProduceAnswered>(&note)) {
       if (answered->error != 0) ++partitions_[answered->partition].refused[answered->error];

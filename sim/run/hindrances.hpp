@@ -30,10 +30,16 @@ class Hindrances {
   [[nodiscard]] const OfPartition* find(PartitionRef partition) const;
   // Produce requests that a fault had answered with an error, by that error.
   [[nodiscard]] const std::map<std::int16_t, std::uint64_t>& injected() const { return injected_; }
+  // Responses that told a client to wait for its quota. None is looked at before watch_quotas().
+  void watch_quotas() { quotas_ = true; }
+  [[nodiscard]] bool watches_quotas() const { return quotas_; }
+  [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
 
  private:
   std::map<PartitionRef, OfPartition> partitions_;
   std::map<std::int16_t, std::uint64_t> injected_;
+  bool quotas_ = false;
+  std::uint64_t throttled_ = 0;
 };
 
 }  // namespace logarium::run

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "engine/protocol/error_code.hpp"
+#include "engine/protocol/messages/alter_client_quotas.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/create_partitions.hpp"
 #include "engine/protocol/messages/create_topics.hpp"
@@ -78,6 +79,8 @@ Decision answer_in(const Message& response) {
       return first_error(as<protocol::CreatePartitionsResponse>(response).results);
     case ApiKey::kIncrementalAlterConfigs:
       return first_error(as<protocol::IncrementalAlterConfigsResponse>(response).responses);
+    case ApiKey::kAlterClientQuotas:
+      return first_error(as<protocol::AlterClientQuotasResponse>(response).entries);
     case ApiKey::kElectLeaders:
       return answer_in(as<protocol::ElectLeadersResponse>(response));
     case ApiKey::kAlterPartitionReassignments:
@@ -143,6 +146,8 @@ std::string topic_of(const scenario::Action& action) {
 std::string words_of(const scenario::Action& action) {
   std::string object = action.partition.empty() ? topic_of(action) : action.partition;
   if (object.empty()) object = action.group;
+  if (object.empty())
+    object = action.quota.client_id.empty() ? action.quota.user : action.quota.client_id;
   if (object.empty()) object = fmt::format("{}", fmt::join(action.target, ", "));
   return fmt::format("{} {}", action_name(action.kind), object);
 }

@@ -17,6 +17,11 @@ Run::State::State(scenario::Built built, const scenario::PlanRef& plan, scenario
       suite(openness == scenario::Openness::kEndless ? checkers::checkers_of_servers()
                                                      : checkers::all_checkers()) {
   suite.start(world);
+  // The clients of a run that is open may set quotas themselves.
+  if (openness != scenario::Openness::kClosed) hindrances.watch_quotas();
+  for (const scenario::Fault& fault : plan->model.faults) {
+    if (fault.action.kind == scenario::ActionKind::kSetQuota) hindrances.watch_quotas();
+  }
   for (const auto& [node, index] : driver.roster().client_of) {
     const scenario::Client& client = plan->model.clients[index];
     if (client.kind != scenario::ClientKind::kConsumer && client.group.empty()) continue;

@@ -94,6 +94,7 @@ class Run {
       });
       standstills.on_event(world, event);
       troubles.on_event(suite.state(), event);
+      if (hindrances.watches_quotas()) availability.look_for_throttle(event);
       availability.on_event(seen(), event);
     }
     [[nodiscard]] Availability::Seen seen() const {

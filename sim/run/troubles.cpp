@@ -77,6 +77,8 @@ std::string_view to_string(Trouble trouble) {
       return "waits for its commit";
     case Trouble::kOpenTransaction:
       return "behind an open transaction";
+    case Trouble::kThrottled:
+      return "throttled by a quota";
   }
   return "?";
 }

@@ -26,6 +26,7 @@ enum class Trouble : std::uint8_t {
   kMemberHangs,
   kCommitWaits,      // the member that had it waited for the answer to its commit
   kOpenTransaction,  // of a read_committed consumer: the last stable offset stood still
+  kThrottled,        // the client was over its quota, and was told to wait
 };
 // "under min ISR".
 [[nodiscard]] std::string_view to_string(Trouble trouble);

@@ -83,8 +83,10 @@ enum class ActionKind : std::uint8_t {
   kAddPartitions,
   kDeleteRecords,
   kRemoveBroker,
+  kSetQuota,
+  kThrottleReplication,
 };
-inline constexpr std::size_t kActionKinds = 39;
+inline constexpr std::size_t kActionKinds = 41;
 // New members that one group may get in the course of a run.
 inline constexpr std::int64_t kJoiningMax = 20;
 // "crash", "power loss", ...: the key in a scenario file.
@@ -109,6 +111,13 @@ enum class WaysKind : std::uint8_t { kBoth, kOneWay };
 enum class MessageKind : std::uint8_t { kAny, kRequest, kResponse };
 enum class ElectionWish : std::uint8_t { kPreferred, kUnclean };
 
+// What "set quota" says. A quota that is not given stays as it is.
+struct QuotaWish {
+  std::string user, client_id;
+  std::optional<Number> producer_byte_rate, consumer_byte_rate, request_percentage,
+      controller_mutation_rate;
+};
+
 struct Action {
   ActionKind kind = ActionKind::kCrash;
   std::vector<std::string> target;    // nodes
@@ -117,7 +126,7 @@ struct Action {
   Number share = Number::constant(1'000'000);  // of messages, operations or requests
   Number by = Number::constant(0);  // latency, reorder (per message), disk slow, clocks, expire
   Number factor = Number::constant(10);  // slow node, disk slow
-  Number limit = Number::constant(0);    // bandwidth
+  Number limit = Number::constant(0);    // bandwidth, throttle replication
   Number drift = Number::constant(0);
   std::string api;  // filter, latency, error code: Kafka's name, "Fetch"; empty: any
   MessageKind messages = MessageKind::kAny;
@@ -142,6 +151,7 @@ struct Action {
   Topic new_topic;              // create topic
   std::int64_t partitions = 0;  // add partitions: the new total
   std::int64_t before = -1;     // delete records: offset; -1: the high watermark
+  QuotaWish quota;
   void fields_of(int which, Visitor& v);
   void fields(Visitor& v);
 };

@@ -65,6 +65,8 @@ constexpr std::array<ChoiceInfo, kActionKinds> kKinds = {{
     {"add partitions", "Gives a topic more partitions."},
     {"delete records", "Deletes a partition's records before an offset.", "partition"},
     {"remove broker", "Unregisters a broker.", "target"},
+    {"set quota", "Sets or removes quotas of a client or a user."},
+    {"throttle replication", "Limits how fast replicas of a topic catch up."},
 }};
 
 void target_field(Action& a, Visitor& v) {
@@ -185,6 +187,22 @@ void member_fields(ActionKind kind, Action& a, Visitor& v) {
           TextKind::kTopic);
 }
 
+void quota_fields(QuotaWish& q, Visitor& v) {
+  constexpr NumberRule kBytes{Unit::kByteRate, 0, std::int64_t{1} << 40};
+  constexpr NumberRule kWhole{Unit::kCount, 0, 1'000'000};
+  v.text({"client.id", "Whose quotas; <default>: of each client without its own."}, q.client_id,
+         TextKind::kFree);
+  v.text({"user", "ANONYMOUS, who all clients are, or <default>."}, q.user, TextKind::kFree);
+  v.number({"producer_byte_rate", "At each broker; 0 removes the quota."}, q.producer_byte_rate,
+           kBytes);
+  v.number({"consumer_byte_rate", "At each broker; 0 removes the quota."}, q.consumer_byte_rate,
+           kBytes);
+  v.number({"request_percentage", "1 allows 100 requests a second at each broker; 0 removes it."},
+           q.request_percentage, kWhole);
+  v.number({"controller_mutation_rate", "Partitions made or deleted a second; 0 removes it."},
+           q.controller_mutation_rate, kWhole);
+}
+
 void admin_fields(ActionKind kind, Action& a, Visitor& v) {
   switch (kind) {
     case ActionKind::kMoveLeader:
@@ -217,6 +235,15 @@ void admin_fields(ActionKind kind, Action& a, Visitor& v) {
       partition_field(a, v);
       v.integer({"before", "An offset; -1: the high watermark."}, a.before,
                 {Unit::kCount, -1, std::int64_t{1} << 60});
+      return;
+    case ActionKind::kSetQuota:
+      quota_fields(a.quota, v);
+      return;
+    case ActionKind::kThrottleReplication:
+      topic_field(a, v);
+      v.number({"limit", "Of each broker, for all throttled topics; 0 frees this topic.",
+                Need::kRequired},
+               a.limit, {Unit::kByteRate, 0, std::int64_t{1} << 40});
       return;
     default:
       topic_field(a, v);

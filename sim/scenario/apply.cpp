@@ -150,6 +150,35 @@ bool apply_to_node(world::World& world, const Action& action, NodeIndex node, Hi
   }
 }
 
+MessageRef quota_request(const QuotaWish& wish) {
+  std::map<std::string, std::int64_t> quotas;
+  const auto add = [&quotas](const char* key, const std::optional<Number>& value) {
+    if (value) quotas[key] = value->value();
+  };
+  add("producer_byte_rate", wish.producer_byte_rate);
+  add("consumer_byte_rate", wish.consumer_byte_rate);
+  add("request_percentage", wish.request_percentage);
+  add("controller_mutation_rate", wish.controller_mutation_rate);
+  return workload::alter_client_quotas({wish.user, wish.client_id}, quotas);
+}
+
+// The rates are those of all brokers; the topic lists all its replicas, or none.
+std::vector<MessageRef> throttle_requests(const Action& action) {
+  const std::int64_t limit = action.limit.value();
+  std::vector<MessageRef> out;
+  for (const char* side : {"leader", "follower"}) {
+    const std::string stem = std::string(side) + ".replication.throttled.";
+    if (limit > 0) {
+      out.push_back(
+          workload::alter_broker_config(std::nullopt, stem + "rate", std::to_string(limit)));
+    }
+    out.push_back(
+        workload::alter_topic_config(action.topic, stem + "replicas",
+                                     limit > 0 ? std::optional<std::string>("*") : std::nullopt));
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string selected_topic(const Action& action) {
@@ -274,6 +303,12 @@ std::vector<CommandRef> admin_commands(const Action& action, const AdminTarget& 
       break;
     case ActionKind::kRemoveBroker:
       for (const NodeId broker : target.brokers) add(workload::unregister_broker(broker));
+      break;
+    case ActionKind::kSetQuota:
+      add(quota_request(action.quota));
+      break;
+    case ActionKind::kThrottleReplication:
+      for (MessageRef& request : throttle_requests(action)) add(std::move(request));
       break;
     default:
       break;

@@ -124,6 +124,20 @@ void check_expire(const Action& a, const std::string& at, const Names& names, Fi
   if (!problem.empty()) findings.add_at(at + ".transaction", problem);
 }
 
+void check_quota(const QuotaWish& q, const std::string& at, Findings& findings) {
+  if (q.user.empty() && q.client_id.empty()) {
+    findings.add_at(at, "\"client.id\" or \"user\" must say whose quota it is");
+  }
+  if (!q.user.empty() && q.user != "ANONYMOUS" && q.user != "<default>") {
+    findings.add_at(at + ".user",
+                    "every client is the user \"ANONYMOUS\"; name that or \"<default>\"");
+  }
+  if (!q.producer_byte_rate && !q.consumer_byte_rate && !q.request_percentage &&
+      !q.controller_mutation_rate) {
+    findings.add_at(at, "a quota is missing, such as \"producer_byte_rate\"");
+  }
+}
+
 // Keys of which one says all.
 void check_alternatives(const Action& a, const std::string& at, Findings& findings) {
   const auto exclude = [&](std::string_view one, std::string_view other) {
@@ -158,6 +172,7 @@ void check_action(const Action& a, const std::string& path, const Model& model, 
   if (a.kind == ActionKind::kErrorCode) check_error_code(a, at, findings);
   if (selects_messages(a.kind)) check_selection(a, at, names, findings);
   if (a.kind == ActionKind::kExpire) check_expire(a, at, names, findings);
+  if (a.kind == ActionKind::kSetQuota) check_quota(a.quota, at, findings);
   check_alternatives(a, at, findings);
   if (a.kind == ActionKind::kJoin || a.kind == ActionKind::kMoveCoordinator) {
     names.group(a.group, at + ".group", findings);

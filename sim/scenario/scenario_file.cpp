@@ -144,6 +144,7 @@ const std::vector<std::string>& count_names() {
                                     "missed deletions",
                                     "bytes lost",
                                     "votes refused",
+                                    "throttled responses",
                                     "messages",
                                     "events",
                                     "failed",

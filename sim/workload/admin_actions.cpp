@@ -1,6 +1,7 @@
 #include "sim/workload/admin_actions.hpp"
 
 #include "engine/client/command.hpp"
+#include "engine/protocol/messages/alter_client_quotas.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/create_partitions.hpp"
 #include "engine/protocol/messages/create_topics.hpp"
@@ -112,6 +113,22 @@ MessageRef alter_broker_config(std::optional<NodeId> broker, const std::string& 
                                const std::optional<std::string>& value) {
   const std::string resource = broker ? std::to_string(broker->value()) : std::string();
   return alter_config(kBrokerResource, resource, name, value);
+}
+
+MessageRef alter_client_quotas(const QuotaOwner& owner,
+                               const std::map<std::string, std::int64_t>& quotas) {
+  auto request = std::make_shared<protocol::AlterClientQuotasRequest>();
+  auto& entry = request->entries.emplace_back();
+  const auto add = [&entry](const char* type, const std::string& name) {
+    if (name.empty()) return;
+    entry.entity.push_back({type, name == "<default>" ? std::nullopt : std::optional(name)});
+  };
+  add("user", owner.user);
+  add("client-id", owner.client_id);
+  for (const auto& [key, value] : quotas) {
+    entry.ops.push_back({key, protocol::float64_of(value), value == 0});
+  }
+  return request;
 }
 
 MessageRef delete_records(const TopicPartition& partition, std::optional<Offset> before) {

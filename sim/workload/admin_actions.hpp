@@ -43,6 +43,14 @@ enum class Election : std::uint8_t { kPreferred, kUnclean };
 // Without a broker: the cluster-wide default.
 [[nodiscard]] MessageRef alter_broker_config(std::optional<NodeId> broker, const std::string& name,
                                              const std::optional<std::string>& value);
+// Whose quotas, as Kafka's tools write it: a name, "<default>", or empty for an entity without that
+// type.
+struct QuotaOwner {
+  std::string user, client_id;
+};
+// Quotas by Kafka's keys; 0 removes one.
+[[nodiscard]] MessageRef alter_client_quotas(const QuotaOwner& owner,
+                                             const std::map<std::string, std::int64_t>& quotas);
 // Without an offset: up to the high watermark.
 [[nodiscard]] MessageRef delete_records(const TopicPartition& partition,
                                         std::optional<Offset> before);

@@ -33,6 +33,15 @@ std::string with_fault(const std::string& fault, const std::string& more = "") {
 
 }  // namespace
 
+TEST_CASE("a quota that could limit nobody is a mistake") {
+  const auto with_quota = [](const std::string& keys) {
+    return with_fault(R"J({"at": "1s", "set quota": {)J" + keys + "}}");
+  };
+  CHECK(names_cause(with_quota(R"J("request_percentage": 1)J"), "whose quota"));
+  CHECK(names_cause(with_quota(R"J("user": "alice", "request_percentage": 1)J"), "ANONYMOUS"));
+  CHECK(names_cause(with_quota(R"J("client.id": "a")J"), "a quota is missing"));
+}
+
 TEST_CASE("remarks, other quotes and a last comma are named, where they stand") {
   CHECK(names_cause("{ \"name\": \"x\", // my scenario\n}", "no remarks"));
   CHECK(names_cause("{ /* mine */ \"name\": \"x\" }", "no remarks"));
