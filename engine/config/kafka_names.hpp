@@ -27,9 +27,10 @@ enum class ConfigType : std::int8_t {
 };
 
 enum class ConfigUse : std::uint8_t {
-  kApplied,   // a row of BrokerConfig, TopicConfig or GroupConfig
-  kProcess,   // read where a process is set up: identity, roles, listeners, directories
-  kNoEffect,  // accepted, and nothing more
+  kApplied,    // a row of BrokerConfig, TopicConfig or GroupConfig
+  kProcess,    // read where a process is set up: identity, roles, listeners, directories
+  kRequested,  // read from the metadata, where a request has put it; in a file it has no effect
+  kNoEffect,   // accepted, and nothing more
   // Accepted without effect, although whoever sets it counts on being protected by it.
   kEncryption,
   kAuthentication,
@@ -38,6 +39,11 @@ enum class ConfigUse : std::uint8_t {
 };
 [[nodiscard]] constexpr bool has_effect(ConfigUse use) {
   return use == ConfigUse::kApplied || use == ConfigUse::kProcess;
+}
+
+// In a file or by a request.
+[[nodiscard]] constexpr bool can_have_effect(ConfigUse use) {
+  return has_effect(use) || use == ConfigUse::kRequested;
 }
 
 // Kafka's update modes.

@@ -132,7 +132,8 @@ void describe_rest(std::span<const KafkaConfig> table, std::initializer_list<Lay
     line.value = line.synonyms.empty() ? std::nullopt : line.synonyms.front().value;
     line.config_source = line.synonyms.empty() ? static_cast<std::int8_t>(Source::kDefault)
                                                : line.synonyms.front().source;
-    if (options.documentation && !has_effect(config.use)) line.documentation = "No effect here.";
+    if (options.documentation && !can_have_effect(config.use))
+      line.documentation = "No effect here.";
     if (!options.synonyms) line.synonyms.clear();
     answer.configs.push_back(std::move(line));
   }

@@ -54,6 +54,7 @@ std::string_view missing_protection(ConfigUse use) {
       return "no policy checks topics and their configs";
     case ConfigUse::kApplied:
     case ConfigUse::kProcess:
+    case ConfigUse::kRequested:
     case ConfigUse::kNoEffect:
       return {};
   }

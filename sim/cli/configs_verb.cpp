@@ -35,7 +35,7 @@ struct ListedConfig {
         R"({{ "resource": "{}", "name": "{}", "type": "{}", "default": {}, "allowed": "{}", )"
         R"("update": "{}", "status": "{}", "effect": {} }})",
         resource, row.name, type(), row.default_value ? json_quoted(*row.default_value) : "null",
-        row.allowed, update(), status(), has_effect(row.use));
+        row.allowed, update(), status(), can_have_effect(row.use));
   }
   [[nodiscard]] std::string line() const {
     std::string out = fmt::format("{} {}: {}", resource, row.name, type());
@@ -43,7 +43,7 @@ struct ListedConfig {
     if (row.default_value) out += ", default " + json_quoted(*row.default_value);
     out += ", " + update();
     if (row.status != ConfigStatus::kCurrent) out += fmt::format(", {}", status());
-    return out + (has_effect(row.use) ? "; has an effect\n" : "; no effect here\n");
+    return out + (can_have_effect(row.use) ? "; has an effect\n" : "; no effect here\n");
   }
 };
 
