@@ -218,7 +218,7 @@ TEST_CASE("a new replica catches up no faster than the throttle of its side allo
     lab.set({"user", std::nullopt}, "consumer_byte_rate", 1);
     const std::string broker = side == "leader" ? "1" : "2";
     lab.configure(4, broker, side + ".replication.throttled.rate", "200000");
-    lab.configure(2, "orders", side + ".replication.throttled.replicas", "7:1, 0:" + broker);
+    lab.configure(2, "orders", side + ".replication.throttled.replicas", "7:1,0:" + broker);
     lab.add_second_replica();
     CHECK_FALSE(lab.servers.run_until([&] { return lab.in_sync() == 2; }, seconds(20)));
     CHECK(lab.servers.run_until([&] { return lab.in_sync() == 2; }, seconds(30)));
