@@ -249,9 +249,12 @@ void Fetchers::back_off(Env& env, Slot slot) {
   Partition& partition = env.replicas.touch(slot);
   partition.set_fetching(Fetching::kBackingOff);
   fetcher_of(slot)->deactivate(slot);
-  env.port.step.arm(milliseconds(env.setup.config->replica_fetch_backoff_ms),
-                    cookie(What::kPartitionBackoff, slot,
-                           static_cast<std::uint64_t>(partition.following().epoch.value())));
+  // A throttle ends with time alone, so some must pass.
+  const std::int64_t least_ms = waits_for_throttle(env, partition) ? 10 : 0;
+  env.port.step.arm(
+      milliseconds(std::max<std::int64_t>(env.setup.config->replica_fetch_backoff_ms, least_ms)),
+      cookie(What::kPartitionBackoff, slot,
+             static_cast<std::uint64_t>(partition.following().epoch.value())));
 }
 
 void Fetchers::on_partition_backoff(Env& env, Slot slot, LeaderEpoch epoch) {

@@ -63,6 +63,21 @@ void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
       "default.replication.factor changes nothing: each topic has its \"replication.factor\"");
 }
 
+void add_quotas_of_nobody(const Model& model, std::vector<std::string>& out) {
+  for (const Fault& fault : model.faults) {
+    const std::string& id = fault.action.quota.client_id;
+    const auto may_have_it = [&id](const Client& client) {
+      const auto own = client.config.find("client.id");
+      return own == client.config.end() ? id.starts_with(client_name(client) + '-')
+                                        : own->second.text == id || !own->second.pick.empty();
+    };
+    if (id.empty() || id == "<default>" || model.clients.empty()) continue;
+    if (std::any_of(model.clients.begin(), model.clients.end(), may_have_it)) continue;
+    out.push_back(fmt::format("no client has the id \"{}\" of a quota; ids are such as {}-1",
+                              printable(id), client_name(model.clients.front())));
+  }
+}
+
 void add_uncounted(const Model& model, std::vector<std::string>& out) {
   for (const Client& client : model.clients) {
     if (client.kind != ClientKind::kCopier) continue;
@@ -79,6 +94,7 @@ std::vector<std::string> notices(const Model& model) {
   add_min_isr(model, out);
   add_cuts(model, out);
   add_uncounted(model, out);
+  add_quotas_of_nobody(model, out);
   return out;
 }
 

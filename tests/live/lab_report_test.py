@@ -10,7 +10,7 @@ from labs import (CLOSED, HIDE_ONE_REPLY, TIMED_OUT, Lab, has, program, records,
 from serving import Connection, check, eventually, frame
 from wire_transactions import WireProducer
 
-UNKNOWN_LEADER_EPOCH, UNSUPPORTED_VERSION = 75, 35
+UNKNOWN_LEADER_EPOCH, UNSUPPORTED_VERSION, INVALID_CONFIG = 75, 35, 40
 
 
 def gone(lab):
@@ -148,6 +148,15 @@ def test_fetch_in_the_name_of_the_leader_is_refused():
         asked = [{'Topic': 'orders', 'Partitions': [{'PartitionMaxBytes': 1000}]}]
         told = lab.client().ask(leader, 'Fetch', 4, ReplicaId=leader, Topics=asked)
         same(wire.errors_in(told), {UNKNOWN_LEADER_EPOCH})
+        lab.passes()
+
+
+def test_refusal_that_quotes_the_longest_text_is_sent():
+    with Lab('--topic', 'orders') as lab:
+        configs = [{'Name': 'retention.ms', 'Value': 'x' * 32767}]
+        told = lab.client().ask(1, 'IncrementalAlterConfigs', 0, Resources=[
+            {'ResourceType': 2, 'ResourceName': 'orders', 'Configs': configs}])
+        same(wire.errors_in(told), {INVALID_CONFIG})
         lab.passes()
 
 

@@ -20,7 +20,8 @@ void Output::raw(ByteView bytes) {
 }
 
 void Output::string(std::string_view text, bool flexible) {
-  ENSURE(text.size() <= kStringBytesMax);
+  // An error's message may quote a text that is as long as can be.
+  text = text.substr(0, kStringBytesMax);
   if (flexible) {
     varint(text.size() + 1);
   } else {

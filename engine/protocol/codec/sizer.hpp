@@ -2,10 +2,12 @@
 // Visitor: the encoded size of a described struct. Non-flexible versions have fixed-width lengths
 // (int16 for strings, int32 for everything else), flexible ones varints of length + 1 (KIP-482).
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
 #include "engine/base/varint.hpp"
+#include "engine/protocol/codec/limits.hpp"
 #include "engine/protocol/codec/schema.hpp"
 #include "engine/protocol/gathered.hpp"
 
@@ -83,7 +85,8 @@ class Sizer {
   }
   void leaf(const Uuid& /*value*/) { size_ += kUuidBytes; }
   void leaf(const std::string& value) {
-    size_ += (flexible_ ? varint_size(value.size() + 1) : 2) + value.size();
+    const std::size_t bytes = std::min(value.size(), kStringBytesMax);
+    size_ += (flexible_ ? varint_size(bytes + 1) : 2) + bytes;
   }
   void leaf(const Bytes& value) { blob(value.size()); }
   void leaf(const Records& value) {
