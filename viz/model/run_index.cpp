@@ -133,10 +133,7 @@ void RunIndex::State::read_story() {
   for (const std::string& id : story.transactional_ids) labels.name_transactional_id(id);
   for (const std::string& id : info.transactional_ids) labels.name_transactional_id(id);
   // Real clients have names that no scenario tells.
-  const auto is_client = [](const trace::NodeInfo& node) { return node.kind == "client"; };
-  const bool real =
-      story.clients.empty() && std::count_if(info.nodes.begin(), info.nodes.end(), is_client) > 1;
-  if (real || !info.groups.empty()) labels.keep_names_of_clients();
+  if (story.real_clients || !info.groups.empty()) labels.keep_names_of_clients();
   for (const trace::Event& event : summary->highlights) {
     for (const Note& note : event.notes) {
       const auto* joined = std::get_if<note::MemberJoined>(&note);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <nlohmann/json.hpp>
@@ -118,6 +119,9 @@ Story read_story(const trace::RunInfo& info) {
   out.default_min_isr = min_isr_of(plan.model.cluster.config, 1);
   out.transactional_ids = scenario::transactional_ids(plan.model);
   out.settings = settings_of(plan.model);
+  const auto is_client = [](const trace::NodeInfo& node) { return node.kind == "client"; };
+  out.real_clients = plan.model.clients.empty() &&
+                     std::count_if(info.nodes.begin(), info.nodes.end(), is_client) > 1;
   for (const scenario::Topic& topic : plan.model.topics) {
     out.min_isr[topic.name] = min_isr_of(topic.config, out.default_min_isr);
   }

@@ -38,6 +38,7 @@ struct Story {
   std::map<std::string, std::string, std::less<>> settings;
   std::map<std::string, std::string> clients;  // kinds ("producer", ...), by their own names
   std::vector<std::string> transactional_ids;  // of its producers
+  bool real_clients = false;  // a lab's: it has more clients than the admin, and the scenario none
   // How long the run lasted since ready.
   std::optional<Duration> simulated;
 };
