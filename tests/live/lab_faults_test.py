@@ -41,6 +41,8 @@ KINDS = [
     [{'create topic': {'name': 'new', 'partitions': 2}}], [{'delete topic': 'refunds'}],
     [{'add partitions': {'topic': 'orders', 'partitions': 2}}], [{'delete records': 'orders-0'}],
     [{'crash': 'broker(3)'}, {'remove broker': 'broker(3)'}],
+    [{'set quota': {'client.id': 'shop', 'producer_byte_rate': '100KiB/s'}}],
+    [{'throttle replication': {'topic': 'orders', 'limit': '100KiB/s'}}],
 ]
 NOT_IN_A_LAB = [{'duplicate': {}}, {'join': 'billing'}, {'leave': 'members(billing)'},
                 {'subscribe': {'target': 'members(billing)', 'topics': 'orders'}}]
