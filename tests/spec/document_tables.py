@@ -92,7 +92,8 @@ def key_rows(node, path, left_out=()):
         if key in left_out:
             continue
         here = f"{path}{key}"
-        rows = list(key_rows(inner, here + ".")) if here not in ("faults.when", "faults.until") else []
+        is_condition = here in ("faults.when", "faults.until")
+        rows = [] if is_condition else list(key_rows(inner, here + "."))
         if not rows:
             yield [f"`{here}`", kind(inner), default(inner, key in required), inner["description"]]
         yield from rows
