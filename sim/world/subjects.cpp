@@ -149,8 +149,9 @@ void overwrite(R& response, const R& errors) {
   auto& topics = topics_in(response);
   for (const auto& refused : topics_in(errors)) {
     const auto same = std::find_if(topics.begin(), topics.end(), [&](const auto& topic) {
-      return name_in(refused).empty() ? id_in(topic) == id_in(refused)
-                                      : name_in(topic) == name_in(refused);
+      // A message that has not been through bytes may have both, and its answer only one.
+      return (id_in(refused) != kZeroUuid && id_in(topic) == id_in(refused)) ||
+             (!name_in(refused).empty() && name_in(topic) == name_in(refused));
     });
     if (same == topics.end()) {
       topics.push_back(refused);
