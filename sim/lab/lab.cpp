@@ -17,6 +17,8 @@ namespace {
 
 // Steps of the world before sockets get their turn.
 constexpr int kStepsPerTurn = 2000;
+// A broker with a new disk may lead only a little after it was unfenced.
+constexpr Duration kLeaderMayCome = seconds(3);
 
 Result<std::vector<Gateway::Door>> bind_doors(const LabOptions& options) {
   const std::int64_t brokers = options.plan->model.cluster.brokers.value();
@@ -43,11 +45,13 @@ run::RunOptions with_addresses(const std::vector<Gateway::Door>& doors) {
   return options;
 }
 
-std::string unrest_of(const run::Run& run, const checkers::PartitionState& partition) {
+std::string unrest_of(const run::Run& run, const checkers::PartitionState& partition,
+                      Instant unfenced_at) {
   const checkers::ReplicaState* leader =
       partition.leader ? partition.replica(*partition.leader) : nullptr;
   if (leader == nullptr || !partition.legitimate(*leader)) {
     const bool for_good =
+        run.world().now() - unfenced_at >= kLeaderMayCome &&
         explained_unavailability(run.suite().state(), run.world(), partition).has_value();
     return for_good ? "" : "has no leader";
   }
@@ -103,7 +107,10 @@ void Lab::on_event(const world::EventView& event) {
   if (event.broken) return;
   gateway_->on_event(event);
   waits_->on_event(event);
-  for (const Note& note : event.effects->notes) ledger_.on_note(note);
+  for (const Note& note : event.effects->notes) {
+    ledger_.on_note(note);
+    if (std::holds_alternative<note::BrokerUnfenced>(note)) unfenced_at_ = event.time;
+  }
   if (logs_) log_notes(event);
 }
 
@@ -205,7 +212,7 @@ std::string Lab::unrest() const {
     const checkers::PartitionState* partition = state.find(ref);
     const std::string* topic = run_.driver().watch().name_of(ref.topic);
     if (partition == nullptr || topic == nullptr) continue;
-    const std::string why = unrest_of(run_, *partition);
+    const std::string why = unrest_of(run_, *partition, unfenced_at_);
     if (!why.empty()) return fmt::format("{}-{} {}", *topic, ref.partition.value(), why);
   }
   for (const std::string& id : faults_->ids()) {

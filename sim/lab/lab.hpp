@@ -98,6 +98,7 @@ class Lab final : private world::Observer {
   std::chrono::steady_clock::time_point origin_;  // of the world's time
   live::LoopTimer timer_;
   Instant armed_for_ = kNever;
+  Instant unfenced_at_;  // when a broker was unfenced last
   bool advancing_ = false, again_ = false, told_over_ = false;
 };
 

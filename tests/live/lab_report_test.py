@@ -2,6 +2,7 @@
 
 import sys
 import tempfile
+import time
 
 import labs
 import wire
@@ -92,6 +93,15 @@ def test_verdict_waits_for_what_acks_one_has_written():
         for _ in range(2):
             shop.produce(records(1), acks=1, broker=leader)
         lab.passes(unique='key', acked=2, duplicates=1)
+
+
+@with_each(0.1, 0.2, 0.3, 0.4)
+def test_verdict_waits_for_a_leader_with_a_new_disk(pause_s):
+    with Lab('--topic', 'orders') as lab:
+        lab.client().produce(records(4))
+        time.sleep(pause_s)  # another moment between two heartbeats
+        lab.fault({'wipe': 'brokers'})
+        has(lab.judge()['counts'], lost=4)
 
 
 def test_records_of_the_metadata_are_not_lost_records():
