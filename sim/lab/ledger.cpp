@@ -49,7 +49,6 @@ Ledger::Entry Ledger::requested(Line line, const Client& client, const Message& 
       attempt.sent = run_.world().now();
       attempt.line = line;
       attempt.restamped = client.greeted && client.software.empty();
-      totals_.open += produce.acks == 0 ? 0 : 1;
       totals_.bytes += static_cast<std::int64_t>(attempt.batch.size_bytes()) + kBatchOverheadBytes;
       ++entry.count;
     }
@@ -127,7 +126,6 @@ void Ledger::end(Attempt& attempt, Attempt::Outcome outcome) {
   const bool was_open = attempt.outcome == Attempt::Outcome::kOpen;
   attempt.outcome = outcome;
   if (!was_open) return;
-  --totals_.open;
   attempt.ended = run_.world().now();
   if (attempt.partition.topic != kZeroUuid) run_.foreign_write_ended(write_of(attempt));
 }

@@ -86,7 +86,6 @@ class Ledger {
   [[nodiscard]] std::optional<Offset> first_commit(GroupRef group, PartitionRef partition) const;
 
   struct Totals {
-    std::int64_t open = 0;                    // attempts
     std::int64_t told_acked = 0;              // records in notes, repetitions included
     std::int64_t committed = 0, aborted = 0;  // transactions, as their coordinators decided
     std::int64_t bytes = 0;
