@@ -1,27 +1,30 @@
 #!/usr/bin/env bash
-# The determinism matrix: the same run from every build, however it is made.
-# Builds the program with several compilers and flags. Each of them runs every scenario of the
-# library with its own seed, and the storms in tests/determinism/scenarios (chaos of five seconds,
-# with separate and with combined roles) with many seeds; each run once plain and once with every
-# message through bytes and with a run file. Digest, events, verdict and exit code must be the same
-# for all of them.
-# Per submission: gcc release, clang debug, clang asan-ubsan, 50 seeds of each storm. With CI_FULL=1:
-# also gcc debug and clang release, 1000 storms (500 seeds of each; 50 in the sanitised build), and
-# a second seed of each scenario.
-# The sanitised column is the fuzz preset: asan-ubsan plus libFuzzer's counters, so that CI compiles
-# those files once. MATRIX_PRESETS, MATRIX_SEEDS and MATRIX_JOBS take the place of these choices;
-# MATRIX_SCENARIO_S bounds one run (default 300 seconds).
+# The determinism matrix: every build of the program must give the same run.
+# Each build runs scenarios of the library and the storms in tests/determinism/scenarios (five
+# seconds of chaos, with separate and with combined roles), once plain and once with serialised
+# messages and a run file. Digest, events, verdict and exit code must equal the first build's.
+#
+#              by default, a sample          CI_FULL=1, the whole matrix
+#   builds     ci-release, clang-debug       also fuzz (sanitizers), gcc-debug, clang-release
+#   library    every 12th of each folder     every scenario, with its own seed and with seed 1
+#   storms     3 seeds each                  500 seeds each; 50 in the fuzz build
+#
+# MATRIX_PRESETS and MATRIX_SEEDS replace the builds and the number of storm seeds. MATRIX_SHARD=I/N
+# selects share I of N of the runs, MATRIX_JOBS is the number of parallel runs, and
+# MATRIX_SCENARIO_S limits one run (default 300 seconds).
 set -u
 export LC_ALL=C
 root=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 cd "$root" || exit 1
-read -ra presets <<<"${MATRIX_PRESETS:-ci-release clang-debug fuzz}"
+read -ra presets <<<"${MATRIX_PRESETS:-ci-release clang-debug}"
 own_seeds=("")
-storm_seeds=${MATRIX_SEEDS:-50}
+stride=12
+storm_seeds=${MATRIX_SEEDS:-3}
 sanitised_seeds=$storm_seeds
 if [[ ${CI_FULL:-} == 1 ]]; then
-  [[ -n ${MATRIX_PRESETS:-} ]] || presets+=(gcc-debug clang-release)
+  [[ -n ${MATRIX_PRESETS:-} ]] || presets+=(fuzz gcc-debug clang-release)
   own_seeds+=(1)
+  stride=1
   storm_seeds=${MATRIX_SEEDS:-500}
   sanitised_seeds=${MATRIX_SEEDS:-50}
 fi
@@ -34,8 +37,12 @@ fail() {
   exit 1
 }
 
-[[ -f sim/cli/main.cpp ]] || fail "there is no program (sim/cli/main.cpp is missing)"
-mapfile -t library < <(find scenarios -mindepth 2 -name '*.json' | sort)
+IFS=/ read -r shard shards <<<"${MATRIX_SHARD:-1/1}"
+if ! [[ $shard/$shards =~ ^[1-9][0-9]*/[1-9][0-9]*$ ]] || ((shard > shards)); then
+  fail "MATRIX_SHARD must be I/N with I from 1 to N"
+fi
+mapfile -t library < <(find scenarios -mindepth 2 -name '*.json' | sort |
+  awk -F / -v stride=$stride 'seen[$2]++ % stride == 0')
 mapfile -t storms < <(find tests/determinism/scenarios -name '*.json' | sort)
 ((${#library[@]})) || fail "there are no scenarios in scenarios/"
 ((${#storms[@]})) || fail "there are no scenarios in tests/determinism/scenarios/"
@@ -47,14 +54,14 @@ trap 'rm -rf "$results"' EXIT
 # program PRESET: where the program of a preset stands.
 program() {
   case $1 in
-    ci-release) echo build/release/bin/logarium ;;
-    *) echo "build/$1/bin/logarium" ;;
+    ci-release) echo build/release/bin/logarium-run ;;
+    *) echo "build/$1/bin/logarium-run" ;;
   esac
 }
 
 build() {
   cmake --preset "$1" >"$results/configure.log" 2>&1 || { cat "$results/configure.log"; return 1; }
-  cmake --build --preset "$1" -j "$(nproc)" --target logarium >"$results/build.log" 2>&1 ||
+  cmake --build --preset "$1" -j "$(nproc)" --target logarium-run >"$results/build.log" 2>&1 ||
     { tail -n 60 "$results/build.log"; return 1; }
 }
 
@@ -82,13 +89,15 @@ export -f one field
 
 # runs PRESET: scenario and seed of each run, NUL-terminated.
 runs() {
-  local scenario seed seeds=$storm_seeds
+  local index scenario seed seeds=$storm_seeds
   [[ $1 != fuzz ]] || seeds=$sanitised_seeds
-  for scenario in "${library[@]}"; do
-    for seed in "${own_seeds[@]}"; do printf '%s\0%s\0' "$scenario" "$seed"; done
+  for ((index = shard - 1; index < ${#library[@]}; index += shards)); do
+    for seed in "${own_seeds[@]}"; do printf '%s\0%s\0' "${library[index]}" "$seed"; done
   done
   for scenario in "${storms[@]}"; do
-    for ((seed = 1; seed <= seeds; ++seed)); do printf '%s\0%s\0' "$scenario" "$seed"; done
+    for ((seed = shard; seed <= seeds; seed += shards)); do
+      printf '%s\0%s\0' "$scenario" "$seed"
+    done
   done
 }
 
@@ -128,4 +137,4 @@ grep -c 'verdict=pass' "$results/${presets[0]}.plain" |
   xargs printf 'matrix: %s of the runs of one build pass\n'
 ((failed == 0)) || { echo "matrix: FAILED"; exit 1; }
 echo "matrix: ${#library[@]} scenarios, ${#storms[@]} storms of $storm_seeds seeds," \
-  "${#presets[@]} builds, plain and through bytes with a record: all digests equal"
+  "${#presets[@]} builds, shard $shard of $shards, plain and serialised: all digests equal"
