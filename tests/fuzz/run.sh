@@ -15,8 +15,8 @@ if ((${#names[@]} == 0)); then
   done
 fi
 if ((${#names[@]} == 0)); then
-  echo "fuzz: no targets yet (tests/fuzz/*.cpp)"
-  exit 0
+  echo "fuzz: there are no targets (tests/fuzz/*.cpp)"
+  exit 1
 fi
 
 started=$SECONDS

@@ -2,7 +2,8 @@
 # Plants bugs, one at a time, and prints how soon a sweep finds each and how small `shrink` makes it.
 # A bug is a patch in patches/, or a rule of the protocol that is switched off. All happens in a copy of
 # the checkout outside it.
-#   tests/planted/run.sh [--work FOLDER] [BUG...]   by itself all bugs; FOLDER is kept for the next time
+#   tests/planted/run.sh [--work FOLDER] [BUG...]   by default all bugs; FOLDER is kept for reuse
+# In place of a bug, `patches` and `rules` name all bugs of that kind.
 # Exit code: 0 when every bug was found and has at most 10 faults and clients together in the end, 1 when
 # one has not, 2 for a usage error, 125 when a build or a sweep could not be done.
 #   PLANTED_SWEEP_SECONDS=30    how long the seeds of one scenario are tried
@@ -17,6 +18,8 @@ shrink_seconds=${PLANTED_SHRINK_SECONDS:-60}
 size_max=10
 rules=(truncate-by-leader-epoch read-below-high-watermark answer-after-high-watermark
   answer-stored-commits commit-in-current-generation)
+patches=("$here"/patches/*.patch)
+mapfile -t patches < <(basename -s .patch -- "${patches[@]}")
 # Short runs first.
 scenarios=(quick ends-and-distances groups chaos combined beyond-budget)
 
@@ -38,19 +41,18 @@ while (($# > 0)); do
       work=$2
       shift
       ;;
+    patches) bugs+=("${patches[@]}") ;;
+    rules) bugs+=("${rules[@]}") ;;
     -*) usage "unknown option $1" ;;
     *)
-      [[ -f $here/patches/$1.patch || " ${rules[*]} " == *" $1 "* ]] ||
-        usage "no planted bug is called $1; there are: $(cd "$here/patches" && echo *.patch | sed 's/\.patch//g') ${rules[*]}"
+      [[ " ${patches[*]} ${rules[*]} " == *" $1 "* ]] ||
+        usage "no planted bug is called $1; there are: ${patches[*]} ${rules[*]}"
       bugs+=("$1")
       ;;
   esac
   shift
 done
-if ((${#bugs[@]} == 0)); then
-  for patch in "$here"/patches/*.patch; do bugs+=("$(basename "$patch" .patch)"); done
-  bugs+=("${rules[@]}")
-fi
+((${#bugs[@]})) || bugs=("${patches[@]}" "${rules[@]}")
 
 # ---- a copy of the checkout ---------------------------------------------------------------------
 
