@@ -38,10 +38,11 @@ check() {
   local name=$1 started=$SECONDS status reason=
   shift
   echo "==> $name"
+  : >"$ledger/note"
   "$@" 2>&1 | tee "$ledger/output"
   status=${PIPESTATUS[0]}
   case $status in
-    0) last_result=passed ;;
+    0) last_result=passed reason=$(<"$ledger/note") ;;
     4)
       last_result=skipped
       reason=$(grep -av '^[[:space:]]*$' "$ledger/output" | tail -n 1 | tr '\t' ' ')
@@ -58,6 +59,9 @@ check() {
 
 # Succeeds if the latest check passed.
 passed() { [[ $last_result == passed ]]; }
+
+# note TEXT: prints the text, and shows it in the table if the check that calls it passes.
+note() { echo "$*" | tee "$ledger/note"; }
 
 # skip REASON: ends the check that calls it as skipped.
 skip() {
@@ -98,7 +102,7 @@ run_part() {
 summarise() {
   cat "$ledger/failures"
   echo "==> summary after $SECONDS s"
-  awk -F '\t' '{ printf "%-36s %-8s %5d s%s\n", $4, $2, $3, ($5 == "" ? "" : "  " $5) }' \
+  awk -F '\t' '{ printf "%-30s %-8s %5d s%s\n", $4, $2, $3, ($5 == "" ? "" : "  " $5) }' \
     "$ledger/rows"
   echo "checks: $(count passed) passed, $(count failed) failed, $(count skipped) skipped"
 }

@@ -6,7 +6,7 @@
 # usage: tests/clean_root.sh [--keep] [--user] [--ci] [--broken] [bookworm|trixie] [SCENARIO]
 #   --keep   leave the root for a look; its path is printed
 #   --user   run as a user with sudo instead of as root
-#   --ci     run .ci/run there instead; its settings (FUZZ_SECONDS and so on) are passed on
+#   --ci     run .ci/run there instead; its settings (docs/ci.md) are passed on
 #   --broken with broken third-party repositories: one that does not answer, one without a release
 #            file, and a source list that apt cannot read
 # shellcheck disable=SC2317  # `timed` calls the functions
@@ -29,7 +29,8 @@ for argument in "$@"; do
   esac
 done
 source=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
-passed=(CI_FULL CI_BASE CI_TIDY_SECONDS FUZZ_SECONDS)
+passed=(CI_FULL CI_BASE CI_TIDY_SECONDS FUZZ_SECONDS MATRIX_PRESETS MATRIX_SEEDS MATRIX_JOBS
+  MATRIX_SCENARIO_S)
 # shellcheck source=tests/support/debian_root.sh
 . "$source/tests/support/debian_root.sh"
 
