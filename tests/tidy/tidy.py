@@ -23,7 +23,7 @@ FILE_LINES_P90_MAX = 400
 FUNCTION_LINES_MAX = 70
 COLUMNS_MAX = 100
 
-TOP_FOLDERS = {'engine', 'sim', 'viz', 'scenarios', 'tests', 'docs', '.ci'}
+TOP_FOLDERS = {'engine', 'sim', 'viz', 'scenarios', 'tests', 'docs', '.ci', '.github'}
 _SOURCE_SUFFIXES = ('.cpp', '.cc', '.cxx', '.c++', '.c')
 _HEADER_SUFFIXES = ('.hpp', '.h', '.hh', '.hxx', '.h++', '.inc', '.inl', '.ipp', '.ixx',
                     '.tpp', '.def')
