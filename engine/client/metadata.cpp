@@ -293,11 +293,20 @@ void Metadata::learn_racks(TopicInfo& topic, std::size_t partition,
   racks.erase(std::unique(racks.begin(), racks.end()), racks.end());
 }
 
+// Called for every record: one comparison per step, and none after the search.
 const TopicInfo* Metadata::find(std::string_view topic) const {
-  const auto at =
-      std::lower_bound(topics_.begin(), topics_.end(), topic,
-                       [](const TopicInfo& t, std::string_view n) { return t.name < n; });
-  return at != topics_.end() && at->name == topic ? &*at : nullptr;
+  std::size_t low = 0;
+  for (std::size_t high = topics_.size(); low < high;) {
+    const std::size_t middle = (low + high) / 2;
+    const int order = topic.compare(topics_[middle].name);
+    if (order == 0) return &topics_[middle];
+    if (order < 0) {
+      high = middle;
+    } else {
+      low = middle + 1;
+    }
+  }
+  return nullptr;
 }
 
 const TopicInfo* Metadata::find(Uuid topic) const {

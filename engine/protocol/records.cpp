@@ -53,7 +53,8 @@ std::size_t body_size(std::int64_t timestamp_delta, std::int32_t offset_delta,
   return size;
 }
 
-bool get_signed(ByteView in, std::size_t& at, std::int32_t& value) {
+// Five calls per record; g++ does not inline it unasked.
+[[gnu::always_inline]] inline bool get_signed(ByteView in, std::size_t& at, std::int32_t& value) {
   std::uint64_t raw = 0;
   if (!get_varint(in, at, raw, kVarintBytesMax) || raw > 0xffffffffULL) return false;
   value = unzigzag(static_cast<std::uint32_t>(raw));

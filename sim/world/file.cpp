@@ -35,11 +35,16 @@ FileBytes zeros(std::int64_t length) {
 // Appends the bytes [from, to) of the file that lie in this extent.
 void copy_out(const Extent& extent, std::int64_t from, std::int64_t to,
               std::vector<std::byte>& out) {
-  const FileBytes part = part_of(extent.bytes, from - extent.position, to - from);
-  const ByteView head = part.head_view();
-  const ByteView body = part.body.view();
-  out.insert(out.end(), head.begin(), head.end());
-  out.insert(out.end(), body.begin(), body.end());
+  auto skip = static_cast<std::size_t>(from - extent.position);
+  auto left = static_cast<std::size_t>(to - from);
+  for (const ByteView whole : {extent.bytes.head_view(), extent.bytes.body.view()}) {
+    const std::size_t begin = std::min(skip, whole.size());
+    const ByteView part = whole.subspan(begin, std::min(left, whole.size() - begin));
+    out.insert(out.end(), part.data(), part.data() + part.size());
+    skip -= begin;
+    left -= part.size();
+  }
+  ENSURE(left == 0);
 }
 
 }  // namespace

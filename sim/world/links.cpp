@@ -204,11 +204,10 @@ std::optional<FaultId> Links::first_to_take(NodeIndex server, const Exchange& re
   for (const auto& [id, running] : faults_) {
     const LinkFault& fault = running.fault;
     if (!competes(fault)) continue;
-    const bool there = covers(fault, client, server.value()) &&
-                       matches(fault, api_key, Message::Direction::kRequest);
-    const bool back = covers(fault, server.value(), client) &&
-                      matches(fault, api_key, Message::Direction::kResponse) &&
-                      has_response(*request.message.body);
+    const bool there = matches(fault, api_key, Message::Direction::kRequest) &&
+                       covers(fault, client, server.value());
+    const bool back = matches(fault, api_key, Message::Direction::kResponse) &&
+                      covers(fault, server.value(), client) && has_response(*request.message.body);
     if ((there || back) && running.selector.would_take(request)) return id;
   }
   return std::nullopt;
