@@ -17,7 +17,7 @@ endif()
 
 option(LOGARIUM_WERROR "Turn warnings into errors (on in CI's presets)" OFF)
 option(LOGARIUM_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
-option(LOGARIUM_UNITY "Compile a folder's files in batches: a third of the time for all, more for one"
+option(LOGARIUM_UNITY "Compile a folder's files together: less time for all, more for one"
   ${embedded})
 option(LOGARIUM_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(LOGARIUM_SKIP_FAILS "A skipped test counts as a failure (on when CI=true)" OFF)
@@ -91,104 +91,114 @@ find_package(CLI11 CONFIG REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Snappy CONFIG REQUIRED)
 find_package(SQLite3 REQUIRED)
-find_package(Boost 1.81 CONFIG REQUIRED)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 pkg_check_modules(ISAL REQUIRED IMPORTED_TARGET libisal)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
-# The viewer alone needs these; what they cannot build is left out and said.
-if(NOT embedded)
+# `run` needs none of these; what cannot be built without them is left out and said.
+if(embedded)
+  find_package(Boost 1.81 CONFIG REQUIRED)
+else()
+  find_package(Boost 1.81 CONFIG QUIET)
   pkg_check_modules(IMGUI IMPORTED_TARGET imgui)
   pkg_check_modules(STB IMPORTED_TARGET stb)
   find_package(glfw3 CONFIG QUIET)
   find_package(OpenGL QUIET)
 endif()
 
-# logarium_batches(TARGET FILES...): with LOGARIUM_UNITY, as few batches of equal length as 24 files
-# each allow. A batch pays for its headers and their templates once; what stands in the anonymous
-# namespaces of one folder therefore needs names of its own.
-function(logarium_batches target)
-  list(LENGTH ARGN files)
-  if(LOGARIUM_UNITY AND files GREATER 1)
-    math(EXPR batches "(${files} + 23) / 24")
-    math(EXPR length "(${files} + ${batches} - 1) / ${batches}")
-    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE ${length})
-  endif()
+# logarium_batch(TARGET): with LOGARIUM_UNITY, its files are one translation unit, which pays for their
+# headers and templates once. What stands in the anonymous namespaces of one folder therefore needs
+# names of its own.
+function(logarium_batch target)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ${LOGARIUM_UNITY} UNITY_BUILD_BATCH_SIZE 0)
 endfunction()
 
-# logarium_folder(FOLDER LINKS ...): one folder, one target; engine/base becomes engine_base.
-# The graph below is the whole design: a folder that is not there yet only passes its links on.
+# Code in which a run spends under 1 % of its time is built with -O1, in two thirds of the time.
+set(cold_code $<$<CONFIG:Release>:-O1>)
+
+# logarium_objects(NAME TYPE SOURCES...): compiled so that it can be a part of the shared library of
+# sim/api, which shows nothing but its own header.
+function(logarium_objects name type)
+  add_library(${name} ${type} ${ARGN})
+  logarium_batch(${name})
+  set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE ON
+    CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
+endfunction()
+
+# logarium_folder(FOLDER [COLD | HOT REGEX] LINKS ... PRIVATE ...): one folder, one target; engine/base
+# becomes engine_base. COLD: all its files are cold code. HOT: those that REGEX does not match are.
+# The graph below is the whole design.
 function(logarium_folder folder)
-  cmake_parse_arguments(ARG "" "" "LINKS;PRIVATE" ${ARGN})
+  cmake_parse_arguments(ARG "COLD" "HOT" "LINKS;PRIVATE" ${ARGN})
   string(REPLACE "/" "_" name "${folder}")
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/${folder}/*.cpp")
+  file(GLOB_RECURSE sources RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS
+    "${PROJECT_SOURCE_DIR}/${folder}/*.cpp")
   list(FILTER sources EXCLUDE REGEX "/(main|small_blocks)\\.cpp$")
-  set(links)
-  foreach(link IN LISTS ARG_LINKS)
-    if(TARGET "${link}" OR NOT link MATCHES "^(engine|sim|viz)_")
-      list(APPEND links "${link}")
-    endif()
-  endforeach()
-  if(NOT IS_DIRECTORY "${PROJECT_SOURCE_DIR}/${folder}")
-    add_library(${name} INTERFACE)
-    target_link_libraries(${name} INTERFACE ${links})
-    return()
+  if(ARG_HOT)
+    set(cold ${sources})
+    list(FILTER cold EXCLUDE REGEX "${ARG_HOT}")
+    list(FILTER sources INCLUDE REGEX "${ARG_HOT}")
+    logarium_objects(${name}_cold OBJECT ${cold})
+    target_link_libraries(${name}_cold PRIVATE logarium_flags ${ARG_LINKS} ${ARG_PRIVATE})
+    target_compile_options(${name}_cold PRIVATE ${cold_code})
+    list(APPEND sources $<TARGET_OBJECTS:${name}_cold>)
   endif()
-  if(sources)
-    add_library(${name} STATIC ${sources})
-    logarium_batches(${name} ${sources})
-    # The shared library of sim/api is made of these too, and shows nothing but its own header.
-    set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE ON
-      CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
-    target_link_libraries(${name} PUBLIC logarium_flags ${links} PRIVATE ${ARG_PRIVATE})
-  else()
-    add_library(${name} INTERFACE)
-    target_link_libraries(${name} INTERFACE logarium_flags ${links} ${ARG_PRIVATE})
+  logarium_objects(${name} STATIC ${sources})
+  target_link_libraries(${name} PUBLIC logarium_flags ${ARG_LINKS} PRIVATE ${ARG_PRIVATE})
+  if(ARG_COLD)
+    target_compile_options(${name} PRIVATE ${cold_code})
   endif()
   set_property(GLOBAL APPEND PROPERTY LOGARIUM_FOLDERS ${name})
 endfunction()
 
 # ---- the folders, each with what it may include (ARCHITECTURE.md) ------------
 logarium_folder(engine/base LINKS fmt::fmt PRIVATE PkgConfig::ISAL PkgConfig::XXHASH)
-logarium_folder(engine/config LINKS engine_base)
+logarium_folder(engine/config COLD LINKS engine_base)
 logarium_folder(engine/protocol LINKS engine_config
+  HOT "/codec/|/(batch|codec|control|fetch|framing|produce|records)\\.cpp$"
   PRIVATE ZLIB::ZLIB PkgConfig::LZ4 Snappy::snappy PkgConfig::ZSTD PkgConfig::RE2)
 logarium_folder(engine/rpc LINKS engine_protocol)
 logarium_folder(engine/log LINKS engine_protocol)
-logarium_folder(engine/raft LINKS engine_log engine_rpc)
-logarium_folder(engine/metadata LINKS engine_protocol)
-logarium_folder(engine/controller LINKS engine_raft engine_metadata)
+logarium_folder(engine/raft COLD LINKS engine_log engine_rpc)
+logarium_folder(engine/metadata COLD LINKS engine_protocol)
+logarium_folder(engine/controller COLD LINKS engine_raft engine_metadata)
 logarium_folder(engine/replica LINKS engine_log engine_rpc engine_metadata)
-logarium_folder(engine/coordinator LINKS engine_metadata)
-logarium_folder(engine/group LINKS engine_coordinator)
-logarium_folder(engine/txn LINKS engine_coordinator)
+logarium_folder(engine/coordinator COLD LINKS engine_metadata)
+logarium_folder(engine/group COLD LINKS engine_coordinator)
+logarium_folder(engine/txn COLD LINKS engine_coordinator)
 logarium_folder(engine/client LINKS engine_rpc)
 logarium_folder(engine/server LINKS engine_controller engine_replica engine_group engine_txn
   engine_client)
 logarium_folder(engine/runtime LINKS engine_server engine_client)
-logarium_folder(engine/live LINKS engine_runtime PRIVATE Boost::headers Threads::Threads)
 logarium_folder(sim/workload LINKS engine_client)
 logarium_folder(sim/world LINKS engine_runtime sim_workload)
 logarium_folder(sim/checkers LINKS sim_world engine_server)
-logarium_folder(sim/scenario LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/scenario COLD LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/trace LINKS engine_protocol PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json)
 logarium_folder(sim/run LINKS sim_scenario sim_checkers sim_trace PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/api LINKS sim_run)
 logarium_folder(sim/explore LINKS sim_run PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/attach LINKS sim_trace engine_live)
-logarium_folder(sim/lab LINKS sim_run engine_live PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/cli LINKS sim_explore sim_run sim_attach sim_lab engine_live
-  PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)
+logarium_folder(sim/replay LINKS sim_run PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/command COLD LINKS sim_run PRIVATE CLI11::CLI11)
+if(Boost_FOUND)
+  logarium_folder(engine/live LINKS engine_runtime PRIVATE Boost::headers Threads::Threads)
+  logarium_folder(sim/attach LINKS sim_trace engine_live)
+  logarium_folder(sim/lab LINKS sim_replay engine_live PRIVATE nlohmann_json::nlohmann_json)
+  logarium_folder(sim/cli LINKS sim_command sim_explore sim_attach sim_lab
+    PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)
+  # Asio is compiled once, in engine/live/asio.cpp. g++ 12 sees null pointers in its headers.
+  target_compile_definitions(engine_live PRIVATE BOOST_ASIO_SEPARATE_COMPILATION)
+  set_source_files_properties(engine/live/asio.cpp engine/live/loop.cpp engine/live/http_server.cpp
+    PROPERTIES COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
+else()
+  message(STATUS "no Boost 1.81: the program logarium and the tests are left out; logarium-run is not")
+endif()
 
-# What our clients tell brokers of themselves (KIP-511).
-set_source_files_properties(engine/rpc/versions.cpp PROPERTIES
-  COMPILE_DEFINITIONS "LOGARIUM_VERSION=\"${PROJECT_VERSION}\"")
-
-# Asio is compiled once, in engine/live/asio.cpp. g++ 12 sees null pointers in its headers.
-target_compile_definitions(engine_live PRIVATE BOOST_ASIO_SEPARATE_COMPILATION)
-set_source_files_properties(engine/live/asio.cpp engine/live/loop.cpp engine/live/http_server.cpp PROPERTIES
-  COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
+# For --version, and what our clients tell brokers of themselves (KIP-511).
+foreach(target engine_rpc sim_command)
+  target_compile_definitions(${target} PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
+endforeach()
 
 if(IMGUI_FOUND AND STB_FOUND)
   logarium_folder(viz/model LINKS sim_run PRIVATE nlohmann_json::nlohmann_json)
@@ -206,33 +216,35 @@ elseif(NOT embedded)
 endif()
 
 # A run file says which sources ran it.
-if(TARGET sim_trace)
-  file(GLOB_RECURSE fingerprinted CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/engine/*.[ch]pp"
-    "${PROJECT_SOURCE_DIR}/sim/*.[ch]pp")
-  set(fingerprint "${PROJECT_BINARY_DIR}/generated/source_fingerprint.cpp")
-  add_custom_command(OUTPUT "${fingerprint}"
-    COMMAND ${CMAKE_COMMAND} "-DROOT=${PROJECT_SOURCE_DIR}" "-DOUT=${fingerprint}"
-      -P "${PROJECT_SOURCE_DIR}/sim/trace/fingerprint.cmake"
-    DEPENDS ${fingerprinted} "${PROJECT_SOURCE_DIR}/sim/trace/fingerprint.cmake")
-  target_sources(sim_trace PRIVATE "${fingerprint}")
-endif()
+file(GLOB_RECURSE fingerprinted CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/engine/*.[ch]pp"
+  "${PROJECT_SOURCE_DIR}/sim/*.[ch]pp")
+set(fingerprint "${PROJECT_BINARY_DIR}/generated/source_fingerprint.cpp")
+add_custom_command(OUTPUT "${fingerprint}"
+  COMMAND ${CMAKE_COMMAND} "-DROOT=${PROJECT_SOURCE_DIR}" "-DOUT=${fingerprint}"
+    -P "${PROJECT_SOURCE_DIR}/sim/trace/fingerprint.cmake"
+  DEPENDS ${fingerprinted} "${PROJECT_SOURCE_DIR}/sim/trace/fingerprint.cmake")
+target_sources(sim_trace PRIVATE "${fingerprint}")
+set_source_files_properties("${fingerprint}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-if(EXISTS "${PROJECT_SOURCE_DIR}/sim/cli/main.cpp")
-  add_executable(logarium sim/cli/main.cpp sim/cli/small_blocks.cpp)
-  target_link_libraries(logarium PRIVATE sim_cli CLI11::CLI11 nlohmann_json::nlohmann_json)
-  # g++ 12 at -O2 sees null pointers in CLI11's headers.
-  set_source_files_properties(sim/cli/main.cpp PROPERTIES
-    COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
-  target_compile_definitions(logarium PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
-endif()
+# logarium_program(NAME MAIN LINKS...). g++ 12 sees null pointers in CLI11's headers.
+function(logarium_program name main)
+  add_executable(${name} ${main})
+  target_link_libraries(${name} PRIVATE ${ARGN} CLI11::CLI11)
+  target_compile_definitions(${name} PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
+  set_source_files_properties(${main} PROPERTIES
+    COMPILE_OPTIONS "${cold_code};$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
+endfunction()
 
-if(TARGET viz_app AND EXISTS "${PROJECT_SOURCE_DIR}/viz/app/main.cpp")
-  add_executable(logarium-viewer viz/app/main.cpp)
-  target_link_libraries(logarium-viewer PRIVATE viz_app CLI11::CLI11)
-  set_source_files_properties(viz/app/main.cpp PROPERTIES
-    COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
-  target_compile_definitions(logarium-viewer PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
+add_library(small_blocks OBJECT sim/command/small_blocks.cpp)
+target_link_libraries(small_blocks PRIVATE logarium_flags)
+logarium_program(logarium-run sim/command/main.cpp sim_command small_blocks)
+if(TARGET viz_app)
+  logarium_program(logarium-viewer viz/app/main.cpp viz_app)
 endif()
+if(NOT Boost_FOUND)
+  return()
+endif()
+logarium_program(logarium sim/cli/main.cpp sim_cli small_blocks)
 
 include(sim/api/library.cmake)
 if(embedded)

@@ -134,8 +134,8 @@ quietly() {
 need_packages() {
   local names name missing=() apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q)
   # These groups need backports on Debian 12, which the launcher sets up.
-  if [[ $1 == run || $1 == test ]]; then
-    LOGARIUM_INSTALL=only LOGARIUM_BUILD_ONLY=1 ./logarium test || exit 1
+  if [[ $1 == run || $1 == program || $1 == test ]]; then
+    LOGARIUM_INSTALL=only ./logarium test || exit 1
     return
   fi
   mapfile -t names < <(awk -v group="$1" '$1 == group { print $2 }' .ci/packages)

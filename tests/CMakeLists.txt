@@ -88,7 +88,7 @@ function(logarium_test program targets)
   logarium_included(included ${ARGN})
   add_executable(${program} ${ARGN})
   set_target_properties(${program} PROPERTIES LOGARIUM_TEST ON)
-  logarium_batches(${program} ${ARGN})
+  logarium_batch(${program})
   # Nobody measures the tests themselves; what they test is optimised as ever.
   target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-Og>)
   target_link_libraries(${program} PRIVATE ${targets} ${included} Catch2::Catch2WithMain)

@@ -64,7 +64,7 @@ struct Effects {
   void add(A&& action) {
     actions.emplace_back(std::forward<A>(action));
   }
-  void note(Note note) { notes.push_back(note); }
+  void note(const Note& note) { notes.push_back(note); }
   void clear() {
     actions.clear();
     notes.clear();

@@ -8,91 +8,23 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_words.hpp"
 
 namespace logarium {
 namespace {
 
-constexpr std::array<std::string_view, std::variant_size_v<Note>> kNames = {
-    "replica opened",
-    "replica deleted",
-    "became leader",
-    "became follower",
-    "appended",
-    "synced",
-    "truncated",
-    "log start moved",
-    "high watermark moved",
-    "epoch started",
-    "segment rolled",
-    "segment deleted",
-    "isr state",
-    "produce answered",
-    "out of range",
-    "directory offline",
-    "broker state",
-    "metadata applied",
-    "quorum role",
-    "vote persisted",
-    "vote refused",
-    "snapshot written",
-    "snapshot loaded",
-    "controller active",
-    "topic created",
-    "topic deleted",
-    "replica placed",
-    "partition committed",
-    "broker registered",
-    "broker fenced",
-    "broker unfenced",
-    "broker in controlled shutdown",
-    "shutdown granted",
-    "reassignment completed",
-    "alter partition answered",
-    "producer id assigned",
-    "batch sent",
-    "batch acked",
-    "batch failed",
-    "delivered",
-    "position reset",
-    "truncation detected",
-    "process started",
-    "process ended",
-    "bytes lost",
-    "disk wiped",
-    "fault began",
-    "fault ended",
-    "clock changed",
-    "batch recovered",
-    "request refused",
-    "error injected",
-    "fault side",
-    "session expired",
-    "offsets topic refused",
-    "group coordinator loaded",
-    "group coordinator unloaded",
-    "group state",
-    "rebalance started",
-    "rebalance completed",
-    "offset committed",
-    "offset forgotten",
-    "member joined",
-    "partition assigned",
-    "partition revoked",
-    "commit acked",
-    "position from commit",
-    "end told",
-    "segment compacted",
-    "compaction refused",
-    "transaction coordinator loaded",
-    "transaction coordinator unloaded",
-    "transaction state",
-    "transaction joined",
-    "transaction topic refused",
-    "transaction began",
-    "transaction ended",
-    "transaction answered",
-    "unstable from"};
+template <class... Kinds>
+constexpr std::array<std::string_view, kNoteKinds> names_of(NoteTypes<Kinds...>) {
+  return {Kinds::kKind.name...};
+}
+constexpr auto kNames = names_of(AllNotes{});
+
+template <class... Kinds>
+constexpr std::array<Note (*)(), kNoteKinds> makers_of(NoteTypes<Kinds...>) {
+  return {[] { return Note(Kinds{}); }...};
+}
+constexpr auto kMakers = makers_of(AllNotes{});
 
 struct Hasher {
   std::uint64_t hash;
@@ -228,6 +160,13 @@ struct Printer {
 
 }  // namespace
 
+std::size_t note_kinds() { return kNoteKinds; }
+
+Note empty_note(std::size_t index) {
+  ENSURE(index < kMakers.size());
+  return kMakers[index]();
+}
+
 std::string_view note_name(std::size_t index) {
   ENSURE(index < kNames.size());
   return kNames[index];
@@ -237,7 +176,7 @@ std::string_view note_name(const Note& note) { return kNames[note.index()]; }
 
 std::uint64_t note_hash(const Note& note) {
   Hasher hasher{mix64(note.index() + 1)};
-  std::visit([&](const auto& fact) { fact.fields(hasher); }, note);
+  visit_note([&](const auto& fact) { fact.fields(hasher); }, note);
   return hasher.hash;
 }
 
@@ -245,13 +184,13 @@ std::string to_string(note::QuorumRole role) { return word(role); }
 
 std::string to_string(const Note& note) {
   Printer printer{std::string(note_name(note))};
-  std::visit([&](const auto& fact) { fact.fields(printer); }, note);
+  visit_note([&](const auto& fact) { fact.fields(printer); }, note);
   return printer.text;
 }
 
 std::string to_string(const Note& note, const Assignment& assignment) {
   Printer printer{std::string(note_name(note)), &assignment};
-  std::visit([&](const auto& fact) { fact.fields(printer); }, note);
+  visit_note([&](const auto& fact) { fact.fields(printer); }, note);
   return printer.text;
 }
 

@@ -4,11 +4,13 @@
 #include <cstdint>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 
 namespace logarium::note {
 
 struct ProducerIdAssigned {
+  static constexpr NoteKind kKind{35, "producer id assigned"};
   ProducerId id;
   ProducerEpoch epoch;
   template <class V>
@@ -18,6 +20,7 @@ struct ProducerIdAssigned {
 };
 // A batch leaves the producer, for the attempt-th time (from 1).
 struct BatchSent {
+  static constexpr NoteKind kKind{36, "batch sent"};
   PartitionRef partition;
   std::uint64_t content = 0;
   std::int32_t records = 0, attempt = 0;
@@ -29,6 +32,7 @@ struct BatchSent {
   }
 };
 struct BatchAcked {
+  static constexpr NoteKind kKind{37, "batch acked"};
   PartitionRef partition;
   Offset base;  // -1 with acks=0, or when the broker does not know it
   std::int32_t records = 0;
@@ -42,6 +46,7 @@ struct BatchAcked {
 };
 // The producer gave the batch up; it may be in the log nevertheless.
 struct BatchFailed {
+  static constexpr NoteKind kKind{38, "batch failed"};
   PartitionRef partition;
   std::uint64_t content = 0;
   std::int32_t records = 0;
@@ -53,6 +58,7 @@ struct BatchFailed {
 };
 // The records [base, next) of a batch were handed to the application.
 struct Delivered {
+  static constexpr NoteKind kKind{39, "delivered"};
   PartitionRef partition;
   Offset base, next;
   LeaderEpoch leader_epoch;
@@ -64,6 +70,7 @@ struct Delivered {
   }
 };
 struct PositionReset {
+  static constexpr NoteKind kKind{40, "position reset"};
   PartitionRef partition;
   Offset from, to;
   ResetCause cause = ResetCause::kOutOfRange;
@@ -74,6 +81,7 @@ struct PositionReset {
 };
 // A consumer saw by OffsetForLeaderEpoch that its position was truncated (KIP-320).
 struct TruncationDetected {
+  static constexpr NoteKind kKind{41, "truncation detected"};
   PartitionRef partition;
   Offset position, end;
   template <class V>

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 
 namespace logarium::note {
@@ -12,6 +13,7 @@ namespace logarium::note {
 // ---- a broker or quorum member ------------------------------------------------------------------
 
 struct BrokerStateChanged {
+  static constexpr NoteKind kKind{16, "broker state"};
   BrokerState state = BrokerState::kNotRunning;
   template <class V>
   void fields(V&& v) const {
@@ -20,6 +22,7 @@ struct BrokerStateChanged {
 };
 // The broker acts by the metadata below `next`.
 struct MetadataApplied {
+  static constexpr NoteKind kKind{17, "metadata applied"};
   Offset next;
   QuorumEpoch epoch;
   std::uint64_t image_hash = 0;
@@ -29,6 +32,7 @@ struct MetadataApplied {
   }
 };
 struct QuorumRoleChanged {
+  static constexpr NoteKind kKind{18, "quorum role"};
   QuorumRole role = QuorumRole::kUnattached;
   QuorumEpoch epoch;
   NodeId leader;  // -1: unknown
@@ -39,6 +43,7 @@ struct QuorumRoleChanged {
 };
 // A vote is durable and will be answered.
 struct VotePersisted {
+  static constexpr NoteKind kKind{19, "vote persisted"};
   QuorumEpoch epoch;
   NodeId candidate;
   template <class V>
@@ -47,6 +52,7 @@ struct VotePersisted {
   }
 };
 struct VoteRefused {
+  static constexpr NoteKind kKind{20, "vote refused"};
   QuorumEpoch epoch;
   NodeId candidate;
   template <class V>
@@ -55,6 +61,7 @@ struct VoteRefused {
   }
 };
 struct SnapshotWritten {
+  static constexpr NoteKind kKind{21, "snapshot written"};
   Offset end;
   QuorumEpoch epoch;
   template <class V>
@@ -63,6 +70,7 @@ struct SnapshotWritten {
   }
 };
 struct SnapshotLoaded {
+  static constexpr NoteKind kKind{22, "snapshot loaded"};
   Offset end;
   QuorumEpoch epoch;
   template <class V>
@@ -72,6 +80,7 @@ struct SnapshotLoaded {
 };
 // A request that this listener does not serve, or not in this version: its connection is closed.
 struct RequestRefused {
+  static constexpr NoteKind kKind{50, "request refused"};
   std::int16_t api_key = 0, api_version = 0;
   template <class V>
   void fields(V&& v) const {
@@ -80,6 +89,7 @@ struct RequestRefused {
 };
 // The host had a request answered with an error (Received::injected_error) instead of handled.
 struct ErrorInjected {
+  static constexpr NoteKind kKind{51, "error injected"};
   std::int16_t api_key = 0, error = 0;  // Kafka's error code
   template <class V>
   void fields(V&& v) const {
@@ -88,6 +98,7 @@ struct ErrorInjected {
 };
 // The controller does not create __consumer_offsets, so no group has a coordinator.
 struct OffsetsTopicRefused {
+  static constexpr NoteKind kKind{54, "offsets topic refused"};
   std::int16_t error = 0;
   template <class V>
   void fields(V&& v) const {
@@ -98,6 +109,7 @@ struct OffsetsTopicRefused {
 // ---- the active controller, when the change is committed ----------------------------------------
 
 struct ControllerActive {
+  static constexpr NoteKind kKind{23, "controller active"};
   QuorumEpoch epoch;
   template <class V>
   void fields(V&& v) const {
@@ -105,6 +117,7 @@ struct ControllerActive {
   }
 };
 struct TopicCreated {
+  static constexpr NoteKind kKind{24, "topic created"};
   Uuid topic;
   std::int32_t partitions = 0;
   template <class V>
@@ -113,6 +126,7 @@ struct TopicCreated {
   }
 };
 struct TopicDeleted {
+  static constexpr NoteKind kKind{25, "topic deleted"};
   Uuid topic;
   template <class V>
   void fields(V&& v) const {
@@ -121,6 +135,7 @@ struct TopicDeleted {
 };
 // Replica number `position` of `count` in the partition's assignment is `node`.
 struct ReplicaPlaced {
+  static constexpr NoteKind kKind{26, "replica placed"};
   PartitionRef partition;
   std::int32_t position = 0, count = 0;
   NodeId node;
@@ -131,6 +146,7 @@ struct ReplicaPlaced {
 };
 // The committed state of a partition. `election` says how its leader came to be.
 struct PartitionCommitted {
+  static constexpr NoteKind kKind{27, "partition committed"};
   PartitionRef partition;
   NodeId leader;  // -1: none
   LeaderEpoch leader_epoch;
@@ -145,6 +161,7 @@ struct PartitionCommitted {
   }
 };
 struct BrokerRegistered {
+  static constexpr NoteKind kKind{28, "broker registered"};
   NodeId broker;
   BrokerEpoch epoch;
   template <class V>
@@ -153,6 +170,7 @@ struct BrokerRegistered {
   }
 };
 struct BrokerFenced {
+  static constexpr NoteKind kKind{29, "broker fenced"};
   NodeId broker;
   BrokerEpoch epoch;
   template <class V>
@@ -163,6 +181,7 @@ struct BrokerFenced {
 // The controller has not heard from the broker for its session timeout and decided to fence it.
 // That it is fenced is told once it is committed.
 struct SessionExpired {
+  static constexpr NoteKind kKind{53, "session expired"};
   NodeId broker;
   BrokerEpoch epoch;
   template <class V>
@@ -171,6 +190,7 @@ struct SessionExpired {
   }
 };
 struct BrokerUnfenced {
+  static constexpr NoteKind kKind{30, "broker unfenced"};
   NodeId broker;
   BrokerEpoch epoch;
   template <class V>
@@ -179,6 +199,7 @@ struct BrokerUnfenced {
   }
 };
 struct BrokerInControlledShutdown {
+  static constexpr NoteKind kKind{31, "broker in controlled shutdown"};
   NodeId broker;
   BrokerEpoch epoch;
   template <class V>
@@ -188,6 +209,7 @@ struct BrokerInControlledShutdown {
 };
 // The controller lets a stopping broker go.
 struct ShutdownGranted {
+  static constexpr NoteKind kKind{32, "shutdown granted"};
   NodeId broker;
   BrokerEpoch epoch;
   template <class V>
@@ -196,6 +218,7 @@ struct ShutdownGranted {
   }
 };
 struct ReassignmentCompleted {
+  static constexpr NoteKind kKind{33, "reassignment completed"};
   PartitionRef partition;
   template <class V>
   void fields(V&& v) const {
@@ -204,6 +227,7 @@ struct ReassignmentCompleted {
 };
 // The controller answered one partition of an AlterPartition request.
 struct AlterPartitionAnswered {
+  static constexpr NoteKind kKind{34, "alter partition answered"};
   PartitionRef partition;
   NodeId broker;
   LeaderEpoch leader_epoch;

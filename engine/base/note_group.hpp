@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 #include "engine/base/time.hpp"
 
@@ -17,6 +18,7 @@ namespace logarium::note {
 
 // The broker coordinates the groups of this partition of __consumer_offsets now, and has read it.
 struct GroupCoordinatorLoaded {
+  static constexpr NoteKind kKind{55, "group coordinator loaded"};
   PartitionRef partition;
   LeaderEpoch leader_epoch;
   std::int32_t groups = 0, offsets = 0;  // that it found there
@@ -28,6 +30,7 @@ struct GroupCoordinatorLoaded {
 };
 // It does so no more. Follows GroupCoordinatorLoaded only: loading may be given up unsaid.
 struct GroupCoordinatorUnloaded {
+  static constexpr NoteKind kKind{56, "group coordinator unloaded"};
   PartitionRef partition;
   template <class V>
   void fields(V&& v) const {
@@ -35,6 +38,7 @@ struct GroupCoordinatorUnloaded {
   }
 };
 struct GroupStateChanged {
+  static constexpr NoteKind kKind{57, "group state"};
   GroupRef group;
   GroupState state = GroupState::kEmpty;
   Generation generation;
@@ -46,6 +50,7 @@ struct GroupStateChanged {
 };
 // All members are asked to rejoin. Another one may start before it is completed.
 struct RebalanceStarted {
+  static constexpr NoteKind kKind{58, "rebalance started"};
   GroupRef group;
   Generation generation;  // that ends
   RebalanceReason reason = RebalanceReason::kMemberJoined;
@@ -57,6 +62,7 @@ struct RebalanceStarted {
 };
 // The members have their assignments.
 struct RebalanceCompleted {
+  static constexpr NoteKind kKind{59, "rebalance completed"};
   GroupRef group;
   Generation generation;  // that begins
   std::int32_t members = 0;
@@ -73,6 +79,7 @@ struct RebalanceCompleted {
 // that is replicated: the member that committed it notes CommitAcked then. A failover before that
 // may lose it, or keep it without another note.
 struct OffsetCommitted {
+  static constexpr NoteKind kKind{60, "offset committed"};
   GroupRef group;
   PartitionRef partition;  // that the group reads
   Offset offset;
@@ -84,6 +91,7 @@ struct OffsetCommitted {
 };
 // The same of an offset's removal.
 struct OffsetForgotten {
+  static constexpr NoteKind kKind{61, "offset forgotten"};
   GroupRef group;
   PartitionRef partition;
   ForgetCause cause = ForgetCause::kExpired;
@@ -97,6 +105,7 @@ struct OffsetForgotten {
 
 // The consumer belongs to the group and knows its generation.
 struct MemberJoined {
+  static constexpr NoteKind kKind{62, "member joined"};
   GroupRef group;
   MemberRef member;
   Generation generation;
@@ -106,6 +115,7 @@ struct MemberJoined {
   }
 };
 struct PartitionAssigned {
+  static constexpr NoteKind kKind{63, "partition assigned"};
   GroupRef group;
   PartitionRef partition;
   Generation generation;
@@ -117,6 +127,7 @@ struct PartitionAssigned {
   }
 };
 struct PartitionRevoked {
+  static constexpr NoteKind kKind{64, "partition revoked"};
   GroupRef group;
   PartitionRef partition;
   Generation generation;  // in which it was assigned
@@ -128,6 +139,7 @@ struct PartitionRevoked {
 };
 // The coordinator answered that the offset is stored.
 struct CommitAcked {
+  static constexpr NoteKind kKind{65, "commit acked"};
   GroupRef group;
   PartitionRef partition;
   Offset offset;
@@ -139,6 +151,7 @@ struct CommitAcked {
 };
 // The consumer asked the coordinator where to read on.
 struct PositionFromCommit {
+  static constexpr NoteKind kKind{66, "position from commit"};
   GroupRef group;
   PartitionRef partition;
   Offset offset;  // -1: none was committed

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 #include "engine/base/time.hpp"
 
@@ -12,6 +13,7 @@ namespace logarium::note {
 
 // A replica is open after loading or recovery.
 struct ReplicaOpened {
+  static constexpr NoteKind kKind{0, "replica opened"};
   PartitionRef partition;
   Offset log_start, log_end, high_watermark;
   std::uint64_t chain = 0;  // hash chain at log_end; 0 when recovery starts it anew
@@ -23,6 +25,7 @@ struct ReplicaOpened {
 };
 // Recovery after an unclean stop found this batch whole on the disk; comes before ReplicaOpened.
 struct BatchRecovered {
+  static constexpr NoteKind kKind{49, "batch recovered"};
   PartitionRef partition;
   Offset base, next;
   LeaderEpoch leader_epoch;
@@ -35,6 +38,7 @@ struct BatchRecovered {
 };
 // The replica is gone from this broker (topic deleted, or reassigned away).
 struct ReplicaDeleted {
+  static constexpr NoteKind kKind{1, "replica deleted"};
   PartitionRef partition;
   template <class V>
   void fields(V&& v) const {
@@ -42,6 +46,7 @@ struct ReplicaDeleted {
   }
 };
 struct BecameLeader {
+  static constexpr NoteKind kKind{2, "became leader"};
   PartitionRef partition;
   LeaderEpoch leader_epoch;
   PartitionEpoch partition_epoch;
@@ -53,6 +58,7 @@ struct BecameLeader {
   }
 };
 struct BecameFollower {
+  static constexpr NoteKind kKind{3, "became follower"};
   PartitionRef partition;
   NodeId leader;  // -1: none
   LeaderEpoch leader_epoch;
@@ -67,6 +73,7 @@ struct BecameFollower {
 // A batch is written (page cache): the log now ends at `next`. `content` identifies the batch's
 // records; `chain` folds (base, leader epoch, content) over all batches from the log's start.
 struct Appended {
+  static constexpr NoteKind kKind{4, "appended"};
   PartitionRef partition;
   Offset base, next;
   LeaderEpoch leader_epoch;
@@ -81,6 +88,7 @@ struct Appended {
 };
 // All bytes below `end` are on stable storage.
 struct Synced {
+  static constexpr NoteKind kKind{5, "synced"};
   PartitionRef partition;
   Offset end;
   template <class V>
@@ -89,6 +97,7 @@ struct Synced {
   }
 };
 struct Truncated {
+  static constexpr NoteKind kKind{6, "truncated"};
   PartitionRef partition;
   Offset from, to;  // old and new log end
   TruncateCause cause = TruncateCause::kDivergingEpoch;
@@ -99,6 +108,7 @@ struct Truncated {
   }
 };
 struct LogStartMoved {
+  static constexpr NoteKind kKind{7, "log start moved"};
   PartitionRef partition;
   Offset start;
   StartCause cause = StartCause::kRetention;
@@ -108,6 +118,7 @@ struct LogStartMoved {
   }
 };
 struct HighWatermarkMoved {
+  static constexpr NoteKind kKind{8, "high watermark moved"};
   PartitionRef partition;
   Offset high_watermark;
   LeaderEpoch leader_epoch;
@@ -121,6 +132,7 @@ struct HighWatermarkMoved {
 };
 // An entry of the leader-epoch cache: `leader_epoch` starts at `start`.
 struct EpochStarted {
+  static constexpr NoteKind kKind{9, "epoch started"};
   PartitionRef partition;
   LeaderEpoch leader_epoch;
   Offset start;
@@ -130,6 +142,7 @@ struct EpochStarted {
   }
 };
 struct SegmentRolled {
+  static constexpr NoteKind kKind{10, "segment rolled"};
   PartitionRef partition;
   Offset base;
   template <class V>
@@ -138,6 +151,7 @@ struct SegmentRolled {
   }
 };
 struct SegmentDeleted {
+  static constexpr NoteKind kKind{11, "segment deleted"};
   PartitionRef partition;
   Offset base, next;
   DeleteCause cause = DeleteCause::kTime;
@@ -150,6 +164,7 @@ struct SegmentDeleted {
 };
 // The leader's view of the ISR: what is committed and what counts for the high watermark.
 struct IsrState {
+  static constexpr NoteKind kKind{12, "isr state"};
   PartitionRef partition;
   PartitionEpoch partition_epoch;
   ReplicaSet committed, maximal;
@@ -161,6 +176,7 @@ struct IsrState {
 };
 // The leader answers a produce request's partition.
 struct ProduceAnswered {
+  static constexpr NoteKind kKind{13, "produce answered"};
   PartitionRef partition;
   Offset base, next;
   std::int16_t error = 0;  // Kafka's error code
@@ -172,6 +188,7 @@ struct ProduceAnswered {
 };
 // A fetch got OFFSET_OUT_OF_RANGE.
 struct OutOfRange {
+  static constexpr NoteKind kKind{14, "out of range"};
   PartitionRef partition;
   Offset asked, log_start, log_end;
   LeaderEpoch leader_epoch;
@@ -184,6 +201,7 @@ struct OutOfRange {
 // A consumer was told where the log begins or ends, as `asked` says (ListOffsets: -1 latest, -2
 // earliest).
 struct EndTold {
+  static constexpr NoteKind kKind{67, "end told"};
   PartitionRef partition;
   std::int64_t asked = 0;
   Offset offset;
@@ -196,6 +214,7 @@ struct EndTold {
 };
 // Compaction put one segment in the place of those that held [base, next).
 struct SegmentCompacted {
+  static constexpr NoteKind kKind{68, "segment compacted"};
   PartitionRef partition;
   Offset base, next;
   std::int64_t records = 0, removed = 0;  // left, and gone
@@ -210,6 +229,7 @@ struct SegmentCompacted {
 };
 // What stands at `offset` cannot be compacted: the log stays as it is while this process runs.
 struct CompactionRefused {
+  static constexpr NoteKind kKind{69, "compaction refused"};
   PartitionRef partition;
   Offset offset;
   CompactionObstacle obstacle = CompactionObstacle::kDamage;
@@ -219,6 +239,7 @@ struct CompactionRefused {
   }
 };
 struct DirectoryOffline {
+  static constexpr NoteKind kKind{15, "directory offline"};
   template <class V>
   void fields(V&&) const {}
 };

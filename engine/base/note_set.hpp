@@ -4,22 +4,10 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <type_traits>
-#include <variant>
 
 #include "engine/base/note.hpp"
 
 namespace logarium {
-
-// The index of a kind of note among the alternatives of Note.
-template <class T, std::size_t i = 0>
-[[nodiscard]] constexpr std::size_t note_index() {
-  if constexpr (std::is_same_v<T, std::variant_alternative_t<i, Note>>) {
-    return i;
-  } else {
-    return note_index<T, i + 1>();
-  }
-}
 
 class NoteSet {
  public:
@@ -29,9 +17,10 @@ class NoteSet {
     (set.add(note_index<Notes>()), ...);
     return set;
   }
-  [[nodiscard]] static constexpr NoteSet all() {
+  // The kinds with an index below `count`.
+  [[nodiscard]] static constexpr NoteSet first(std::size_t count) {
     NoteSet set;
-    for (std::size_t i = 0; i < kKinds; ++i) set.add(i);
+    for (std::size_t i = 0; i < count; ++i) set.add(i);
     return set;
   }
   constexpr void add(std::size_t index) { words_[index / 64] |= std::uint64_t{1} << index % 64; }
@@ -42,7 +31,7 @@ class NoteSet {
     for (std::size_t i = 0; i < words_.size(); ++i) other.words_[i] |= words_[i];
     return other;
   }
-  // Those in exactly one of the two: all() when each kind is in one of them and none in both.
+  // Those in exactly one of the two.
   [[nodiscard]] constexpr NoteSet operator^(NoteSet other) const {
     for (std::size_t i = 0; i < words_.size(); ++i) other.words_[i] ^= words_[i];
     return other;
@@ -50,9 +39,8 @@ class NoteSet {
   constexpr bool operator==(const NoteSet&) const = default;
 
  private:
-  static constexpr std::size_t kKinds = std::variant_size_v<Note>;
-  // Bit i % 64 of word i / 64 stands for alternative i of Note.
-  std::array<std::uint64_t, (kKinds + 63) / 64> words_{};
+  // Bit i % 64 of word i / 64 stands for the kind with index i.
+  std::array<std::uint64_t, kNoteKindsMax / 64> words_{};
 };
 
 }  // namespace logarium

@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 
 namespace logarium::note {
@@ -17,6 +18,7 @@ namespace logarium::note {
 // The broker coordinates the transactional ids of this partition of __transaction_state now, and
 // has read it.
 struct TransactionCoordinatorLoaded {
+  static constexpr NoteKind kKind{70, "transaction coordinator loaded"};
   PartitionRef partition;
   LeaderEpoch leader_epoch;
   std::int32_t transactional_ids = 0;  // that it found there
@@ -28,6 +30,7 @@ struct TransactionCoordinatorLoaded {
 };
 // It does so no more. Follows TransactionCoordinatorLoaded only.
 struct TransactionCoordinatorUnloaded {
+  static constexpr NoteKind kKind{71, "transaction coordinator unloaded"};
   PartitionRef partition;
   template <class V>
   void fields(V&& v) const {
@@ -36,6 +39,7 @@ struct TransactionCoordinatorUnloaded {
 };
 // The coordinator's record of the id is replicated: the new state holds from now on.
 struct TransactionChanged {
+  static constexpr NoteKind kKind{72, "transaction state"};
   TransactionRef transaction;
   ProducerId producer;
   ProducerEpoch epoch;
@@ -50,6 +54,7 @@ struct TransactionChanged {
 };
 // The partition is in the transaction, by a record that is replicated.
 struct TransactionJoined {
+  static constexpr NoteKind kKind{73, "transaction joined"};
   PartitionRef partition;
   TransactionRef transaction;
   ProducerId producer;
@@ -62,6 +67,7 @@ struct TransactionJoined {
 };
 // The controller refuses the topic __transaction_state, so that there are no transactions.
 struct TransactionTopicRefused {
+  static constexpr NoteKind kKind{74, "transaction topic refused"};
   std::int16_t error = 0;
   template <class V>
   void fields(V&& v) const {
@@ -73,6 +79,7 @@ struct TransactionTopicRefused {
 
 // The first batch of a transaction is appended. Read_committed consumers wait before it.
 struct TransactionBegan {
+  static constexpr NoteKind kKind{75, "transaction began"};
   PartitionRef partition;
   ProducerId producer;
   ProducerEpoch epoch;
@@ -86,6 +93,7 @@ struct TransactionBegan {
 };
 // A marker is appended. It counts once it is below the high watermark.
 struct TransactionEnded {
+  static constexpr NoteKind kKind{76, "transaction ended"};
   PartitionRef partition;
   ProducerId producer;
   ProducerEpoch epoch;
@@ -106,6 +114,7 @@ struct TransactionEnded {
 // `first` begins the oldest transaction that is open, or whose marker is not below the high
 // watermark; -1: there is none, as after ReplicaOpened.
 struct UnstableFrom {
+  static constexpr NoteKind kKind{78, "unstable from"};
   PartitionRef partition;
   Offset first;
   ProducerId producer;  // of that transaction
@@ -119,6 +128,7 @@ struct UnstableFrom {
 
 // The producer knows what became of its transaction, or that it will never know.
 struct TransactionAnswered {
+  static constexpr NoteKind kKind{77, "transaction answered"};
   TransactionRef transaction;
   ProducerId producer;
   ProducerEpoch epoch;  // in which it wrote

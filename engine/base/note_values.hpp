@@ -1,5 +1,6 @@
 #pragma once
 // The values of those fields of notes that are one of a few words; note.cpp has the words.
+// Much of the tree includes this file: the enum of a new note belongs in the header of its theme.
 
 #include <cstdint>
 

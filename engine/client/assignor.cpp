@@ -6,6 +6,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/client/assign_sticky.hpp"
 #include "engine/client/numbered_group.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::client {
 namespace {

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "engine/base/bytes.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 
 namespace logarium::client {

@@ -46,7 +46,8 @@ constexpr std::int16_t kWithGeneration = 1;
 template <class T>
 Bytes encode_user_data(const T& value) {
   std::vector<std::byte> out;
-  protocol::encode_described(value, {kWithGeneration, protocol::Lengths::kFixed}, out);
+  protocol::encode_described(protocol::erased(value), {kWithGeneration, protocol::Lengths::kFixed},
+                             out);
   return Bytes(std::move(out));
 }
 
@@ -54,9 +55,9 @@ Bytes encode_user_data(const T& value) {
 template <class T>
 std::optional<T> decode_user_data(const Bytes& bytes, std::int16_t version) {
   T value;
-  const auto error =
-      protocol::decode_described(value, bytes, {version, protocol::Lengths::kFixed},
-                                 protocol::Tail::kKeepPartial, protocol::Rest::kIgnored);
+  const auto error = protocol::decode_described(
+      protocol::erased(value), bytes, {version, protocol::Lengths::kFixed},
+      protocol::Tail::kKeepPartial, protocol::Rest::kIgnored);
   if (error) return std::nullopt;
   return value;
 }

@@ -15,7 +15,7 @@
 
 #include "engine/base/node.hpp"
 #include "engine/config/client_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/rpc/outbound.hpp"
 
 namespace logarium::client {

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "engine/base/note_client.hpp"
+#include "engine/config/rules.hpp"
+
 namespace logarium::client {
 
 Consumer::Consumer(const ConsumerConfig& config, const Rules& rules)

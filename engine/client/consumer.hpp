@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/ring.hpp"
 #include "engine/client/aborted_transactions.hpp"
 #include "engine/client/backoff.hpp"
@@ -26,7 +27,7 @@
 #include "engine/client/fetch_session.hpp"
 #include "engine/client/group_side.hpp"
 #include "engine/config/client_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/protocol/messages/fetch.hpp"
 
 namespace logarium::client {

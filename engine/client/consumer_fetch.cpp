@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/base/note_values.hpp"
 #include "engine/client/consumer.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::client {
 

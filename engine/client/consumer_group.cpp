@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/base/note_group.hpp"
 #include "engine/client/consumer.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 
 namespace logarium::client {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/base/note_client.hpp"
 #include "engine/client/consumer.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_for_leader_epoch.hpp"
 

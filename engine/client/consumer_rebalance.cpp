@@ -5,7 +5,9 @@
 #include <iterator>
 #include <utility>
 
+#include "engine/base/note_group.hpp"
 #include "engine/client/consumer.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::client {
 namespace {

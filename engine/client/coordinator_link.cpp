@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/find_coordinator.hpp"
 
 namespace logarium::client {

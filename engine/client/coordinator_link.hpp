@@ -9,7 +9,7 @@
 #include "engine/client/backoff.hpp"
 #include "engine/client/context.hpp"
 #include "engine/config/client_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 
 namespace logarium::client {
 

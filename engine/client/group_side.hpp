@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "engine/client/command.hpp"
 #include "engine/client/coordinator_link.hpp"
 #include "engine/client/heartbeat_membership.hpp"

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/base/note_group.hpp"
 #include "engine/base/state_visitor.hpp"
 
 namespace logarium::client {

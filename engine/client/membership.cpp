@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/heartbeat.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
 

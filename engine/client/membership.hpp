@@ -20,7 +20,7 @@
 
 #include "engine/client/assignor.hpp"
 #include "engine/client/member.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 

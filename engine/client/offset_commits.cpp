@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::client {
 namespace {

@@ -13,7 +13,7 @@
 #include "engine/client/coordinator_link.hpp"
 #include "engine/client/member.hpp"
 #include "engine/config/client_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 
 namespace logarium::client {

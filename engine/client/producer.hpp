@@ -23,7 +23,7 @@
 #include "engine/client/partitioner.hpp"
 #include "engine/client/transaction_manager.hpp"
 #include "engine/config/client_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/protocol/messages/produce.hpp"
 
 namespace logarium::client {

@@ -1,5 +1,6 @@
 // Producer, its id and epoch and the sequences that hang on them (KIP-98, KIP-360).
 
+#include "engine/base/note_client.hpp"
 #include "engine/client/producer.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
 

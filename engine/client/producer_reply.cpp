@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/base/note_client.hpp"
 #include "engine/client/producer.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/records.hpp"
 
 namespace logarium::client {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_transaction.hpp"
 #include "engine/base/state_visitor.hpp"
 
 namespace logarium::client {

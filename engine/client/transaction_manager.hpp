@@ -17,6 +17,7 @@
 #include <optional>
 #include <set>
 
+#include "engine/base/note_values.hpp"
 #include "engine/client/command.hpp"
 #include "engine/client/coordinator_link.hpp"
 #include "engine/client/partition_queue.hpp"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_client.hpp"
 #include "engine/client/transaction_manager.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"

@@ -4,15 +4,15 @@
 // is: `if (rules.on(Rule::kFenceOldLeaderEpoch) && asked < epoch) return FENCED_LEADER_EPOCH;`
 // The table with meanings and sources is rules.cpp; `logarium rules` prints it.
 
-#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
 
-namespace logarium {
+#include "engine/config/rule_set.hpp"
 
-class StateVisitor;
+namespace logarium {
 
 enum class Rule : std::uint8_t {
   // replication: followers
@@ -131,6 +131,7 @@ enum class Rule : std::uint8_t {
 };
 
 inline constexpr std::size_t kRuleCount = static_cast<std::size_t>(Rule::kCount);
+static_assert(kRuleCount <= kRulesMax);
 
 // One row of the table.
 struct RuleInfo {
@@ -143,23 +144,5 @@ struct RuleInfo {
 [[nodiscard]] std::span<const RuleInfo> rule_table();
 // Empty when there is no rule of this name.
 [[nodiscard]] std::optional<Rule> find_rule(std::string_view name);
-
-// Which rules are on: plain data, part of a node's configuration.
-class Rules {
- public:
-  [[nodiscard]] constexpr bool on(Rule rule) const {
-    return (off_[word_of(rule)] & bit_of(rule)) == 0;
-  }
-  constexpr void switch_off(Rule rule) { off_[word_of(rule)] |= bit_of(rule); }
-  constexpr bool operator==(const Rules&) const = default;
-  void describe(StateVisitor& v) const;
-
- private:
-  static constexpr std::size_t word_of(Rule rule) { return static_cast<std::size_t>(rule) / 64; }
-  static constexpr std::uint64_t bit_of(Rule rule) {
-    return std::uint64_t{1} << (static_cast<unsigned>(rule) % 64);
-  }
-  std::array<std::uint64_t, (kRuleCount + 63) / 64> off_{};
-};
 
 }  // namespace logarium

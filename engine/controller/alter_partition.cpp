@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/controller/lifecycle.hpp"
 #include "engine/controller/partition_change.hpp"
 

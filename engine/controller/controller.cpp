@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/controller/leadership.hpp"
 #include "engine/controller/lifecycle.hpp"
 #include "engine/controller/notes.hpp"

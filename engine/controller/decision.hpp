@@ -8,7 +8,7 @@
 #include "engine/base/message.hpp"
 #include "engine/base/note.hpp"
 #include "engine/config/broker_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/metadata/records.hpp"
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/controller/index.hpp"
 #include "engine/controller/leadership.hpp"
 

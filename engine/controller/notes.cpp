@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/base/note_cluster.hpp"
+
 namespace logarium::controller {
 
 using metadata::Broker;

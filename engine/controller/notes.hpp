@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/metadata/image.hpp"
 
 namespace logarium::controller {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/ensure.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::controller {
 

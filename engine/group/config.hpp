@@ -5,7 +5,7 @@
 
 #include "engine/base/time.hpp"
 #include "engine/config/group_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/group/server_assignor.hpp"
 
 namespace logarium::group {

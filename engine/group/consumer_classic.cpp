@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
 #include "engine/group/consumer_draft.hpp"
 #include "engine/group/consumer_group.hpp"
 #include "engine/group/protocol_change.hpp"

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/metadata/image.hpp"
 

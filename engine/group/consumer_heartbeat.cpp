@@ -6,6 +6,8 @@
 #include <map>
 #include <utility>
 
+#include "engine/base/note_group.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/group/consumer_draft.hpp"
 #include "engine/group/consumer_group.hpp"
 #include "engine/group/protocol_change.hpp"

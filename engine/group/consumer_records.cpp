@@ -1,7 +1,7 @@
 #include "engine/group/consumer_records.hpp"
 
 #include "engine/group/record_codec.hpp"
-#include "engine/protocol/codec/walker.hpp"
+#include "engine/protocol/codec/described.hpp"
 
 namespace logarium::group {
 
@@ -85,8 +85,7 @@ RecordBytes encode_consumer_record(const Kind& record) {
 
 template <class T>
 void walk(T& value, protocol::FieldVisitor& visitor, std::int16_t version) {
-  protocol::Walker walker(visitor, version);
-  T::describe(walker, value);
+  protocol::fill_described(protocol::erased(value), visitor, version);
 }
 
 }  // namespace

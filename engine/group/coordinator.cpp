@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/group/changes.hpp"
 #include "engine/metadata/delta.hpp"
 #include "engine/metadata/image.hpp"

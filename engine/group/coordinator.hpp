@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "engine/base/node.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/base/ring.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/group/call.hpp"

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "engine/base/note_group.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 

@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 
 namespace logarium::group {

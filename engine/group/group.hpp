@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/time.hpp"
 #include "engine/group/outbox.hpp"
 #include "engine/group/rebalance.hpp"

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_values.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/group/group.hpp"
 #include "engine/protocol/codec/limits.hpp"
 #include "engine/protocol/consumer_protocol.hpp"

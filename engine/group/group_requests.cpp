@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/group/authorized.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/protocol/messages/delete_groups.hpp"

@@ -4,6 +4,8 @@
 #include <limits>
 #include <utility>
 
+#include "engine/base/note_group.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/offset_delete.hpp"

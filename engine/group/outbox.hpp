@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/base/node.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/group/call.hpp"
 #include "engine/group/config.hpp"
 #include "engine/group/members.hpp"

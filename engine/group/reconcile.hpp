@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/group/consumer_records.hpp"
 #include "engine/group/partition_set.hpp"
 

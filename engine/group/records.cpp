@@ -4,7 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/group/record_codec.hpp"
-#include "engine/protocol/codec/walker.hpp"
+#include "engine/protocol/codec/described.hpp"
 
 namespace logarium::group {
 
@@ -133,20 +133,16 @@ Result<Record> decode_record(const RecordBytes& bytes) {
 }
 
 void fill(OffsetCommitKey& key, protocol::FieldVisitor& visitor, std::int16_t version) {
-  protocol::Walker walker(visitor, version);
-  OffsetCommitKey::describe(walker, key);
+  protocol::fill_described(protocol::erased(key), visitor, version);
 }
 void fill(OffsetCommitValue& value, protocol::FieldVisitor& visitor, std::int16_t version) {
-  protocol::Walker walker(visitor, version);
-  OffsetCommitValue::describe(walker, value);
+  protocol::fill_described(protocol::erased(value), visitor, version);
 }
 void fill(GroupMetadataKey& key, protocol::FieldVisitor& visitor, std::int16_t version) {
-  protocol::Walker walker(visitor, version);
-  GroupMetadataKey::describe(walker, key);
+  protocol::fill_described(protocol::erased(key), visitor, version);
 }
 void fill(GroupMetadataValue& value, protocol::FieldVisitor& visitor, std::int16_t version) {
-  protocol::Walker walker(visitor, version);
-  GroupMetadataValue::describe(walker, value);
+  protocol::fill_described(protocol::erased(value), visitor, version);
 }
 
 }  // namespace logarium::group

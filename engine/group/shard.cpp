@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/group/changes.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/control.hpp"

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "engine/base/note_group.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"

@@ -6,6 +6,8 @@
 #include <filesystem>
 
 #include "engine/base/hash.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/controller/controller.hpp"
 #include "engine/live/buffers.hpp"
 #include "engine/live/kafka_directory.hpp"
@@ -353,9 +355,8 @@ void Cluster::on_notes(NodeHost& node, std::span<const Note> notes) {
   const auto image = server_of(node).image();
   const NameSources names{image.get(), server_of(node).groups(), server_of(node).transactions()};
   for (const Note& note : notes) {
-    progress |= std::holds_alternative<note::BrokerStateChanged>(note) ||
-                std::holds_alternative<note::MetadataApplied>(note) ||
-                std::holds_alternative<note::QuorumRoleChanged>(note);
+    progress |= note.is<note::BrokerStateChanged>() || note.is<note::MetadataApplied>() ||
+                note.is<note::QuorumRoleChanged>();
     const NoteLine line = line_of(note, names);
     if (!line.text.empty()) log_.line(line.level, node.name(), line.text);
   }

@@ -36,7 +36,7 @@ IoStatus status_of(int error) {
   }
 }
 
-std::string words(std::string_view verb, const std::string& what, int error) {
+std::string cannot(std::string_view verb, const std::string& what, int error) {
   return "cannot " + std::string(verb) + " " + what + ": " +
          std::error_code(error, std::generic_category()).message();
 }
@@ -45,14 +45,14 @@ IoStatus sync_directory(const std::string& path, std::string& error) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (fd < 0) {
     const int reason = errno;
-    error = words("open", path, reason);
+    error = cannot("open", path, reason);
     return status_of(reason);
   }
   const int result = ::fsync(fd);
   const int reason = errno;
   ::close(fd);
   if (result == 0) return IoStatus::kOk;
-  error = words("sync", path, reason);
+  error = cannot("sync", path, reason);
   return status_of(reason);
 }
 
@@ -77,7 +77,7 @@ bool Files::missing(const std::string& relative) const {
 }
 
 IoStatus Files::failed(const FileOp& op, int error) {
-  last_error_ = words("use", path_of(op.path), error);
+  last_error_ = cannot("use", path_of(op.path), error);
   if (op.file != FileId{}) spoil(op.file);
   return status_of(error);
 }
@@ -225,13 +225,13 @@ IoStatus Files::perform(const Lasting& lasting, std::string& error) {
     if (lasting.fd < 0) return IoStatus::kNotFound;  // its open failed
     if (::fdatasync(lasting.fd) == 0) return IoStatus::kOk;
     const int reason = errno;
-    error = words("sync", "a file", reason);
+    error = cannot("sync", "a file", reason);
     return status_of(reason);
   }
   std::error_code failed;
   const std::uintmax_t removed = std::filesystem::remove_all(lasting.path, failed);
   if (failed) {
-    error = words("remove", lasting.path, failed.value());
+    error = cannot("remove", lasting.path, failed.value());
     return status_of(failed.value());
   }
   return removed == 0 ? IoStatus::kNotFound : IoStatus::kOk;

@@ -38,6 +38,7 @@ struct VotersRecord {
   };
   struct Versions {
     std::int16_t min = 0, max = 0;
+    bool operator==(const Versions&) const = default;
     template <class V, class M>
     static void describe(V& v, M& m) {
       v("MinSupportedVersion", m.min, since(0));
@@ -176,9 +177,9 @@ class MetadataReader {
   Result<> note_voters(const Bytes& value) {
     VotersRecord record;
     found_.voters.emplace();
-    const auto failed =
-        protocol::decode_described(record, value, {0, protocol::Lengths::kFlexible},
-                                   protocol::Tail::kKeepPartial, protocol::Rest::kDamage);
+    const auto failed = protocol::decode_described(
+        protocol::erased(record), value, {0, protocol::Lengths::kFlexible},
+        protocol::Tail::kKeepPartial, protocol::Rest::kDamage);
     if (failed) return Error{"VotersRecord: " + failed->message};
     for (const VotersRecord::Voter& voter : record.voters) found_.voters->insert(NodeId(voter.id));
     return Ok{};

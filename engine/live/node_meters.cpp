@@ -4,6 +4,8 @@
 #include <array>
 #include <bit>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/message_tools.hpp"
 #include "engine/protocol/messages/fetch.hpp"
@@ -179,25 +181,25 @@ void NodeMeters::count_answer(const protocol::FetchResponse& response, Fetcher f
 }
 
 void NodeMeters::noted(const Note& note) {
-  if (const auto* appended = std::get_if<note::Appended>(&note)) {
+  if (const auto* appended = note.get_if<note::Appended>()) {
     if (appended->role != note::Role::kLeader || appended->partition == kMetadataPartition) return;
     count(topic_of(appended->partition.topic, {}), &Traffic::messages_in,
           appended->next - appended->base);
-  } else if (const auto* isr = std::get_if<note::IsrState>(&note)) {
+  } else if (const auto* isr = note.get_if<note::IsrState>()) {
     const int size = std::popcount(isr->committed.value());
     int& before = isr_sizes_.try_emplace(isr->partition, size).first->second;
     isr_shrinks_ += size < before ? 1 : 0;
     isr_expands_ += size > before ? 1 : 0;
     before = size;
-  } else if (const auto* follower = std::get_if<note::BecameFollower>(&note)) {
+  } else if (const auto* follower = note.get_if<note::BecameFollower>()) {
     isr_sizes_.erase(follower->partition);
-  } else if (const auto* deleted = std::get_if<note::ReplicaDeleted>(&note)) {
+  } else if (const auto* deleted = note.get_if<note::ReplicaDeleted>()) {
     isr_sizes_.erase(deleted->partition);
-  } else if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
+  } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
     const bool unclean = committed->election == note::ElectionKind::kUnclean ||
                          committed->election == note::ElectionKind::kLastKnown;
     unclean_elections_ += unclean ? 1 : 0;
-  } else if (std::holds_alternative<note::MetadataApplied>(note)) {
+  } else if (note.is<note::MetadataApplied>()) {
     std::erase_if(topics_,
                   [this](const auto& entry) { return topic_of(entry.first, {}) == kZeroUuid; });
   }

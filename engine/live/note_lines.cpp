@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/live/cluster.hpp"
@@ -273,7 +274,7 @@ struct Wording {
 }  // namespace
 
 NoteLine line_of(const Note& note, const NameSources& names) {
-  return std::visit(Wording{names.image, names.groups, names.transactions}, note);
+  return visit_note(Wording{names.image, names.groups, names.transactions}, note);
 }
 
 }  // namespace logarium::live

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/note_words.hpp"
 #include "engine/controller/controller.hpp"
 #include "engine/group/coordinator.hpp"

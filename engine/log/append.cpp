@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_replica.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/checkpoint.hpp"
 #include "engine/log/io.hpp"
 #include "engine/log/log.hpp"

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "engine/base/node.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/log/cleaned_transactions.hpp"
 #include "engine/log/config.hpp"
 #include "engine/log/key_map.hpp"

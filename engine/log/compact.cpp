@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/log/io.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"

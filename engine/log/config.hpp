@@ -9,7 +9,7 @@
 
 #include "engine/base/ids.hpp"
 #include "engine/config/broker_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/config/topic_config.hpp"
 #include "engine/protocol/batch.hpp"
 

@@ -20,7 +20,7 @@
 
 #include "engine/base/node.hpp"
 #include "engine/base/ring.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/log/checkpoint.hpp"
 #include "engine/log/config.hpp"
 

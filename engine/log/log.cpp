@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/log/checkpoint.hpp"
 #include "engine/log/io.hpp"

@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "engine/base/node.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/base/ring.hpp"
 #include "engine/log/box.hpp"
 #include "engine/log/cleaner.hpp"

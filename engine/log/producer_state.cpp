@@ -6,6 +6,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/big_endian.hpp"
 #include "engine/protocol/control.hpp"
 

@@ -15,7 +15,7 @@
 #include "engine/base/bytes.hpp"
 #include "engine/base/ids.hpp"
 #include "engine/base/result.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/log/aborted_index.hpp"
 #include "engine/log/box.hpp"
 #include "engine/log/unstable.hpp"

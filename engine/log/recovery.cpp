@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/io.hpp"
 #include "engine/log/paths.hpp"
 #include "engine/log/tail.hpp"

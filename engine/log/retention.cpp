@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "engine/base/note_replica.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/io.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"

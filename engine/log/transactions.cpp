@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_transaction.hpp"
 #include "engine/log/log.hpp"
 #include "engine/protocol/control.hpp"
 

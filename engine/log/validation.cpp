@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/config/rules.hpp"
 #include "engine/protocol/records.hpp"
 
 namespace logarium::log {

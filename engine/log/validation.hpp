@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/time.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/log/config.hpp"
 #include "engine/protocol/batch.hpp"
 #include "engine/protocol/error_code.hpp"

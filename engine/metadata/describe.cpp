@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/metadata/broker.hpp"
 #include "engine/metadata/partition.hpp"

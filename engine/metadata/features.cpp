@@ -1,5 +1,7 @@
 #include "engine/metadata/features.hpp"
 
+#include "engine/config/rules.hpp"
+
 namespace logarium::metadata {
 
 std::vector<SupportedFeature> supported_features(const Rules& rules) {

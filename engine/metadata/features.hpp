@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 
 namespace logarium::metadata {
 

@@ -121,9 +121,9 @@ Result<std::optional<KafkaRecord>> decode_as(const Framed& framed, std::string_v
                  " is not known"};
   }
   Fields fields{};
-  const std::optional<Error> failed =
-      protocol::decode_described(fields, framed.fields, {0, protocol::Lengths::kFlexible},
-                                 protocol::Tail::kKeepPartial, protocol::Rest::kDamage);
+  const std::optional<Error> failed = protocol::decode_described(
+      protocol::erased(fields), framed.fields, {0, protocol::Lengths::kFlexible},
+      protocol::Tail::kKeepPartial, protocol::Rest::kDamage);
   if (failed) return Error{std::string(name) + ": " + failed->message};
   return std::optional(KafkaRecord{static_cast<Kind>(framed.key), fields.subject()});
 }

@@ -10,6 +10,7 @@
 #include "engine/base/chunked.hpp"
 #include "engine/base/ids.hpp"
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 
 namespace logarium {
 class StateVisitor;

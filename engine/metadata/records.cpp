@@ -204,8 +204,9 @@ Result<Record> decode_fields(const Bytes& fields, std::int16_t version, std::str
     return Error{std::string(name) + ": version " + std::to_string(version) + " is not known"};
   }
   T record;
-  const std::optional<Error> failed = protocol::decode_described(
-      record, fields, layout(version), protocol::Tail::kKeepPartial, protocol::Rest::kDamage);
+  const std::optional<Error> failed =
+      protocol::decode_described(protocol::erased(record), fields, layout(version),
+                                 protocol::Tail::kKeepPartial, protocol::Rest::kDamage);
   if (failed) return Error{std::string(name) + ": " + failed->message};
   return Record(std::move(record));
 }
@@ -227,8 +228,8 @@ Result<Record> decode_key(std::index_sequence<I...>, std::uint64_t key, const By
 }  // namespace
 
 void fill(Record& record, protocol::FieldVisitor& visitor, std::int16_t version) {
-  protocol::Walker walker(visitor, version);
-  std::visit([&]<class T>(T& r) { T::describe(walker, r); }, record);
+  protocol::fill_described(std::visit([](auto& r) { return protocol::erased(r); }, record), visitor,
+                           version);
 }
 
 std::int16_t api_key(const Record& record) {
@@ -244,7 +245,7 @@ Bytes encode_record(const Record& record) {
         put_varint(out, kFrameVersion);
         put_varint(out, static_cast<std::uint64_t>(T::kApiKey));
         put_varint(out, static_cast<std::uint64_t>(T::kVersion));
-        protocol::encode_described(r, layout(T::kVersion), out);
+        protocol::encode_described(protocol::erased(r), layout(T::kVersion), out);
       },
       record);
   return Bytes(std::move(out));

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "engine/base/ensure.hpp"
+#include "engine/protocol/codec/described.hpp"
 #include "engine/protocol/codec/prefixed.hpp"
-#include "engine/protocol/codec/walker.hpp"
 
 namespace logarium::protocol {
 
@@ -70,12 +70,10 @@ Result<ConsumerProtocolAssignment> decode_assignment(const Bytes& bytes) {
 }
 
 void fill(ConsumerProtocolSubscription& subscription, FieldVisitor& visitor, std::int16_t version) {
-  Walker walker(visitor, version);
-  ConsumerProtocolSubscription::describe(walker, subscription);
+  fill_described(erased(subscription), visitor, version);
 }
 void fill(ConsumerProtocolAssignment& assignment, FieldVisitor& visitor, std::int16_t version) {
-  Walker walker(visitor, version);
-  ConsumerProtocolAssignment::describe(walker, assignment);
+  fill_described(erased(assignment), visitor, version);
 }
 
 }  // namespace logarium::protocol

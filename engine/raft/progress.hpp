@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "engine/base/time.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/raft/identity.hpp"
 
 namespace logarium::raft {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/log/checkpoint.hpp"
 #include "engine/protocol/api_key.hpp"
 

@@ -22,8 +22,9 @@
 #include <vector>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/config/broker_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/raft/cookies.hpp"
 #include "engine/raft/election_state.hpp"
 #include "engine/raft/event.hpp"

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/raft/quorum.hpp"
 
 namespace logarium::raft {

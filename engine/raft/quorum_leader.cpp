@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/control.hpp"
 #include "engine/raft/quorum.hpp"
 

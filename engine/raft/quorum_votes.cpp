@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/raft/quorum.hpp"
 
 namespace logarium::raft {

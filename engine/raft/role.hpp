@@ -32,6 +32,7 @@
 
 #include "engine/base/bytes.hpp"
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/raft/accumulator.hpp"
 #include "engine/raft/identity.hpp"
 #include "engine/raft/progress.hpp"

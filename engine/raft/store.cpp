@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/raft/snapshot_content.hpp"
 
 namespace logarium::raft {

@@ -9,8 +9,9 @@
 #include <variant>
 
 #include "engine/base/node.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/config/broker_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/log/log.hpp"
 #include "engine/raft/event.hpp"
 #include "engine/raft/identity.hpp"

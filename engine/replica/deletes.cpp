@@ -1,6 +1,7 @@
 #include "engine/replica/deletes.hpp"
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/base/state_visitor.hpp"
 
 namespace logarium::replica {

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_replica.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/replica/fetches.hpp"
 #include "engine/replica/leader_hint.hpp"
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/replica/fetches.hpp"
 #include "engine/replica/selector.hpp"
 

@@ -4,6 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::replica {
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/replica/fetcher.hpp"
 

@@ -14,6 +14,7 @@
 
 #include <variant>
 
+#include "engine/base/note_values.hpp"
 #include "engine/replica/replica_set.hpp"
 
 namespace logarium {

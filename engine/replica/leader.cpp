@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::replica {
 

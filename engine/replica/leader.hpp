@@ -10,8 +10,9 @@
 #include <vector>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/base/time.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/replica/brokers.hpp"
 #include "engine/replica/isr.hpp"
 #include "engine/replica/remote_replica.hpp"

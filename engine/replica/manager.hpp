@@ -26,7 +26,7 @@
 
 #include "engine/base/ids.hpp"
 #include "engine/config/broker_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/log/log.hpp"
 #include "engine/replica/events.hpp"
 #include "engine/rpc/outbound.hpp"

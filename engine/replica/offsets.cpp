@@ -1,7 +1,9 @@
 #include "engine/replica/offsets.hpp"
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::replica {
 

@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 
 namespace logarium::replica {
 

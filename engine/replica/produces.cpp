@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/validation.hpp"
 #include "engine/replica/leader_hint.hpp"
 

@@ -11,7 +11,7 @@
 #include "engine/base/ids.hpp"
 #include "engine/base/node.hpp"
 #include "engine/config/broker_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/config/topic_config.hpp"
 #include "engine/log/config.hpp"
 #include "engine/replica/brokers.hpp"

@@ -1,7 +1,8 @@
 #pragma once
 // The input log: everything that one incarnation of a server process was told, and hashes of what
-// it did about it, so that the incarnation can be run again (sim/run/replay.hpp). Server processes
-// only: their one command (server::Expire) and what they are started with can be written down.
+// it did about it, so that the incarnation can be run again (sim/replay/replay.hpp). Server
+// processes only: their one command (server::Expire) and what they are started with can be written
+// down.
 //
 // The file: 8 bytes of magic and format version, then entries, each
 //

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_transaction.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"

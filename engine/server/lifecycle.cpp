@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "engine/protocol/message_base.hpp"

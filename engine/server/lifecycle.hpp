@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/rpc/outbound.hpp"
 #include "engine/server/setup.hpp"
 

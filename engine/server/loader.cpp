@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/metadata/apply.hpp"
 
 namespace logarium::server {

@@ -13,7 +13,7 @@
 #include "engine/base/effect.hpp"
 #include "engine/base/node.hpp"
 #include "engine/config/broker_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/metadata/replay.hpp"
 #include "engine/protocol/batch.hpp"

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/protocol/error_response.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"

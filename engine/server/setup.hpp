@@ -12,7 +12,7 @@
 #include "engine/base/ids.hpp"
 #include "engine/base/input.hpp"
 #include "engine/config/broker_config.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "engine/metadata/image.hpp"
 
 namespace logarium::server {

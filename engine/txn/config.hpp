@@ -5,7 +5,7 @@
 
 #include "engine/base/ids.hpp"
 #include "engine/base/time.hpp"
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 
 namespace logarium::txn {
 

@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/txn/timer.hpp"
 
 namespace logarium::txn {

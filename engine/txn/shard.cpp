@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_transaction.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/records.hpp"
 #include "engine/txn/records.hpp"
 #include "engine/txn/timer.hpp"

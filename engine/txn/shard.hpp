@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/ring.hpp"
 #include "engine/coordinator/call.hpp"
 #include "engine/protocol/api_key.hpp"

@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
+
 namespace logarium::attach {
 namespace {
 

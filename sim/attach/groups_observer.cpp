@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
+
 namespace logarium::attach {
 namespace {
 

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "engine/protocol/messages/consumer_group_describe.hpp"
 #include "engine/protocol/messages/describe_groups.hpp"
 #include "engine/protocol/messages/list_groups.hpp"

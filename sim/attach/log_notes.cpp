@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/base/note_replica.hpp"
+#include "engine/base/note_transaction.hpp"
+
 namespace logarium::attach {
 namespace {
 

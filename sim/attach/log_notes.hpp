@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 
 namespace logarium::attach {
 

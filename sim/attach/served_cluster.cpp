@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/controller/controller.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
@@ -15,9 +18,9 @@ namespace {
 
 // The group that a note of its coordinator is about; 0: none.
 GroupRef group_in(const Note& note) {
-  if (const auto* one = std::get_if<note::GroupStateChanged>(&note)) return one->group;
-  if (const auto* one = std::get_if<note::RebalanceStarted>(&note)) return one->group;
-  if (const auto* one = std::get_if<note::RebalanceCompleted>(&note)) return one->group;
+  if (const auto* one = note.get_if<note::GroupStateChanged>()) return one->group;
+  if (const auto* one = note.get_if<note::RebalanceStarted>()) return one->group;
+  if (const auto* one = note.get_if<note::RebalanceCompleted>()) return one->group;
   return GroupRef(0);
 }
 
@@ -40,9 +43,9 @@ void ServedCluster::on_step(Instant now, NodeId id, const server::ServerNode& no
   bool committed = false;
   bool applied = false;
   for (const Note& note : notes) {
-    const auto* partition = std::get_if<note::PartitionCommitted>(&note);
+    const auto* partition = note.get_if<note::PartitionCommitted>();
     if (partition != nullptr) committed = told_.insert(partition->partition).second || committed;
-    applied = applied || std::holds_alternative<note::MetadataApplied>(note);
+    applied = applied || note.is<note::MetadataApplied>();
   }
   // The controller that tells of a partition knows its topic, before any broker does.
   const controller::Controller* controller = committed ? node.controller() : nullptr;

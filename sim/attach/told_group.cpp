@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "sim/attach/groups_observer.hpp"
 

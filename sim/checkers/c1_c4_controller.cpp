@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -23,10 +24,9 @@ class FencedLeadNothing final : public CheckerOf<FencedLeadNothing> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto* fenced = std::get_if<note::BrokerFenced>(&note);
-    const NodeId broker = fenced != nullptr
-                              ? fenced->broker
-                              : std::get<note::BrokerInControlledShutdown>(note).broker;
+    const auto* fenced = note.get_if<note::BrokerFenced>();
+    const NodeId broker =
+        fenced != nullptr ? fenced->broker : note.get<note::BrokerInControlledShutdown>().broker;
     for (const PartitionState& partition : state.partitions()) {
       if (partition.deleted || partition.leader != broker) continue;
       report(findings, at,
@@ -49,15 +49,15 @@ class AlterPartitionByLeader final : public CheckerOf<AlterPartitionByLeader> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* active = std::get_if<note::ControllerActive>(&note)) {
+    if (const auto* active = note.get_if<note::ControllerActive>()) {
       controller_ = std::max(controller_, active->epoch);
-    } else if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
+    } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       Known& known = known_.try_emplace(committed->partition).first->second;
       if (known.event != at.event) known.before = known.now;
       known.event = at.event;
       known.now = committed->leader_epoch;
     } else {
-      check(state, at, std::get<note::AlterPartitionAnswered>(note), findings);
+      check(state, at, note.get<note::AlterPartitionAnswered>(), findings);
     }
   }
 
@@ -107,16 +107,16 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* done = std::get_if<note::ReassignmentCompleted>(&note)) {
+    if (const auto* done = note.get_if<note::ReassignmentCompleted>()) {
       // Changes of one batch are told as one: with more than this one among them, the ISR that the
       // last left need not be the one that this one had.
       if (changes_[done->partition].last <= 1) check_completed(state, at, *done, findings);
-    } else if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
+    } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       Changes& changes = changes_[committed->partition];
       changes.last = committed->partition_epoch.value() - changes.epoch.value();
       changes.epoch = committed->partition_epoch;
     } else {
-      placed_.insert(std::get<note::ReplicaPlaced>(note).partition);
+      placed_.insert(note.get<note::ReplicaPlaced>().partition);
     }
   }
   void after_event(const ClusterState& state, const ClusterState::At& at,
@@ -168,20 +168,20 @@ class SafeShutdown final : public CheckerOf<SafeShutdown> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
+    if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       const auto led = leaders_.find(committed->partition);
       if (led != leaders_.end() && led->second != committed->leader) lost_.insert(led->second);
       leaders_[committed->partition] = committed->leader;
-    } else if (const auto* fenced = std::get_if<note::BrokerFenced>(&note)) {
+    } else if (const auto* fenced = note.get_if<note::BrokerFenced>()) {
       fenced_at_[fenced->broker] = at.event;
-    } else if (const auto* unfenced = std::get_if<note::BrokerUnfenced>(&note)) {
+    } else if (const auto* unfenced = note.get_if<note::BrokerUnfenced>()) {
       unfenced_.insert(unfenced->broker);
-    } else if (const auto* expired = std::get_if<note::SessionExpired>(&note)) {
+    } else if (const auto* expired = note.get_if<note::SessionExpired>()) {
       expired_.insert(expired->broker);
-    } else if (std::holds_alternative<note::ControllerActive>(note)) {
+    } else if (note.is<note::ControllerActive>()) {
       expired_.clear();  // what the one before decided may never be committed
     } else {
-      granted_.push_back(std::get<note::ShutdownGranted>(note).broker);
+      granted_.push_back(note.get<note::ShutdownGranted>().broker);
       check_leads_nothing(state, at, granted_.back(), findings);
     }
   }

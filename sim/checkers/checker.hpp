@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/checkers/verdict.hpp"
@@ -66,10 +67,10 @@ struct Moment {
 // Whether a following replica tells it, of a batch or of its high watermark. Two of three such
 // notes are, and many properties are of leaders.
 [[nodiscard]] inline bool told_by_follower(const Note& note) {
-  if (const auto* moved = std::get_if<note::HighWatermarkMoved>(&note)) {
+  if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
     return moved->role == note::Role::kFollower;
   }
-  const auto* appended = std::get_if<note::Appended>(&note);
+  const auto* appended = note.get_if<note::Appended>();
   return appended != nullptr && appended->role == note::Role::kFollower;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
@@ -586,6 +587,6 @@ bool ClusterState::outdated(const At& at, const Note& note) const {
   return epoch.value() >= 0 && epoch < controller_epoch_;
 }
 
-void ClusterState::apply(const At& at, const Note& note) { std::visit(Folder{*this, at}, note); }
+void ClusterState::apply(const At& at, const Note& note) { visit_note(Folder{*this, at}, note); }
 
 }  // namespace logarium::checkers

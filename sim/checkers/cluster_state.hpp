@@ -18,6 +18,7 @@
 #include "engine/base/chunked.hpp"
 #include "engine/base/flat_map.hpp"
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 #include "sim/checkers/group_state.hpp"
 #include "sim/checkers/sends.hpp"
 #include "sim/checkers/transaction_ledger.hpp"

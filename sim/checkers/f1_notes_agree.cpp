@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/raft/quorum.hpp"
 #include "engine/replica/manager.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/base/note_values.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/raft/quorum.hpp"
 #include "engine/replica/manager.hpp"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_group.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
@@ -24,12 +25,12 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* assigned = std::get_if<note::PartitionAssigned>(&note)) {
+    if (const auto* assigned = note.get_if<note::PartitionAssigned>()) {
       check_assigned(state, at, *assigned, findings);
-    } else if (const auto* joined = std::get_if<note::MemberJoined>(&note)) {
+    } else if (const auto* joined = note.get_if<note::MemberJoined>()) {
       check_joined(state, at, *joined, findings);
     } else {
-      check_committed(state, at, std::get<note::OffsetCommitted>(note), findings);
+      check_committed(state, at, note.get<note::OffsetCommitted>(), findings);
     }
   }
   void check_fully(const ClusterState& state, const world::World& world, const Moment& moment,

@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "engine/base/note_group.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
@@ -19,7 +20,7 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* completed = std::get_if<note::RebalanceCompleted>(&note)) {
+    if (const auto* completed = note.get_if<note::RebalanceCompleted>()) {
       const auto [last, fresh] = completed_.try_emplace(completed->group, Last{at.event});
       // A static member of the newer protocol comes and goes without a new epoch.
       const GroupState* group = state.groups().find(completed->group);
@@ -28,13 +29,13 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
         check(state, at, completed->group, *last, completed->generation, findings);
       }
       last->second = {at.event, completed->generation};
-    } else if (const auto* joined = std::get_if<note::MemberJoined>(&note)) {
+    } else if (const auto* joined = note.get_if<note::MemberJoined>()) {
       const auto [last, fresh] = joined_.try_emplace({joined->group, at.node}, Last{at.event});
       if (!fresh && joined->generation < last->second.generation) {
         check(state, at, joined->group, *last, joined->generation, findings);
       }
       last->second = {at.event, joined->generation};
-    } else if (const auto& changed = std::get<note::GroupStateChanged>(note);
+    } else if (const auto& changed = note.get<note::GroupStateChanged>();
                changed.state == note::GroupState::kDead) {
       // The next group of that name counts anew.
       completed_.erase(changed.group);

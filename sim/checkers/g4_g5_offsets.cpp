@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_group.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
@@ -19,12 +21,12 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* read = std::get_if<note::PositionFromCommit>(&note)) {
+    if (const auto* read = note.get_if<note::PositionFromCommit>()) {
       check_read(state, at, *read, findings);
-    } else if (const auto* committed = std::get_if<note::OffsetCommitted>(&note)) {
+    } else if (const auto* committed = note.get_if<note::OffsetCommitted>()) {
       check_committed(state, at, *committed, findings);
     } else {
-      const auto& reset = std::get<note::PositionReset>(note);
+      const auto& reset = note.get<note::PositionReset>();
       const GroupState* group = state.groups().group_of(at.node);
       if (group != nullptr && reset.to < reset.from)
         went_back_[{group->ref, reset.partition}] = reset.to;

@@ -4,6 +4,7 @@
 #include <map>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
@@ -33,7 +34,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
                Findings&) override {
     const GroupState* group = state.groups().group_of(at.node);
     if (group == nullptr) return;
-    const auto& reset = std::get<note::PositionReset>(note);
+    const auto& reset = note.get<note::PositionReset>();
     if (reset.from < reset.to && !reads_on_for_group(state, at.node, reset)) {
       passed_over_[{group->ref, reset.partition}].push_back({reset.from, reset.to});
     }

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "engine/base/note_group.hpp"
 #include "engine/group/shard.hpp"
 #include "engine/replica/partition.hpp"
 #include "sim/checkers/base_checker.hpp"
@@ -25,7 +26,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& loaded = std::get<note::GroupCoordinatorLoaded>(note);
+    const auto& loaded = note.get<note::GroupCoordinatorLoaded>();
     const auto [first, fresh] =
         coordinators_.try_emplace({loaded.partition, loaded.leader_epoch}, at.node);
     if (fresh || first->second == at.node) return;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
 #include "sim/checkers/cluster_state.hpp"
 
 namespace logarium::group {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_group.hpp"
 #include "sim/checkers/verdict.hpp"
 #include "sim/world/types.hpp"
 

@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/client_view.hpp"
 #include "sim/checkers/group_judgement.hpp"
@@ -37,7 +38,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::PositionReset>(); }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    const auto& reset = std::get<note::PositionReset>(note);
+    const auto& reset = note.get<note::PositionReset>();
     if (reads_on_for_group(state, at.node, reset)) return;
     if (reset.from < reset.to) leaps_[{at.node, reset.partition}].push_back({reset.from, reset.to});
   }

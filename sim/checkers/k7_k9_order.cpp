@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/client_view.hpp"
 #include "sim/checkers/properties.hpp"
@@ -23,7 +24,7 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::PositionReset>(); }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    const auto& reset = std::get<note::PositionReset>(note);
+    const auto& reset = note.get<note::PositionReset>();
     jumps_[{at.node, reset.partition}].push_back(reset.to);
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,

@@ -4,6 +4,9 @@
 #include <array>
 #include <string_view>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
 #include "sim/checkers/group_bounds.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
@@ -23,17 +26,17 @@ class QuietTail final : public CheckerOf<QuietTail> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    if (const auto* role = std::get_if<note::QuorumRoleChanged>(&note)) {
+    if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
       if (role->role == note::QuorumRole::kLeader) times_[kElections].push_back(at.time);
-    } else if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
+    } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       take(at, *committed);
-    } else if (const auto* reset = std::get_if<note::PositionReset>(&note)) {
+    } else if (const auto* reset = note.get_if<note::PositionReset>()) {
       // Members of a group begin anew after each rebalance.
       const bool begins = reset->cause == note::ResetCause::kNoPosition;
       if (!begins || state.groups().group_of(at.node) == nullptr) {
         times_[kResets].push_back(at.time);
       }
-    } else if (std::holds_alternative<note::RebalanceCompleted>(note)) {
+    } else if (note.is<note::RebalanceCompleted>()) {
       times_[kRebalances].push_back(at.time);
     } else {
       times_[kFenced].push_back(at.time);

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
@@ -24,20 +26,20 @@ class HealthyUnfenced final : public CheckerOf<HealthyUnfenced> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    if (const auto* expired = std::get_if<note::SessionExpired>(&note)) {
+    if (const auto* expired = note.get_if<note::SessionExpired>()) {
       const auto broker = state.server_index(expired->broker);
       if (!broker || !state.node(*broker).up || !running_.empty()) return;
       if (state.node(*broker).in_controlled_shutdown) return;
       expired_.push_back({at, expired->broker, at.time - last_trouble_});
       return;
     }
-    if (const auto* role = std::get_if<note::QuorumRoleChanged>(&note)) {
+    if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
       if (role->role == note::QuorumRole::kLeader) last_trouble_ = at.time;
       return;
     }
-    if (const auto* began = std::get_if<note::FaultBegan>(&note)) {
+    if (const auto* began = note.get_if<note::FaultBegan>()) {
       if (lasts(began->kind)) running_.emplace(at.node, began->fault, began->kind);
-    } else if (const auto* ended = std::get_if<note::FaultEnded>(&note)) {
+    } else if (const auto* ended = note.get_if<note::FaultEnded>()) {
       running_.erase({at.node, ended->fault, ended->kind});
     } else if (state.node(at.node).kind == world::NodeKind::kClient) {
       return;

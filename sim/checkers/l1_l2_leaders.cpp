@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"

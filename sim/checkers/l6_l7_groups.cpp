@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
 #include "engine/client/client_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_bounds.hpp"
@@ -30,7 +31,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     if (state.groups().all().empty()) return;
     const GroupState* group = state.groups().group_of(at.node);
     if (group == nullptr) return;
-    delivered_[{group->ref, std::get<note::Delivered>(note).partition}] = at.time;
+    delivered_[{group->ref, note.get<note::Delivered>().partition}] = at.time;
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {

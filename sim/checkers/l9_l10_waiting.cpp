@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_values.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/server/server_node.hpp"

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/hash.hpp"
+#include "engine/base/note_values.hpp"
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/checkers/names.hpp"
 

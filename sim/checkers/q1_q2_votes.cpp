@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -18,7 +20,7 @@ class OneQuorumLeader final : public CheckerOf<OneQuorumLeader> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto* role = std::get_if<note::QuorumRoleChanged>(&note);
+    const auto* role = note.get_if<note::QuorumRoleChanged>();
     if (role == nullptr) {
       epochs_.erase(at.node);
       return;
@@ -53,7 +55,7 @@ class OneVote final : public CheckerOf<OneVote> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto* vote = std::get_if<note::VotePersisted>(&note);
+    const auto* vote = note.get_if<note::VotePersisted>();
     if (vote == nullptr) {
       votes_.erase(at.node);
       return;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -20,7 +22,7 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* truncated = std::get_if<note::Truncated>(&note)) {
+    if (const auto* truncated = note.get_if<note::Truncated>()) {
       if (truncated->partition != kMetadataPartition) return;
       if (truncated->cause == note::TruncateCause::kSnapshot ||
           truncated->cause == note::TruncateCause::kRecovery) {
@@ -35,7 +37,7 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
            fmt::format("truncated from {} to {}", truncated->from.value(), truncated->to.value())});
       return;
     }
-    const auto& role = std::get<note::QuorumRoleChanged>(note);
+    const auto& role = note.get<note::QuorumRoleChanged>();
     if (role.role != note::QuorumRole::kLeader) return;
     const Incarnation now = state.node(at.node).incarnation;
     const auto [led, fresh] = led_.try_emplace({at.node, role.epoch}, now);
@@ -63,7 +65,7 @@ class QuorumDurability final : public CheckerOf<QuorumDurability> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto* moved = std::get_if<note::HighWatermarkMoved>(&note);
+    const auto* moved = note.get_if<note::HighWatermarkMoved>();
     if (moved != nullptr && moved->partition != kMetadataPartition) return;
     const PartitionState* log = state.metadata_log();
     if (log == nullptr) return;
@@ -72,7 +74,7 @@ class QuorumDurability final : public CheckerOf<QuorumDurability> {
       check_majority(state, *log, at, moved->high_watermark, findings);
       return;
     }
-    const auto& role = std::get<note::QuorumRoleChanged>(note);
+    const auto& role = note.get<note::QuorumRoleChanged>();
     if (role.role != note::QuorumRole::kLeader) return;
     // Complete is a leader in what earlier epochs committed: an election may be won before, and
     // become known after, the leader of a later epoch commits.

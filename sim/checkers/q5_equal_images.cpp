@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -17,7 +19,7 @@ class EqualImages final : public CheckerOf<EqualImages> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto* applied = std::get_if<note::MetadataApplied>(&note);
+    const auto* applied = note.get_if<note::MetadataApplied>();
     if (applied == nullptr) {
       last_.erase(at.node);
       return;

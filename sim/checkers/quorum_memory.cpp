@@ -55,7 +55,7 @@ std::optional<ExplainedLoss> QuorumMemory::hear(const ClusterState& state,
   const PartitionState* metadata = state.metadata_log();
   const NodeState& node = state.node(at.node);
   if (lost_ || metadata == nullptr || !node.votes()) return std::nullopt;
-  if (const auto* role = std::get_if<note::QuorumRoleChanged>(&note)) {
+  if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
     if (forgetful_.empty() || role->role != note::QuorumRole::kLeader) return std::nullopt;
     if (!elected_by_forgetful(state, *metadata, node)) return std::nullopt;
     return forget(
@@ -65,7 +65,7 @@ std::optional<ExplainedLoss> QuorumMemory::hear(const ClusterState& state,
                     name_of(node.id)));
   }
   const auto same = [&at](const Forgetful& one) { return one.cause.node == at.node; };
-  if (!std::holds_alternative<note::DiskWiped>(note)) {
+  if (!note.is<note::DiskWiped>()) {
     const ReplicaState* replica = metadata->replica(node.id);
     std::erase_if(forgetful_, [&](const Forgetful& one) {
       return same(one) && replica != nullptr && replica->synced_end >= one.knew;

@@ -10,6 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
 #include "sim/checkers/cluster_state.hpp"
 

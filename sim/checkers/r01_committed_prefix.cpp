@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/fork.hpp"
 #include "sim/checkers/properties.hpp"
@@ -21,19 +22,19 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* moved = std::get_if<note::HighWatermarkMoved>(&note)) {
+    if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
       const PartitionState& partition = *state.find(moved->partition);
       for (const ReplicaState& replica : partition.states) {
         check(state, partition, replica, at, findings);
       }
-    } else if (const auto* appended = std::get_if<note::Appended>(&note)) {
+    } else if (const auto* appended = note.get_if<note::Appended>()) {
       const PartitionState& partition = *state.find(appended->partition);
       // What lies beyond the ghost is looked at when the high watermark gets there.
       if (appended->base < partition.ghost_end) check_own(state, partition, at, findings);
     } else {
-      const auto* leads = std::get_if<note::BecameLeader>(&note);
+      const auto* leads = note.get_if<note::BecameLeader>();
       const PartitionRef ref =
-          leads != nullptr ? leads->partition : std::get<note::BecameFollower>(note).partition;
+          leads != nullptr ? leads->partition : note.get<note::BecameFollower>().partition;
       check_own(state, *state.find(ref), at, findings);
     }
   }

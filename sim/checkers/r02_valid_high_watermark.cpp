@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -18,7 +19,7 @@ class ValidHighWatermark final : public CheckerOf<ValidHighWatermark> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& moved = std::get<note::HighWatermarkMoved>(note);
+    const auto& moved = note.get<note::HighWatermarkMoved>();
     const PartitionState& partition = *state.find(moved.partition);
     const ReplicaState* leader = partition.replica(state.node(at.node).id);
     if (leader == nullptr || !partition.legitimate(*leader)) return;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/loss_judgement.hpp"
 #include "sim/checkers/properties.hpp"
@@ -26,7 +27,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::BatchAcked>(); }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    const auto& ack = std::get<note::BatchAcked>(note);
+    const auto& ack = note.get<note::BatchAcked>();
     const PartitionState* partition = state.find(ack.partition);
     if (ack.base.value() < 0 || partition == nullptr) return;
     if (acked_.size() <= partition->index) acked_.resize(partition->index + 1);

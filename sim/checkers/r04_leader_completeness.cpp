@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/fork.hpp"
 #include "sim/checkers/loss_judgement.hpp"
@@ -18,9 +20,9 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto* became = std::get_if<note::BecameLeader>(&note);
+    const auto* became = note.get_if<note::BecameLeader>();
     const PartitionState& partition = *state.find(
-        became != nullptr ? became->partition : std::get<note::PartitionCommitted>(note).partition);
+        became != nullptr ? became->partition : note.get<note::PartitionCommitted>().partition);
     if (partition.cuts.empty() || partition.cuts.back().event != at.event) return;
     const GhostCut& cut = partition.cuts.back();
     if (cut.from == cut.to) return;

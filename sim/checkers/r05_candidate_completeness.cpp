@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/fork.hpp"
 #include "sim/checkers/loss_judgement.hpp"
@@ -20,12 +22,12 @@ class CandidateCompleteness final : public CheckerOf<CandidateCompleteness> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* leads = std::get_if<note::BecameLeader>(&note)) {
+    if (const auto* leads = note.get_if<note::BecameLeader>()) {
       const PartitionState& partition = *state.find(leads->partition);
       if (in_office(partition, state.node(at.node).id)) outsiders_.erase(leads->partition);
       return;
     }
-    const auto& committed = std::get<note::PartitionCommitted>(note);
+    const auto& committed = note.get<note::PartitionCommitted>();
     const PartitionState& partition = *state.find(committed.partition);
     // Whoever is elected from outside the ISR and the ELR is judged when it takes office (R4),
     // which it may have done before the controller told of its election.

@@ -3,6 +3,7 @@
 #include <map>
 #include <vector>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -17,7 +18,7 @@ class OneLeaderPerEpoch final : public CheckerOf<OneLeaderPerEpoch> {
   [[nodiscard]] NoteSet of_leaders_only() const override { return interests(); }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& appended = std::get<note::Appended>(note);
+    const auto& appended = note.get<note::Appended>();
     if (appended.partition == kMetadataPartition) return;
     const NodeId id = state.node(at.node).id;
     const PartitionState& partition = *state.find(appended.partition);

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/fork.hpp"
 #include "sim/checkers/properties.hpp"
@@ -15,7 +16,7 @@ class LogMatching final : public CheckerOf<LogMatching> {
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::Appended>(); }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& appended = std::get<note::Appended>(note);
+    const auto& appended = note.get<note::Appended>();
     if (appended.role == note::Role::kLeader) return;
     const PartitionState& partition = *state.find(appended.partition);
     const ReplicaState* own = partition.replica(state.node(at.node).id);

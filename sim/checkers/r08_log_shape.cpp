@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -13,7 +14,7 @@ class LogShape final : public CheckerOf<LogShape> {
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::Appended>(); }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& appended = std::get<note::Appended>(note);
+    const auto& appended = note.get<note::Appended>();
     const PartitionState& partition = *state.find(appended.partition);
     const ReplicaState* replica = partition.replica(state.node(at.node).id);
     if (replica == nullptr) return;

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_list.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -21,16 +22,16 @@ class Bounds final : public CheckerOf<Bounds> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (std::holds_alternative<note::DiskWiped>(note)) {
+    if (note.is<note::DiskWiped>()) {
       rot_.erase(at.node);
       return;
     }
-    if (const auto* began = std::get_if<note::FaultBegan>(&note)) {
+    if (const auto* began = note.get_if<note::FaultBegan>()) {
       const auto kind = static_cast<world::FaultKind>(began->kind);
       if (kind == world::FaultKind::kBitRot) rot_[at.node].excuses += 1;
       return;
     }
-    const PartitionRef ref = std::visit(
+    const PartitionRef ref = visit_note(
         [](const auto& fact) {
           if constexpr (requires { fact.partition; }) return fact.partition;
           return PartitionRef{};
@@ -47,7 +48,7 @@ class Bounds final : public CheckerOf<Bounds> {
     if (ref == kMetadataPartition) return;
     if (ordered && replica->log_start > replica->high_watermark) started_.push_back(ref);
     Offset& highest = highest_of(at.node, partition.index);
-    const auto* opened = std::get_if<note::ReplicaOpened>(&note);
+    const auto* opened = note.get_if<note::ReplicaOpened>();
     if (opened == nullptr) {
       highest = std::max(highest, replica->high_watermark);
       if (early_.empty()) return;

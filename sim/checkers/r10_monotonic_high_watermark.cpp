@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -20,7 +21,7 @@ class MonotonicHighWatermark final : public CheckerOf<MonotonicHighWatermark> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& moved = std::get<note::HighWatermarkMoved>(note);
+    const auto& moved = note.get<note::HighWatermarkMoved>();
     const std::size_t index = state.find(moved.partition)->index;
     if (last_.size() <= index) last_.resize(index + 1);
     Last& last = last_[index];

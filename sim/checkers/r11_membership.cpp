@@ -4,6 +4,7 @@
 #include <map>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -19,7 +20,7 @@ class Membership final : public CheckerOf<Membership> {
     return NoteSet::of<note::PartitionCommitted>();
   }
   void on_note(const ClusterState&, const ClusterState::At&, const Note& note, Findings&) override {
-    changed_.push_back(std::get<note::PartitionCommitted>(note).partition);
+    changed_.push_back(note.get<note::PartitionCommitted>().partition);
   }
   void after_event(const ClusterState& state, const ClusterState::At& at,
                    Findings& findings) override {

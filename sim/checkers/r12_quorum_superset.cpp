@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -13,7 +14,7 @@ class QuorumSuperset final : public CheckerOf<QuorumSuperset> {
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::IsrState>(); }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& isr = std::get<note::IsrState>(note);
+    const auto& isr = note.get<note::IsrState>();
     const PartitionState& partition = *state.find(isr.partition);
     const ReplicaState* leader = partition.replica(state.node(at.node).id);
     if (leader == nullptr || !partition.legitimate(*leader)) return;

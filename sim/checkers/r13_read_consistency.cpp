@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/fork.hpp"
 #include "sim/checkers/properties.hpp"
@@ -26,7 +28,7 @@ class ReadConsistency final : public CheckerOf<ReadConsistency> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* read = std::get_if<note::Delivered>(&note)) {
+    if (const auto* read = note.get_if<note::Delivered>()) {
       const PartitionState* partition = state.find(read->partition);
       if (partition == nullptr) return;
       if (read->next > told_of(*partition) && !any_rotten(state)) {
@@ -38,12 +40,12 @@ class ReadConsistency final : public CheckerOf<ReadConsistency> {
       if (!judged && !partition->deleted) early_[read->partition].push_back(one);
       return;
     }
-    if (const auto* opened = std::get_if<note::ReplicaOpened>(&note)) {
+    if (const auto* opened = note.get_if<note::ReplicaOpened>()) {
       Offset& told = told_of(*state.find(opened->partition));
       told = std::max(told, opened->high_watermark);
       return;
     }
-    const auto& moved = std::get<note::HighWatermarkMoved>(note);
+    const auto& moved = note.get<note::HighWatermarkMoved>();
     const PartitionState& partition = *state.find(moved.partition);
     Offset& told = told_of(partition);
     told = std::max(told, moved.high_watermark);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -48,7 +49,7 @@ class ProducerChecker : public CheckerOf<Self> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& moved = std::get<note::HighWatermarkMoved>(note);
+    const auto& moved = note.get<note::HighWatermarkMoved>();
     if (moved.partition == kMetadataPartition) return;
     const PartitionState& partition = *state.find(moved.partition);
     const Sends& sends = state.sends();

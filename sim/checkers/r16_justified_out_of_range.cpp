@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -15,7 +17,7 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* answer = std::get_if<note::OutOfRange>(&note)) {
+    if (const auto* answer = note.get_if<note::OutOfRange>()) {
       if (answer->asked < answer->log_start || answer->asked > answer->log_end) return;
       // By the epoch of its last record, too, a follower may be out of range; that may have rotted.
       const PartitionState* partition = state.find(answer->partition);
@@ -27,7 +29,7 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
               "OFFSET_OUT_OF_RANGE", partition != nullptr ? records_of(*partition) : Origin{}});
       return;
     }
-    const auto& reset = std::get<note::PositionReset>(note);
+    const auto& reset = note.get<note::PositionReset>();
     if (reset.cause != note::ResetCause::kOutOfRange) return;
     const PartitionState* partition = state.find(reset.partition);
     if (partition == nullptr || partition->deleted) return;

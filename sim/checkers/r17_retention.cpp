@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -15,7 +16,7 @@ class Retention final : public CheckerOf<Retention> {
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::SegmentDeleted>(); }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& deleted = std::get<note::SegmentDeleted>(note);
+    const auto& deleted = note.get<note::SegmentDeleted>();
     if (deleted.cause == note::DeleteCause::kTruncation) return;
     if (deleted.partition == kMetadataPartition) return;
     const PartitionState& partition = *state.find(deleted.partition);

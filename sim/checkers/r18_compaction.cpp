@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"
 #include "engine/protocol/records.hpp"
@@ -70,7 +71,7 @@ class Compaction final : public CheckerOf<Compaction> {
   [[nodiscard]] Property property() const override { return kCompaction; }
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::SegmentCompacted>(); }
   void on_note(const ClusterState&, const ClusterState::At&, const Note& note, Findings&) override {
-    compacted_.push_back(std::get<note::SegmentCompacted>(note));
+    compacted_.push_back(note.get<note::SegmentCompacted>());
   }
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
             Findings& findings) override {

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -23,22 +25,21 @@ class Recovery final : public CheckerOf<Recovery> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    if (const auto* ended = std::get_if<note::ProcessEnded>(&note)) {
+    if (const auto* ended = note.get_if<note::ProcessEnded>()) {
       remember(state, at.node, ended->cause == note::EndCause::kPowerLoss);
-    } else if (std::holds_alternative<note::DiskWiped>(note) ||
-               std::holds_alternative<note::DirectoryOffline>(note)) {
+    } else if (note.is<note::DiskWiped>() || note.is<note::DirectoryOffline>()) {
       promised_.erase(at.node);
       opened_.erase(at.node);
-      if (std::holds_alternative<note::DiskWiped>(note)) flipped_.erase(at.node);
-    } else if (const auto* deleted = std::get_if<note::ReplicaDeleted>(&note)) {
+      if (note.is<note::DiskWiped>()) flipped_.erase(at.node);
+    } else if (const auto* deleted = note.get_if<note::ReplicaDeleted>()) {
       promised_[at.node].erase(deleted->partition);
       opened_[at.node].erase(deleted->partition);
-    } else if (const auto* began = std::get_if<note::FaultBegan>(&note)) {
+    } else if (const auto* began = note.get_if<note::FaultBegan>()) {
       const auto kind = static_cast<world::FaultKind>(began->kind);
       if (kind == world::FaultKind::kBitRot) ++flipped_[at.node];
       if (kind == world::FaultKind::kPowerLoss) lower_to_synced(at.node);
     } else {
-      opening_.push_back(std::get<note::ReplicaOpened>(note));
+      opening_.push_back(note.get<note::ReplicaOpened>());
     }
   }
   // A metadata log that ends before the newest snapshot is replaced by it at once: what a power

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -14,7 +15,7 @@ class TruncationBelowCommitted final : public CheckerOf<TruncationBelowCommitted
   [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::Truncated>(); }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    const auto& truncated = std::get<note::Truncated>(note);
+    const auto& truncated = note.get<note::Truncated>();
     if (truncated.partition == kMetadataPartition || truncated.to >= truncated.from) return;
     if (truncated.cause == note::TruncateCause::kRecovery) return;  // R19 judges recovery
     const PartitionState& partition = *state.find(truncated.partition);

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -20,13 +21,13 @@ class TrueEnds final : public CheckerOf<TrueEnds> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* office = std::get_if<note::BecameLeader>(&note)) {
+    if (const auto* office = note.get_if<note::BecameLeader>()) {
       if (const PartitionState* partition = state.find(office->partition)) {
         office_end(at.node, partition->index) = office->log_end;
       }
       return;
     }
-    const auto& told = std::get<note::EndTold>(note);
+    const auto& told = note.get<note::EndTold>();
     const PartitionState* partition = state.find(told.partition);
     const ReplicaState* replica =
         partition == nullptr ? nullptr : partition->replica(state.node(at.node).id);

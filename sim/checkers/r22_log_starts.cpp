@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -20,13 +21,13 @@ class LogStarts final : public CheckerOf<LogStarts> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    if (const auto* moved = std::get_if<note::HighWatermarkMoved>(&note)) {
+    if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
       if (moved->role == note::Role::kFollower) follower_told(state, *moved);
       return;
     }
-    const auto* office = std::get_if<note::BecameLeader>(&note);
+    const auto* office = note.get_if<note::BecameLeader>();
     const PartitionRef ref =
-        office != nullptr ? office->partition : std::get<note::LogStartMoved>(note).partition;
+        office != nullptr ? office->partition : note.get<note::LogStartMoved>().partition;
     // Members of the quorum remove metadata when they have a snapshot of their own.
     if (ref == kMetadataPartition) return;
     const PartitionState& partition = *state.find(ref);

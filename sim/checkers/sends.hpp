@@ -12,6 +12,8 @@
 #include <vector>
 
 #include "engine/base/chunked.hpp"
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/content_map.hpp"
 #include "sim/checkers/verdict.hpp"
 #include "sim/world/types.hpp"

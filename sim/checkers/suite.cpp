@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/server/server_node.hpp"
@@ -94,7 +96,7 @@ void Suite::learn_changed_promises(const world::World& world, world::NodeIndex n
 }
 
 void Suite::hear_of_promises(const world::World& world, world::NodeIndex node, const Note& note) {
-  if (const auto* created = std::get_if<note::TopicCreated>(&note)) {
+  if (const auto* created = note.get_if<note::TopicCreated>()) {
     promises_due_.push_back(created->topic);
   } else {
     learn_changed_promises(world, node);
@@ -154,7 +156,7 @@ void Suite::on_event(const world::World& world, const world::EventView& event) {
   std::uint64_t saw = 0;
   for (const Note& note : event.effects->notes) {
     if (state_.outdated(at, note)) continue;
-    if (std::holds_alternative<note::MemberJoined>(note)) hear_of_member(world, event.node);
+    if (note.is<note::MemberJoined>()) hear_of_member(world, event.node);
     state_.apply(at, note);
     state_.follow_transactions(world, at, note);
     if (QuorumMemory::kInterests.has(note.index())) {

@@ -58,9 +58,9 @@ class Suite {
     std::uint64_t all = 0;
     std::uint64_t in_followers = 0;  // also in what followers tell
   };
-  std::array<Interested, std::variant_size_v<Note>> interested_{};  // by kind of note
-  std::uint64_t whole_events_ = 0;                                  // those that judge whole events
-  std::uint64_t looking_ = 0;                                       // those that look at nodes then
+  std::array<Interested, kNoteKindsMax> interested_{};  // by kind of note
+  std::uint64_t whole_events_ = 0;                      // those that judge whole events
+  std::uint64_t looking_ = 0;                           // those that look at nodes then
   Findings findings_;
   QuorumMemory quorum_memory_;  // once that is lost, no checker is asked any more
   // The newest configs that any server acts by, and up to where they go.

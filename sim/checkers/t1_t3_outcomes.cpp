@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/transaction_view.hpp"
 #include "sim/workload/application.hpp"

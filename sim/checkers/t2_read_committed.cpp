@@ -5,6 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_transaction.hpp"
 #include "engine/log/log.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
@@ -26,14 +28,14 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
-    if (const auto* ended = std::get_if<note::TransactionEnded>(&note)) {
+    if (const auto* ended = note.get_if<note::TransactionEnded>()) {
       Offset& last = markers_[{ended->partition, ended->producer}];
       last = std::max(last, ended->marker);
       return;
     }
     const TransactionLedger& ledger = state.transactions();
     if (!ledger.reads_committed(at.node) || !ledger.whole()) return;
-    const Read read{std::get<note::Delivered>(note), at};
+    const Read read{note.get<note::Delivered>(), at};
     const PartitionState* partition = state.find(read.note.partition);
     if (partition == nullptr) return;
     check_decided(ledger.of(*partition), read, findings);

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/note_client.hpp"
 #include "engine/protocol/control.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/coordinator_log.hpp"
@@ -23,7 +24,7 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
   }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    assigned_.push_back({std::get<note::ProducerIdAssigned>(note), at});
+    assigned_.push_back({note.get<note::ProducerIdAssigned>(), at});
   }
   void at_end(const ClusterState& state, const world::World&, const Moment&,
               Findings& findings) override {

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/note_group.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/transaction_view.hpp"
 #include "sim/workload/application.hpp"
@@ -28,7 +29,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
     if (state.transactions().active())
-      positions_.push_back({std::get<note::PositionFromCommit>(note), at});
+      positions_.push_back({note.get<note::PositionFromCommit>(), at});
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment&,
               Findings& findings) override {

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/log/prefix_length.hpp"
 #include "engine/protocol/control.hpp"
@@ -41,22 +44,21 @@ void enter(PartitionLedger& ledger, LedgerBatch entry) {
 void TransactionLedger::take(const ClusterState& state, const world::World& world,
                              const EventAt& at, const Note& note) {
   if (!active()) {
-    state_topic_ = std::get<note::TransactionCoordinatorLoaded>(note).partition.topic;
+    state_topic_ = note.get<note::TransactionCoordinatorLoaded>().partition.topic;
     for (const PartitionState& partition : state.partitions()) {
       edit(partition).read = partition.ghost.size();
       edit(partition).cuts = partition.cuts.size();
     }
     for (std::uint32_t i = 0; i < world.size(); ++i) hear_of_reader(world, NodeIndex(i));
-  } else if (const auto* moved = std::get_if<note::HighWatermarkMoved>(&note)) {
+  } else if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
     follow(*state.find(moved->partition), world, at);
-  } else if (const auto* leads = std::get_if<note::BecameLeader>(&note)) {
+  } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
     follow(*state.find(leads->partition), world, at);
-  } else if (const auto* elected = std::get_if<note::PartitionCommitted>(&note)) {
+  } else if (const auto* elected = note.get_if<note::PartitionCommitted>()) {
     follow(*state.find(elected->partition), world, at);
-  } else if (std::holds_alternative<note::PositionReset>(note) ||
-             std::holds_alternative<note::Delivered>(note)) {
+  } else if (note.is<note::PositionReset>() || note.is<note::Delivered>()) {
     hear_of_reader(world, at.node);
-  } else if (std::holds_alternative<note::TopicDeleted>(note)) {
+  } else if (note.is<note::TopicDeleted>()) {
     for (const PartitionState& partition : state.partitions()) {
       if (!partition.deleted || of(partition).batches.empty()) continue;
       whole_ = false;

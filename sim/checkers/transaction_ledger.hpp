@@ -12,6 +12,7 @@
 
 #include "engine/base/chunked.hpp"
 #include "engine/base/note.hpp"
+#include "engine/base/note_transaction.hpp"
 #include "engine/protocol/batch.hpp"
 #include "sim/world/types.hpp"
 
@@ -63,8 +64,7 @@ class TransactionLedger {
  public:
   void hear(const ClusterState& state, const world::World& world, const EventAt& at,
             const Note& note) {
-    if (active() || std::holds_alternative<note::TransactionCoordinatorLoaded>(note))
-      take(state, world, at, note);
+    if (active() || note.is<note::TransactionCoordinatorLoaded>()) take(state, world, at, note);
   }
 
   [[nodiscard]] bool active() const { return state_topic_.has_value(); }

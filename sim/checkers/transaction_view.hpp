@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/workload/transaction_history.hpp"
 

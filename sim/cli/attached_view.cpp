@@ -15,8 +15,8 @@
 #include "sim/attach/cluster_asker.hpp"
 #include "sim/attach/feed_pipe.hpp"
 #include "sim/cli/cluster_session.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/viewer_process.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -7,8 +7,8 @@
 #include <system_error>
 #include <vector>
 
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "engine/base/json_string.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 #include "sim/explore/goals.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/scenario_file.hpp"

@@ -15,7 +15,7 @@
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
-#include "sim/cli/output.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -4,10 +4,10 @@
 #include <optional>
 
 #include "sim/cli/interrupt.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/varied.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 #include "sim/explore/compare.hpp"
 #include "sim/explore/sweep.hpp"
 #include "sim/scenario/scenario_file.hpp"

@@ -11,8 +11,8 @@
 #include "sim/cli/client_verbs.hpp"
 #include "sim/cli/cluster_session.hpp"
 #include "sim/cli/group_consumer.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/record_output.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

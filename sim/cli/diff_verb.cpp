@@ -10,9 +10,9 @@
 #include <optional>
 #include <utility>
 
-#include "sim/cli/chosen_model.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/chosen_model.hpp"
+#include "sim/command/output.hpp"
 #include "sim/explore/diff.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"

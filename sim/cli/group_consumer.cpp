@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "sim/cli/cluster_session.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/record_output.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/json_string.hpp"
+#include "engine/base/note_list.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/group/coordinator.hpp"
 #include "sim/run/note_word.hpp"
@@ -25,7 +26,7 @@ using checkers::GroupStates;
 void fold(GroupStates& states, const trace::Event& event) {
   const GroupStates::At at{event.number, event.time, world::NodeIndex(event.node)};
   for (const Note& note : event.notes) {
-    std::visit(
+    visit_note(
         [&](const auto& n) {
           if constexpr (requires { states.apply(at, n); }) {
             states.apply(at, n);

@@ -15,9 +15,9 @@
 #include "sim/cli/client_verbs.hpp"
 #include "sim/cli/cluster_session.hpp"
 #include "sim/cli/described_group.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/text_table.hpp"
 #include "sim/cli/time_text.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -14,8 +14,8 @@
 #include <cstdlib>
 
 #include "engine/live/system.hpp"
-#include "sim/cli/exit_code.hpp"
-#include "sim/cli/output.hpp"
+#include "sim/command/exit_code.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

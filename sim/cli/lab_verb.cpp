@@ -10,7 +10,7 @@
 #include "engine/live/system.hpp"
 #include "sim/cli/lab_process.hpp"
 #include "sim/cli/lab_setup.hpp"
-#include "sim/cli/output.hpp"
+#include "sim/command/output.hpp"
 #include "sim/lab/answers.hpp"
 #include "sim/lab/as_scenario.hpp"
 #include "sim/lab/verdict.hpp"

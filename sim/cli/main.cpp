@@ -3,22 +3,18 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdint>
-#include <exception>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "engine/config/definition.hpp"
 #include "sim/cli/client_verbs.hpp"
 #include "sim/cli/options.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/explore/diff.hpp"
 
 namespace {
 
 using namespace logarium::cli;
-
-constexpr const char* kVersion = "logarium " LOGARIUM_VERSION;
 
 struct Verbs {
   RunVerb run;
@@ -42,21 +38,6 @@ struct Verbs {
   ConsumeVerb consume;
   ChosenVerb chosen;
 };
-
-void add_run(CLI::App& app, Verbs& verbs) {
-  CLI::App& run = *app.add_subcommand("run", "Run a scenario and give its verdict");
-  add_scenarios(run, "SCENARIO", verbs.run.scenario, "Scenario file, or a folder of them")
-      .required();
-  add_seed(run, verbs.run.seed, "Seed instead of the scenario's own");
-  run.add_option("--record", verbs.run.record, "Write a run file for the viewer");
-  run.add_flag("--verify", verbs.run.verify, "Run twice and compare the digests");
-  run.add_flag("--wire", verbs.run.wire, "Encode and decode every message");
-  add_rules_on(run, verbs.run.rules_on);
-  add_settings(run, verbs.run.settings);
-  add_ci(run, verbs.run.ci);
-  add_json(run, verbs.run.format);
-  run.callback([&verbs] { verbs.chosen = [&verbs] { return logarium::cli::run(verbs.run); }; });
-}
 
 void add_compare(CLI::App& app, Verbs& verbs) {
   CLI::App& compare =
@@ -474,20 +455,6 @@ void add_consume(CLI::App& app, Verbs& verbs) {
       [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::consume(verbs.consume); }; });
 }
 
-// What is wrong with the command's name; CLI11 would only say that one is missing.
-std::string unknown_command(const CLI::App& app, int argc, char** argv) {
-  const std::string given = argc < 2 ? "-" : argv[1];
-  if (given.starts_with('-')) return {};
-  std::vector<std::string> names;
-  for (const CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) {
-    if (verb->get_name() == given) return {};
-    names.push_back(verb->get_name());
-  }
-  const std::string near = logarium::nearest_name(given, names);
-  return "logarium: there is no command \"" + given + "\"; " +
-         (near.empty() ? "--help lists them" : "did you mean \"" + near + "\"?");
-}
-
 // Takes "-- COMMAND..." off the end of the arguments of `lab`; none of it is an option of ours.
 std::vector<std::string> take_lab_command(int& argc, char** argv) {
   if (argc < 2 || std::string_view(argv[1]) != "lab") return {};
@@ -498,15 +465,9 @@ std::vector<std::string> take_lab_command(int& argc, char** argv) {
   return {dashes + 1, end};
 }
 
-int parse_and_run(int argc, char** argv) {
-  const std::vector<std::string> command = take_lab_command(argc, argv);
-  CLI::App app(
-      "Logarium: a deterministic simulation and test harness for Kafka-compatible clusters",
-      "logarium");
-  app.set_version_flag("--version", kVersion);
-  app.require_subcommand(1);
-  Verbs verbs;
-  add_run(app, verbs);
+void add_commands(CLI::App& app, Verbs& verbs, const std::vector<std::string>& command) {
+  verbs.run.first_difference = logarium::explore::first_difference;
+  add_run(app, verbs.run, verbs.chosen);
   add_sweep(app, verbs.chosen);
   add_shrink(app, verbs.chosen);
   add_compare(app, verbs);
@@ -524,32 +485,13 @@ int parse_and_run(int argc, char** argv) {
   add_view(app, verbs);
   add_replay(app, verbs);
   add_bench(app, verbs);
-  if (const std::string problem = unknown_command(app, argc, argv); !problem.empty()) {
-    complain(problem);
-    return static_cast<int>(ExitCode::kBadInput);
-  }
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    // What is misspelt may also be what is missing.
-    const bool unknown = dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr ||
-                         dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
-    if (const std::string hint = unknown ? misspelt_option(app) : ""; !hint.empty()) {
-      complain(hint);
-      return static_cast<int>(ExitCode::kBadInput);
-    }
-    return app.exit(error) == 0 ? 0 : static_cast<int>(ExitCode::kBadInput);
-  }
-  return static_cast<int>(verbs.chosen());
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  try {
-    return parse_and_run(argc, argv);
-  } catch (const std::exception& error) {
-    complain(std::string("logarium: internal error: ") + error.what());
-    return static_cast<int>(ExitCode::kOwnFailure);
-  }
+  const std::vector<std::string> command = take_lab_command(argc, argv);
+  Verbs verbs;
+  return run_program(argc, argv, verbs.chosen,
+                     [&](CLI::App& app) { add_commands(app, verbs, command); });
 }

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/cli/output.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -8,12 +8,13 @@
 #include <utility>
 
 #include "engine/base/json_string.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/live/chunk_reader.hpp"
 #include "sim/cli/client_verbs.hpp"
 #include "sim/cli/cluster_session.hpp"
 #include "sim/cli/input_text.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/produce_transaction.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <cstdio>
 #include <thread>
 
-#include "sim/cli/output.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 

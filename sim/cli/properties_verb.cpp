@@ -7,8 +7,8 @@
 
 #include "engine/base/json_string.hpp"
 #include "sim/checkers/suite.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 #include "sim/explore/prove.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/scenario_file.hpp"

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include "engine/protocol/documentation.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/protocol/records.hpp"
-#include "sim/cli/output.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

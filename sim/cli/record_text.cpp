@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "engine/base/json_string.hpp"
-#include "sim/cli/output.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
 #include "engine/config/rules.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
-#include "sim/run/replay.hpp"
+#include "sim/command/output.hpp"
+#include "sim/replay/replay.hpp"
 #include "sim/trace/run_file.hpp"
 
 namespace logarium::cli {

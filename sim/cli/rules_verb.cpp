@@ -2,8 +2,8 @@
 
 #include "engine/base/json_string.hpp"
 #include "engine/config/rules.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 

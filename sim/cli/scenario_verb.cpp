@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include "engine/base/json_string.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/notices.hpp"
 #include "sim/scenario/plan.hpp"

@@ -14,9 +14,9 @@
 #include "engine/live/metrics_port.hpp"
 #include "engine/live/server_properties.hpp"
 #include "engine/live/system.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/served_view.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 #include "sim/trace/run_file.hpp"
 
 namespace logarium::cli {

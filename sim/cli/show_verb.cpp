@@ -6,15 +6,16 @@
 #include <algorithm>
 
 #include "engine/base/json_string.hpp"
+#include "engine/base/note_cluster.hpp"
 #include "engine/base/note_words.hpp"
 #include "engine/base/state_json.hpp"
 #include "engine/base/time_text.hpp"
 #include "sim/cli/groups_at.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/place.hpp"
 #include "sim/cli/transactions_at.hpp"
 #include "sim/cli/verbs.hpp"
-#include "sim/run/inspect.hpp"
+#include "sim/command/output.hpp"
+#include "sim/replay/inspect.hpp"
 #include "sim/run/note_word.hpp"
 #include "sim/run/outcome.hpp"
 #include "sim/scenario/scenario_file.hpp"

@@ -9,8 +9,8 @@
 #include <filesystem>
 
 #include "sim/cli/interrupt.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/progress.hpp"
+#include "sim/command/output.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::cli {

@@ -8,10 +8,10 @@
 #include <string>
 
 #include "sim/checkers/suite.hpp"
-#include "sim/cli/chosen_model.hpp"
 #include "sim/cli/interrupt.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/shrink_seed.hpp"
+#include "sim/command/chosen_model.hpp"
+#include "sim/command/output.hpp"
 #include "sim/explore/shrink.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/scenario_file.hpp"

@@ -6,8 +6,8 @@
 
 #include "sim/cli/interrupt.hpp"
 #include "sim/cli/options.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/shrink_seed.hpp"
+#include "sim/command/output.hpp"
 #include "sim/explore/sweep_groups.hpp"
 
 namespace logarium::cli {

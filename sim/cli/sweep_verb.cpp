@@ -3,13 +3,14 @@
 
 #include <optional>
 
-#include "sim/cli/chosen_model.hpp"
-#include "sim/cli/ci_output.hpp"
 #include "sim/cli/interrupt.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/progress.hpp"
 #include "sim/cli/shrunk_groups.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/chosen_model.hpp"
+#include "sim/command/ci_output.hpp"
+#include "sim/command/output.hpp"
+#include "sim/explore/checked_runs.hpp"
 #include "sim/explore/kept_results.hpp"
 #include "sim/explore/merge.hpp"
 #include "sim/explore/sweep.hpp"
@@ -74,7 +75,7 @@ ExitCode report(const explore::SweepResult& result, const explore::Swept& of, co
   const std::string text = format == Format::kJson ? explore::to_json(result, wall_s)
                                                    : explore::to_text(result, of.command_words);
   const bool written =
-      write_for_ci(ci, ci.wanted() ? checked_runs(result, of) : std::vector<explore::CheckedRun>{});
+      write_for_ci(ci, ci.wanted() ? checked_runs(result, of) : std::vector<run::CheckedRun>{});
   if (!print(text) || !result.complete || result.trouble || !written) return ExitCode::kOwnFailure;
   if (!result.failures.empty()) return ExitCode::kNotAsExpected;
   const bool any = result.seeds > 0 || result.asked == 0;

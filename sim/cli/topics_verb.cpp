@@ -10,7 +10,7 @@
 #include "engine/protocol/messages/describe_topic_partitions.hpp"
 #include "sim/cli/client_verbs.hpp"
 #include "sim/cli/cluster_session.hpp"
-#include "sim/cli/output.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "engine/base/digest.hpp"
 #include "engine/base/json_string.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 #include "sim/trace/run_file.hpp"
 
 namespace logarium::cli {

@@ -8,9 +8,9 @@
 
 #include "engine/base/printable.hpp"
 #include "sim/cli/client_verbs.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/text_table.hpp"
 #include "sim/cli/transaction_admin.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -8,42 +8,14 @@
 #include <string>
 #include <vector>
 
-#include "sim/cli/exit_code.hpp"
+#include "sim/command/exit_code.hpp"
+#include "sim/command/run_verb.hpp"
 
-namespace logarium::run {
-struct Outcome;
-}
 namespace logarium::trace {
 class RunFileReader;
 }
 
 namespace logarium::cli {
-
-// How a verb prints its result.
-enum class Format : std::uint8_t { kText, kJson, kCsv, kHtml };  // the last two: compare alone
-
-// Where results go besides: for continuous integration.
-struct CiOutput {
-  std::string junit;    // XML file to write; empty: none
-  bool github = false;  // annotations on stderr
-  [[nodiscard]] bool wanted() const { return github || !junit.empty(); }
-};
-
-[[nodiscard]] ExitCode exit_code_of(const logarium::run::Outcome& outcome);
-
-struct RunVerb {
-  std::string scenario;               // a file, or a folder: every scenario below it
-  std::optional<std::uint64_t> seed;  // empty: the scenario's own
-  std::string record;                 // run file to write; empty: none
-  bool verify = false;                // run twice and compare digests
-  bool wire = false;                  // every message through bytes
-  bool rules_on = false;              // whatever the scenario switches off
-  bool brief = false;                 // one line when it is as expected
-  std::vector<std::string> settings;  // configs over the scenario's (sim/scenario/settings.hpp)
-  CiOutput ci;
-  Format format = Format::kText;
-};
-[[nodiscard]] ExitCode run(const RunVerb& verb);
 
 struct SweepVerb {
   std::string scenario;

@@ -9,10 +9,9 @@
 #include <cstring>
 
 #include "sim/cli/attached_view.hpp"
-#include "sim/cli/output.hpp"
 #include "sim/cli/verbs.hpp"
 #include "sim/cli/viewer_process.hpp"
-#include "sim/lab/recording.hpp"
+#include "sim/command/output.hpp"
 
 namespace logarium::cli {
 
@@ -34,12 +33,7 @@ ExitCode view(const ViewVerb& verb) {
   }
   std::vector<std::string> words = verb.arguments;
   std::vector<char*> arguments{path.value().data()};
-  for (std::string& word : words) {
-    // The recording of a lab stands for the run file in it.
-    const std::string run_file = fmt::format("{}/{}", word, lab::kRunFileName);
-    if (&word == &words.front() && ::access(run_file.c_str(), F_OK) == 0) word = run_file;
-    arguments.push_back(word.data());
-  }
+  for (std::string& word : words) arguments.push_back(word.data());
   arguments.push_back(nullptr);
   execv(path.value().c_str(), arguments.data());
   complain(fmt::format("view: cannot start {}: {}", path.value(), std::strerror(errno)));

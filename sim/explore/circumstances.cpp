@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "engine/group/coordinator.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/clients.hpp"
@@ -64,7 +65,7 @@ class MomentWatch final : public world::Observer {
     // Of groups and of what has no subject any will do; internal topics are nobody's story.
     std::string of = "any";
     PartitionFinder finder;
-    std::visit([&finder](const auto& one) { one.fields(finder); }, note);
+    visit_note([&finder](const auto& one) { one.fields(finder); }, note);
     if (finder.partition) {
       const std::string* const topic = run_->driver().watch().name_of(finder.partition->topic);
       if (topic == nullptr || topic->starts_with("__")) return;

@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "sim/run/note_word.hpp"
 
 namespace logarium::explore {
@@ -132,7 +133,7 @@ void ChangeTeller::tell(std::vector<ClusterChange>& out) {
   const trace::Event& event = run_.event();
   // A partition's assignment stands behind its state.
   for (const Note& note : event.notes) {
-    const auto* placed = std::get_if<note::ReplicaPlaced>(&note);
+    const auto* placed = note.get_if<note::ReplicaPlaced>();
     if (placed == nullptr || placed->position < 0 || placed->position >= 32) continue;
     std::vector<NodeId>& replicas = partitions_[placed->partition].replicas;
     replicas.resize(static_cast<std::size_t>(std::clamp(placed->count, 0, 32)), NodeId(-1));
@@ -140,7 +141,7 @@ void ChangeTeller::tell(std::vector<ClusterChange>& out) {
     if (position < replicas.size()) replicas[position] = placed->node;
   }
   Teller teller{*this, event, out};
-  for (const Note& note : event.notes) std::visit(teller, note);
+  for (const Note& note : event.notes) visit_note(teller, note);
 }
 
 std::string ChangeTeller::name(PartitionRef partition) const {

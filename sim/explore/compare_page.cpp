@@ -6,8 +6,8 @@
 
 #include "sim/explore/compare.hpp"
 #include "sim/explore/compare_findings.hpp"
-#include "sim/explore/markup.hpp"
 #include "sim/run/count_words.hpp"
+#include "sim/run/markup.hpp"
 #include "sim/scenario/settings.hpp"
 
 namespace logarium::explore {
@@ -45,14 +45,14 @@ summary { cursor: pointer; font-weight: 600; }
 
 std::string paragraph(std::string_view text, std::string_view style = {}) {
   return fmt::format("<p{}>{}</p>\n", style.empty() ? "" : fmt::format(" class=\"{}\"", style),
-                     markup_text(text));
+                     run::markup_text(text));
 }
 
 // What was compared, and with how many runs.
 std::string introduction(const Comparison& comparison) {
   const VariantResult& first = comparison.variants.front();
   const bool one_scenario = comparison.is_one_scenario();
-  std::string out = "<h1>" + markup_text(one_scenario ? first.name : "Comparison") + "</h1>\n";
+  std::string out = "<h1>" + run::markup_text(one_scenario ? first.name : "Comparison") + "</h1>\n";
   if (one_scenario) {
     out += paragraph(first.story, "story");
   } else {
@@ -61,7 +61,7 @@ std::string introduction(const Comparison& comparison) {
     for (const VariantResult& one : comparison.variants) {
       if (std::find(told.begin(), told.end(), one.name) != told.end()) continue;
       told.push_back(one.name);
-      out += "<tr><th>" + markup_text(one.name) + "</th><td>" + markup_text(one.story) +
+      out += "<tr><th>" + run::markup_text(one.name) + "</th><td>" + run::markup_text(one.story) +
              "</td></tr>\n";
     }
     out += "</table>\n";
@@ -73,9 +73,9 @@ std::string introduction(const Comparison& comparison) {
       if (std::find(values.begin(), values.end(), value) == values.end()) values.push_back(value);
     }
     out += fmt::format("<p>Compared: <b>{}</b> {}. <span class=\"meaning\">{}</span></p>\n",
-                       markup_text(first.settings[i].first),
-                       markup_text(fmt::format("{}", fmt::join(values, ", "))),
-                       markup_text(scenario::meaning_of(first.settings[i].first)));
+                       run::markup_text(first.settings[i].first),
+                       run::markup_text(fmt::format("{}", fmt::join(values, ", "))),
+                       run::markup_text(scenario::meaning_of(first.settings[i].first)));
   }
   const std::uint64_t seeds = comparison.seeds.size();
   if (comparison.interrupted) {
@@ -101,14 +101,14 @@ std::string heading_cells(const Comparison& comparison) {
   const auto& settings = comparison.variants.front().settings;
   std::string out = comparison.is_one_scenario() && !settings.empty() ? "" : "<th>scenario</th>";
   for (std::size_t i = 0; i < settings.size(); ++i) {
-    out += "<th>" + markup_text(short_name(comparison, i)) + "</th>";
+    out += "<th>" + run::markup_text(short_name(comparison, i)) + "</th>";
   }
   return out;
 }
 std::string name_cells(const Comparison& comparison, const VariantResult& one) {
   const bool told = comparison.is_one_scenario() && !one.settings.empty();
-  std::string out = told ? "" : "<td>" + markup_text(one.name) + "</td>";
-  for (const auto& [name, value] : one.settings) out += "<td>" + markup_text(value) + "</td>";
+  std::string out = told ? "" : "<td>" + run::markup_text(one.name) + "</td>";
+  for (const auto& [name, value] : one.settings) out += "<td>" + run::markup_text(value) + "</td>";
   return out;
 }
 
@@ -138,10 +138,11 @@ std::string bars(const Comparison& comparison, const FeltCount& felt, const Find
           ".7em)*{:.3f})\"></div>",
           share(spread.least) / 100, share(spread.greatest - spread.least) / 100);
     }
-    out += "</td><td>" + markup_text(felt_words(felt, spread.median));
+    out += "</td><td>" + run::markup_text(felt_words(felt, spread.median));
     if (range) {
-      out += fmt::format(" <small>{} to {}</small>", markup_text(felt_words(felt, spread.least)),
-                         markup_text(felt_words(felt, spread.greatest)));
+      out +=
+          fmt::format(" <small>{} to {}</small>", run::markup_text(felt_words(felt, spread.least)),
+                      run::markup_text(felt_words(felt, spread.greatest)));
     }
     out += "</td></tr>\n";
   }
@@ -153,8 +154,8 @@ std::string what_clients_felt(const Comparison& comparison) {
   std::string told, shown, alike;
   const auto tell = [&told](const std::string& sentence, std::string_view title = {}) {
     told += fmt::format("<li>{}{}</li>\n",
-                        title.empty() ? "" : fmt::format("<b>{}.</b> ", markup_text(title)),
-                        markup_text(sentence));
+                        title.empty() ? "" : fmt::format("<b>{}.</b> ", run::markup_text(title)),
+                        run::markup_text(sentence));
   };
   for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
     const VariantResult& one = comparison.variants[i];
@@ -171,7 +172,7 @@ std::string what_clients_felt(const Comparison& comparison) {
       continue;
     }
     tell(finding.sentence, felt.title);
-    shown += fmt::format("<h2>{}</h2>\n", markup_text(felt.title)) +
+    shown += fmt::format("<h2>{}</h2>\n", run::markup_text(felt.title)) +
              paragraph(felt.meaning, "meaning") + bars(comparison, felt, finding);
   }
   if (!alike.empty()) tell("Hardly any difference: " + alike + ".");
@@ -188,9 +189,9 @@ std::string all_counts(const Comparison& comparison) {
   std::string out =
       "<details><summary>All counts</summary>\n<div class=\"wide\"><table class=\"counts\">\n";
   const auto row = [&](std::string_view name, const auto& cell) {
-    out += "<tr><th>" + markup_text(name) + "</th>";
+    out += "<tr><th>" + run::markup_text(name) + "</th>";
     for (const VariantResult& one : comparison.variants) {
-      out += "<th>" + markup_text(cell(one)) + "</th>";
+      out += "<th>" + run::markup_text(cell(one)) + "</th>";
     }
     out += "</tr>\n";
   };
@@ -209,14 +210,14 @@ std::string all_counts(const Comparison& comparison) {
   for (const std::string_view count : comparison.rows()) {
     if (comparison.is_never(count)) continue;
     out += fmt::format("<tr{}><td>{}</td>", comparison.differs(count) ? " class=\"differs\"" : "",
-                       markup_text(count));
+                       run::markup_text(count));
     for (const VariantResult& one : comparison.variants) {
       const Spread spread = one.spread(count);
-      out += "<td>" + markup_text(exact_words(count, spread.median));
+      out += "<td>" + run::markup_text(exact_words(count, spread.median));
       if (spread.least != spread.greatest) {
-        out +=
-            fmt::format(" <small>{} to {}</small>", markup_text(exact_words(count, spread.least)),
-                        markup_text(exact_words(count, spread.greatest)));
+        out += fmt::format(" <small>{} to {}</small>",
+                           run::markup_text(exact_words(count, spread.least)),
+                           run::markup_text(exact_words(count, spread.greatest)));
       }
       out += "</td>";
     }
@@ -235,7 +236,7 @@ std::string to_html(const Comparison& comparison) {
              "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
              "<meta name=\"viewport\" content=\"width=device-width\">"
              "<title>{}: comparison</title>\n",
-             markup_text(title)) +
+             run::markup_text(title)) +
          std::string(kStyle) + "</head><body>\n" + introduction(comparison) +
          (any ? what_clients_felt(comparison) + all_counts(comparison) : "") + "</body></html>\n";
 }

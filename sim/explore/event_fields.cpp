@@ -7,6 +7,7 @@
 #include <map>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/api_key.hpp"
 #include "engine/protocol/message_tools.hpp"
@@ -208,7 +209,7 @@ std::vector<EventField> fields_of(const trace::Event& event, const RunNames& nam
       out.push_back({fmt::format("{}: {}", name, field),
                      run::with_topic_names(run::word_of(note, field), names.topics)});
     };
-    std::visit([&add](const auto& fact) { fact.fields(add); }, note);
+    visit_note([&add](const auto& fact) { fact.fields(add); }, note);
   }
   for (std::size_t i = 0; i < event.lost.size(); ++i) {
     out.push_back({fmt::format("lost message {}", i + 1), lost_text(event.lost[i], names)});

@@ -8,6 +8,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
+#include "engine/base/note_cluster.hpp"
 #include "engine/controller/controller.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
@@ -113,7 +114,7 @@ RunningEvents::RunningEvents(run::Run run)
 // The controller that tells of a partition knows its topic, before any broker does.
 void RunningEvents::learn_topics(const trace::Event& event) {
   for (const Note& note : event.notes) {
-    const auto* committed = std::get_if<note::PartitionCommitted>(&note);
+    const auto* committed = note.get_if<note::PartitionCommitted>();
     if (committed == nullptr || topics_.contains(committed->partition.topic)) continue;
     const auto* server =
         dynamic_cast<const server::ServerNode*>(run_.world().node(world::NodeIndex(event.node)));

@@ -4,6 +4,7 @@
 
 #include <variant>
 
+#include "engine/base/note_host.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::explore {
@@ -11,7 +12,7 @@ namespace {
 
 const note::FaultSide* side_in(const trace::Event& event) {
   for (const Note& note : event.notes) {
-    if (const auto* side = std::get_if<note::FaultSide>(&note)) return side;
+    if (const auto* side = note.get_if<note::FaultSide>()) return side;
   }
   return nullptr;
 }

@@ -7,14 +7,13 @@
 #include <utility>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_host.hpp"
 
 namespace logarium::explore {
 namespace {
 
 bool tells_of_fault(const Note& note) {
-  return std::holds_alternative<note::FaultBegan>(note) ||
-         std::holds_alternative<note::FaultEnded>(note) ||
-         std::holds_alternative<note::FaultSide>(note);
+  return note.is<note::FaultBegan>() || note.is<note::FaultEnded>() || note.is<note::FaultSide>();
 }
 
 bool same_notes(const std::vector<Note>& a, const std::vector<Note>& b) {
@@ -100,9 +99,9 @@ void Lane::tell_fault(const trace::Event& event, std::int32_t fault, std::int32_
 
 void Lane::tell_faults(const trace::Event& event) {
   for (const Note& note : event.notes) {
-    if (const auto* began = std::get_if<note::FaultBegan>(&note)) {
+    if (const auto* began = note.get_if<note::FaultBegan>()) {
       tell_fault(event, began->fault, began->kind, true);
-    } else if (const auto* ended = std::get_if<note::FaultEnded>(&note)) {
+    } else if (const auto* ended = note.get_if<note::FaultEnded>()) {
       tell_fault(event, ended->fault, ended->kind, false);
     }
   }

@@ -134,20 +134,6 @@ std::string_view end_after(std::string_view cause) {
 
 }  // namespace
 
-std::string reason_of(const run::Outcome& outcome) {
-  if (!outcome.violations.empty()) {
-    const checkers::Violation& first = outcome.violations.front();
-    return std::string(first.property.id) + ": " + first.explanation;
-  }
-  if (!outcome.reasons.empty()) return outcome.reasons.front();
-  if (!outcome.explained.empty()) return "explained loss: " + outcome.explained.front().explanation;
-  if (!outcome.unavailable.empty()) {
-    return "explained unavailability: " + outcome.unavailable.front().explanation;
-  }
-  if (outcome.as_expected || outcome.expected.empty()) return {};
-  return "expected " + outcome.expected + ", saw " + std::string(to_string(outcome.verdict));
-}
-
 std::string loss_behind(const run::Outcome& outcome) {
   if (outcome.violations.empty()) return {};
   const checkers::Violation& first = outcome.violations.front();

@@ -13,11 +13,6 @@
 
 namespace logarium::explore {
 
-// Why the run is not as it should be, in one line: its first violation; else the first reason, or
-// what was lost or cannot be led any more, or the verdict that was expected; empty when all is
-// well.
-[[nodiscard]] std::string reason_of(const run::Outcome& outcome);
-
 // How the node that the first violation accuses lost the records that it lacks: "broker-3 truncated
 // its log from 120 to 119". Empty when it lost none, or none of these.
 [[nodiscard]] std::string loss_behind(const run::Outcome& outcome);

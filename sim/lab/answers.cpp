@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "engine/base/note_group.hpp"
 #include "engine/base/text_encoding.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/partition.hpp"

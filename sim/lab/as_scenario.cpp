@@ -8,6 +8,7 @@
 #include <charconv>
 #include <set>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"

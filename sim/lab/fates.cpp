@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "engine/base/hash.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/metadata/partition.hpp"
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_host.hpp"
 #include "engine/live/node_host.hpp"
 #include "engine/protocol/framing.hpp"
 #include "engine/server/server_node.hpp"
@@ -186,8 +187,7 @@ void Gateway::close(ConnectionId id, bool orderly) {
 void Gateway::on_event(const world::EventView& event) {
   if (event.input == nullptr) {
     for (const Note& note : event.effects->notes) {
-      fault_ended_ = fault_ended_ || std::holds_alternative<note::FaultEnded>(note) ||
-                     std::holds_alternative<note::ProcessStarted>(note);
+      fault_ended_ = fault_ended_ || note.is<note::FaultEnded>() || note.is<note::ProcessStarted>();
     }
     return;
   }

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/live/cluster.hpp"
 #include "engine/server/expire.hpp"
 #include "engine/server/server_node.hpp"
@@ -109,7 +111,7 @@ void Lab::on_event(const world::EventView& event) {
   waits_->on_event(event);
   for (const Note& note : event.effects->notes) {
     ledger_.on_note(note);
-    if (std::holds_alternative<note::BrokerUnfenced>(note)) unfenced_at_ = event.time;
+    if (note.is<note::BrokerUnfenced>()) unfenced_at_ = event.time;
   }
   if (logs_) log_notes(event);
 }
@@ -123,8 +125,8 @@ void Lab::log_notes(const world::EventView& event) {
   const auto& faults = run_.plan().model.faults;
   for (const Note& note : event.effects->notes) {
     live::NoteLine line = live::line_of(note, names);
-    const auto* began = std::get_if<note::FaultBegan>(&note);
-    const auto* ended = std::get_if<note::FaultEnded>(&note);
+    const auto* began = note.get_if<note::FaultBegan>();
+    const auto* ended = note.get_if<note::FaultEnded>();
     const auto index = static_cast<std::size_t>(began ? began->fault : ended ? ended->fault : -1);
     if (index < faults.size()) {
       line.text = fmt::format("fault {} {}: {}", faults[index].label, began ? "began" : "ended",

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <limits>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/protocol/messages/fetch.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "sim/checkers/stored_batch.hpp"
@@ -186,11 +189,11 @@ void Ledger::count(const note::TransactionChanged& transaction) {
 }
 
 void Ledger::on_note(const Note& note) {
-  if (const auto* changed = std::get_if<note::TransactionChanged>(&note)) count(*changed);
-  if (const auto* commit = std::get_if<note::OffsetCommitted>(&note)) {
+  if (const auto* changed = note.get_if<note::TransactionChanged>()) count(*changed);
+  if (const auto* commit = note.get_if<note::OffsetCommitted>()) {
     first_commits_.try_emplace({commit->group, commit->partition}, commit->offset);
   }
-  const auto* appended = std::get_if<note::Appended>(&note);
+  const auto* appended = note.get_if<note::Appended>();
   if (appended == nullptr || appended->role != note::Role::kLeader || attempts_.empty()) return;
   const std::string* topic = run_.driver().watch().name_of(appended->partition.topic);
   const checkers::PartitionState* partition = run_.suite().state().find(appended->partition);

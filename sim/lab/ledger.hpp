@@ -12,6 +12,7 @@
 #include <tuple>
 #include <vector>
 
+#include "engine/base/note_transaction.hpp"
 #include "engine/protocol/batch.hpp"
 #include "sim/lab/clients.hpp"
 #include "sim/run/skipped.hpp"

@@ -1,5 +1,6 @@
 #include "sim/lab/owners.hpp"
 
+#include "engine/base/note_group.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/leave_group.hpp"

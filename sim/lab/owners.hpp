@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "sim/lab/clients.hpp"
 
 namespace logarium::lab {

@@ -43,7 +43,7 @@ Result<> Recording::finish(const Ending& ending) {
 
 Result<> Recording::write_run_file(const Ending& ending) {
   Result<trace::RunFileWriter> file =
-      trace::RunFileWriter::create(fmt::format("{}/{}", directory_, kRunFileName));
+      trace::RunFileWriter::create(fmt::format("{}/{}", directory_, trace::kLabRunFile));
   if (!file) return file.error();
   if (!writer_.empty()) chunks_.push_back(writer_.take());
   run::Recorder recorder(file.value());

@@ -7,14 +7,13 @@
 #include <vector>
 
 #include "sim/lab/clients.hpp"
-#include "sim/run/input_recorder.hpp"
+#include "sim/replay/input_recorder.hpp"
 #include "sim/run/outcome.hpp"
 #include "sim/run/run.hpp"
 #include "sim/trace/chunk.hpp"
 
 namespace logarium::lab {
 
-inline constexpr std::string_view kRunFileName = "lab.run";
 inline constexpr std::string_view kScenarioFileName = "scenario.json";
 
 class Recording final : private world::Observer {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_group.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/run/skipped.hpp"

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_group.hpp"
 #include "sim/lab/fault_book.hpp"
 #include "sim/lab/requests.hpp"
 #include "sim/scenario/triggers.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
 #include "engine/client/client_node.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -27,7 +28,7 @@ void Availability::on_event(const Seen& seen, const world::EventView& event) {
   const workload::Application* application = seen.world.application(event.node);
   if (application == nullptr) {
     for (const Note& note : event.effects->notes) {
-      const auto* moved = std::get_if<note::HighWatermarkMoved>(&note);
+      const auto* moved = note.get_if<note::HighWatermarkMoved>();
       if (moved != nullptr) committed(seen, moved->partition, event.time);
       open_transactions_.on_note(event.node, note, event.time);
     }

@@ -4,6 +4,10 @@
 #include <deque>
 #include <variant>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/note_words.hpp"
 #include "sim/run/judge.hpp"
 
@@ -15,23 +19,14 @@ constexpr std::size_t kLinesOfEventMax = 4;
 
 // What changes roles, membership and stored bytes; the rest is the daily traffic.
 bool tells(const Note& note) {
-  return std::holds_alternative<note::ReplicaOpened>(note) ||
-         std::holds_alternative<note::BecameLeader>(note) ||
-         std::holds_alternative<note::Truncated>(note) ||
-         std::holds_alternative<note::DirectoryOffline>(note) ||
-         std::holds_alternative<note::QuorumRoleChanged>(note) ||
-         std::holds_alternative<note::PartitionCommitted>(note) ||
-         std::holds_alternative<note::BrokerFenced>(note) ||
-         std::holds_alternative<note::BrokerUnfenced>(note) ||
-         std::holds_alternative<note::OutOfRange>(note) ||
-         std::holds_alternative<note::PositionReset>(note) ||
-         std::holds_alternative<note::BatchFailed>(note) ||
-         std::holds_alternative<note::ProcessStarted>(note) ||
-         std::holds_alternative<note::ProcessEnded>(note) ||
-         std::holds_alternative<note::BytesLost>(note) ||
-         std::holds_alternative<note::DiskWiped>(note) ||
-         std::holds_alternative<note::FaultBegan>(note) ||
-         std::holds_alternative<note::FaultEnded>(note);
+  return note.is<note::ReplicaOpened>() || note.is<note::BecameLeader>() ||
+         note.is<note::Truncated>() || note.is<note::DirectoryOffline>() ||
+         note.is<note::QuorumRoleChanged>() || note.is<note::PartitionCommitted>() ||
+         note.is<note::BrokerFenced>() || note.is<note::BrokerUnfenced>() ||
+         note.is<note::OutOfRange>() || note.is<note::PositionReset>() ||
+         note.is<note::BatchFailed>() || note.is<note::ProcessStarted>() ||
+         note.is<note::ProcessEnded>() || note.is<note::BytesLost>() ||
+         note.is<note::DiskWiped>() || note.is<note::FaultBegan>() || note.is<note::FaultEnded>();
 }
 
 // Hashes serve the checkers; nobody reads them.
@@ -52,8 +47,8 @@ std::string text_of(const Note& note, const checkers::ClusterState& state) {
     return fmt::format("fault {}: {}", what,
                        known ? fault_name(static_cast<world::FaultKind>(kind)) : "?");
   };
-  if (const auto* began = std::get_if<note::FaultBegan>(&note)) return named("began", began->kind);
-  if (const auto* ended = std::get_if<note::FaultEnded>(&note)) return named("ended", ended->kind);
+  if (const auto* began = note.get_if<note::FaultBegan>()) return named("began", began->kind);
+  if (const auto* ended = note.get_if<note::FaultEnded>()) return named("ended", ended->kind);
   return without_hashes(logarium::to_string(note, [&state](PartitionRef ref) {
     const checkers::PartitionState* partition = state.find(ref);
     return partition == nullptr ? std::vector<NodeId>() : partition->replicas;

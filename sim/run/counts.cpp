@@ -7,6 +7,8 @@
 #include <set>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/base/note_set.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/txn/records.hpp"

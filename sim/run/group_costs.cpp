@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
 #include "sim/checkers/group_judgement.hpp"
@@ -167,7 +168,7 @@ void GroupCosts::on_event(const checkers::ClusterState& state, const world::Even
                           const Reads& reads) {
   if (!members_.empty()) leave_requested(event);
   for (const Note& note : event.effects->notes) {
-    if (kOfGroups.has(note.index())) std::visit(Folder{*this, state, event, reads}, note);
+    if (kOfGroups.has(note.index())) visit_note(Folder{*this, state, event, reads}, note);
   }
 }
 

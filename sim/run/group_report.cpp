@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_group.hpp"
 #include "sim/run/counts.hpp"
 #include "sim/run/note_word.hpp"
 #include "sim/run/run.hpp"

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_values.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/config/client_config.hpp"
 #include "sim/workload/group_consumer_application.hpp"

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_cluster.hpp"
 #include "engine/controller/controller.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
@@ -26,7 +27,7 @@ void GrowingRun::on_event(const world::EventView& event) {
 // The controller that tells of a partition knows its topic, before any broker does.
 void GrowingRun::learn_names(const trace::Event& event) {
   for (const Note& note : event.notes) {
-    const auto* committed = std::get_if<note::PartitionCommitted>(&note);
+    const auto* committed = note.get_if<note::PartitionCommitted>();
     if (committed == nullptr || topic_names_.contains(committed->partition.topic)) continue;
     const auto* server =
         dynamic_cast<const server::ServerNode*>(run_->world().node(world::NodeIndex(event.node)));

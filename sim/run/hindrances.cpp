@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/protocol/api_key.hpp"
 
 namespace logarium::run {
@@ -22,13 +24,13 @@ std::uint64_t throttled_in(const Effects& effects) {
 void Hindrances::on_event(const world::EventView& event) {
   if (quotas_) throttled_ += throttled_in(*event.effects);
   for (const Note& note : event.effects->notes) {
-    if (const auto* answered = std::get_if<note::ProduceAnswered>(&note)) {
+    if (const auto* answered = note.get_if<note::ProduceAnswered>()) {
       if (answered->error != 0) ++partitions_[answered->partition].refused[answered->error];
-    } else if (const auto* injected = std::get_if<note::ErrorInjected>(&note)) {
+    } else if (const auto* injected = note.get_if<note::ErrorInjected>()) {
       const bool produce =
           injected->api_key == static_cast<std::int16_t>(protocol::ApiKey::kProduce);
       if (produce) ++injected_[injected->error];
-    } else if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
+    } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       const bool leads = committed->leader.value() >= 0;
       if (leads && find(committed->partition) == nullptr) continue;
       OfPartition& one = partitions_[committed->partition];

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_values.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/controller/controller.hpp"
 #include "engine/metadata/image.hpp"

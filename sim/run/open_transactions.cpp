@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/base/note_replica.hpp"
+#include "engine/base/note_transaction.hpp"
+
 namespace logarium::run {
 namespace {
 
@@ -11,18 +14,18 @@ constexpr Duration kLongTransaction = milliseconds(500);
 }  // namespace
 
 void OpenTransactions::on_note(world::NodeIndex node, const Note& note, Instant now) {
-  if (const auto* unstable = std::get_if<note::UnstableFrom>(&note)) {
+  if (const auto* unstable = note.get_if<note::UnstableFrom>()) {
     const auto [found, fresh] = partitions_.try_emplace(unstable->partition);
     // Followers have a partition's first transaction from its leader.
     if (fresh) found->second.leader = node;
     found->second.unstable[node] = unstable->first;
     look(found->second, now);
-  } else if (const auto* leads = std::get_if<note::BecameLeader>(&note)) {
+  } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
     const auto found = partitions_.find(leads->partition);
     if (found == partitions_.end()) return;
     found->second.leader = node;
     look(found->second, now);
-  } else if (const auto* opened = std::get_if<note::ReplicaOpened>(&note)) {
+  } else if (const auto* opened = note.get_if<note::ReplicaOpened>()) {
     const auto found = partitions_.find(opened->partition);
     if (found != partitions_.end()) found->second.unstable.erase(node);
   }

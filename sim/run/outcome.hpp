@@ -89,5 +89,9 @@ struct Outcome {
 [[nodiscard]] std::string to_json(const Outcome& outcome);
 // One screen for a person; a failure with its explanation and the commands to reproduce it.
 [[nodiscard]] std::string to_text(const Outcome& outcome);
+// Why the run is not as it should be, in one line: its first violation; else the first reason, or
+// what was lost or cannot be led any more, or the verdict that was expected; empty when all is
+// well.
+[[nodiscard]] std::string reason_of(const Outcome& outcome);
 
 }  // namespace logarium::run

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/base/time.hpp"
 
 namespace logarium::run {

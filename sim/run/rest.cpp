@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_values.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/unavailability.hpp"
 #include "sim/run/groups.hpp"

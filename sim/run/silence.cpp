@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/run/counts.hpp"
 #include "sim/run/groups.hpp"

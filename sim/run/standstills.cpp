@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/group_history.hpp"
@@ -56,7 +57,7 @@ struct Standstills::Folder {
 
 void Standstills::on_event(const world::World& world, const world::EventView& event) {
   for (const Note& note : event.effects->notes) {
-    if (kOfMembers.has(note.index())) std::visit(Folder{*this, event}, note);
+    if (kOfMembers.has(note.index())) visit_note(Folder{*this, event}, note);
   }
   look_at_commit(world, event.node, event.time);
 }

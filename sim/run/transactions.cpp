@@ -6,6 +6,7 @@
 #include <array>
 #include <set>
 
+#include "engine/base/note_values.hpp"
 #include "engine/server/server_node.hpp"
 #include "engine/txn/coordinator.hpp"
 #include "sim/run/counts.hpp"

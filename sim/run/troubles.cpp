@@ -5,6 +5,7 @@
 #include <bit>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
 
 namespace logarium::run {
@@ -136,7 +137,7 @@ struct Troubles::Folder {
 
 void Troubles::on_event(const ClusterState& state, const world::EventView& event) {
   for (const Note& note : event.effects->notes) {
-    if (kTold.has(note.index())) std::visit(Folder{*this, state, event}, note);
+    if (kTold.has(note.index())) visit_note(Folder{*this, state, event}, note);
   }
 }
 

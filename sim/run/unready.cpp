@@ -6,6 +6,8 @@
 #include <functional>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
+
 namespace logarium::run {
 namespace {
 

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <utility>
 
+#include "engine/base/note_host.hpp"
+
 namespace logarium::scenario {
 namespace {
 
@@ -151,17 +153,17 @@ void Budget::on_note(world::NodeIndex node, const Note& note, const Roster& rost
                      const Watch& watch) {
   if (!keeps_) return;
   voters_.on_note(node, note);
-  if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
+  if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
     on_committed(committed->partition, watch);
     return;
   }
-  if (const auto* registered = std::get_if<note::BrokerRegistered>(&note)) {
+  if (const auto* registered = note.get_if<note::BrokerRegistered>()) {
     on_registered(*registered, watch);
     return;
   }
-  const auto* ended = std::get_if<note::ProcessEnded>(&note);
-  const bool wiped = std::holds_alternative<note::DiskWiped>(note);
-  if (ended == nullptr && !wiped && !std::holds_alternative<note::ProcessStarted>(note)) return;
+  const auto* ended = note.get_if<note::ProcessEnded>();
+  const bool wiped = note.is<note::DiskWiped>();
+  if (ended == nullptr && !wiped && !note.is<note::ProcessStarted>()) return;
   const auto id = id_of(node, roster);
   if (!id) return;
   if (wiped) {

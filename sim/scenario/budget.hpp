@@ -29,6 +29,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/scenario/voters.hpp"

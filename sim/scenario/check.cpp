@@ -259,7 +259,7 @@ void check_happened(const Model& model, const Names& names, Findings& findings) 
     if (names.has_label(what)) continue;
     std::vector<std::string> known = names.labels();
     bool found = false;
-    for (std::size_t n = 0; n < std::variant_size_v<Note>; ++n) {
+    for (std::size_t n = 0; n < note_kinds(); ++n) {
       found = found || note_name(n) == what;
       known.emplace_back(note_name(n));
     }

@@ -6,6 +6,7 @@
 #include <array>
 #include <string_view>
 
+#include "engine/base/note_transaction.hpp"
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/error_response.hpp"
 #include "sim/scenario/check.hpp"

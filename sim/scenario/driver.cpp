@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
@@ -212,7 +214,7 @@ Duration Driver::longest_rebalance(Instant now) const {
 void Driver::heed(const world::EventView& event, const Note& note) {
   watch_.on_note(event.node, note);
   budget_.on_note(event.node, note, *roster_, watch_);
-  if (const auto* ended = std::get_if<note::ProcessEnded>(&note)) {
+  if (const auto* ended = note.get_if<note::ProcessEnded>()) {
     stopping_.erase(event.node);
     commands_.process_ended(event.node);
     if (to_restart_.erase(event.node) > 0) {
@@ -221,9 +223,9 @@ void Driver::heed(const world::EventView& event, const Note& note) {
       revive(event.node, event.time);
     }
   }
-  if (const auto* completed = std::get_if<note::RebalanceCompleted>(&note)) {
+  if (const auto* completed = note.get_if<note::RebalanceCompleted>()) {
     longest_rebalance_ = std::max(longest_rebalance_, completed->took);
-  } else if (const auto* group = std::get_if<note::GroupStateChanged>(&note)) {
+  } else if (const auto* group = note.get_if<note::GroupStateChanged>()) {
     const bool rebalances = note::rebalances(group->state);
     if (rebalances) {
       rebalancing_.emplace(group->group, event.time);
@@ -246,7 +248,7 @@ void Driver::revive(world::NodeIndex node, Instant now) {
 }
 
 bool Driver::happened(const std::string& what) const {
-  for (std::size_t i = 0; i < notes_seen_.size(); ++i) {
+  for (std::size_t i = 0; i < note_kinds(); ++i) {
     if (note_name(i) == what) return notes_seen_[i] > 0;
   }
   for (std::size_t i = 0; i < outcomes_.size(); ++i) {

@@ -249,7 +249,7 @@ class Driver final : public world::Observer {
   std::set<world::NodeIndex> to_restart_;  // when they have stopped
   std::set<world::NodeIndex> away_;        // members of groups: left, or not come yet
   std::set<world::NodeIndex> revived_;     // servers that gave up once all was healed
-  std::array<std::uint64_t, std::variant_size_v<Note>> notes_seen_{};
+  std::array<std::uint64_t, kNoteKindsMax> notes_seen_{};
   Duration longest_rebalance_;
   std::map<GroupRef, Instant> rebalancing_;  // since when
   Triggers::Fired fired_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/base/note_host.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/server/expire.hpp"
 #include "sim/scenario/driver.hpp"

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/config/rules.hpp"
+#include "engine/config/rule_set.hpp"
 #include "sim/scenario/action.hpp"
 #include "sim/scenario/number.hpp"
 

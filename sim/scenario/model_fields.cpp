@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_list.hpp"
 #include "sim/scenario/binding.hpp"
 #include "sim/scenario/model.hpp"
 
@@ -49,21 +50,21 @@ constexpr std::array<ChoiceInfo, 3> kPhaseKinds = {
      {"heal", "Ends what goes on: all faults, or only so many that a quorum works.", "what"},
      {"quiesce", "Producers stop; all must come to rest by the deadline.", "within"}}};
 
-constexpr std::size_t kNotes = std::variant_size_v<Note>;
-constexpr std::size_t kWhens = kNotes + 5;
+constexpr std::size_t kWhens = kNoteKinds + 5;
 
 // The notes' names, then the state predicates.
 const std::array<ChoiceInfo, kWhens>& when_kinds() {
   static const std::array<ChoiceInfo, kWhens> table = [] {
     std::array<ChoiceInfo, kWhens> out;
-    for (std::size_t i = 0; i < kNotes; ++i) {
+    for (std::size_t i = 0; i < kNoteKinds; ++i) {
       out[i] = {note_name(i), "A node said this of the partition or group, or of itself.", "of"};
     }
-    out[kNotes] = {"isr", "The partition's committed ISR has a size.", "of"};
-    out[kNotes + 1] = {"high watermark", "The leader's high watermark reaches an offset.", "of"};
-    out[kNotes + 2] = {"group", "A consumer group gets into a state.", "of"};
-    out[kNotes + 3] = {"request", "A request of this API arrives at a server.", "of"};
-    out[kNotes + 4] = {"fault", "The fault with this label has fired.", "of"};
+    out[kNoteKinds] = {"isr", "The partition's committed ISR has a size.", "of"};
+    out[kNoteKinds + 1] = {"high watermark", "The leader's high watermark reaches an offset.",
+                           "of"};
+    out[kNoteKinds + 2] = {"group", "A consumer group gets into a state.", "of"};
+    out[kNoteKinds + 3] = {"request", "A request of this API arrives at a server.", "of"};
+    out[kNoteKinds + 4] = {"fault", "The fault with this label has fired.", "of"};
     return out;
   }();
   return table;
@@ -281,11 +282,11 @@ void When::fields(Visitor& v) {
   v.word({"becomes", "Of transaction state: only this one."}, words(becomes, kTransactionWords));
 }
 
-int when_isr() { return static_cast<int>(kNotes); }
-int when_high_watermark() { return static_cast<int>(kNotes + 1); }
-int when_group() { return static_cast<int>(kNotes + 2); }
-int when_request() { return static_cast<int>(kNotes + 3); }
-int when_fault() { return static_cast<int>(kNotes + 4); }
+int when_isr() { return static_cast<int>(kNoteKinds); }
+int when_high_watermark() { return static_cast<int>(kNoteKinds + 1); }
+int when_group() { return static_cast<int>(kNoteKinds + 2); }
+int when_request() { return static_cast<int>(kNoteKinds + 3); }
+int when_fault() { return static_cast<int>(kNoteKinds + 4); }
 
 void Fault::fields(Visitor& v) {
   v.text({"label", "A name for `after`, `end` and targets (\"label.target\")."}, label,

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "engine/base/text_encoding.hpp"
+#include "engine/config/rules.hpp"
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/reader.hpp"

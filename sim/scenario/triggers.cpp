@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/api_table.hpp"
 
@@ -18,16 +19,6 @@ struct SubjectFinder {
     if constexpr (std::is_same_v<T, TransactionRef>) found.transaction = value;
   }
 };
-
-template <std::size_t... kIndex>
-NoteSubjects find_subjects(std::size_t note, std::index_sequence<kIndex...>) {
-  Occurrence found;
-  SubjectFinder finder{found};
-  const auto look = [&finder](const auto& one) { one.fields(finder); };
-  static_cast<void>(
-      ((note == kIndex ? (look(std::variant_alternative_t<kIndex, Note>{}), true) : false) || ...));
-  return {found.partition.has_value(), found.group.has_value(), found.transaction.has_value()};
-}
 
 // "any", or the note is about the partition, the group or the transactional id.
 bool is_about(const std::string& of, const Watch& watch, const Occurrence& note) {
@@ -75,14 +66,15 @@ bool holds(const When& when, const Watch& watch) {
 }  // namespace
 
 NoteSubjects subjects_of(std::size_t note) {
-  return find_subjects(note, std::make_index_sequence<std::variant_size_v<Note>>{});
+  const Occurrence found = occurrence_of({}, empty_note(note));
+  return {found.partition.has_value(), found.group.has_value(), found.transaction.has_value()};
 }
 
 Occurrence occurrence_of(world::NodeIndex node, const Note& note) {
   Occurrence out{.what = static_cast<int>(note.index()), .node = node};
   SubjectFinder finder{out};
-  std::visit([&finder](const auto& one) { one.fields(finder); }, note);
-  if (const auto* changed = std::get_if<note::TransactionChanged>(&note)) {
+  visit_note([&finder](const auto& one) { one.fields(finder); }, note);
+  if (const auto* changed = note.get_if<note::TransactionChanged>()) {
     out.becomes = static_cast<TransactionWish>(static_cast<int>(changed->state) + 1);
   }
   return out;

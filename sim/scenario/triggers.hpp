@@ -65,7 +65,7 @@ class Triggers {
   void describe(StateVisitor& v) const;
 
  private:
-  static constexpr std::size_t kRequests = std::variant_size_v<Note>;
+  static constexpr std::size_t kRequests = kNoteKindsMax;
   static constexpr std::size_t kFaults = kRequests + 1;
   struct Waiting {
     Key key = 0;

@@ -5,31 +5,31 @@
 namespace logarium::scenario {
 
 void Voters::on_note(world::NodeIndex node, const Note& note) {
-  if (const auto* appended = std::get_if<note::Appended>(&note)) {
+  if (const auto* appended = note.get_if<note::Appended>()) {
     if (appended->partition == kMetadataPartition) disks_[node].last_epoch = appended->leader_epoch;
-  } else if (const auto* synced = std::get_if<note::Synced>(&note)) {
+  } else if (const auto* synced = note.get_if<note::Synced>()) {
     if (synced->partition == kMetadataPartition) disks_[node].synced = synced->end;
-  } else if (const auto* moved = std::get_if<note::HighWatermarkMoved>(&note)) {
+  } else if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
     if (moved->partition != kMetadataPartition || moved->role != note::Role::kLeader) return;
     committed_ = std::max(committed_, moved->high_watermark);
-  } else if (const auto* truncated = std::get_if<note::Truncated>(&note)) {
+  } else if (const auto* truncated = note.get_if<note::Truncated>()) {
     if (truncated->partition != kMetadataPartition) return;
     Disk& disk = disks_[node];
     disk.last_epoch = LeaderEpoch(-1);
     disk.synced = std::min(disk.synced, truncated->to);
-  } else if (const auto* opened = std::get_if<note::ReplicaOpened>(&note)) {
+  } else if (const auto* opened = note.get_if<note::ReplicaOpened>()) {
     if (opened->partition != kMetadataPartition) return;
     Disk& disk = disks_[node];
     disk.last_epoch = LeaderEpoch(-1);
     disk.synced = std::min(disk.synced, opened->log_end);
-  } else if (const auto* role = std::get_if<note::QuorumRoleChanged>(&note)) {
+  } else if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
     Disk& disk = disks_[node];
     disk.role = role->role;
     disk.epoch = std::max(disk.epoch, role->epoch);
-  } else if (const auto* vote = std::get_if<note::VotePersisted>(&note)) {
+  } else if (const auto* vote = note.get_if<note::VotePersisted>()) {
     Disk& disk = disks_[node];
     disk.epoch = std::max(disk.epoch, vote->epoch);
-  } else if (std::holds_alternative<note::DiskWiped>(note)) {
+  } else if (note.is<note::DiskWiped>()) {
     wiped(node);
   }
 }

@@ -25,7 +25,7 @@ bool has(const std::vector<Uuid>& topics, Uuid topic) {
 }  // namespace
 
 bool Watch::on_note(world::NodeIndex node, const Note& note) {
-  if (const auto* moved = std::get_if<note::HighWatermarkMoved>(&note)) {
+  if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
     if (moved->role != note::Role::kLeader) return false;
     const auto found = partitions_.find(moved->partition);
     if (found == partitions_.end()) return false;
@@ -33,11 +33,11 @@ bool Watch::on_note(world::NodeIndex node, const Note& note) {
     known = std::max(known.value_or(Offset(0)), moved->high_watermark);
     return false;
   }
-  if (const auto* changed = std::get_if<note::GroupStateChanged>(&note)) {
+  if (const auto* changed = note.get_if<note::GroupStateChanged>()) {
     groups_.insert_or_assign(changed->group, *changed);
     return false;
   }
-  if (const auto* committed = std::get_if<note::PartitionCommitted>(&note)) {
+  if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
     Partition& partition = partitions_[committed->partition];
     partition.committed = true;
     partition.leader_epoch = committed->leader_epoch;
@@ -46,25 +46,25 @@ bool Watch::on_note(world::NodeIndex node, const Note& note) {
     partition.isr = members(partition.replicas, committed->isr);
     return true;
   }
-  if (const auto* placed = std::get_if<note::ReplicaPlaced>(&note)) {
+  if (const auto* placed = note.get_if<note::ReplicaPlaced>()) {
     Partition& partition = partitions_[placed->partition];
     partition.replicas.resize(static_cast<std::size_t>(std::max(0, placed->count)));
     const auto position = static_cast<std::size_t>(placed->position);
     if (position < partition.replicas.size()) partition.replicas[position] = placed->node;
     return false;
   }
-  if (const auto* active = std::get_if<note::ControllerActive>(&note)) {
+  if (const auto* active = note.get_if<note::ControllerActive>()) {
     if (!controller_ || active->epoch >= controller_epoch_) {
       controller_ = node;
       controller_epoch_ = active->epoch;
     }
     return true;
   }
-  if (const auto* created = std::get_if<note::TopicCreated>(&note)) {
+  if (const auto* created = note.get_if<note::TopicCreated>()) {
     // A controller that was restarted tells of all topics anew.
     const bool known = name_of(created->topic) != nullptr || has(unnamed_, created->topic);
     if (!known) unnamed_.push_back(created->topic);
-  } else if (const auto* deleted = std::get_if<note::TopicDeleted>(&note)) {
+  } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     std::erase(unnamed_, deleted->topic);
     const auto first = partitions_.lower_bound({deleted->topic, PartitionIndex(0)});
     auto last = first;

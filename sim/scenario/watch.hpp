@@ -9,6 +9,9 @@
 #include <vector>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
 #include "sim/world/types.hpp"
 

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/varint.hpp"
 #include "sim/trace/chunk.hpp"
 
@@ -12,16 +13,6 @@ namespace {
 
 constexpr std::size_t kNotesMax = 1 << 20;  // of one event
 constexpr std::uint64_t kEventsMax = 1 << 20;
-
-template <std::size_t i>
-Note empty_note() {
-  return std::variant_alternative_t<i, Note>{};
-}
-template <std::size_t... i>
-constexpr std::array<Note (*)(), sizeof...(i)> makers(std::index_sequence<i...>) {
-  return {&empty_note<i>...};
-}
-constexpr auto kMakers = makers(std::make_index_sequence<std::variant_size_v<Note>>{});
 
 // Reads the bytes of one chunk; after the first thing that cannot be, it is not good() any more
 // and gives zeros.
@@ -173,12 +164,12 @@ class Decoder {
 
   Note note() {
     const std::size_t kind = byte();
-    if (kind >= kMakers.size()) {
+    if (kind >= kNoteKinds) {
       fail();
       return {};
     }
-    Note out = kMakers[kind]();
-    std::visit([&](const auto& one) { one.fields(NoteDecoder{*this, kind}); }, out);
+    Note out = empty_note(kind);
+    visit_note([&](const auto& one) { one.fields(NoteDecoder{*this, kind}); }, out);
     return out;
   }
 

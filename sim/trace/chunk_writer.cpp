@@ -3,6 +3,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
+#include "engine/base/note_list.hpp"
 #include "engine/base/varint.hpp"
 #include "sim/trace/chunk.hpp"
 
@@ -142,7 +143,7 @@ void ChunkWriter::input(Pen& pen, std::uint64_t number, std::uint32_t node,
 
 void ChunkWriter::note(Pen& pen, const Note& note) {
   pen.byte(note.index());
-  std::visit([&](const auto& one) { one.fields(NoteEncoder{*this, pen, note.index()}); }, note);
+  visit_note([&](const auto& one) { one.fields(NoteEncoder{*this, pen, note.index()}); }, note);
 }
 
 void ChunkWriter::add(std::uint64_t number, Instant time, std::uint32_t node,

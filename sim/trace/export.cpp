@@ -5,6 +5,7 @@
 #include <system_error>
 #include <vector>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_words.hpp"
 #include "sim/trace/database.hpp"
 #include "sim/trace/run_file.hpp"
@@ -123,13 +124,13 @@ class Exporter {
     for (std::size_t i = 0; i < event.notes.size(); ++i) {
       const Note& note = event.notes[i];
       PartitionOf of;
-      std::visit([&of](const auto& one) { one.fields(of); }, note);
+      visit_note([&of](const auto& one) { one.fields(of); }, note);
       note_.bind(1, static_cast<std::int64_t>(event.number));
       note_.bind(2, static_cast<std::int64_t>(i));
       note_.bind(3, note_name(note));
       note_.bind(4, std::string_view(of.topic));
       note_.bind(5, of.partition);
-      if (const auto* one = std::get_if<note::ReplicaPlaced>(&note)) place(*one);
+      if (const auto* one = note.get_if<note::ReplicaPlaced>()) place(*one);
       const std::string text = logarium::to_string(note, [this](PartitionRef ref) {
         const auto placed = replicas_.find(ref);
         return placed == replicas_.end() ? std::vector<NodeId>() : placed->second;

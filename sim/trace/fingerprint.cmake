@@ -8,5 +8,5 @@ foreach(source IN LISTS sources)
 endforeach()
 string(SHA256 fingerprint "${all}")
 string(SUBSTRING "${fingerprint}" 0 16 fingerprint)
-file(WRITE "${OUT}" "#include \"sim/trace/run_file.hpp\"\n\nnamespace logarium::trace {\n\n"
+file(WRITE "${OUT}" "#include <string>\n\nnamespace logarium::trace {\n\n"
   "std::string source_fingerprint() { return \"${fingerprint}\"; }\n\n}  // namespace logarium::trace\n")

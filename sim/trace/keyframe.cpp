@@ -2,6 +2,7 @@
 
 #include <type_traits>
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/varint.hpp"
 #include "sim/trace/coder.hpp"
 #include "sim/trace/view.hpp"

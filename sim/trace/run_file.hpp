@@ -30,6 +30,9 @@
 
 namespace logarium::trace {
 
+// The run file in the directory that `lab --record` writes.
+inline constexpr std::string_view kLabRunFile = "lab.run";
+
 inline constexpr std::int32_t kApplicationId = 0x4c4f4752;  // "LOGR" in the database's header
 inline constexpr std::int32_t kFormatVersion = 5;
 inline constexpr std::int32_t kOldestFormat = 2;      // that is still read

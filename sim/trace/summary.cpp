@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
 
 namespace logarium::trace {
@@ -33,7 +34,7 @@ constexpr NoteSet traffic_notes() {
                      SegmentCompacted, CompactionRefused, TransactionBegan, TransactionEnded,
                      UnstableFrom>();
 }
-static_assert((telling_notes() ^ traffic_notes()) == NoteSet::all(),
+static_assert((telling_notes() ^ traffic_notes()) == NoteSet::first(kNoteKinds),
               "each kind of note is in exactly one of the two");
 
 std::int64_t whole(std::uint64_t value) { return static_cast<std::int64_t>(value); }
@@ -129,7 +130,7 @@ void add_one(std::vector<std::uint32_t>& bins, std::size_t bin) {
 
 template <class Told>
 bool tells_of_stray(const Note& note, std::uint32_t node, const View& after) {
-  const auto* told = std::get_if<Told>(&note);
+  const auto* told = note.get_if<Told>();
   if (told == nullptr || told->role != note::Role::kLeader) return false;
   const PartitionView* partition = after.find(told->partition);
   const LogView* log = partition == nullptr ? nullptr : partition->log(node);
@@ -252,11 +253,11 @@ void SummaryBuilder::tell(std::uint64_t number, Instant time, std::uint32_t node
   falls_ = after.counts().falls;
   Event* told = nullptr;
   for (const Note& note : notes) {
-    const bool of_fall = fell && std::holds_alternative<note::HighWatermarkMoved>(note);
+    const bool of_fall = fell && note.is<note::HighWatermarkMoved>();
     const bool of_stray = tells_of_stray<note::TransactionBegan>(note, node, after) ||
                           tells_of_stray<note::TransactionEnded>(note, node, after);
     if (!of_fall && !of_stray && !is_telling(note)) continue;
-    if (const auto* answer = std::get_if<note::TransactionAnswered>(&note)) {
+    if (const auto* answer = note.get_if<note::TransactionAnswered>()) {
       answers_[node] = {number, answer->transaction};
     }
     if (told == nullptr) {

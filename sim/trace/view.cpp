@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_list.hpp"
 
 namespace logarium::trace {
 namespace {
@@ -557,7 +558,7 @@ void View::apply(std::uint64_t number, Instant time, std::uint32_t node,
   counts_.messages_lost += messages_lost;
   const Folder folder{*this, node};
   if (input.kind == InputKind::kReceived) folder.received(input);
-  for (const Note& note : notes) std::visit(folder, note);
+  for (const Note& note : notes) visit_note(folder, note);
 }
 
 void View::apply(const Event& event) {

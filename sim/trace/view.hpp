@@ -18,6 +18,7 @@
 #include "engine/base/bytes.hpp"
 #include "engine/base/flat_map.hpp"
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/base/result.hpp"
 #include "sim/trace/event.hpp"
 #include "sim/trace/transactions.hpp"

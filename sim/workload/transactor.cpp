@@ -1,5 +1,6 @@
 #include "sim/workload/transactor.hpp"
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/state_visitor.hpp"
 
 namespace logarium::workload {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_cluster.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/runtime/event_hash.hpp"
 
@@ -312,7 +313,7 @@ void World::describe(StateVisitor& v) const {
 // The node says when it has given an injected answer; some requests die before their turn.
 void World::count_injected(const Effects& effects) {
   for (const Note& note : effects.notes) {
-    if (std::holds_alternative<note::ErrorInjected>(note)) fault_counts_.add(FaultKind::kErrorCode);
+    if (note.is<note::ErrorInjected>()) fault_counts_.add(FaultKind::kErrorCode);
   }
 }
 

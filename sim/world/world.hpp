@@ -22,6 +22,7 @@
 #include "engine/base/digest.hpp"
 #include "engine/base/ensure.hpp"
 #include "engine/base/node.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/base/random.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/world/answers.hpp"

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/runtime/event_hash.hpp"
 #include "engine/runtime/perform.hpp"
 #include "sim/world/world.hpp"

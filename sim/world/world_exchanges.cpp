@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::world {

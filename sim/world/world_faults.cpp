@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/runtime/event_hash.hpp"
 #include "sim/world/world.hpp"
 

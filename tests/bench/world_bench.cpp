@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/base/hash.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "sim/world/world.hpp"
 

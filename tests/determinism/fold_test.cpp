@@ -11,6 +11,10 @@
 #include <set>
 #include <string>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/random.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "sim/run/judge.hpp"

@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "engine/server/server_node.hpp"
@@ -139,7 +140,7 @@ Effect* find(Effects& effects) {
 
 void change_note(Plant& plant, PlantedServer& /*node*/, Effects& out) {
   for (Note& note : out.notes) {
-    auto* appended = std::get_if<note::Appended>(&note);
+    auto* appended = note.get_if<note::Appended>();
     if (appended == nullptr) continue;
     if (plant.strike()) appended->content ^= 1;
     return;

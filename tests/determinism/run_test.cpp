@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/random.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/raft/quorum.hpp"

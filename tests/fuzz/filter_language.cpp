@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "viz/model/events.hpp"
 #include "viz/model/filter.hpp"
 

@@ -9,8 +9,8 @@
 
 #include "engine/base/hash.hpp"
 #include "engine/runtime/input_log_coding.hpp"
-#include "sim/run/input_recorder.hpp"
-#include "sim/run/replay.hpp"
+#include "sim/replay/input_recorder.hpp"
+#include "sim/replay/replay.hpp"
 
 namespace {
 

@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_values.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/checkpoint.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"

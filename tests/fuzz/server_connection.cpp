@@ -19,6 +19,7 @@
 #include <optional>
 #include <variant>
 
+#include "engine/base/note_values.hpp"
 #include "engine/config/broker_config.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/api_table.hpp"

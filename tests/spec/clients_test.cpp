@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
 #include "sim/workload/admin_application.hpp"
 #include "sim/workload/consumer_application.hpp"
 #include "sim/workload/producer_application.hpp"
@@ -26,7 +27,7 @@ struct RetryCounter final : Observer {
   std::int64_t retries = 0;
   void on_event(const EventView& event) override {
     for (const Note& note : event.effects->notes) {
-      const auto* sent = std::get_if<note::BatchSent>(&note);
+      const auto* sent = note.get_if<note::BatchSent>();
       if (sent != nullptr && sent->attempt > 1) ++retries;
     }
   }

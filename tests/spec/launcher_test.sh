@@ -22,6 +22,7 @@ check() {
 equal() { [[ $1 == "$2" ]] || { echo "    have: $1" && echo "    want: $2" && false; }; }
 said() { grep -qF -- "$1" "$at/stderr"; }
 called() { grep -qF -- "$1" "$at/calls"; }
+ran() { equal "$(<"$at/calls.ran")" "$1"; }
 not() { ! "$@"; }
 
 fake() { cat >"$at/bin/$1" && chmod +x "$at/bin/$1"; }
@@ -68,15 +69,19 @@ echo "noise of cmake"
 build=$CHECKOUT/build/release
 case "$*" in
   *--preset*) [[ ${CONFIGURE:-ok} == ok ]] || exit 1
-    echo "${PROGRAMS:-}" >"$build/build.ninja"
+    printf "build bin/%s: \n" logarium-run ${PROGRAMS-logarium} >"$build/build.ninja"
     echo "CMAKE_HOME_DIRECTORY:INTERNAL=$CHECKOUT" >"$build/CMakeCache.txt"
     echo "LOGARIUM_TESTS:BOOL=OFF" >>"$build/CMakeCache.txt" ;;
   *--build*) [[ ${BUILD:-ok} == ok ]] || exit 1
     sleep "${BUILD_S:-0}"
     mkdir -p "$build/bin"
-    printf "%s\n" "#!/bin/bash" "printf \"%s|\" \"\$PWD\" \"\$@\"" "cat" "exit 7" \
-      >"$build/bin/logarium.new"
-    chmod +x "$build/bin/logarium.new" && mv "$build/bin/logarium.new" "$build/bin/logarium" ;;
+    all="$*"
+    [[ $all == *--target* ]] || all="--target logarium"
+    for name in ${all#*--target}; do
+      printf "%s\n" "#!/bin/bash" "printf \"%s|\" \"\$PWD\" \"\$@\"" "cat" \
+        "echo $name >\"$CALLS.ran\"" "exit 7" >"$build/bin/new"
+      chmod +x "$build/bin/new" && mv "$build/bin/new" "$build/bin/$name"
+    done ;;
 esac'
   fake ctest <<<'#!/bin/bash
 echo "ctest $*" >>"$CALLS"
@@ -98,7 +103,7 @@ check "stdout, stdin, folder and arguments are the program's" \
   equal "$out" "$at/elsewhere|run|a b.json|--json|typed"
 check "the exit code is the program's" equal "$status" 7
 check "nothing is installed when nothing is missing" not called "apt-get"
-check "the program alone is built" called "--target logarium in"
+check "only the command run is built" called "--target logarium-run in"
 : >"$at/calls"
 start run x
 check "a later start calls neither cmake nor dpkg" equal "$(<"$at/calls")" ""
@@ -142,10 +147,44 @@ boost=libboost-dev
 if [[ $(. /etc/os-release && echo "$VERSION_CODENAME") == bookworm ]]; then boost=libboost1.83-dev; fi
 new_machine "Boost is missing"
 export MISSING=$boost REMOVED=libboost1.74-dev
-start run x
+PROGRAMS="" start run x
+check "run needs no Boost" not called apt-get
+check "and works without it" equal "$status" 7
+PROGRAMS="" LOGARIUM_INSTALL=no start serve
+check "another command without Boost: 125" equal "$status" 125
+check "and it names the package" said "package $boost"
+start serve
+check "the build is configured with it then" ran logarium
 check "a Boost that is new enough is installed" \
   called "install -y --no-install-recommends $boost"
 check "the older one's removal is announced" said "REMOVES these packages: libboost1.74-dev"
+
+new_machine "each command builds what it needs"
+export PROGRAMS="logarium logarium-viewer"
+start run x
+start topics list
+check "a later command gets the whole program" ran logarium
+start run x --verify
+check "so does run --verify" ran logarium
+start view "a b.json" --at 3s
+check "view builds the viewer alone" called "--target logarium-viewer in"
+check "and starts it without the verb" equal "$out" "$at/elsewhere|a b.json|--at|3s|"
+start view --attach localhost:1
+check "view --attach builds both" called "--target logarium logarium-viewer in"
+check "and starts the program" equal "$out" "$at/elsewhere|view|--attach|localhost:1|"
+sleep 0.01 && touch "$home/engine/new.cpp"
+start run x
+: >"$at/calls"
+start topics list
+check "a build for run leaves no stale program in use" called "--target logarium in"
+unset PROGRAMS
+
+new_machine "installing only"
+export MISSING=libcatch2-dev
+LOGARIUM_INSTALL=only start test
+check "packages are installed" called "install -y --no-install-recommends libcatch2-dev"
+check "nothing is built" not called cmake
+check "0" equal "$status" 0
 
 new_machine "sudo"
 export MISSING=libfmt-dev
@@ -196,16 +235,13 @@ check "cmake fails: 125" equal "$status" 125
 BUILD=fails start run x
 check "the compiler fails: 125" equal "$status" 125
 check "nothing on stdout" equal "$out" ""
-rm "$home/sim/cli/main.cpp"
-start run x
-check "no program: 125" equal "$status" 125
 
 new_machine "bench live"
 export MISSING=librdkafka-dev
 start run x
 check "run needs no librdkafka" not called "librdkafka"
 : >"$at/calls"
-PROGRAMS="build bin/live_bench" start bench live --rounds 1
+PROGRAMS="logarium live_bench" start bench live --rounds 1
 check "what it needs is installed" called "install -y --no-install-recommends librdkafka-dev"
 check "the build is configured with it" called "--preset"
 check "and built besides the program" called "--target logarium live_bench"
@@ -214,7 +250,8 @@ check "the program gets the arguments" equal "$out" "$at/elsewhere|bench|live|--
 start bench live
 check "a later start calls neither cmake nor dpkg" equal "$(<"$at/calls")" ""
 start bench G1
-check "bench alone is the program's" equal "$(<"$at/calls")" ""
+check "bench alone needs no librdkafka" not called apt-get
+check "and is the program's" called "--target logarium in"
 rm -r "$home/build"
 LOGARIUM_INSTALL=no start bench live
 check "without librdkafka: 125" equal "$status" 125
@@ -227,7 +264,7 @@ echo "cpack $*" >>"$CALLS"
 echo "CPack: Create package"
 [[ ${CPACK:-ok} == ok ]] || exit 1
 echo "CPack: - package: /there/logarium_1_amd64.deb generated."'
-PROGRAMS="build bin/logarium-viewer" start package
+PROGRAMS="logarium logarium-viewer" start package
 check "what it needs is installed, for the viewer, too" called "libimgui-dev dpkg-dev"
 check "programs and library are built" called "--target logarium logarium-viewer logarium_library"
 check "stdout is the path of the package" equal "$out" "/there/logarium_1_amd64.deb"
@@ -243,6 +280,9 @@ check "before anything is built" equal "$(<"$at/calls")" ""
 new_machine "test"
 export MISSING=libcatch2-dev
 start test -R log
+check "the first line says how long it takes" \
+  grep -qE '^logarium: building takes about [0-9]+ min.*tests take about [0-9]+ min' \
+  <(head -n 1 "$at/stderr")
 check "Catch2 comes with test" called "install -y --no-install-recommends libcatch2-dev"
 check "everything is built" called "build/release -j"
 check "no target is named" not called "--target"

@@ -59,8 +59,9 @@ _PERMITTED = {
         'Lent by the host they would pass through every function that reads a record.',
 }
 
-# Exceptions are for engine/live, sim/api, sim/cli, sim/trace and viz/app only.
-_WITH_EXCEPTIONS = ('engine/live/', 'sim/api/', 'sim/cli/', 'sim/trace/', 'viz/app/', 'tests/')
+# Exceptions are for engine/live, sim/api, sim/cli, sim/command, sim/trace and viz/app only.
+_WITH_EXCEPTIONS = ('engine/live/', 'sim/api/', 'sim/cli/', 'sim/command/', 'sim/trace/',
+                    'viz/app/', 'tests/')
 
 
 def is_deterministic(path):

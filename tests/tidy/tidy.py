@@ -22,6 +22,9 @@ FILE_LINES_MAX = 600
 FILE_LINES_P90_MAX = 400
 FUNCTION_LINES_MAX = 70
 COLUMNS_MAX = 100
+# A new note or rule changes these headers; each may reach this share of the source files.
+REACH_PERCENT_MAX = 40
+_OFTEN_CHANGED = re.compile(r'NoteKind kKind\{|^using AllNotes\b|^enum class Rule\b[^;]*\{', re.M)
 
 TOP_FOLDERS = {'engine', 'sim', 'viz', 'scenarios', 'tests', 'docs', '.ci', '.github'}
 _SOURCE_SUFFIXES = ('.cpp', '.cc', '.cxx', '.c++', '.c')
@@ -192,6 +195,35 @@ class Tidy:
             if path not in state:
                 visit(path, [path])
 
+    def check_reach(self):
+        includers = {}
+        for text in self.texts.values():
+            for include in text.includes:
+                includers.setdefault(include.path, set()).add(text.path)
+        sources = {path for path, text in self.texts.items() if not text.is_header}
+        for text in self.texts.values():
+            if not text.is_header or not _OFTEN_CHANGED.search(text.code):
+                continue
+            reached, pending = set(), [text.path]
+            while pending:
+                new = includers.get(pending.pop(), set()) - reached
+                reached |= new
+                pending += new
+            if 100 * len(reached & sources) > REACH_PERCENT_MAX * len(sources):
+                self.report(text.path, 1, f'a change rebuilds {len(reached & sources)} of '
+                            f'{len(sources)} source files, at most {REACH_PERCENT_MAX} %: '
+                            'include it in .cpp files, not in headers')
+
+    def check_notes_listed(self):
+        """The compiler checks the numbers of listed notes only."""
+        rows = self.texts.get('engine/base/note_list.hpp')
+        listed = set(re.findall(r'\bnote::(\w+)', rows.code)) if rows else set()
+        for text in self.texts.values():
+            for match in re.finditer(r'struct (\w+) \{[^{}]*NoteKind kKind\{', text.code):
+                if match.group(1) not in listed:
+                    self.report(text.path, text.code.count('\n', 0, match.start()) + 1,
+                                f'note {match.group(1)} is missing in engine/base/note_list.hpp')
+
     # ---- words ----------------------------------------------------------------------------------
 
     def check_words(self, text):
@@ -256,6 +288,8 @@ class Tidy:
             self.check_includes(text)
             self.check_words(text)
         self.check_cycles()
+        self.check_reach()
+        self.check_notes_listed()
         self.check_unordered()
         self.check_unfinished()
         self.check_folders()

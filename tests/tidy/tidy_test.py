@@ -54,6 +54,12 @@ PLANTED = [
     ('601 lines', {'engine/log/table': HEADER + '\n' * 600}),
     ('601 lines', {'engine/log/a.txt': HEADER + '\n' * 600,
                    'engine/log/a.cpp': '#include "engine/log/a.txt"\n'}),
+    ('a change rebuilds 5 of', {
+        'engine/config/rules.hpp': HEADER + 'enum class Rule : int { kA };\n',
+        'engine/config/all.hpp': HEADER + '#include "engine/config/rules.hpp"\n',
+        **{f'engine/log/a{n}.cpp': '#include "engine/config/all.hpp"\n' for n in range(5)}}),
+    ('note Lost is missing', {'engine/base/note_a.hpp':
+     HEADER + 'struct Lost {\n  static constexpr NoteKind kKind{3, "lost"};\n};\n'}),
     ('101 columns', {'engine/log/a.cpp': '//' + 'x' * 99 + '\n'}),
     ('broken in two', {'engine/log/a.cpp': '  // ---- decisions\n  // ' + '-' * 80 + '\n'}),
     ('71 lines', {'engine/log/a.cpp': 'void f() {\n' + '  g();\n' * 69 + '}\n'}),

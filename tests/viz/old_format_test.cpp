@@ -13,6 +13,7 @@
 #include <fstream>
 #include <set>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_json.hpp"
 #include "sim/trace/database.hpp"
 #include "sim/trace/run_file.hpp"
@@ -86,7 +87,7 @@ TEST_CASE("a run file of format 2 is read to its last byte, as it was written") 
       CHECK(event.input.sent == 0);
       messages += event.input.kind == trace::InputKind::kReceived ? 1 : 0;
       for (const Note& note : event.notes) {
-        if (const auto* read = std::get_if<note::Appended>(&note)) {
+        if (const auto* read = note.get_if<note::Appended>()) {
           topics.insert(read->partition.topic);
         }
       }

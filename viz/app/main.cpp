@@ -2,10 +2,12 @@
 
 #include <CLI/CLI.hpp>
 #include <exception>
+#include <filesystem>
 #include <string>
 #include <string_view>
 
 #include "sim/scenario/library.hpp"
+#include "sim/trace/run_file.hpp"
 #include "viz/app/offer.hpp"
 #include "viz/app/options.hpp"
 
@@ -57,6 +59,10 @@ int parse_and_view(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? 0 : static_cast<int>(ViewerExit::kBadInput);
   }
+  // The recording of a lab stands for the run file in it.
+  const auto of_lab = std::filesystem::path(options.run) / logarium::trace::kLabRunFile;
+  if (std::error_code none; !options.run.empty() && std::filesystem::exists(of_lab, none))
+    options.run = of_lab;
   options.run = logarium::scenario::find_scenario(options.run);
   if (options.run.empty() && options.feed < 0) {
     std::fputs(offer(".").c_str(), stderr);

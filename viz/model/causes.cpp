@@ -5,6 +5,10 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
+
 namespace logarium::viz {
 namespace {
 
@@ -12,17 +16,17 @@ namespace {
 constexpr std::ptrdiff_t kAheadMax = 400;
 
 using Highlights = std::vector<trace::Event>;
-using Place = Highlights::const_iterator;
+using EventPlace = Highlights::const_iterator;
 // Whether a note of an earlier event is the cause.
 using Test = std::function<bool(const trace::Event&, const Note&)>;
 
 template <class T>
 const T* as(const Note& note) {
-  return std::get_if<T>(&note);
+  return note.get_if<T>();
 }
 
 // What an event of the controller was committed of a partition.
-struct Committed {
+struct CommittedEarlier {
   std::optional<NodeId> leader;
   ReplicaSet isr;
   std::vector<NodeId> replicas;  // in the order of the assignment; empty: not known
@@ -33,16 +37,16 @@ class Searcher {
   explicit Searcher(const RunIndex& index)
       : labels_(index.labels()), all_(index.summary().highlights) {}
 
-  [[nodiscard]] Place find(std::uint64_t event) const {
+  [[nodiscard]] EventPlace find(std::uint64_t event) const {
     const auto at =
         std::lower_bound(all_.begin(), all_.end(), event,
                          [](const trace::Event& one, std::uint64_t n) { return one.number < n; });
     return at != all_.end() && at->number == event ? at : all_.end();
   }
-  [[nodiscard]] Place end() const { return all_.end(); }
+  [[nodiscard]] EventPlace end() const { return all_.end(); }
 
   // The cause of what stands at a place, not before `first`.
-  [[nodiscard]] std::optional<std::uint64_t> cause(Place of, std::uint64_t first) const {
+  [[nodiscard]] std::optional<std::uint64_t> cause(EventPlace of, std::uint64_t first) const {
     std::vector<Test> tests;
     for (const Note& note : of->notes) {
       if (Test test = test_of(of, note)) tests.push_back(std::move(test));
@@ -55,9 +59,9 @@ class Searcher {
   }
 
  private:
-  [[nodiscard]] std::optional<std::uint64_t> last_before(Place of, std::uint64_t first,
+  [[nodiscard]] std::optional<std::uint64_t> last_before(EventPlace of, std::uint64_t first,
                                                          const Test& test) const {
-    for (Place at = of; at != all_.begin();) {
+    for (EventPlace at = of; at != all_.begin();) {
       --at;
       if (at->number < first) return std::nullopt;
       for (const Note& note : at->notes) {
@@ -94,10 +98,10 @@ class Searcher {
     };
   }
 
-  [[nodiscard]] Committed before(Place of, PartitionRef partition) const {
-    Committed out;
+  [[nodiscard]] CommittedEarlier before(EventPlace of, PartitionRef partition) const {
+    CommittedEarlier out;
     bool known = false;
-    for (Place at = of; at != all_.begin() && (!known || out.replicas.empty());) {
+    for (EventPlace at = of; at != all_.begin() && (!known || out.replicas.empty());) {
       --at;
       for (const Note& note : at->notes) {
         const auto* placed = as<note::ReplicaPlaced>(note);
@@ -116,8 +120,8 @@ class Searcher {
     }
     return out;
   }
-  [[nodiscard]] Test test_of(Place of, const note::PartitionCommitted& now) const {
-    const Committed was = before(of, now.partition);
+  [[nodiscard]] Test test_of(EventPlace of, const note::PartitionCommitted& now) const {
+    const CommittedEarlier was = before(of, now.partition);
     if (was.leader && *was.leader != now.leader) return loss_of(*was.leader);
     if (!was.leader && now.leader.value() >= 0) return return_of(now.leader);
     const std::uint32_t gone = was.isr.value() & ~now.isr.value();
@@ -129,7 +133,7 @@ class Searcher {
     return nullptr;
   }
   // What would have led to the note; nothing for one that has no cause among what stands out.
-  [[nodiscard]] Test test_of(Place of, const Note& note) const {
+  [[nodiscard]] Test test_of(EventPlace of, const Note& note) const {
     if (const auto* n = as<note::PartitionCommitted>(note)) return test_of(of, *n);
     if (const auto* n = as<note::BrokerFenced>(note)) return loss_of(n->broker);
     if (const auto* n = as<note::SessionExpired>(note)) return trouble_of(n->broker);
@@ -172,16 +176,16 @@ class Searcher {
 
 std::optional<std::uint64_t> cause_of(const RunIndex& index, std::uint64_t event) {
   const Searcher searcher(index);
-  const Place at = searcher.find(event);
+  const EventPlace at = searcher.find(event);
   return at == searcher.end() ? std::nullopt : searcher.cause(at, 1);
 }
 
 std::optional<std::uint64_t> effect_of(const RunIndex& index, std::uint64_t event) {
   const Searcher searcher(index);
-  const Place at = searcher.find(event);
+  const EventPlace at = searcher.find(event);
   if (at == searcher.end()) return std::nullopt;
-  const Place last = at + std::min(searcher.end() - at, kAheadMax);
-  for (Place later = at + 1; later < last; ++later) {
+  const EventPlace last = at + std::min(searcher.end() - at, kAheadMax);
+  for (EventPlace later = at + 1; later < last; ++later) {
     if (searcher.cause(later, event) == event) return later->number;
   }
   return std::nullopt;

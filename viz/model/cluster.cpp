@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
 #include "engine/base/note_words.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/world/types.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
 
 namespace logarium::viz {
@@ -54,7 +55,7 @@ constexpr std::array<KindWords, kEventKinds> kKindWords = {{
     {"LOST", "a request or response that was sent will never arrive"},
 }};
 
-using KindTable = std::array<EventKind, std::variant_size_v<Note>>;
+using KindTable = std::array<EventKind, kNoteKinds>;
 constexpr auto kNoKind = static_cast<EventKind>(kEventKinds);
 
 template <class... Notes>
@@ -155,7 +156,7 @@ std::optional<EventKind> event_kind(std::string_view word) {
 }
 
 EventKind kind_of(const Note& note) {
-  const auto* committed = std::get_if<note::PartitionCommitted>(&note);
+  const auto* committed = note.get_if<note::PartitionCommitted>();
   if (committed != nullptr && committed->election == note::ElectionKind::kKeep) {
     return EventKind::kIsr;
   }

@@ -8,6 +8,7 @@
 #include <span>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "engine/protocol/api_key.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/world/types.hpp"
@@ -497,7 +498,7 @@ std::string input_words(const trace::Event& event, const Labels& labels) {
 }  // namespace
 
 std::string words_of(const Note& note, const Labels& labels) {
-  return std::visit(NoteWords{labels}, note);
+  return visit_note(NoteWords{labels}, note);
 }
 
 std::string input_of(const trace::Event& event, const Labels& labels) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
 #include "viz/model/group_words.hpp"
 #include "viz/model/groups.hpp"
 

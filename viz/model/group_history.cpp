@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "engine/group/changes.hpp"
 #include "engine/group/coordinator.hpp"
 #include "sim/world/types.hpp"
@@ -25,7 +26,7 @@ class GroupHistorian {
 
   void add(const trace::Event& event) {
     event_ = &event;
-    for (const Note& note : event.notes) std::visit(*this, note);
+    for (const Note& note : event.notes) visit_note(*this, note);
   }
   std::vector<GroupHistory> take() {
     for (GroupHistory& one : out_) {

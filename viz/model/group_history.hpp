@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/base/ids.hpp"
+#include "engine/base/note_values.hpp"
 #include "engine/base/time.hpp"
 #include "sim/run/rebalances.hpp"
 #include "sim/trace/summary.hpp"

@@ -3,22 +3,23 @@
 
 #include <algorithm>
 
+#include "engine/base/note_values.hpp"
 #include "viz/model/group_history.hpp"
 
 namespace logarium::viz {
 namespace {
 
 // A part of a holding in which its member was awake.
-struct Reading {
+struct PartitionReading {
   const Holding* of = nullptr;
   const Silence* silence = nullptr;   // that ended it; null: the holding ended
   std::uint64_t first = 0, last = 0;  // events; last is 0 while it goes on
   Instant from, to;
 };
 
-void add_readings(std::vector<Reading>& out, const Holding& holding,
+void add_readings(std::vector<PartitionReading>& out, const Holding& holding,
                   const std::vector<Silence>& silences) {
-  Reading part{&holding, nullptr, holding.first, 0, holding.from, {}};
+  PartitionReading part{&holding, nullptr, holding.first, 0, holding.from, {}};
   for (const Silence& one : silences) {
     if (one.node != holding.node) continue;
     if (one.last != 0 && one.last <= part.first) continue;
@@ -76,20 +77,21 @@ std::vector<ReadGap> GroupHistory::gaps(PartitionRef partition) const {
   std::vector<ReadGap> out;
   const auto found = partitions.find(partition);
   if (found == partitions.end() || found->second.empty()) return out;
-  std::vector<Reading> readings;
+  std::vector<PartitionReading> readings;
   for (const Holding& one : found->second) add_readings(readings, one, silences);
-  std::stable_sort(readings.begin(), readings.end(),
-                   [](const Reading& a, const Reading& b) { return a.first < b.first; });
+  std::stable_sort(
+      readings.begin(), readings.end(),
+      [](const PartitionReading& a, const PartitionReading& b) { return a.first < b.first; });
   // What has been read so far ends with this. A partition that came when the group had assembled
   // long ago was waited for by nobody.
-  Reading reached;
+  PartitionReading reached;
   const std::vector<run::Rebalance>& all = rebalances.all();
   const std::uint64_t begun = found->second.front().first;
   const bool from_the_first =
       !all.empty() && all.front().first <= begun && (all.size() == 1 || begun < all[1].first);
   reached.last = from_the_first ? all.front().first : begun;
   reached.to = from_the_first ? all.front().began : found->second.front().from;
-  for (const Reading& one : readings) {
+  for (const PartitionReading& one : readings) {
     if (one.first > reached.last) {
       out.push_back(
           {reached.of, one.of, reached.silence, reached.last, one.first, reached.to, one.from});

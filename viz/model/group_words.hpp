@@ -6,6 +6,7 @@
 
 #include "engine/base/ids.hpp"
 #include "engine/base/note.hpp"
+#include "engine/base/note_values.hpp"
 
 namespace logarium::viz {
 

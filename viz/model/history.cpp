@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "sim/world/types.hpp"
 #include "viz/model/group_lane.hpp"
 #include "viz/model/transaction_lanes.hpp"
@@ -103,7 +104,7 @@ class Historian {
   History take(std::optional<Instant> ready) {
     for (const trace::Event& event : summary_.highlights) {
       event_ = &event;
-      for (const Note& note : event.notes) std::visit(*this, note);
+      for (const Note& note : event.notes) visit_note(*this, note);
     }
     end();
     if (ready) plan(*ready);

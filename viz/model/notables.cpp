@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "viz/model/events.hpp"
 
 namespace logarium::viz {
@@ -44,10 +45,10 @@ class Collector {
   void add(const trace::Event& event) {
     event_ = &event;
     // What is told of a partition may stand before what is told of its brokers.
-    for (const Note& note : event.notes) std::visit(Absences{absent_}, note);
+    for (const Note& note : event.notes) visit_note(Absences{absent_}, note);
     for (const Note& note : event.notes) {
       note_ = &note;
-      std::visit(*this, note);
+      visit_note(*this, note);
     }
   }
   [[nodiscard]] std::vector<Notable> take() { return std::move(out_); }

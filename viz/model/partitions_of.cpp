@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
+
 namespace logarium::viz {
 namespace {
 
@@ -22,7 +24,7 @@ struct Gather {
 std::vector<PartitionRef> partitions_of(const trace::Event& event) {
   std::vector<PartitionRef> out;
   for (const Note& note : event.notes) {
-    std::visit([&](const auto& one) { one.fields(Gather{out}); }, note);
+    visit_note([&](const auto& one) { one.fields(Gather{out}); }, note);
   }
   return out;
 }

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
 #include "engine/protocol/api_key.hpp"
 #include "viz/model/each_event.hpp"
 
@@ -136,7 +137,7 @@ Result<std::optional<RecordRef>> place_of_batch(const RunIndex& index, const Bat
   const std::uint64_t last = std::min(index.events(), event + look_max);
   const Result<> looked = each_event(index, event + 1, last, [&](const trace::Event& one) {
     for (const Note& note : one.notes) {
-      const auto* appended = std::get_if<note::Appended>(&note);
+      const auto* appended = note.get_if<note::Appended>();
       if (appended == nullptr || appended->partition != batch.partition ||
           appended->content != batch.content) {
         continue;
@@ -216,7 +217,7 @@ Result<> RecordTrail::look(const RunIndex& index, std::uint64_t look_max) {
   const std::uint64_t last = std::min(index.events(), from_ + look_max - 1);
   const Result<> looked = each_event(index, to_ + 1, last, [this](const trace::Event& event) {
     bool about = false;
-    for (const Note& note : event.notes) about = std::visit(Reader{*this, event}, note) || about;
+    for (const Note& note : event.notes) about = visit_note(Reader{*this, event}, note) || about;
     if (about || tells_of(event, record_)) found_.insert(event.number);
     return true;
   });
@@ -270,7 +271,7 @@ Result<> RecordTrail::find_requests(const RunIndex& index) {
 
 bool tells_of(const trace::Event& event, RecordRef record) {
   return std::any_of(event.notes.begin(), event.notes.end(),
-                     [&](const Note& note) { return std::visit(Names{record}, note); });
+                     [&](const Note& note) { return visit_note(Names{record}, note); });
 }
 
 std::vector<Note> notes_about(const trace::Event& event, const std::vector<RecordRef>& records) {
@@ -278,7 +279,7 @@ std::vector<Note> notes_about(const trace::Event& event, const std::vector<Recor
   std::copy_if(event.notes.begin(), event.notes.end(), std::back_inserter(out),
                [&](const Note& note) {
                  return std::any_of(records.begin(), records.end(), [&](const RecordRef& record) {
-                   return std::visit(Concerns{record}, note);
+                   return visit_note(Concerns{record}, note);
                  });
                });
   return out;
@@ -297,9 +298,9 @@ Result<std::optional<RecordRef>> record_of(const RunIndex& index, std::uint64_t 
     return before == kMetadataPartition && now != kMetadataPartition;
   };
   for (const Note& note : one.value().notes) {
-    const std::optional<RecordRef> place = std::visit(PlaceOf{}, note);
+    const std::optional<RecordRef> place = visit_note(PlaceOf{}, note);
     if (place && (!best || better(place->partition, best->partition))) best = place;
-    const auto* leaves = std::get_if<note::BatchSent>(&note);
+    const auto* leaves = note.get_if<note::BatchSent>();
     if (leaves != nullptr && (!sent || better(leaves->partition, sent->partition))) {
       sent = Batch{leaves->partition, leaves->content};
     }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/base/note_values.hpp"
 #include "viz/model/flight.hpp"
 
 namespace logarium::viz {

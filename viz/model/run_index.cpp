@@ -7,6 +7,10 @@
 #include <list>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_transaction.hpp"
 #include "sim/trace/cursor.hpp"
 #include "sim/trace/run_file.hpp"
 #include "viz/model/felt_lane.hpp"
@@ -136,9 +140,9 @@ void RunIndex::State::read_story() {
   if (story.real_clients || !info.groups.empty()) labels.keep_names_of_clients();
   for (const trace::Event& event : summary->highlights) {
     for (const Note& note : event.notes) {
-      const auto* joined = std::get_if<note::MemberJoined>(&note);
+      const auto* joined = note.get_if<note::MemberJoined>();
       if (joined != nullptr) labels.name_member(joined->member, event.node);
-      const auto* changed = std::get_if<note::TransactionChanged>(&note);
+      const auto* changed = note.get_if<note::TransactionChanged>();
       if (changed != nullptr) labels.name_producer(changed->producer, changed->transaction);
     }
   }
@@ -152,7 +156,7 @@ void RunIndex::State::read_story() {
 void RunIndex::State::find_ready() {
   for (const trace::Event& event : summary->highlights) {
     for (const Note& note : event.notes) {
-      const auto* began = std::get_if<note::FaultBegan>(&note);
+      const auto* began = note.get_if<note::FaultBegan>();
       if (began == nullptr || began->fault < 0) continue;
       const auto number = static_cast<std::size_t>(began->fault);
       if (number >= story.faults.size() || !story.faults[number].at) continue;
@@ -172,7 +176,7 @@ std::uint64_t RunIndex::State::cause_of_loss(const LossCard& card) const {
                                      cause.event, before);
     if (at == summary->highlights.end() || at->number != cause.event) continue;
     for (const Note& note : at->notes) {
-      const auto* committed = std::get_if<note::PartitionCommitted>(&note);
+      const auto* committed = note.get_if<note::PartitionCommitted>();
       if (committed == nullptr) continue;
       if (committed->election == note::ElectionKind::kUnclean) return cause.event;
       if (committed->election != note::ElectionKind::kKeep) clean = cause.event;

@@ -8,6 +8,8 @@
 #include <utility>
 #include <variant>
 
+#include "engine/base/note_list.hpp"
+
 namespace logarium::viz {
 namespace {
 
@@ -52,7 +54,7 @@ class TransactionHistorian {
     number_ = event.number;
     time_ = event.time;
     node_ = event.node;
-    for (const Note& note : event.notes) std::visit(*this, note);
+    for (const Note& note : event.notes) visit_note(*this, note);
   }
   void add(const trace::LateRequest& late) {
     IdLanes& id = of(late.transaction);

@@ -98,17 +98,21 @@ class Decoder {
     }
   }
   template <class T>
-  void optional(std::optional<T>& value, bool nullable) {
+  void optional(T& value, bool nullable) {
+    using Value = typename T::value_type;
     value.reset();
-    if constexpr (StructField<T>) {
+    if constexpr (StructField<Value>) {
       // Null is -1. In a tagged field Kafka writes it as 0, with nothing after it.
       const std::int8_t marker = nullable ? in_.number<std::int8_t>() : std::int8_t{1};
       if (marker < 0 || (marker == 0 && in_.remaining() == 0)) return;
-      structure(value.emplace());
-    } else if constexpr (ListField<T>) {
+      auto&& made = value.emplace();
+      structure(made);
+    } else if constexpr (ListField<Value>) {
       const auto count = in_.blob_length(flexible_, nullable);
-      if (count) list(value.emplace(), count);
-    } else if constexpr (std::is_same_v<T, std::string>) {
+      if (!count) return;
+      auto&& made = value.emplace();
+      list(made, count);
+    } else if constexpr (std::is_same_v<Value, std::string>) {
       const auto length = in_.string_length(flexible_, nullable);
       if (length) value = in_.string(*length);
     } else {
@@ -117,8 +121,9 @@ class Decoder {
     }
   }
   // blob_length() has compared the count with the bytes left: an element takes one at least.
-  template <class T>
-  void list(std::vector<T>& values, std::optional<std::size_t> count) {
+  template <class List>
+  void list(List& values, std::optional<std::size_t> count) {
+    using T = typename List::value_type;
     values.clear();
     if (*count > kElementsMax) {
       in_.fail("more than 1,000,000 elements");
@@ -134,7 +139,8 @@ class Decoder {
     } else {
       values.reserve(std::min(*count, kReservedMax));
       for (std::size_t i = 0; i < *count; ++i) {
-        item(values.emplace_back(), false);
+        auto&& element = values.emplace_back();
+        item(element, false);
         if (!in_.failed()) continue;
         in_.in_element(i);
         return;

@@ -1,55 +1,24 @@
 #pragma once
-// What one can do with any described struct: size, encode, decode, hash, walk. Templates: include
-// this in the one .cpp that describes the struct and instantiate what is needed there. Messages do
-// it through codec/wire.hpp; metadata records may do it directly.
+// What one can do with any described struct: size, encode, decode, hash, walk. The .cpp that
+// describes the struct passes `erased(value)`. Messages do it through codec/wire.hpp.
 
+#include <cstddef>
+#include <cstdint>
 #include <optional>
-#include <string>
 #include <vector>
 
-#include "engine/base/ensure.hpp"
 #include "engine/base/result.hpp"
-#include "engine/protocol/codec/decoder.hpp"
-#include "engine/protocol/codec/encoder.hpp"
-#include "engine/protocol/codec/hasher.hpp"
-#include "engine/protocol/codec/sizer.hpp"
-#include "engine/protocol/codec/walker.hpp"
+#include "engine/protocol/codec/erased.hpp"
 
 namespace logarium::protocol {
+
+class FieldVisitor;
+struct Gathered;
 
 struct Layout {
   std::int16_t version = 0;
   Lengths lengths = Lengths::kFlexible;
 };
-
-template <class T>
-[[nodiscard]] std::size_t described_size(const T& value, Layout layout) {
-  Sizer sizer(layout.version, layout.lengths);
-  sizer.structure(value);
-  return sizer.size();
-}
-
-// Appends the struct.
-template <class T>
-void encode_described(const T& value, Layout layout, std::vector<std::byte>& out) {
-  const std::size_t start = out.size();
-  out.resize(start + described_size(value, layout));
-  Encoder encoder(out.data() + start, layout.version, layout.lengths);
-  encoder.structure(value);
-  ENSURE(encoder.at() == out.data() + out.size());
-}
-
-// The same without copying long record payloads.
-template <class T>
-void gather_described(const T& value, Layout layout, Gathered& out) {
-  Sizer sizer(layout.version, layout.lengths);
-  sizer.structure(value);
-  const std::size_t start = out.bytes.size();
-  out.bytes.resize(start + sizer.size() - sizer.shared());
-  Encoder encoder(out.bytes.data() + start, out, layout.version, layout.lengths);
-  encoder.structure(value);
-  ENSURE(encoder.at() == out.bytes.data() + out.bytes.size());
-}
 
 // What bytes after the last field are.
 enum class Rest : std::uint8_t {
@@ -57,26 +26,18 @@ enum class Rest : std::uint8_t {
   kIgnored,  // nobody's matter: messages, as Kafka's own readers take them
 };
 
-// The error names field and position.
-template <class T>
-[[nodiscard]] std::optional<Error> decode_described(T& value, const Bytes& bytes, Layout layout,
-                                                    Tail tail, Rest rest) {
-  Decoder decoder(bytes, layout.version, layout.lengths, tail);
-  decoder.structure(value);
-  Input& input = decoder.input();
-  if (!input.failed() && input.remaining() != 0 && rest == Rest::kDamage) {
-    input.fail(std::to_string(input.remaining()) + " bytes left over");
-  }
-  if (!input.failed()) return std::nullopt;
-  return input.error();
-}
-
-template <class T>
-[[nodiscard]] std::uint64_t hash_described(const T& value, std::int16_t version,
-                                           std::uint64_t seed) {
-  Hasher hasher(version, seed);
-  hasher.structure(value);
-  return hasher.value();
-}
+[[nodiscard]] std::size_t described_size(AnyStruct value, Layout layout);
+// Appends the struct.
+void encode_described(AnyStruct value, Layout layout, std::vector<std::byte>& out);
+// The same without copying long record payloads.
+void gather_described(AnyStruct value, Layout layout, Gathered& out);
+// Reads from byte `from` on. The error names field and position.
+[[nodiscard]] std::optional<Error> decode_described(AnyStruct value, const Bytes& bytes,
+                                                    Layout layout, Tail tail, Rest rest,
+                                                    std::size_t from = 0);
+[[nodiscard]] std::uint64_t hash_described(AnyStruct value, std::int16_t version,
+                                           std::uint64_t seed);
+// Leads the visitor over the fields of this version; what it writes stays.
+void fill_described(AnyStruct value, FieldVisitor& visitor, std::int16_t version);
 
 }  // namespace logarium::protocol

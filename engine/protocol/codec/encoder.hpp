@@ -90,7 +90,7 @@ class Encoder {
       optional(value, nullable);
     } else if constexpr (ListField<T>) {
       out_.blob_length(value.size(), flexible_);
-      for (const auto& element : value) item(element, false);
+      for (std::size_t i = 0, n = value.size(); i < n; ++i) item(value[i], false);
     } else if constexpr (StructField<T>) {
       structure(value);
     } else {
@@ -98,15 +98,14 @@ class Encoder {
     }
   }
   template <class T>
-  void optional(const std::optional<T>& value, bool nullable) {
-    if constexpr (StructField<T>) {
-      if (nullable) out_.number(static_cast<std::int8_t>(value ? 1 : -1));
-      if (value || !nullable) structure(value ? *value : T{});
-    } else if (value) {
-      item(*value, false);
-    } else if (!nullable) {
-      item(T{}, false);
-    } else if constexpr (std::is_same_v<T, std::string>) {
+  void optional(const T& value, bool nullable) {
+    using Value = typename T::value_type;
+    if constexpr (StructField<Value>) {
+      if (nullable) out_.number(static_cast<std::int8_t>(value.has_value() ? 1 : -1));
+      if (value.has_value() || !nullable) structure(value_or_empty(value));
+    } else if (value.has_value() || !nullable) {
+      item(value_or_empty(value), false);
+    } else if constexpr (std::is_same_v<Value, std::string>) {
       out_.null_string(flexible_);
     } else {
       out_.null_blob(flexible_);

@@ -39,7 +39,7 @@ class Hasher {
       optional(value, nullable);
     } else if constexpr (ListField<T>) {
       add(value.size());
-      for (const auto& element : value) item(element, false);
+      for (std::size_t i = 0, n = value.size(); i < n; ++i) item(value[i], false);
     } else if constexpr (StructField<T>) {
       structure(value);
     } else {
@@ -48,14 +48,12 @@ class Hasher {
   }
   // Null where a version cannot express it counts as empty, as it is written.
   template <class T>
-  void optional(const std::optional<T>& value, bool nullable) {
+  void optional(const T& value, bool nullable) {
     constexpr std::uint64_t kNull = 0x6e756c6cULL;
-    if (value) {
-      item(*value, false);
-    } else if (nullable) {
-      add(kNull);
+    if (value.has_value() || !nullable) {
+      item(value_or_empty(value), false);
     } else {
-      item(T{}, false);
+      add(kNull);
     }
   }
   void leaf(const Uuid& value) {

@@ -20,7 +20,7 @@ template <class T>
 [[nodiscard]] Bytes encode_prefixed(std::int16_t prefix, const T& value, Layout layout) {
   std::vector<std::byte> out(kPrefixBytes);
   store_big_endian(out.data(), prefix);
-  encode_described(value, layout, out);
+  encode_described(erased(value), layout, out);
   return Bytes(std::move(out));
 }
 
@@ -34,11 +34,8 @@ template <class T>
 // ignored, as Kafka does. REQUIRES: prefix_of(bytes).
 template <class T>
 [[nodiscard]] std::optional<Error> decode_prefixed(T& value, const Bytes& bytes, Layout layout) {
-  Decoder decoder(bytes, layout.version, layout.lengths, Tail::kKeepPartial);
-  decoder.input().skip(kPrefixBytes);
-  decoder.structure(value);
-  if (!decoder.input().failed()) return std::nullopt;
-  return decoder.input().error();
+  return decode_described(erased(value), bytes, layout, Tail::kKeepPartial, Rest::kIgnored,
+                          kPrefixBytes);
 }
 
 }  // namespace logarium::protocol

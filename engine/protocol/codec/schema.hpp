@@ -26,6 +26,9 @@ namespace logarium::protocol {
 // In place of a version: every field, whatever its versions.
 inline constexpr std::int16_t kAllVersions = -1;
 
+// How lengths look in the version at hand.
+enum class Lengths : std::uint8_t { kFixed, kFlexible };
+
 struct FieldSpec {
   static constexpr std::int16_t kUntagged = -1;
 
@@ -97,6 +100,14 @@ template <NumberField T>
   } else {
     return value;
   }
+}
+
+// Null in a version that cannot express it counts as empty.
+template <class T>
+[[nodiscard]] const T& value_or_empty(const std::optional<T>& value) {
+  if (value) return *value;
+  static const T kEmpty{};
+  return kEmpty;
 }
 
 // Whether a tagged field holds its default and is therefore left out.

@@ -13,9 +13,6 @@
 
 namespace logarium::protocol {
 
-// How lengths look in the version at hand.
-enum class Lengths : std::uint8_t { kFixed, kFlexible };
-
 class Sizer {
  public:
   static constexpr std::size_t kUuidBytes = 16;
@@ -57,7 +54,7 @@ class Sizer {
       if constexpr (NumberField<Element>) {
         size_ += value.size() * sizeof(Element);
       } else {
-        for (const auto& element : value) item(element, false);
+        for (std::size_t i = 0, n = value.size(); i < n; ++i) item(value[i], false);
       }
     } else if constexpr (StructField<T>) {
       structure(value);
@@ -68,12 +65,12 @@ class Sizer {
 
  private:
   template <class T>
-  void optional(const std::optional<T>& value, bool nullable) {
-    if constexpr (StructField<T>) {
+  void optional(const T& value, bool nullable) {
+    if constexpr (StructField<typename T::value_type>) {
       if (nullable) size_ += 1;
-      if (value || !nullable) structure(value ? *value : T{});
+      if (value.has_value() || !nullable) structure(value_or_empty(value));
     } else {
-      item(value ? *value : T{}, false);  // null takes as much as empty
+      item(value_or_empty(value), false);  // null takes as much as empty
     }
   }
   template <class T>

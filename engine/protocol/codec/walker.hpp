@@ -1,7 +1,7 @@
 #pragma once
-// Visitor: the bridge from a description to the virtual FieldVisitor. Built for size, not for
-// speed.
+// Visitor: the bridge from a description to the virtual FieldVisitor.
 
+#include <cstddef>
 #include <cstdint>
 
 #include "engine/protocol/codec/schema.hpp"
@@ -47,7 +47,7 @@ class Walker {
   Walker(FieldVisitor& visitor, std::int16_t version) : visitor_(visitor), version_(version) {}
 
   template <class T>
-  [[gnu::noinline, gnu::cold]] void operator()(const char* name, T& value, const FieldSpec& spec) {
+  void operator()(const char* name, T& value, const FieldSpec& spec) {
     if (version_ != kAllVersions && !spec.in(version_)) return;
     FieldInfo info{name, field_type_of<T>(), ListField<T>, spec};
     if constexpr (OptionalField<T>) info.list = ListField<typename T::value_type>;
@@ -66,7 +66,10 @@ class Walker {
     } else if constexpr (ListField<T>) {
       value.resize(visitor_.open_list(info, value.size()));
       const FieldInfo element{"", info.type, false, info.spec};
-      for (auto& one : value) item(element, one);
+      for (std::size_t i = 0; i < value.size(); ++i) {
+        auto&& one = value[i];
+        item(element, one);
+      }
       visitor_.close_list(info);
     } else if constexpr (StructField<T>) {
       visitor_.open_struct(info);
@@ -77,15 +80,16 @@ class Walker {
     }
   }
   template <class T>
-  void optional(const FieldInfo& info, std::optional<T>& value) {
+  void optional(const FieldInfo& info, T& value) {
     const bool may_be_null = version_ == kAllVersions || info.spec.may_be_null(version_);
     const bool wanted = may_be_null ? visitor_.presence(info, value.has_value()) : true;
     if (!wanted) {
       value.reset();
       return;
     }
-    if (!value) value.emplace();
-    item(info, *value);
+    if (!value.has_value()) value.emplace();
+    auto&& present = *value;
+    item(info, present);
   }
   void leaf(const FieldInfo& info, std::string& value) { visitor_.text(info, value); }
   void leaf(const FieldInfo& info, Uuid& value) { visitor_.uuid(info, value); }

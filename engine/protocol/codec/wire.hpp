@@ -3,8 +3,10 @@
 // its structs and then instantiates Wire explicitly.
 
 #include <memory>
-#include <string>
+#include <optional>
+#include <string_view>
 
+#include "engine/protocol/codec/compiled.hpp"
 #include "engine/protocol/codec/described.hpp"
 #include "engine/protocol/message_base.hpp"
 
@@ -15,32 +17,57 @@ template <class T>
   return {version, version >= T::kFlexibleFrom ? Lengths::kFlexible : Lengths::kFixed};
 }
 
-// "Fetch request v17", for errors.
-[[nodiscard]] std::string describe_message(ApiKey key, Message::Direction way,
-                                           std::int16_t version);
+// The APIs of which a cluster sends the most get visitors of their own (compiled.hpp).
+[[nodiscard]] constexpr bool is_frequent(ApiKey key) {
+  return key == ApiKey::kProduce || key == ApiKey::kFetch;
+}
+
+// "Fetch request v17: " and the reason.
+[[nodiscard]] Error not_decoded(ApiKey key, Message::Direction way, std::int16_t version,
+                                std::string_view reason);
 
 template <class T, ApiKey key, Message::Direction way>
 std::uint64_t Wire<T, key, way>::hash(std::int16_t version) const {
   const auto seed = (static_cast<std::uint64_t>(key) << 24) |
                     (static_cast<std::uint64_t>(way) << 16) | static_cast<std::uint16_t>(version);
-  return hash_described(static_cast<const T&>(*this), version, seed);
+  const T& self = static_cast<const T&>(*this);
+  if constexpr (is_frequent(key)) {
+    return hash_compiled(self, version, seed);
+  } else {
+    return hash_described(erased(self), version, seed);
+  }
 }
 
 template <class T, ApiKey key, Message::Direction way>
 std::size_t Wire<T, key, way>::encoded_size(std::int16_t version) const {
-  return described_size(static_cast<const T&>(*this), layout_of<T>(version));
+  const T& self = static_cast<const T&>(*this);
+  if constexpr (is_frequent(key)) {
+    return size_compiled(self, layout_of<T>(version));
+  } else {
+    return described_size(erased(self), layout_of<T>(version));
+  }
 }
 
 template <class T, ApiKey key, Message::Direction way>
 void Wire<T, key, way>::encode(std::vector<std::byte>& out, std::int16_t version) const {
   ENSURE(T::kVersions.contains(version));
-  encode_described(static_cast<const T&>(*this), layout_of<T>(version), out);
+  const T& self = static_cast<const T&>(*this);
+  if constexpr (is_frequent(key)) {
+    encode_compiled(self, layout_of<T>(version), out);
+  } else {
+    encode_described(erased(self), layout_of<T>(version), out);
+  }
 }
 
 template <class T, ApiKey key, Message::Direction way>
 void Wire<T, key, way>::gather(Gathered& out, std::int16_t version) const {
   ENSURE(T::kVersions.contains(version));
-  gather_described(static_cast<const T&>(*this), layout_of<T>(version), out);
+  const T& self = static_cast<const T&>(*this);
+  if constexpr (is_frequent(key)) {
+    gather_compiled(self, layout_of<T>(version), out);
+  } else {
+    gather_described(erased(self), layout_of<T>(version), out);
+  }
 }
 
 template <class T, ApiKey key, Message::Direction way>
@@ -51,8 +78,7 @@ void Wire<T, key, way>::walk(FieldVisitor& visitor, std::int16_t version) const 
 
 template <class T, ApiKey key, Message::Direction way>
 void Wire<T, key, way>::fill(FieldVisitor& visitor, std::int16_t version) {
-  Walker walker(visitor, version);
-  T::describe(walker, static_cast<T&>(*this));
+  fill_described(erased(static_cast<T&>(*this)), visitor, version);
 }
 
 template <class T>
@@ -83,17 +109,19 @@ std::shared_ptr<WireMessage> Wire<T, key, way>::make() {
 
 template <class T, ApiKey key, Message::Direction way>
 Result<MessageRef> Wire<T, key, way>::decode(const Bytes& body, std::int16_t version) {
-  if (!T::kVersions.contains(version)) {
-    return Error{describe_message(key, way, version) + ": no such version"};
-  }
+  if (!T::kVersions.contains(version)) return not_decoded(key, way, version, "no such version");
   // A response may end in a batch that was cut at the size limit; a request must not.
   constexpr Tail kTail =
       way == Message::Direction::kResponse ? Tail::kDropPartial : Tail::kKeepPartial;
   auto message = std::make_shared<T>();
-  auto failed = decode_described(*message, body, layout_of<T>(version), kTail, Rest::kIgnored);
-  if (failed) {
-    return Error{describe_message(key, way, version) + ": " + failed->message};
+  const Layout layout = layout_of<T>(version);
+  std::optional<Error> failed;
+  if constexpr (is_frequent(key)) {
+    failed = decode_compiled(*message, body, layout, kTail, Rest::kIgnored);
+  } else {
+    failed = decode_described(erased(*message), body, layout, kTail, Rest::kIgnored);
   }
+  if (failed) return not_decoded(key, way, version, failed->message);
   return MessageRef(std::move(message));
 }
 

@@ -158,7 +158,7 @@ class LogHost {
   [[nodiscard]] std::vector<N> noted() const {
     std::vector<N> found;
     for (const Note& note : notes_) {
-      if (const auto* n = std::get_if<N>(&note)) found.push_back(*n);
+      if (const auto* n = note.get_if<N>()) found.push_back(*n);
     }
     return found;
   }

@@ -3,6 +3,8 @@
 
 #include "engine/base/chunked.hpp"
 #include "engine/base/hash.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/base/note_words.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/base/random.hpp"
@@ -155,4 +157,20 @@ TEST_CASE("a note tells a set of replicas by its members, where the assignment i
   const std::string told = to_string(note, [&](PartitionRef) { return replicas; });
   CHECK(told.find(" isr={1,2} elr={} ") != std::string::npos);
   CHECK(to_string(note, [](PartitionRef) { return std::vector<NodeId>(); }) == to_string(note));
+}
+
+TEST_CASE("a note gives its struct back as that kind only") {
+  const Note note(note::BytesLost{4096, 2});
+  const Note copy = note;  // NOLINT(performance-unnecessary-copy-initialization)
+  CHECK(copy.is<note::BytesLost>());
+  CHECK(copy.get<note::BytesLost>().files == 2);
+  CHECK(copy.get_if<note::DiskWiped>() == nullptr);
+  CHECK_THROWS_AS(copy.get<note::DiskWiped>(), EnsureFailure);
+  CHECK(to_string(copy) == "bytes lost bytes=4096 files=2");
+}
+
+TEST_CASE("an empty note can be made of each kind, and of no other number") {
+  for (std::size_t kind = 0; kind < note_kinds(); ++kind) CHECK(empty_note(kind).index() == kind);
+  CHECK(to_string(Note()) == to_string(empty_note(0)));
+  CHECK_THROWS_AS(empty_note(note_kinds()), EnsureFailure);
 }

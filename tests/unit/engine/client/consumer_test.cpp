@@ -1,3 +1,5 @@
+#include "engine/base/note_client.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/fetch.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_for_leader_epoch.hpp"

@@ -197,7 +197,7 @@ struct FakeCluster {
   std::vector<N> noted() const {
     std::vector<N> found;
     for (const Note& note : notes) {
-      if (const auto* n = std::get_if<N>(&note)) found.push_back(*n);
+      if (const auto* n = note.get_if<N>()) found.push_back(*n);
     }
     return found;
   }

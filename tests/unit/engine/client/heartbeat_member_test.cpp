@@ -1,6 +1,7 @@
 // A consumer as a member of a group of the newer protocol (KIP-848): what its heartbeats tell the
 // coordinator, and what its application is told, step by step.
 
+#include "engine/base/note_group.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "tests/unit/engine/client/group_test.hpp"
 

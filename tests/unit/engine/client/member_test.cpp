@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "engine/base/note_group.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/fetch.hpp"
 #include "engine/protocol/messages/heartbeat.hpp"

@@ -1,3 +1,4 @@
+#include "engine/base/note_client.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "engine/protocol/records.hpp"

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/client/assignor.hpp"
+#include "engine/config/rules.hpp"
 #include "tests/support/batches/json_batch.hpp"
 
 namespace logarium::client {

@@ -2,6 +2,9 @@
 
 #include <catch2/generators/catch_generators.hpp>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_transaction.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
 #include "engine/protocol/messages/end_txn.hpp"

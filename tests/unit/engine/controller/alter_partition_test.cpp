@@ -1,4 +1,5 @@
 #include "engine/controller/alter_partition.hpp"
+#include "engine/config/rules.hpp"
 #include "tests/unit/engine/controller/lab.hpp"
 
 namespace logarium::controller {

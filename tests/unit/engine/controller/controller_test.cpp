@@ -1,4 +1,5 @@
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/controller/topics.hpp"
 #include "engine/metadata/apply.hpp"
 #include "engine/protocol/messages/allocate_producer_ids.hpp"

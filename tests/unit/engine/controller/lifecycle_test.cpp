@@ -1,4 +1,5 @@
 #include "engine/controller/lifecycle.hpp"
+#include "engine/config/rules.hpp"
 
 #include "engine/controller/notes.hpp"
 #include "engine/controller/topics.hpp"

@@ -1,4 +1,6 @@
 #include "engine/controller/partition_change.hpp"
+#include "engine/base/note_values.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/controller/notes.hpp"
 #include "tests/unit/engine/controller/lab.hpp"
 

@@ -1,4 +1,5 @@
 #include "engine/controller/reassignment.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/controller/alter_partition.hpp"
 #include "engine/controller/notes.hpp"
 #include "tests/unit/engine/controller/lab.hpp"

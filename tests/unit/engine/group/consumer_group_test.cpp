@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "engine/base/note_group.hpp"
 #include "engine/protocol/messages/consumer_group_describe.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/delete_groups.hpp"

@@ -97,7 +97,7 @@ class House {
   [[nodiscard]] std::vector<Kind> notes() const {
     std::vector<Kind> out;
     for (const Note& note : notes_) {
-      if (const auto* one = std::get_if<Kind>(&note)) out.push_back(*one);
+      if (const auto* one = note.get_if<Kind>()) out.push_back(*one);
     }
     return out;
   }

@@ -2,6 +2,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/config/rules.hpp"
 #include "tests/unit/engine/group/house.hpp"
 
 namespace logarium::group {

@@ -3,6 +3,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_group.hpp"
 #include "engine/protocol/messages/delete_groups.hpp"
 #include "tests/unit/engine/group/house.hpp"
 

@@ -2,6 +2,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/config/rules.hpp"
 #include "engine/group/changes.hpp"
 #include "engine/metadata/apply.hpp"
 #include "engine/metadata/delta.hpp"

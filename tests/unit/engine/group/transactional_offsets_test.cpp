@@ -2,6 +2,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_group.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "tests/unit/engine/group/house.hpp"
 

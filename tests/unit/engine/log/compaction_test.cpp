@@ -2,6 +2,8 @@
 #include <map>
 #include <string>
 
+#include "engine/base/note_replica.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/log.hpp"
 #include "tests/support/disk/log_host.hpp"
 

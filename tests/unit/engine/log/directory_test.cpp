@@ -1,4 +1,5 @@
 #include "engine/log/directory.hpp"
+#include "engine/config/rules.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

@@ -2,6 +2,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_values.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"
 #include "tests/support/disk/log_host.hpp"

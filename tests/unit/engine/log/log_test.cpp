@@ -1,4 +1,6 @@
 #include "engine/log/log.hpp"
+#include "engine/base/note_replica.hpp"
+#include "engine/config/rules.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

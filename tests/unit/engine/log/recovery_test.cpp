@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/log.hpp"
 #include "tests/support/disk/log_host.hpp"
 

@@ -1,5 +1,7 @@
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_replica.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/validation.hpp"
 #include "tests/support/disk/log_host.hpp"

@@ -1,4 +1,5 @@
 #include "engine/log/tail.hpp"
+#include "engine/base/note_values.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <memory>

@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "engine/base/note_transaction.hpp"
 #include "engine/log/log.hpp"
 #include "engine/protocol/control.hpp"
 #include "engine/protocol/json_text.hpp"

@@ -1,5 +1,6 @@
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/log/log.hpp"
 #include "tests/support/disk/log_host.hpp"

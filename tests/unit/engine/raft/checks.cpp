@@ -23,24 +23,24 @@ void Checks::on_restart(const ReplicaKey& key, std::uint32_t incarnation) {
 
 void Checks::on_note(const ReplicaKey& key, const Note& note) {
   Node& node = nodes_[key];
-  if (const auto* role = std::get_if<note::QuorumRoleChanged>(&note)) {
+  if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
     role_changed(key, node, *role);
-  } else if (const auto* vote = std::get_if<note::VotePersisted>(&note)) {
+  } else if (const auto* vote = note.get_if<note::VotePersisted>()) {
     const auto [at, first] = votes_.emplace(std::pair(key, vote->epoch), vote->candidate);
     if (!first && at->second != vote->candidate) {
       violation(key, fmt::format("Q2: two votes in epoch {}", vote->epoch.value()));
     }
-  } else if (std::get_if<note::VoteRefused>(&note) != nullptr) {
+  } else if (note.get_if<note::VoteRefused>() != nullptr) {
     ++votes_refused;
-  } else if (const auto* append = std::get_if<note::Appended>(&note)) {
+  } else if (const auto* append = note.get_if<note::Appended>()) {
     appended(key, node, *append);
-  } else if (const auto* cut_note = std::get_if<note::Truncated>(&note)) {
+  } else if (const auto* cut_note = note.get_if<note::Truncated>()) {
     truncated(key, node, *cut_note);
-  } else if (const auto* open = std::get_if<note::ReplicaOpened>(&note)) {
+  } else if (const auto* open = note.get_if<note::ReplicaOpened>()) {
     opened(key, node, *open);
-  } else if (const auto* synced = std::get_if<note::Synced>(&note)) {
+  } else if (const auto* synced = note.get_if<note::Synced>()) {
     node.durable_end = synced->end;
-  } else if (const auto* start = std::get_if<note::LogStartMoved>(&note)) {
+  } else if (const auto* start = note.get_if<note::LogStartMoved>()) {
     node.log_start = std::max(node.log_start, start->start);
   }
 }

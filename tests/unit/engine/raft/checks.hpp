@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "engine/base/note.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/raft/event.hpp"
 #include "engine/raft/identity.hpp"
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/config/rules.hpp"
 #include "tests/unit/engine/raft/cluster.hpp"
 
 namespace logarium::raft::test {

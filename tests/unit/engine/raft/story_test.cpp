@@ -6,6 +6,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "engine/base/note_values.hpp"
+#include "engine/config/rules.hpp"
 #include "tests/unit/engine/raft/cluster.hpp"
 
 namespace logarium::raft::test {

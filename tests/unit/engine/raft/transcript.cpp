@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/note_words.hpp"
 #include "tests/unit/engine/raft/cluster.hpp"
 
@@ -66,34 +68,34 @@ std::string text_of_response(const Message& message) {
 }
 
 std::string text_of_note(const Note& note) {
-  if (const auto* role = std::get_if<note::QuorumRoleChanged>(&note)) {
+  if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
     return fmt::format("is {} epoch={} leader={}", to_string(role->role), role->epoch.value(),
                        node_name(role->leader.value()));
   }
-  if (const auto* vote = std::get_if<note::VotePersisted>(&note)) {
+  if (const auto* vote = note.get_if<note::VotePersisted>()) {
     return fmt::format("has stored its vote for n{} in epoch {}", vote->candidate.value(),
                        vote->epoch.value());
   }
-  if (const auto* append = std::get_if<note::Appended>(&note)) {
+  if (const auto* append = note.get_if<note::Appended>()) {
     return fmt::format("appended {}..{} epoch={}", append->base.value(), append->next.value(),
                        append->leader_epoch.value());
   }
-  if (const auto* synced = std::get_if<note::Synced>(&note)) {
+  if (const auto* synced = note.get_if<note::Synced>()) {
     return fmt::format("synced to {}", synced->end.value());
   }
-  if (const auto* opened = std::get_if<note::ReplicaOpened>(&note)) {
+  if (const auto* opened = note.get_if<note::ReplicaOpened>()) {
     return fmt::format("opened its log {}..{}", opened->log_start.value(), opened->log_end.value());
   }
-  if (const auto* cut = std::get_if<note::Truncated>(&note)) {
+  if (const auto* cut = note.get_if<note::Truncated>()) {
     return fmt::format("truncated from {} to {}", cut->from.value(), cut->to.value());
   }
-  if (const auto* mark = std::get_if<note::HighWatermarkMoved>(&note)) {
+  if (const auto* mark = note.get_if<note::HighWatermarkMoved>()) {
     return fmt::format("high watermark {}", mark->high_watermark.value());
   }
-  if (const auto* written = std::get_if<note::SnapshotWritten>(&note)) {
+  if (const auto* written = note.get_if<note::SnapshotWritten>()) {
     return fmt::format("wrote snapshot {}@{}", written->end.value(), written->epoch.value());
   }
-  if (const auto* loaded = std::get_if<note::SnapshotLoaded>(&note)) {
+  if (const auto* loaded = note.get_if<note::SnapshotLoaded>()) {
     return fmt::format("loaded snapshot {}@{}", loaded->end.value(), loaded->epoch.value());
   }
   return {};

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/config/rules.hpp"
 #include "tests/unit/engine/replica/cluster.hpp"
 
 namespace logarium::replica::test {

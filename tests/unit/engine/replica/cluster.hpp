@@ -112,7 +112,7 @@ class Cluster {
   [[nodiscard]] std::vector<N> noted(std::int32_t broker) const {
     std::vector<N> found;
     for (const Note& note : broker_of(broker).notes) {
-      if (const auto* n = std::get_if<N>(&note)) found.push_back(*n);
+      if (const auto* n = note.get_if<N>()) found.push_back(*n);
     }
     return found;
   }

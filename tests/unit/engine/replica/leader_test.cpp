@@ -2,6 +2,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_values.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/replica/leader.hpp"
 #include "engine/replica/selector.hpp"
 

@@ -3,6 +3,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_replica.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/delete_records.hpp"
 #include "tests/unit/engine/replica/cluster.hpp"
 

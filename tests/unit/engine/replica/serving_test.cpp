@@ -4,7 +4,9 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/delete_records.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_for_leader_epoch.hpp"

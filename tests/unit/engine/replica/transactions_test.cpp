@@ -1,5 +1,6 @@
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_transaction.hpp"
 #include "engine/protocol/messages/describe_producers.hpp"
 #include "engine/protocol/messages/write_txn_markers.hpp"
 #include "engine/protocol/records.hpp"

@@ -2,6 +2,7 @@
 #include <string>
 
 #include "engine/base/hash.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/runtime/event_hash.hpp"
 #include "engine/runtime/input_log_coding.hpp"

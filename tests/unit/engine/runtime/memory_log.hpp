@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "engine/config/rules.hpp"
 #include "engine/runtime/input_log_reader.hpp"
 #include "engine/runtime/log_sink.hpp"
 

@@ -1,4 +1,5 @@
 #include "engine/runtime/runner.hpp"
+#include "engine/base/note_host.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <string>

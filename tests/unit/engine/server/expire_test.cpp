@@ -1,6 +1,8 @@
 // The command that makes one deadline come now, at whole servers.
 
 #include "engine/server/expire.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <limits>

@@ -2,6 +2,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/protocol/messages/broker_heartbeat.hpp"
 #include "engine/protocol/messages/fetch.hpp"
 #include "tests/unit/engine/server/requests.hpp"

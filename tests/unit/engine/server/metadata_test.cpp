@@ -2,6 +2,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/protocol/messages/describe_topic_partitions.hpp"
 #include "tests/unit/engine/server/requests.hpp"
 

@@ -3,6 +3,7 @@
 #include <catch2/catch_test_macros.hpp>
 #include <utility>
 
+#include "engine/base/note_values.hpp"
 #include "engine/config/broker_config.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/lifecycle.hpp"

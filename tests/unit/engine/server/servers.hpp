@@ -107,7 +107,7 @@ class Servers {
   [[nodiscard]] std::vector<N> noted(int n) const {
     std::vector<N> found;
     for (const Note& note : members_.at(n)->notes) {
-      if (const auto* one = std::get_if<N>(&note)) found.push_back(*one);
+      if (const auto* one = note.get_if<N>()) found.push_back(*one);
     }
     return found;
   }

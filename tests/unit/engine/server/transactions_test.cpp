@@ -2,6 +2,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_transaction.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/end_txn.hpp"
 #include "engine/protocol/messages/find_coordinator.hpp"

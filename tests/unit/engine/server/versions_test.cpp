@@ -3,6 +3,7 @@
 #include <catch2/catch_test_macros.hpp>
 #include <map>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/codec/big_endian.hpp"
 #include "engine/protocol/messages/api_versions.hpp"

@@ -2,6 +2,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/config/rules.hpp"
 #include "engine/protocol/messages/describe_transactions.hpp"
 #include "engine/protocol/messages/list_transactions.hpp"
 #include "tests/unit/engine/txn/desk.hpp"

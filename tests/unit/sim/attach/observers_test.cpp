@@ -1,5 +1,6 @@
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_values.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "sim/attach/cluster_observer.hpp"
 #include "sim/attach/groups_observer.hpp"

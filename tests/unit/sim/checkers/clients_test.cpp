@@ -5,6 +5,8 @@
 #include <memory>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/workload/application.hpp"

@@ -3,6 +3,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/config/rules.hpp"
 #include "engine/protocol/api_key.hpp"
 #include "tests/unit/sim/checkers/cluster.hpp"
 

@@ -1,6 +1,8 @@
 // Where two logs part, as violations tell it.
 
 #include "sim/checkers/fork.hpp"
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

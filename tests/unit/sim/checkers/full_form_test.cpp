@@ -3,6 +3,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_replica.hpp"
 #include "tests/unit/sim/checkers/cluster.hpp"
 
 using namespace logarium;
@@ -13,7 +14,7 @@ namespace {
 
 template <class N>
 bool is(const Note& note) {
-  return std::holds_alternative<N>(note);
+  return note.is<N>();
 }
 
 }  // namespace

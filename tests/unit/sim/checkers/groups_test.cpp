@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/client/client_node.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/group_history.hpp"

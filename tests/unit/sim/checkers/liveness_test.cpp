@@ -3,6 +3,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "tests/unit/sim/checkers/stream.hpp"
 
 using namespace logarium;

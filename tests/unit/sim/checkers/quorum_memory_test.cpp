@@ -1,5 +1,8 @@
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/quorum_memory.hpp"
 
 using namespace logarium;

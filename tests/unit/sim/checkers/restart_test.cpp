@@ -4,6 +4,10 @@
 #include <catch2/generators/catch_generators.hpp>
 #include <utility>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/checkers/properties.hpp"
 #include "tests/unit/sim/checkers/watch.hpp"

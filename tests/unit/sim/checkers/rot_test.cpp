@@ -3,6 +3,8 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
 
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "tests/unit/sim/checkers/stream.hpp"
 
 using namespace logarium;

@@ -3,6 +3,10 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/loss_judgement.hpp"
 #include "tests/unit/sim/checkers/stream.hpp"
 

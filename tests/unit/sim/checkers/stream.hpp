@@ -9,6 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/catalogue.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/world/world.hpp"

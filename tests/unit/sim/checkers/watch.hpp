@@ -5,6 +5,9 @@
 #include <memory>
 #include <utility>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/checker.hpp"
 #include "sim/world/world.hpp"
 #include "tests/unit/sim/checkers/orders.hpp"

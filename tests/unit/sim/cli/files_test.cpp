@@ -12,7 +12,7 @@
 #include "engine/base/random.hpp"
 #include "engine/live/files.hpp"
 #include "engine/runtime/event_hash.hpp"
-#include "sim/run/replay_disk.hpp"
+#include "sim/replay/replay_disk.hpp"
 
 namespace logarium {
 namespace {

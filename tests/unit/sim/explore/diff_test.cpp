@@ -2,6 +2,9 @@
 // which a node does something else once.
 
 #include "sim/explore/diff.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <functional>

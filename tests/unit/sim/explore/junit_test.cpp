@@ -1,9 +1,12 @@
-#include "sim/explore/junit.hpp"
+#include "sim/explore/checked_runs.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 
 using namespace logarium;
 using namespace logarium::explore;
+using run::CheckedRun;
+using run::to_annotations;
+using run::to_junit;
 
 namespace {
 

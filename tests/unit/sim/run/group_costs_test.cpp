@@ -1,6 +1,7 @@
 // What a run with consumer groups tells of each rebalance.
 
 #include "sim/run/group_costs.hpp"
+#include "engine/base/note_group.hpp"
 
 #include <algorithm>
 #include <catch2/catch_test_macros.hpp>

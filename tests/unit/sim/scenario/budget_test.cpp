@@ -1,6 +1,8 @@
 // Budget: which copies count as lost or distrusted, by what the notes tell.
 
 #include "sim/scenario/budget.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 
 #include "tests/unit/sim/scenario/small_run.hpp"
 

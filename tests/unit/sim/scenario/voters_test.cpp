@@ -1,4 +1,7 @@
 #include "sim/scenario/voters.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>

@@ -1,4 +1,5 @@
 #include "sim/trace/feed.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/random.hpp"
 #include "sim/trace/chunk.hpp"
 
@@ -34,14 +35,8 @@ struct RandomFields {
   }
 };
 
-template <std::size_t... i>
-std::vector<Note> one_of_each(std::index_sequence<i...>) {
-  return {Note(std::in_place_index<i>)...};
-}
-
 inline std::vector<Event> random_events(std::uint64_t seed, std::size_t count) {
   Random random(seed);
-  const auto kinds = one_of_each(std::make_index_sequence<std::variant_size_v<Note>>{});
   std::vector<Event> out(count);
   std::int64_t time = 0;
   for (std::size_t i = 0; i < count; ++i) {
@@ -77,8 +72,8 @@ inline std::vector<Event> random_events(std::uint64_t seed, std::size_t count) {
     }
     const std::size_t notes = random.below(20) == 0 ? 40 : random.below(4);
     for (std::size_t n = 0; n < notes; ++n) {
-      Note note = kinds[random.below(kinds.size())];
-      std::visit([&](const auto& one) { one.fields(RandomFields{random}); }, note);
+      Note note = empty_note(random.below(note_kinds()));
+      visit_note([&](const auto& one) { one.fields(RandomFields{random}); }, note);
       event.notes.push_back(note);
     }
   }

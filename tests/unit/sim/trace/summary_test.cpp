@@ -1,4 +1,6 @@
 #include "sim/trace/summary.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <numeric>

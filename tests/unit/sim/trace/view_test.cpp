@@ -1,4 +1,8 @@
 #include "sim/trace/view.hpp"
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

@@ -12,6 +12,7 @@
 
 #include "engine/base/hash.hpp"
 #include "engine/base/node.hpp"
+#include "engine/base/note_replica.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "sim/world/world.hpp"
 

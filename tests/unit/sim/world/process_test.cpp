@@ -1,5 +1,6 @@
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_host.hpp"
 #include "sim/world/clock.hpp"
 #include "tests/unit/sim/world/probe.hpp"
 
@@ -70,9 +71,9 @@ TEST_CASE("a clock that was never right has a fault only while it is not as it w
     int begun = 0;
     void on_event(const EventView& event) override {
       for (const Note& note : event.effects->notes) {
-        running += std::holds_alternative<note::FaultBegan>(note);
-        begun += std::holds_alternative<note::FaultBegan>(note);
-        running -= std::holds_alternative<note::FaultEnded>(note);
+        running += note.is<note::FaultBegan>();
+        begun += note.is<note::FaultBegan>();
+        running -= note.is<note::FaultEnded>();
       }
     }
   };

@@ -1,4 +1,5 @@
 #include "viz/app/viewer.hpp"
+#include "engine/base/note_cluster.hpp"
 
 #include <algorithm>
 #include <catch2/catch_test_macros.hpp>
@@ -21,7 +22,7 @@ TEST_CASE("a run with an explained loss is first seen at the election that cost 
   Show show("loss/unclean-election");
   const auto event = show.viewer.index().event(show.state().event).value();
   const bool unclean = std::any_of(event.notes.begin(), event.notes.end(), [](const Note& note) {
-    const auto* committed = std::get_if<note::PartitionCommitted>(&note);
+    const auto* committed = note.get_if<note::PartitionCommitted>();
     return committed != nullptr && committed->election == note::ElectionKind::kUnclean;
   });
   CHECK(unclean);

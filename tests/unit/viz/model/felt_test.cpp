@@ -3,6 +3,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_cluster.hpp"
 #include "tests/support/event_source.hpp"
 #include "tests/unit/viz/model/orders.hpp"
 #include "viz/model/cluster.hpp"

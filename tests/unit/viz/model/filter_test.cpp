@@ -1,4 +1,6 @@
 #include "viz/model/filter.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

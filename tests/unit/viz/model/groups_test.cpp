@@ -2,6 +2,9 @@
 // them dies, the group waits for its session, and the other one gets what it had.
 
 #include "viz/model/groups.hpp"
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

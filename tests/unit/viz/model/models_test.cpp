@@ -1,6 +1,7 @@
 #include <catch2/catch_test_macros.hpp>
 #include <limits>
 
+#include "engine/base/note_values.hpp"
 #include "sim/world/types.hpp"
 #include "tests/unit/viz/model/orders.hpp"
 #include "viz/model/cluster.hpp"

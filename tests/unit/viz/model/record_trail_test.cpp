@@ -2,6 +2,10 @@
 // another batch in between, a truncation.
 
 #include "viz/model/record_trail.hpp"
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

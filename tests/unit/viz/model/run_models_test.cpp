@@ -3,6 +3,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
 #include "sim/world/types.hpp"
 #include "tests/support/event_source.hpp"
 #include "tests/unit/viz/model/orders.hpp"

@@ -1,5 +1,7 @@
 // Where time ran out the words name the setting and its value.
 
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
 #include "tests/unit/viz/model/course.hpp"
 #include "viz/model/events.hpp"
 

@@ -1,6 +1,10 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/matchers/catch_matchers_string.hpp>
 
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
+#include "engine/base/note_transaction.hpp"
 #include "engine/base/state_json.hpp"
 #include "tests/unit/viz/model/course.hpp"
 #include "viz/model/replicas.hpp"

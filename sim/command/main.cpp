@@ -1,0 +1,10 @@
+// The program `logarium-run`: `logarium` with the command `run` alone, for a short first build.
+
+#include "sim/command/options.hpp"
+
+int main(int argc, char** argv) {
+  using namespace logarium::cli;
+  RunVerb verb;
+  ChosenVerb chosen;
+  return run_program(argc, argv, chosen, [&](CLI::App& app) { add_run(app, verb, chosen); });
+}

@@ -1,0 +1,176 @@
+#include "sim/command/options.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <charconv>
+#include <exception>
+
+#include "engine/config/definition.hpp"
+#include "sim/command/output.hpp"
+#include "sim/scenario/library.hpp"
+
+namespace logarium::cli {
+namespace {
+
+// CLI11's own check takes "-1" and numbers that are too large for others, as strtoull does.
+CLI::Validator seed_up_to(std::uint64_t greatest) {
+  const auto problem = [greatest](std::string& text) -> std::string {
+    std::uint64_t seed = 0;
+    const char* const end = text.data() + text.size();
+    const auto [stop, error] = std::from_chars(text.data(), end, seed);
+    if (error == std::errc() && stop == end && seed <= greatest) return {};
+    return "\"" + text + "\" is no whole number from 0 to " + std::to_string(greatest);
+  };
+  return {problem, "0 to " + std::to_string(greatest)};
+}
+
+CLI::Validator in_library() {
+  return {[](std::string& path) {
+            path = scenario::find_scenario(path);
+            return std::string();
+          },
+          ""};
+}
+
+// "logarium sweep: there is no option --sheeds; did you mean --seeds?", of an option that the
+// parsed command does not have. Empty when there is none, or none that looks like it.
+std::string misspelt_option(const CLI::App& app) {
+  std::string command = app.get_name();
+  const CLI::App* verb = &app;
+  while (!verb->get_subcommands().empty()) {
+    verb = verb->get_subcommands().front();
+    command += " " + verb->get_name();
+  }
+  std::vector<std::string> names;
+  for (const CLI::Option* option : verb->get_options()) {
+    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+  }
+  for (const std::string& given : app.remaining(true)) {
+    const std::size_t letters = given.find_first_not_of('-');
+    if (letters == 0 || letters == std::string::npos) continue;
+    const std::string asked = given.substr(0, given.find('='));
+    const std::string near = nearest_name("--" + asked.substr(letters), names);
+    if (!near.empty()) {
+      return fmt::format("{}: there is no option {}; did you mean {}?", command, asked, near);
+    }
+  }
+  return {};
+}
+
+// What is wrong with the command's name; CLI11 would only say that one is missing.
+std::string unknown_command(const CLI::App& app, int argc, char** argv) {
+  const std::string given = argc < 2 ? "-" : argv[1];
+  if (given.starts_with('-')) return {};
+  std::vector<std::string> names;
+  for (const CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) {
+    if (verb->get_name() == given) return {};
+    names.push_back(verb->get_name());
+  }
+  const std::string near = nearest_name(given, names);
+  return "logarium: there is no command \"" + given + "\"; " +
+         (near.empty() ? "--help lists them" : "did you mean \"" + near + "\"?");
+}
+
+int parse_and_run(CLI::App& app, int argc, char** argv, const ChosenVerb& chosen) {
+  if (const std::string problem = unknown_command(app, argc, argv); !problem.empty()) {
+    complain(problem);
+    return static_cast<int>(ExitCode::kBadInput);
+  }
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    // What is misspelt may also be what is missing.
+    const bool unknown = dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr ||
+                         dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
+    if (const std::string hint = unknown ? misspelt_option(app) : ""; !hint.empty()) {
+      complain(hint);
+      return static_cast<int>(ExitCode::kBadInput);
+    }
+    return app.exit(error) == 0 ? 0 : static_cast<int>(ExitCode::kBadInput);
+  }
+  return static_cast<int>(chosen());
+}
+
+}  // namespace
+
+CLI::Option& add_scenarios(CLI::App& app, const std::string& name, std::string& path,
+                           const std::string& help) {
+  return *app.add_option(name, path, help)->transform(in_library());
+}
+
+CLI::Option& add_scenarios(CLI::App& app, const std::string& name, std::vector<std::string>& paths,
+                           const std::string& help) {
+  return *app.add_option(name, paths, help)->transform(in_library());
+}
+
+void add_json(CLI::App& app, Format& format) {
+  app.add_flag_callback(
+      "--json", [&format] { format = Format::kJson; }, "Print one JSON value instead of text");
+}
+
+CLI::Option& add_seed(CLI::App& app, std::optional<std::uint64_t>& seed, const std::string& help,
+                      std::uint64_t greatest) {
+  return *app.add_option("--seed", seed, help)->check(seed_up_to(greatest));
+}
+
+CLI::Option& add_text(CLI::App& app, const std::string& name, std::optional<std::string>& text,
+                      const std::string& help) {
+  return *app.add_option_function<std::string>(
+      name, [&text](const std::string& given) { text = given; }, help);
+}
+
+void add_jobs(CLI::App& app, std::uint32_t& jobs) {
+  app.add_option("--jobs", jobs, "Worker processes; 0: one per processor")
+      ->check(CLI::Range(0, 1024));
+}
+
+void add_settings(CLI::App& app, std::vector<std::string>& settings) {
+  app.add_option("--set", settings,
+                 "A config over the scenario's: NAME=VALUE, broker:NAME=VALUE, topic:NAME=VALUE, "
+                 "client:NAME=VALUE")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+}
+
+void add_rules_on(CLI::App& app, bool& rules_on) {
+  app.add_flag("--rules-on", rules_on,
+               "With the rules that the scenario switches off; it must pass then");
+}
+
+void add_ci(CLI::App& app, CiOutput& ci) {
+  app.add_option("--junit", ci.junit, "Write the results as JUnit XML for continuous integration");
+  app.add_flag("--github", ci.github, "Print what is not as expected as GitHub's annotations");
+}
+
+void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen) {
+  CLI::App& run = *app.add_subcommand("run", "Run a scenario and give its verdict");
+  add_scenarios(run, "SCENARIO", verb.scenario, "Scenario file, or a folder of them").required();
+  add_seed(run, verb.seed, "Seed instead of the scenario's own");
+  run.add_option("--record", verb.record, "Write a run file for the viewer");
+  run.add_flag("--verify", verb.verify, "Run twice and compare the digests");
+  run.add_flag("--wire", verb.wire, "Encode and decode every message");
+  add_rules_on(run, verb.rules_on);
+  add_settings(run, verb.settings);
+  add_ci(run, verb.ci);
+  add_json(run, verb.format);
+  run.callback([&verb, &chosen] { chosen = [&verb] { return cli::run(verb); }; });
+}
+
+int run_program(int argc, char** argv, const ChosenVerb& chosen,
+                const std::function<void(CLI::App&)>& add_commands) {
+  try {
+    CLI::App app(
+        "Logarium: a deterministic simulation and test harness for Kafka-compatible clusters",
+        "logarium");
+    app.set_version_flag("--version", "logarium " LOGARIUM_VERSION);
+    app.require_subcommand(1);
+    add_commands(app);
+    return parse_and_run(app, argc, argv, chosen);
+  } catch (const std::exception& error) {
+    complain(std::string("logarium: internal error: ") + error.what());
+    return static_cast<int>(ExitCode::kOwnFailure);
+  }
+}
+
+}  // namespace logarium::cli

@@ -1,0 +1,31 @@
+#include "sim/explore/checked_runs.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+
+#include "sim/scenario/library.hpp"
+
+namespace logarium::explore {
+
+std::vector<run::CheckedRun> checked_runs(const SweepResult& result, const Swept& of) {
+  std::map<std::uint64_t, const SeedResult*> found;
+  for (const auto* list : {&result.failures, &result.unclear}) {
+    for (const SeedResult& one : *list) found[one.seed] = &one;
+  }
+  std::vector<run::CheckedRun> out;
+  for (const std::uint64_t seed : result.done) {
+    run::CheckedRun one{of.scenario, of.file, seed, run::Verdict::kPass, true, {}, {}};
+    if (const auto at = found.find(seed); at != found.end()) {
+      one.verdict = at->second->verdict;
+      one.as_expected = false;
+      one.reason = at->second->reason;
+      one.command =
+          fmt::format("{} run {} --seed {}", scenario::program_command(), of.command_words, seed);
+    }
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
+}  // namespace logarium::explore
