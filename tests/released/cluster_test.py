@@ -6,27 +6,53 @@ import json
 import sys
 import tempfile
 
+from contents import recordings
 from samples import run, serving, unpack, versions
 
 # What each version stored: v1 to v200, acknowledged by all three nodes.
 STORED = [f'v{number}' for number in range(1, 201)]
+LEDGER = [str(number) for number in range(1, 51)]
 INPUT_LOG_MAGIC_BYTES = 8
+# The samples grow older than any expiration that can be set, so the checks for it never run.
+NO_EXPIRATION = (
+    'log.retention.ms=-1',
+    'offsets.retention.check.interval.ms=2147483647',
+    'producer.id.expiration.check.interval.ms=2147483647',
+    'transaction.remove.expired.transaction.cleanup.interval.ms=2147483647',
+)
 check = serving.check
 
 
 class Cluster(serving.Server):
-    """Three nodes on a data directory; old records are not to be deleted for their age."""
+    """Three nodes on a data directory; nothing in it is deleted for its age."""
 
     def __init__(self, data):
-        super().__init__('--port', '0', '--data', str(data), '--set', 'log.retention.ms=-1')
+        settings = [word for setting in NO_EXPIRATION for word in ('--set', setting)]
+        super().__init__('--port', '0', '--data', str(data), *settings)
 
     def at(self):
         return '--bootstrap-server', self.ready['bootstrap']
 
-    def records(self):
+    def records(self, topic='orders', *more):
         return run(
-            'consume', 'orders', '--from-beginning', '--exit-at-end', *self.at()
+            'consume', topic, '--from-beginning', '--exit-at-end', *more, *self.at()
         ).splitlines()
+
+    def ledger(self):
+        return self.records('ledger', '--isolation-level', 'read_committed')
+
+    def offsets(self, group):
+        """{partition: (committed offset, lag)}"""
+        head, *rows = map(str.split, run('groups', 'describe', group, *self.at()).splitlines())
+        rows = [dict(zip(head, row)) for row in rows]
+        return {
+            f'{row["TOPIC"]}-{row["PARTITION"]}': (int(row['CURRENT-OFFSET']), int(row['LAG']))
+            for row in rows
+        }
+
+    def transaction(self, name):
+        described = json.loads(run('transactions', 'describe', name, '--json', *self.at()))
+        return described['transactions'][0]
 
 
 def a_cluster_starts_on_an_old_data_directory_and_goes_on():
@@ -52,16 +78,50 @@ def a_cluster_starts_on_an_old_data_directory_and_goes_on():
                     cluster.kill()
 
 
+def check_group_and_transaction(cluster, version):
+    check(sorted(cluster.records()) == sorted(STORED), f'{version.name}: the records of orders')
+    check(cluster.ledger() == LEDGER, f'{version.name}: the committed records of ledger')
+    offsets = cluster.offsets('billing')
+    check(offsets == {'orders-0': (107, 0), 'orders-1': (93, 0)}, f'{version.name}: {offsets}')
+    books = cluster.transaction('books')
+    check(books['state'] == 'CompleteCommit', f'{version.name}: {books}')
+    return books
+
+
+def a_group_and_a_transactional_id_go_on_from_an_old_data_directory():
+    archives = [version / 'data-directory-with-transactions.tar.gz' for version in versions()]
+    archives = [archive for archive in archives if archive.exists()]
+    check(archives, 'no version has such a sample')
+    for archive in archives:
+        with tempfile.TemporaryDirectory() as folder:
+            data = unpack(archive, folder) / 'data'
+            with Cluster(data) as cluster:
+                before = check_group_and_transaction(cluster.await_ready(), archive.parent)
+                run('produce', 'ledger', '--transactional-id', 'books', *cluster.at(), text='51\n')
+                run('produce', 'orders', *cluster.at(), text='new\n')
+                member = ('--group', 'billing', '--from-beginning', '--max-messages', '1')
+                read = run('consume', 'orders', *member, *cluster.at())
+                check(read == 'new\n', f'the group resumes at {read!r}')
+                check(cluster.stop() == 0, 'it shuts down gracefully')
+            with Cluster(data) as cluster:
+                after = cluster.await_ready().transaction('books')
+                check(after['producer_id'] == before['producer_id'], f'{before}, now {after}')
+                check(after['producer_epoch'] > before['producer_epoch'], f'{before}, now {after}')
+                check(cluster.ledger() == [*LEDGER, '51'], 'the ledger after a restart')
+                check(not any(lag for _, lag in cluster.offsets('billing').values()), 'the lag')
+
+
 def replayed(recording, code):
     return json.loads(run('replay', recording, '--json', code=code))
 
 
 def an_old_recording_is_read_to_its_end():
-    for version in versions():
-        old = json.loads((version / 'json' / 'replay.json').read_text())
+    samples = [(version, *each) for version in versions() for each in recordings(version).items()]
+    for version, name, archive in samples:
+        old = json.loads((version / 'json' / f'{name}.json').read_text())
         check(old['equal'], f'{version.name} replayed it as equal')
         with tempfile.TemporaryDirectory() as folder:
-            recording = unpack(version / 'live-recording.tar.gz', folder) / 'rec'
+            recording = unpack(archive, folder) / 'rec'
             sources = fingerprint_of(recording)
             report = json.loads(run('replay', recording, '--json', code=(0, 2)))
             equal = report['result'] == 'equal'
@@ -145,6 +205,7 @@ if __name__ == '__main__':
         serving.main(
             [
                 a_cluster_starts_on_an_old_data_directory_and_goes_on,
+                a_group_and_a_transactional_id_go_on_from_an_old_data_directory,
                 an_old_recording_is_read_to_its_end,
                 another_version_that_differs_is_told_from_a_bug,
                 a_damaged_old_recording_is_not_taken_for_one_that_differs,

@@ -10,7 +10,12 @@ import unittest
 
 import contents
 import help_text
+import outputs
 from samples import PROGRAM, VIEWER, missing_names, run, unpack, versions
+
+
+def stored(folder):
+    return {file.stem: json.loads(file.read_text()) for file in sorted(folder.glob('*.json'))}
 
 
 class Released(unittest.TestCase):
@@ -22,25 +27,34 @@ class Released(unittest.TestCase):
 
     def test_every_command_takes_what_it_took(self):
         for version in self.each():
-            texts = sorted((version / 'help').glob('*.txt'))
+            texts = {file.stem: file.read_text() for file in (version / 'help').glob('*.txt')}
             self.assertGreater(len(texts), 20)
-            for text in texts:
-                command = [] if text.stem == 'logarium' else text.stem.split('-')
-                if command == ['view'] and not os.path.exists(VIEWER):
+            for command, name, text in help_text.commands(lambda _, name: texts.pop(name, None)):
+                if command == ('view',) and not os.path.exists(VIEWER):
                     continue  # run_files_test says that it is missing
-                old, new = help_text.read(text.read_text()), help_text.read(run(*command, '--help'))
-                self.assertTrue(old.options, text)
-                self.assertEqual(help_text.differences(old, new), [], text.stem)
+                old, new = help_text.read(text), help_text.read(run(*command, '--help'))
+                self.assertTrue(old.options, name)
+                self.assertEqual(help_text.differences(old, new), [], name)
+            self.assertEqual(list(texts), [], 'samples that belong to no command')
 
     def test_json_has_the_names_that_it_had(self):
         for version in self.each():
             with tempfile.TemporaryDirectory() as folder:
-                for name, arguments in contents.json_commands(version, folder).items():
-                    old = json.loads((version / 'json' / f'{name}.json').read_text())
+                commands = contents.json_commands(version, folder)
+                for name, old in stored(version / 'json').items():
                     self.assertTrue(old, name)
-                    self.assertEqual(
-                        missing_names(old, json.loads(run(*arguments, code=(0, 2)))), [], name
-                    )
+                    if name == 'shrink':  # The smallest scenario may have other keys now.
+                        old['scenario'] = {}
+                    codes = contents.EXIT_CODES.get(name, (0, 2))
+                    new = json.loads(run(*commands[name], code=codes))
+                    self.assertEqual(missing_names(old, new), [], name)
+
+    def test_clusters_and_reports_have_the_names_that_they_had(self):
+        new = outputs.names()
+        for version in self.each():
+            for name, old in stored(version / 'outputs').items():
+                self.assertTrue(old, name)
+                self.assertEqual(missing_names(old, new[name]), [], name)
 
     def test_exit_codes_mean_what_they_meant(self):
         for version in self.each():
@@ -90,6 +104,10 @@ Options:
                               A file
   --acks TEXT:{all,1}=all     Which
   --set TEXT ...              NAME=VALUE
+[Option Group: Where to]
+  exactly one
+  Options:
+    --shift-by INT              So many records
 
 Subcommands:
   live                        Measure
@@ -133,6 +151,7 @@ Subcommands:
                 '  NAME TEXT REQUIRED          Who\n  MORE TEXT REQUIRED          Whom\n',
                 'MORE is new and required',
             ),
+            ('--shift-by INT', '--move-by INT ', '--shift-by: is gone'),
             ('  live  ', '  dead  ', 'the command live is gone'),
         ):
             self.assertIn(told, self.found(old, new))

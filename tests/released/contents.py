@@ -7,17 +7,36 @@ import sqlite3
 
 from samples import HERE, VIEWER, run, unpack
 
-PANELS = ('cluster', 'replicas', 'topics', 'timeline', 'events', 'violations', 'metrics')
-INSTANTS = (1000, 4000)  # events; both are in every run file
+PANELS = ('cluster', 'replicas', 'topics', 'timeline', 'events', 'violations', 'metrics', 'groups')
+INSTANTS = (1000, 4000)  # events; the last one stands in for those that a run file does not have
+# The commands of json_commands() that do not end with 0.
+EXIT_CODES = {'diff': 1}
+ONE_COORDINATOR = 'offsets.topic.num.partitions=1'  # It keeps the sample of `diff` short.
+# A scenario for `shrink`: its expectation fails with or without the fault.
+FAILING = {
+    'name': 'failing',
+    'topics': [{'name': 'a'}],
+    'duration': '40s',
+    'clients': [{'producer': {'topic': 'a', 'rate': '10/s'}}],
+    'faults': [{'at': '1s', 'crash': 'leader(a-0)', 'for': '1s'}],
+    'expect': {'at most': {'acked': 1}},
+}
 
 
 def json_commands(version, folder):
     """Commands that print one JSON value, by the name of its sample."""
     scenario = version / 'small.json'
     recorded = unpack(version / 'run-file.run.gz', folder)
-    recording = unpack(version / 'live-recording.tar.gz', folder) / 'rec'
     library = unpack(version / 'scenarios.tar.gz', folder) / 'scenarios'
-    return {
+    results = pathlib.Path(folder) / 'results'
+    run('sweep', scenario, '--seeds', '1', '--results', results)
+    failing = pathlib.Path(folder) / 'failing.json'
+    failing.write_text(json.dumps(FAILING))
+    replays = {
+        name: ('replay', unpack(archive, pathlib.Path(folder) / name) / 'rec', '--json')
+        for name, archive in recordings(version).items()
+    }
+    return replays | {
         'run': ('run', scenario, '--json'),
         'sweep': ('sweep', scenario, '--seeds', '1..2', '--json'),
         'scenario-list': ('scenario', 'list', library / 'failover', '--json'),
@@ -25,15 +44,27 @@ def json_commands(version, folder):
         'properties': ('properties', '--json'),
         'protocol': ('protocol', '--json'),
         'protocol-vote': ('protocol', 'Vote', '--json'),
-        'replay': ('replay', recording, '--json'),
+        'sweep-merge': ('sweep', 'merge', results, '--json'),
+        'compare': ('compare', scenario, '--vary', 'acks=all,1', '--seeds', '1..2', '--json'),
+        'diff': ('diff', scenario, '--seeds', '1,2', '--set', ONE_COORDINATOR, '--json'),
+        'shrink': ('shrink', failing, '--jobs', '1', '--json'),
+        'configs': ('configs', '--json'),
         'trace-info': ('trace', 'info', recorded, '--json'),
         'trace-show': ('trace', 'show', recorded, '--at', INSTANTS[0], '--json'),
     }
 
 
+def recordings(version):
+    """The version's live recordings, by the name of the sample that `replay --json` printed."""
+    return {
+        archive.name.removesuffix('.tar.gz').replace('live-recording', 'replay'): archive
+        for archive in sorted(version.glob('live-recording*.tar.gz'))
+    }
+
+
 def run_files(version):
-    """The version's own run file; for the first of them also the older one that it opened."""
-    files = {'run-file': version / 'run-file.run.gz'}
+    """The version's own run files; for the first version also the older one that it opened."""
+    files = {file.name.removesuffix('.run.gz'): file for file in sorted(version.glob('*.run.gz'))}
     if version.name == 'ee2e459':
         files['format-2'] = HERE.parent / 'golden' / 'run-file' / 'format-2.run'
     return files
@@ -94,10 +125,11 @@ def of_run_file(path, folder, columns=None):
     run('trace', 'export', path, '--out', database)
     info = json.loads(run('trace', 'info', path, '--json'))
     info.pop('same_sources')  # tells of the program, not of the file
+    instants = [min(at, info['events']) for at in INSTANTS]
     return {
         'info': info,
         'show': {
-            str(at): json.loads(run('trace', 'show', path, '--at', at, '--json')) for at in INSTANTS
+            str(at): json.loads(run('trace', 'show', path, '--at', at, '--json')) for at in instants
         },
         'rows': rows_of(database, columns),
         'panels': {
@@ -105,6 +137,6 @@ def of_run_file(path, folder, columns=None):
                 panel: facts_of(run(path, '--at', at, '--dump', panel, program=VIEWER))
                 for panel in PANELS
             }
-            for at in INSTANTS
+            for at in instants
         },
     }

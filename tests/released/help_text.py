@@ -64,7 +64,14 @@ def entries_of(lines):
         yield re.sub(r',\s+', ',', (line if below else line[:COLUMN]).strip())
 
 
+def without_groups(text):
+    """The options of a group are indented one step more; this lists them as the others."""
+    group = r'(?m)^\[Option Group: .*\n(?:  .*\n)*?  Options:\n((?:    .*\n)*)'
+    return re.sub(group, lambda found: re.sub(r'(?m)^  ', '', found[1]), text)
+
+
 def read(text):
+    text = without_groups(text)
     parts = Help()
     sections = re.split(
         r'^(Positionals|Options|Subcommands):\n', text, flags=re.MULTILINE | re.IGNORECASE
@@ -76,6 +83,17 @@ def read(text):
         else:
             getattr(parts, name.lower()).extend(option_of(entry) for entry in entries)
     return parts
+
+
+def commands(help_of, command=()):
+    """(command, name of its sample, help) of a command and of all below it. `help_of` takes the
+    first two."""
+    name = '-'.join(command) or 'logarium'
+    text = help_of(command, name)
+    if text is not None:
+        yield command, name, text
+        for below in read(text).subcommands:
+            yield from commands(help_of, (*command, below))
 
 
 def takes_less(old, new):

@@ -16,6 +16,8 @@ import tarfile
 import tempfile
 
 import contents
+import help_text
+import outputs
 from samples import HERE, run, serving, unpack
 
 SMALL = {
@@ -28,43 +30,12 @@ SMALL = {
     ],
     'faults': [{'at': '3s', 'crash': 'leader(a-0)', 'for': '2s'}],
 }
-COMMANDS = (
-    '',
-    'run',
-    'sweep',
-    'compare',
-    'serve',
-    'topics',
-    'topics create',
-    'topics list',
-    'topics describe',
-    'topics delete',
-    'groups',
-    'groups list',
-    'groups describe',
-    'groups delete',
-    'produce',
-    'consume',
-    'scenario',
-    'scenario list',
-    'scenario validate',
-    'scenario explain',
-    'scenario schema',
-    'scenario export',
-    'rules',
-    'properties',
-    'protocol',
-    'trace',
-    'trace info',
-    'trace show',
-    'trace export',
-    'view',
-    'replay',
-    'bench',
-    'bench live',
-    'bench groups',
-)
+WITH_TRANSACTIONS = SMALL | {
+    'topics': [*SMALL['topics'], {'name': 'accounts'}],
+    'clients': [*SMALL['clients'], {'transfers': {'topic': 'accounts', 'rate': '2/s'}}],
+}
 RECORDS = 200
+LEDGER_RECORDS = 50
 
 
 def pack(archive, folder):
@@ -77,8 +48,18 @@ def pack(archive, folder):
         members.add(folder, folder.name, filter=plain)
 
 
-def make_cluster_samples(data_archive, recording_archive):
-    """Three nodes in one process, recorded, with RECORDS acknowledged records in `orders`."""
+def add_group_and_transaction(at):
+    """The group `billing` reads all of `orders`, and `books` commits 1, 2, 3... to `ledger`."""
+    member = ('--group', 'billing', '--from-beginning', '--max-messages', RECORDS)
+    run('consume', 'orders', *member, *at)
+    run('topics', 'create', 'ledger', *at)
+    lines = ''.join(f'{i}\n' for i in range(1, LEDGER_RECORDS + 1))
+    run('produce', 'ledger', '--transactional-id', 'books', *at, text=lines)
+
+
+def make_cluster_samples(version, suffix, add):
+    """Three nodes in one process, recorded, with RECORDS acknowledged records in `orders` and
+    whatever `add` writes."""
     with tempfile.TemporaryDirectory() as folder:
         data, recording = pathlib.Path(folder) / 'data', pathlib.Path(folder) / 'rec'
         with serving.Server(
@@ -90,27 +71,37 @@ def make_cluster_samples(data_archive, recording_archive):
             str(recording),
             '--set',
             'log.segment.bytes=1048576',
+            '--set',
+            'offsets.topic.num.partitions=2',
+            '--set',
+            'transaction.state.log.num.partitions=2',
         ) as server:
             at = ('--bootstrap-server', server.await_ready().ready['bootstrap'])
             run('topics', 'create', 'orders', '--partitions', '2', '--replication-factor', '3', *at)
             lines = ''.join(f'k{i}:v{i}\n' for i in range(1, RECORDS + 1))
             run('produce', 'orders', '--key-separator', ':', *at, text=lines)
+            add(at)
             if server.stop() != 0:
                 sys.exit('the cluster did not stop in good order')
-        pack(data_archive, data)
-        pack(recording_archive, recording)
+        pack(version / f'data-directory{suffix}.tar.gz', data)
+        pack(version / f'live-recording{suffix}.tar.gz', recording)
+
+
+def make_run_file(file, scenario):
+    with tempfile.TemporaryDirectory() as folder:
+        source, made = pathlib.Path(folder) / 'small.json', pathlib.Path(folder) / 'a.run'
+        source.write_text(json.dumps(scenario))
+        run('run', source, '--record', made)
+        file.write_bytes(gzip.compress(made.read_bytes(), mtime=0))
 
 
 def make_files(version):
     scenario = version / 'small.json'
     if not scenario.exists():
         scenario.write_text(json.dumps(SMALL, indent=2) + '\n')
-    run_file = version / 'run-file.run.gz'
-    if not run_file.exists():
-        with tempfile.TemporaryDirectory() as folder:
-            made = pathlib.Path(folder) / 'a.run'
-            run('run', scenario, '--record', made)
-            run_file.write_bytes(gzip.compress(made.read_bytes(), mtime=0))
+    for suffix, content in (('', SMALL), ('-with-transactions', WITH_TRANSACTIONS)):
+        if not (version / f'run-file{suffix}.run.gz').exists():
+            make_run_file(version / f'run-file{suffix}.run.gz', content)
     if not (version / 'scenarios.tar.gz').exists():
         with tempfile.TemporaryDirectory() as folder:
             library = shutil.copytree(
@@ -119,8 +110,9 @@ def make_files(version):
                 ignore=shutil.ignore_patterns('*.md', 'schema.json'),
             )
             pack(version / 'scenarios.tar.gz', library)
-    if not (version / 'data-directory.tar.gz').exists():
-        make_cluster_samples(version / 'data-directory.tar.gz', version / 'live-recording.tar.gz')
+    for suffix, add in (('', lambda _: None), ('-with-transactions', add_group_and_transaction)):
+        if not (version / f'data-directory{suffix}.tar.gz').exists():
+            make_cluster_samples(version, suffix, add)
 
 
 def main():
@@ -128,13 +120,16 @@ def main():
     version.mkdir(exist_ok=True)
     make_files(version)
     (version / 'help').mkdir(exist_ok=True)
-    for command in COMMANDS:
-        name = command.replace(' ', '-') or 'logarium'
-        (version / 'help' / f'{name}.txt').write_text(run(*command.split(), '--help'))
+    for _, name, text in help_text.commands(lambda command, _: run(*command, '--help')):
+        (version / 'help' / f'{name}.txt').write_text(text)
+    (version / 'outputs').mkdir(exist_ok=True)
+    for name, value in outputs.names().items():
+        (version / 'outputs' / f'{name}.json').write_text(json.dumps(value, indent=1) + '\n')
     (version / 'json').mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory() as folder:
         for name, arguments in contents.json_commands(version, folder).items():
-            told = run(*arguments).replace(f'{folder}/', '')
+            told = run(*arguments, code=contents.EXIT_CODES.get(name, 0))
+            told = told.replace(f'{folder}/', '').replace(f'{version}/', '')
             (version / 'json' / f'{name}.json').write_text(told)
     for name, file in contents.run_files(version).items():
         with tempfile.TemporaryDirectory() as folder:

@@ -15,7 +15,8 @@ SKIPPED = 4
 PATIENCE_S = 300
 
 sys.path.append(str(HERE.parent / 'live'))
-serving = importlib.import_module('serving')  # starts clusters
+live = importlib.import_module  # a module of tests/live, by its name
+serving = live('serving')  # starts clusters
 
 
 def versions():
