@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Plays one admin session on Apache Kafka and on Logarium, and compares every field of every
 answer. It ends with 1 when a difference has no reason in docs/beside-kafka.md, or a reason there is
-not needed. $LOGARIUM names the program."""
+not needed. Without DIR it takes Kafka's answers from the recording and needs no JVM. $LOGARIUM
+names the program."""
 
 import argparse
 import collections
 import hashlib
 import json
+import lzma
 import pathlib
 import re
 import signal
@@ -14,15 +16,18 @@ import sys
 import tempfile
 
 from admin import cluster_steps, config_steps, group_steps, topic_steps
-from admin.clusters import kafka_cluster, logarium_cluster
-from admin.comparison import compare, reasons_in
-from admin.player import Client, Player
+from admin.clients import JavaClient, PythonClient
+from admin.clusters import SETTINGS, kafka_cluster, logarium_cluster
+from admin.comparison import comparable, compare, reasons_in
+from admin.player import Player
 from kafka_tools import install
-from serving import Failure
+from serving import Failure, check
 
 KAFKA = '4.4.0'
-HERE = pathlib.Path(__file__).parent
+HERE = pathlib.Path(__file__).resolve().parent
 MANUAL = HERE.parents[1] / 'docs' / 'beside-kafka.md'
+RECORDING = HERE / 'admin' / 'kafka-answers.json.xz'
+RECORD_ANEW = 'record Kafka anew with `tests/live/admin_session.py DIR --record`'
 # Each chapter goes on with what the earlier ones have left.
 CHAPTERS = (
     topic_steps.cluster, topic_steps.create_topics, topic_steps.metadata,
@@ -52,38 +57,46 @@ def play(who, client, cluster, versions):
 
 
 def digest_of_session():
-    files = sorted(path for path in (HERE / 'admin').glob('*.py') if path.stem != 'comparison')
-    texts = [KAFKA, *(chapter.__name__ for chapter in CHAPTERS), *(f.read_text() for f in files)]
+    """Changes with the steps, the clusters' settings and the version of Kafka."""
+    files = sorted((HERE / 'admin').glob('*_steps.py'))
+    texts = [KAFKA, SETTINGS, *(chapter.__name__ for chapter in CHAPTERS),
+             *(file.read_text(encoding='utf-8') for file in files)]
     return hashlib.sha256('\n'.join(texts).encode()).hexdigest()
 
 
-def kept_answers(file, ours):
-    """What Kafka answered earlier, if that was to this session in these versions."""
-    if not file or not file.exists():
-        return None
-    kept = json.loads(file.read_text())
-    versions = common(kept['newest'], ours)
-    same = all(versions[api] == version for api, version in kept['versions'].items())
-    return kept if same and kept['session'] == digest_of_session() else None
-
-
-def play_on_both(jars, work, keep):
-    with Client(jars) as client:
+def play_on_both(jars, work):
+    """The session on Kafka, what a recording keeps of it, and the session on Logarium."""
+    with JavaClient(jars) as client:
         with logarium_cluster(work / 'versions') as cluster:
             ours = client.newest_versions(cluster)
-        kafka = kept_answers(keep, ours)
-        if not kafka:
-            with kafka_cluster(work / 'kafka', jars) as cluster:
-                newest = client.newest_versions(cluster)
-                kafka = play('Kafka', client, cluster, common(newest, ours))
-            sent = {step.partition(':')[0] for step in kafka['steps']}
-            kafka |= {'session': digest_of_session(), 'newest': newest,
-                      'versions': {api: common(newest, ours)[api] for api in sorted(sent)}}
-            if keep:
-                keep.write_text(json.dumps(kafka))
+        with kafka_cluster(work / 'kafka', jars) as cluster:
+            newest = client.newest_versions(cluster)
+            versions = common(newest, ours)
+            kafka = play('Kafka', client, cluster, versions)
+        sent = sorted(client.sent)
+        recording = {'kafka': KAFKA, 'session': digest_of_session(),
+                     'newest': {api: newest[api] for api in sent},
+                     'versions': {api: versions[api] for api in sent},
+                     'definitions': {api: client.definitions[api] for api in sent},
+                     'answers': comparable(kafka)}
         with logarium_cluster(work / 'logarium') as cluster:
             client.newest_versions(cluster)
-            return kafka, play('Logarium', client, cluster, common(kafka['newest'], ours))
+            return kafka, recording, play('Logarium', client, cluster, versions)
+
+
+def read_recording():
+    return json.loads(lzma.decompress(RECORDING.read_bytes()))
+
+
+def play_as_recorded(recording, work):
+    """The session on Logarium. Fails if Kafka's recorded answers are to other requests."""
+    check(recording['session'] == digest_of_session(), f'the session has changed: {RECORD_ANEW}')
+    client = PythonClient(recording['definitions'])
+    with logarium_cluster(work / 'logarium') as cluster:
+        versions = common(recording['newest'], client.newest_versions(cluster))
+        changed = [api for api in versions if versions[api] != recording['versions'][api]]
+        check(not changed, f'the version of {", ".join(changed)} has changed: {RECORD_ANEW}')
+        return play('Logarium', client, cluster, versions)
 
 
 def print_differences(differences, most):
@@ -116,41 +129,57 @@ def report(kafka, here, most):
     for reason in needless:
         patterns = ', '.join(f'`{text}`' for _, text in sorted(reason.unused))
         print(f'NOT NEEDED  {patterns}: {reason.why}')
-    print(f'{len(kafka["steps"])} steps, {count} fields, {len(differences)} differ, '
+    print(f'{len(kafka)} steps, {count} fields, {len(differences)} differ, '
           f'{len(found[None])} without a reason; {len(needless)} reasons are not needed')
     return not found[None] and not needless
 
 
-def print_steps(text, kafka, here):
-    for name, step in kafka['steps'].items():
+def print_steps(text, kafkas_answers, here):
+    for name, step in here['steps'].items():
         if text in name:
             print(f'{name}\n  request {json.dumps(step["request"])}\n'
-                  f'  Kafka   {json.dumps(step["answer"])}\n'
-                  f'  here    {json.dumps(here["steps"][name]["answer"])}')
+                  f'  Kafka   {json.dumps(kafkas_answers[name])}\n'
+                  f'  here    {json.dumps(step["answer"])}')
+
+
+def run(options, work):
+    """Whether all is as the manual says."""
+    if options.dir:
+        jars = install(options.dir.absolute() / f'kafka-{KAFKA}', 'server-pom.xml',
+                       f'-Dkafka.version={KAFKA}')
+        kafka, recording, here = play_on_both(jars, work)
+        kafkas_answers = {name: step['answer'] for name, step in kafka['steps'].items()}
+    else:
+        recording = read_recording()
+        kafkas_answers, here = recording['answers'], play_as_recorded(recording, work)
+    if options.record:
+        RECORDING.write_bytes(lzma.compress(json.dumps(recording, indent=0).encode()))
+    if options.show is not None:
+        print_steps(options.show, kafkas_answers, here)
+    most = sys.maxsize if options.all else EXAMPLES_MAX
+    return report(recording['answers'], comparable(here), most)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('dir', type=pathlib.Path, help="for Kafka's jars, if they are not there")
-    parser.add_argument('--keep', type=pathlib.Path, metavar='FILE',
-                        help="keeps Kafka's answers, and uses them while the session is the same")
+    parser.add_argument('dir', type=pathlib.Path, nargs='?', metavar='DIR',
+                        help="runs Kafka itself; its jars are put there if they are missing")
+    parser.add_argument('--record', action='store_true',
+                        help=f"writes Kafka's answers to admin/{RECORDING.name}; needs DIR")
     parser.add_argument('--all', action='store_true',
                         help=f'prints all differences, not {EXAMPLES_MAX} of a kind')
     parser.add_argument('--show', metavar='TEXT',
                         help='also prints request and answers of steps with TEXT in their name')
     options = parser.parse_args()
+    if options.record and not options.dir:
+        parser.error('--record needs DIR')
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # The clusters end with their blocks.
-    jars = install(options.dir.absolute() / f'kafka-{KAFKA}', 'server-pom.xml',
-                   f'-Dkafka.version={KAFKA}')
     try:
         with tempfile.TemporaryDirectory(prefix='admin-session-') as work:
-            kafka, here = play_on_both(jars, pathlib.Path(work), options.keep)
+            return 0 if run(options, pathlib.Path(work)) else 1
     except Failure as failure:
         print(f'FAILED  {failure}', file=sys.stderr)
         return 1
-    if options.show is not None:
-        print_steps(options.show, kafka, here)
-    return 0 if report(kafka, here, sys.maxsize if options.all else EXAMPLES_MAX) else 1
 
 
 if __name__ == '__main__':

@@ -50,8 +50,8 @@ def _definitions():
     return known
 
 
-def _varint(number):
-    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + _varint(number >> 7)
+def varint(number):
+    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
 
 
 class _Writer:
@@ -80,7 +80,7 @@ class _Writer:
         value = value.encode() if isinstance(value, str) else value
         length = -1 if value is None else len(value)
         form = '>h' if kind == 'string' else '>i'
-        head = _varint(length + 1) if self.flexible else struct.pack(form, length)
+        head = varint(length + 1) if self.flexible else struct.pack(form, length)
         if kind.startswith('[]'):
             return head + b''.join(self.value(field, kind[2:], item) for item in value or ())
         return head + (value or b'')
@@ -164,11 +164,11 @@ def _crc32c(data):
 
 def _sized(data):
     data = data.encode() if isinstance(data, str) else data
-    return b'\1' if data is None else _varint(2 * len(data)) + data
+    return b'\1' if data is None else varint(2 * len(data)) + data
 
 
 def _record(number, key, value, *headers):
-    head = b'\0\0' + _varint(2 * number) + _sized(key) + _sized(value) + _varint(2 * len(headers))
+    head = b'\0\0' + varint(2 * number) + _sized(key) + _sized(value) + varint(2 * len(headers))
     return _sized(head + b''.join(_sized(name) + _sized(text) for name, text in headers))
 
 

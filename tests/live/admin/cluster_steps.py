@@ -88,7 +88,9 @@ def features(s):
     update('down', ('transaction.version', 1, SAFE_DOWNGRADE))
     update('the metadata version down', ('metadata.version', 7, SAFE_DOWNGRADE))
     update('the metadata version down, unsafely', ('metadata.version', 7, UNSAFE_DOWNGRADE))
-    update('voters that can change', ('kraft.version', 1, UPGRADE))
+    # Kafka's voters report the versions that they support only some time after an election.
+    update('voters that can change', ('kraft.version', 1, UPGRADE),
+           until=lambda answer: 'not all of the voters' not in str(answer))
     update('version 1, good', same, version=1)
     update('version 1, a good and a bad one', same, unknown, version=1)
 

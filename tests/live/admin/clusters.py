@@ -10,11 +10,14 @@ NODES = (1, 2, 3)
 JAVA = ('java', '-Xmx400m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC')
 KAFKAS_CLUSTER_ID = 'YWRtaW4tc2Vzc2lvbi0wMQ'
 # With one partition each, all groups have one coordinator, and so have all transactions. Leaders
-# change only when the session says so.
+# change only when the session says so, not when a busy machine holds a node up for some seconds.
 SETTINGS = """process.roles=broker,controller
 controller.listener.names=CONTROLLER
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
 auto.leader.rebalance.enable=false
+broker.session.timeout.ms=60000
+controller.quorum.fetch.timeout.ms=8000
+controller.quorum.append.linger.ms=0
 group.initial.rebalance.delay.ms=0
 offsets.topic.num.partitions=1
 transaction.state.log.num.partitions=1

@@ -32,7 +32,9 @@ class Placeholders:
     def __init__(self, played):
         self.names, self.producer_ids = played['placeholders'], played['producer_ids']
         texts = sorted(self.names, key=len, reverse=True)
-        self.pattern = re.compile(rf'(?<!\d)(?:{"|".join(map(re.escape, texts))})(?!\d)')
+        # A port counts only behind a colon: a config may have the same number as its value.
+        patterns = [f'(?<=:){text}' if text.isdigit() else re.escape(text) for text in texts]
+        self.pattern = re.compile(rf'(?<!\d)(?:{"|".join(patterns)})(?!\d)')
 
     def put_into(self, value, api, field=''):
         if isinstance(value, dict):
@@ -52,6 +54,13 @@ class Placeholders:
         if field == 'producerId' and value in self.producer_ids:
             return f'<producer {self.producer_ids.index(value) + 1}>'
         return '<time>' if 'time' in field.lower() and value > YEAR_2020_MS else value
+
+
+def comparable(played):
+    """{step: its answer with placeholders}"""
+    names = Placeholders(played)
+    return {name: names.put_into(step['answer'], name.partition(':')[0])
+            for name, step in played['steps'].items()}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -108,13 +117,10 @@ def fields(step, path, kafka, here):
 
 
 def compare(kafka, here):
-    """Of two played sessions: the number of fields, and the differences."""
+    """The number of fields and the differences between two results of comparable()."""
     count, differences = 0, []
-    sides = [(played['steps'], Placeholders(played)) for played in (kafka, here)]
-    for step in kafka['steps']:
-        api = step.partition(':')[0]
-        answers = (names.put_into(steps[step]['answer'], api) for steps, names in sides)
-        for path, theirs, ours in fields(step, '', *answers):
+    for step in kafka:
+        for path, theirs, ours in fields(step, '', kafka[step], here[step]):
             count += 1
             if theirs != ours:
                 differences.append(Difference(step, path, theirs, ours))

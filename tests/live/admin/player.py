@@ -1,16 +1,12 @@
 """Plays steps on one cluster and keeps what it answered."""
 
-import json
 import re
-import subprocess
 import time
-import zipfile
 
-from admin.clusters import JAVA, NODES
-from processes import CLIENTS
-from serving import PATIENCE_S, check, eventually
+from admin.clusters import NODES
+from admin.messages import NO_ID
+from serving import check, eventually
 
-NO_ID = 'A' * 22
 OTHER_ID = 'bm9ib2R5LWhhcy10aGlzIQ'
 TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP = 2, 4, 8, 16, 32
 # How long a step asks again for the answer that it waits for. After that the last answer counts.
@@ -18,40 +14,6 @@ UNTIL_S = 20
 # A request with one of these names may write to the metadata log.
 CHANGES = re.compile('Create|Delete(Topics|Acls)|(Incremental)?Alter|Elect|Update|Unregister')
 MARKER = 'marker'
-
-
-def within(version, versions):
-    """Whether a range of Kafka's message definitions, such as 3+ or 0-5, has the version."""
-    low, _, high = versions.rstrip('+').partition('-')
-    return int(low) <= version and (versions.endswith('+') or version <= int(high or low))
-
-
-def default_of(field):
-    kind, text = field['type'], str(field.get('default', ''))
-    if text == 'null':
-        return None
-    if kind == 'bool':
-        return text.lower() == 'true'
-    if re.match('u?int|float', kind):
-        return int(text or '0', 0)
-    return [] if kind.startswith('[]') else NO_ID if kind == 'uuid' else text
-
-
-def completed(body, fields, version):
-    """The body with exactly the fields of the version; those that it lacks get their defaults."""
-    named = {field['name'][0].lower() + field['name'][1:]: field for field in fields}
-    check(body.keys() <= named.keys(), f'unknown fields: {body.keys() - named.keys()}')
-    result = {}
-    for name, field in named.items():
-        if not within(version, field['versions']):
-            continue
-        value = body[name] if name in body else default_of(field)
-        if 'fields' in field and isinstance(value, list):
-            value = [completed(item, field['fields'], version) for item in value]
-        elif 'fields' in field and value is not None:
-            value = completed(value, field['fields'], version)
-        result[name] = value
-    return result
 
 
 def values_of(name, tree):
@@ -65,49 +27,6 @@ def values_of(name, tree):
 
 def succeeded(answer):
     return 'failure' not in answer and not any(values_of('errorCode', answer))
-
-
-class Client:
-    """clients/kafka/Ask.java as a process, within its block."""
-
-    def __init__(self, jars):
-        self.definitions = {}
-        with zipfile.ZipFile(next(jars.glob('kafka-clients-*.jar'))) as jar:
-            for path in jar.namelist():
-                if found := re.fullmatch(r'common/message/(\w+)Request\.json', path):
-                    text = re.sub(r'^\s*//.*', '', jar.read(path).decode(), flags=re.M)
-                    self.definitions[found[1]] = json.loads(text)
-        self.names = {known['apiKey']: api for api, known in self.definitions.items()}
-        self.process = subprocess.Popen(
-            [*JAVA, '-cp', f'{jars}/*', CLIENTS / 'kafka' / 'Ask.java'],
-            encoding='utf-8', stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.process.kill()
-        self.process.communicate()
-
-    def ask(self, port, api, version, body):
-        known = self.definitions[api]
-        line = {'port': port, 'key': known['apiKey'], 'version': version,
-                'body': completed(body, known['fields'], version)}
-        print(json.dumps(line), file=self.process.stdin, flush=True)
-        answer = self.process.stdout.readline()
-        check(answer, f'Ask.java ended at {api} {body}')
-        return json.loads(answer)
-
-    def newest_versions(self, cluster):
-        """{api: version}, as soon as all brokers serve."""
-        def brokers(port):
-            cluster.check_alive()
-            return self.ask(port, 'Metadata', 12, {}).get('brokers', ())
-
-        for port in cluster.ports.values():
-            eventually(lambda: len(brokers(port)) == len(NODES), 'all brokers', 3 * PATIENCE_S)
-        keys = self.ask(cluster.ports[1], 'ApiVersions', 0, {})['apiKeys']
-        return {self.names[key['apiKey']]: key['maxVersion'] for key in keys}
 
 
 class Player:

@@ -2,7 +2,8 @@
 
 import base64
 
-from admin.player import NO_ID, OTHER_ID, succeeded, values_of
+from admin.messages import NO_ID
+from admin.player import OTHER_ID, succeeded, values_of
 from wire import batch
 
 TIMEOUT_MS = 15000
