@@ -2,8 +2,9 @@
 """Every client that is installed produces with every codec it has, idempotently where it can, keeps
 going through a leader's kill -9 without loss (idempotent: without duplicates), and reads back.
 
-The clients of the distribution are expected; those of $LOGARIUM_TEST_CLIENTS (clients/install.sh
-puts them there) are tried when they are there. With arguments: only the clients of these names."""
+The clients of the distribution are expected. So are those of the registries, if
+$LOGARIUM_TEST_CLIENTS names the folder where clients/install.sh put them. With arguments: only the
+clients of these names. When a client is missing and the others pass, the exit code is 4."""
 
 import dataclasses
 import os
@@ -14,14 +15,17 @@ import subprocess
 import sys
 import tempfile
 
-from processes import CLIENTS, RDKAFKA_CLIENT, Cluster, Producer, compare, read_back
+from processes import CLIENTS, Cluster, Producer, compare, read_back
+from processes import RDKAFKA_CLIENT as BUILT_RDKAFKA_CLIENT
 from serving import PROGRAM, Failure, check, eventually
 
 FOREIGN = pathlib.Path(os.environ.get('LOGARIUM_TEST_CLIENTS', '/nowhere'))
+RDKAFKA_CLIENT = shutil.which(str(FOREIGN / 'rdkafka_client')) or BUILT_RDKAFKA_CLIENT
 CODECS = ('none', 'gzip', 'snappy', 'lz4', 'zstd')
 PARTITIONS = 3
 PER_CODEC = 150
 RATE = 500
+SKIPPED = 4
 
 
 @dataclasses.dataclass
@@ -36,7 +40,7 @@ class Client:
     produces: bool = True  # otherwise it is only a member of groups
     joins: bool = True  # knows the command `join`
     newer_groups: bool = False  # it also has the group protocol of KIP-848
-    groups_fault: str = ''  # why it does not go through the steps of group_steps.py
+    groups_fault: str = ''  # why it fails the step 'coordinator killed' of group_steps.py
     version: str = ''  # where it does not know the command `version`
 
 
@@ -47,6 +51,29 @@ def without(condition, what):
 def has_module(python, module):
     return shutil.which(python) is not None and subprocess.run(
         [python, '-c', f'import {module}'], stderr=subprocess.DEVNULL).returncode == 0
+
+
+def has_node(major):
+    script = f'process.exit(parseInt(process.versions.node) >= {major} ? 0 : 1)'
+    return bool(shutil.which('node')) and subprocess.run(['node', '-e', script]).returncode == 0
+
+
+def chosen(clients, names):
+    """The clients with these names; all without names. An unknown name ends the program."""
+    known = dict.fromkeys(client.name for client in clients)
+    if not set(names) <= set(known):
+        print(f'CLIENT is one of {", ".join(known)}', file=sys.stderr)
+        sys.exit(3)
+    return [client for client in clients if not names or client.name in names]
+
+
+def exit_code(failed, clients):
+    """1 after a failure. Otherwise SKIPPED if a client is missing, and the last line names it."""
+    missing = [f'{client.name} needs {client.missing}' for client in clients if client.missing]
+    if missing and not failed:
+        print(f'not tried: {"; ".join(missing)}', flush=True)
+        return SKIPPED
+    return 1 if failed else 0
 
 
 def of_the_distribution():
@@ -97,7 +124,7 @@ def of_the_registries():
         # Its zstd needs a newer Node.js than Debian 12 has.
         Client('platformatic', ['node', str(node / 'platformatic.mjs')],
                without((node / 'node_modules/@platformatic/kafka').is_dir(),
-                       '@platformatic/kafka from npm'),
+                       '@platformatic/kafka from npm') or without(has_node(20), 'Node.js 20'),
                codecs=('none', 'gzip', 'snappy', 'lz4'), reader=[RDKAFKA_CLIENT],
                # Version 1.35 asks the dead leader again and again, whoever leads now.
                needs_victim=True,
@@ -191,16 +218,18 @@ def tried(cluster, client):
 
 
 def main():
-    clients = [c for c in of_the_distribution() + of_the_registries()
-               if c.produces and (not sys.argv[1:] or c.name in sys.argv[1:])]
+    clients = of_the_distribution()
+    if 'LOGARIUM_TEST_CLIENTS' in os.environ or sys.argv[1:]:
+        clients += of_the_registries()
+    clients = chosen([client for client in clients if client.produces], sys.argv[1:])
     if not os.path.exists(RDKAFKA_CLIENT) or shutil.which('kcat') is None:
         print(f'skipped: kcat or librdkafka-dev is not installed ({PROGRAM})')
-        return 4
+        return SKIPPED
     failed = 0
     with tempfile.TemporaryDirectory() as folder, Cluster(folder) as cluster:
         for client in clients:
             failed += not tried(cluster, client)
-    return 1 if failed else 0
+    return exit_code(failed, clients)
 
 
 if __name__ == '__main__':

@@ -3,7 +3,8 @@
 
 Takes every client that can be in a group through the steps of group_steps.py, and Apache Kafka's
 tool for groups through those of kafka_groups_tool.py; prints the tables of docs/clients.md. What
-the registries have is installed into DIR first if it is not there. $LOGARIUM names the program."""
+the registries have is installed into DIR first if it is not there. $LOGARIUM names the program.
+The exit code is 1 when a step fails, else 4 when a client is missing."""
 
 import os
 import pathlib
@@ -30,11 +31,11 @@ def row(cluster, client, steps, tried):
     if client.missing:
         return [name, '', *('' for _ in steps), f'not installed: {client.missing}'], True
     outcome = tried(cluster, client)
-    known = bool(outcome.failure and client.groups_fault)
+    known = bool(outcome.failure and client.groups_fault and outcome.passed == ['join', 'leave'])
     passed = ['yes' if step in outcome.passed else 'no' for step in steps]
-    print(f'{"FAILED" if outcome.failure else "ok    "}  {client.name}: '
-          f'{outcome.failure or outcome.told}', file=sys.stderr, flush=True)
-    if outcome.failure:
+    result = 'known ' if known else 'FAILED' if outcome.failure else 'ok    '
+    print(f'{result}  {client.name}: {outcome.failure or outcome.told}', file=sys.stderr)
+    if outcome.failure and not known:
         print(cluster.logs(), file=sys.stderr)
     notes = (known and client.groups_fault) or outcome.failure.split('\n')[0] or outcome.notes
     return [name, client.version or version(client), *passed, notes], known or not outcome.failure
@@ -63,12 +64,12 @@ def main():
               ([c for c in clients if c.newer_groups], group_steps.STEPS,
                group_steps.tried_newer_protocol),
               (known.groups_tools(), kafka_groups_tool.STEPS, kafka_groups_tool.tried))
+    wanted = known.chosen([client for clients, _, _ in tables for client in clients], names)
     failed = 0
     with tempfile.TemporaryDirectory() as work, Cluster(work) as cluster:
         for all_clients, steps, tried in tables:
-            chosen = [c for c in all_clients if not names or c.name in names]
-            failed += table(cluster, chosen, steps, tried)
-    return 1 if failed else 0
+            failed += table(cluster, [c for c in all_clients if c in wanted], steps, tried)
+    return known.exit_code(failed, wanted)
 
 
 if __name__ == '__main__':

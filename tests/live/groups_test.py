@@ -6,29 +6,25 @@ import sys
 import tempfile
 
 import group_steps
-from foreign_clients_test import of_the_distribution
+from foreign_clients_test import chosen, exit_code, of_the_distribution
 from processes import Cluster
 
 
 def main():
-    names = sys.argv[1:]
-    clients = [c for c in of_the_distribution() if c.joins and (not names or c.name in names)]
-    failed = tried = 0
+    clients = chosen([client for client in of_the_distribution() if client.joins], sys.argv[1:])
+    failed = 0
     with tempfile.TemporaryDirectory() as folder, Cluster(folder) as cluster:
         for client in clients:
             if client.missing:
                 print(f'skipped {client.name}: {client.missing} is not installed', flush=True)
                 continue
-            tried += 1
             outcome = group_steps.tried(cluster, client)
             if outcome.failure:
                 failed += 1
                 print(f'FAILED  {client.name}: {outcome.failure}\n{cluster.logs()}', flush=True)
             else:
                 print(f'ok      {client.name}: {outcome.told}', flush=True)
-    if not tried:
-        return 4
-    return 1 if failed else 0
+    return exit_code(failed, clients)
 
 
 if __name__ == '__main__':

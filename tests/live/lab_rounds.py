@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
-"""The ten tests of the lab (lab/README.md), round after round. It is started by hand, and prints
-for each language how often each test has passed. Java needs Maven and Go needs go; both fetch their
-client at first."""
+"""The ten tests of the lab (lab/README.md), round after round. It prints for each language how
+often each test has passed. Java needs Maven and Go needs go; both fetch their client at first."""
 
 import argparse
 import collections

@@ -4,7 +4,8 @@
 Takes the clients that have transactions through transaction_steps.py, Kafka Streams and Connect
 through kafka_applications.py and Kafka's tools through kafka_transaction_tools.py; prints the
 tables of docs/clients.md. What the registries have is installed into DIR first if it is not there.
-$LOGARIUM names the program."""
+$LOGARIUM names the program. The exit code is 1 when a step fails, else 4 when a client is
+missing."""
 
 import pathlib
 import subprocess
@@ -14,7 +15,7 @@ import tempfile
 import kafka_applications as applications
 import kafka_transaction_tools as tools
 import transaction_steps
-from foreign_clients_test import Client, has_module, without
+from foreign_clients_test import Client, chosen, exit_code, has_module, without
 from group_clients import table
 from processes import CLIENTS, Cluster
 
@@ -61,17 +62,14 @@ def main():
     if not (folder / 'kafka').exists():
         subprocess.run([CLIENTS / 'install.sh', folder], stdout=sys.stderr)
     tables = tables_of(folder)
-    known = [client.name for clients, _, _ in tables for client in clients]
-    if not set(names) <= set(known):
-        print(f'CLIENT is one of {", ".join(known)}', file=sys.stderr)
-        return 3
+    wanted = chosen([client for clients, _, _ in tables for client in clients], names)
     failed = 0
     with (tempfile.TemporaryDirectory() as work,
           Cluster(work, settings=transaction_steps.QUICK) as cluster):
         for clients, steps, tried in tables:
-            chosen = [client for client in clients if not names or client.name in names]
-            failed += table(cluster, chosen, steps, tried) if chosen else 0
-    return 1 if failed else 0
+            clients = [client for client in clients if client in wanted]
+            failed += table(cluster, clients, steps, tried) if clients else 0
+    return exit_code(failed, wanted)
 
 
 if __name__ == '__main__':

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# install.sh DIR: gets the clients that the distribution does not have from PyPI, Maven Central, the Go
-# proxy and npm, as far as their tools are here. Nothing but the test of the clients uses them:
+# install.sh DIR [NAME...]: gets the named clients, by default all, from PyPI, Maven Central, the Go
+# proxy and npm, in the versions of docs/clients.md. It goes on after a failure and exits with 1 then.
+# Nothing but the tests of the clients uses them:
 #   LOGARIUM_TEST_CLIENTS=DIR python3 tests/live/foreign_clients_test.py
 # shellcheck disable=SC2317  # the functions are called by name
 set -u
@@ -9,7 +10,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 
 python() {
   python3 -m venv "$target/venv" &&
-    "$target/venv/bin/pip" install -q confluent-kafka kafka-python aiokafka \
+    "$target/venv/bin/pip" install -q confluent-kafka==2.16.2 kafka-python==3.0.13 aiokafka==0.14.0 \
       python-snappy lz4 zstandard
 }
 
@@ -28,24 +29,49 @@ kafka() {
     javac -proc:none -cp "$target/kafka/lib/*" -d "$target/kafka/classes" "$here/kafka/WordCount.java"
 }
 
+# go_client FOLDER MODULE@VERSION
 go_client() {
   mkdir -p "$target/go/$1.d" && cp "$here/go/$1"/*.go "$target/go/$1.d/" &&
-    (cd "$target/go/$1.d" && { [[ -f go.mod ]] || go mod init client; } && go mod tidy &&
-      go build -o "../$1" .)
+    (cd "$target/go/$1.d" && { [[ -f go.mod ]] || go mod init client; } && go get "$2" &&
+      go mod tidy && go build -o "../$1" .)
 }
 
 node_clients() {
   mkdir -p "$target/node" && cp "$here"/node/*.mjs "$target/node/" &&
-    (cd "$target/node" && npm install --no-save kafkajs @platformatic/kafka)
+    (cd "$target/node" && npm install --no-save --no-audit --no-fund --prefix . \
+      kafkajs@2.2.4 @platformatic/kafka@1.35.0)
 }
 
+# The build makes this client only together with all tests.
+librdkafka() {
+  local flags
+  [[ ! -x $(dirname "${LOGARIUM:-.}")/rdkafka_client ]] || return 0
+  read -ra flags <<<"$(pkg-config --cflags --libs rdkafka++)"
+  g++ -std=c++20 -O1 "$here/rdkafka_client.cpp" -o "$target/rdkafka_client" "${flags[@]}"
+}
+
+install_client() {
+  case $1 in
+    python | kafka | librdkafka) "$1" ;;
+    java) java java 4.1.1 ;;
+    java-3) java java-3 3.9.2 ;;
+    franz) go_client franz github.com/twmb/franz-go@v1.22.4 ;;
+    sarama) go_client sarama github.com/IBM/sarama@v1.62.0 ;;
+    node) node_clients ;;
+    *) echo "NAME is one of: ${all[*]}" && return 1 ;;
+  esac
+}
+
+all=(python java java-3 kafka franz sarama node librdkafka)
+shift
+(($#)) || set -- "${all[@]}"
 failed=0
-for client in python "java java 4.1.1" "java java-3 3.9.2" kafka "go_client franz" "go_client sarama" node_clients; do
-  # Without quotes: a function and its arguments.
-  if $client >"$target/install.log" 2>&1; then
+for client in "$@"; do
+  if install_client "$client" >"$target/install.log" 2>&1; then
     echo "installed: $client"
   else
-    echo "failed: $client: $(tail -1 "$target/install.log")"
+    tail -n 20 "$target/install.log"
+    echo "failed: $client"
     failed=1
   fi
 done

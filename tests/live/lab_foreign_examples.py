@@ -1,0 +1,36 @@
+#!/usr/bin/env python3
+"""The lab's examples for JUnit and Go (docs/examples) pass, run as their READMEs say, and the lab's
+report has the lines that those show. It needs Java 17, Maven and Go 1.26. $LOGARIUM names the
+program."""
+
+import shutil
+import subprocess
+import sys
+import tempfile
+
+from lab_examples_test import EXAMPLES, check_report, run
+from serving import check, main
+
+
+def output_of(example, download, test):
+    """Runs a copy of the example. It downloads first, because run() names a proxy that refuses."""
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(EXAMPLES / example, folder, dirs_exist_ok=True)
+        subprocess.run(download.split(), cwd=folder, check=True)
+        return run(folder, *test.split())
+
+
+def junit_finds_the_duplicate():
+    output = output_of('junit', 'mvn -B -q test-compile', 'mvn -B test')
+    check('Tests run: 2, Failures: 0, Errors: 0, Skipped: 0' in output, output)
+    check_report('junit', output)
+
+
+def go_test_finds_the_duplicate():
+    output = output_of('go', 'go mod download', 'go test -v -count=1 ./...')
+    check(output.count('--- PASS: ') == 2, output)
+    check_report('go', output)
+
+
+if __name__ == '__main__':
+    sys.exit(main([junit_finds_the_duplicate, go_test_finds_the_duplicate]))
