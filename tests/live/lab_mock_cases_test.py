@@ -267,8 +267,11 @@ def test_commit_fails_when_the_assignment_is_lost_with_the_coordinator():
 @with_each('Heartbeat', 'JoinGroup', 'SyncGroup', 'OffsetCommit')
 def test_illegal_generation_loses_the_partitions_of_a_cooperative_member(api):
     with Lab('--topic', 'orders', '--topic', 'refunds') as lab:
+        fill(lab, 1)
         billing = Billing(lab, 'orders', partition_assignment_strategy='cooperative-sticky')
-        billing.until(lambda: billing.owned, 'an assignment')
+        # librdkafka 2.16 does not rejoin for a new subscription if it is connected only to the
+        # coordinator at that moment. After a fetch it has another connection.
+        billing.reads(0)
         lab.fault(error(api, 'ILLEGAL_GENERATION'))
         if api == 'OffsetCommit':
             same(error_of(billing.commit, 0).code(), KafkaError.ILLEGAL_GENERATION)
