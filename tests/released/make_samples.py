@@ -30,9 +30,28 @@ SMALL = {
     ],
     'faults': [{'at': '3s', 'crash': 'leader(a-0)', 'for': '2s'}],
 }
-WITH_TRANSACTIONS = SMALL | {
-    'topics': [*SMALL['topics'], {'name': 'accounts'}],
-    'clients': [*SMALL['clients'], {'transfers': {'topic': 'accounts', 'rate': '2/s'}}],
+WITH_TRANSACTIONS = {
+    'name': 'small',
+    'duration': '24s',
+    'seed': 3,
+    'cluster': {
+        'config': {
+            'offsets.topic.num.partitions': 2,
+            'transaction.state.log.num.partitions': 2,
+            'group.initial.rebalance.delay.ms': 0,
+        }
+    },
+    'topics': [
+        {'name': 'orders', 'partitions': 2, 'config': {'min.insync.replicas': 2}},
+        {'name': 'accounts', 'config': {'min.insync.replicas': 2}},
+    ],
+    'clients': [
+        {'producer': {'topic': 'orders', 'rate': '10/s'}},
+        {'consumer': {'group': 'billing', 'topics': 'orders', 'count': 2}},
+        {'transfers': {'topic': 'accounts', 'rate': '2/s'}},
+    ],
+    'faults': [{'at': '2s', 'stop': 'leader(orders-0)', 'for': '1s'}],
+    'phases': [{'chaos': '6s'}, {'heal': 'all'}, {'quiesce': {'within': '18s'}}],
 }
 RECORDS = 200
 LEDGER_RECORDS = 50
