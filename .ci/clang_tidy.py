@@ -6,7 +6,7 @@ Changed .cpp files come first, then one includer for each changed header that no
 A file that passed is remembered in the user's cache folder, under a hash of its text, the project
 headers it reaches, its compile command, and clang-tidy's version and configuration.
 
-Exit code: 0 if all files pass, 1 on a finding, 4 if some were not checked (the last line says why).
+Exit code: 0 if all files pass, 1 on a finding, 77 if some were not checked (the last line says why).
 """
 
 import functools
@@ -31,7 +31,7 @@ NO_EXAMPLES = ":!docs/examples"
 
 def skip(reason: str) -> NoReturn:
     print(reason)
-    sys.exit(4)
+    sys.exit(77)
 
 
 def output(*command: str) -> str:

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Shared by .ci/run, .ci/full and the parts in .ci/parts. Sourcing it changes to the root of the
 # repository and sets an EXIT trap, which prints the table of checks and decides the exit code: 1 if
-# a check failed, if the script ended with an error, or if it recorded no check. A script that
-# sources it sets no EXIT trap of its own; a check runs in a subshell and may set one.
+# a check or a command outside the checks failed, or if it recorded no check. A script that sources
+# it sets no EXIT or ERR trap of its own; a check runs in a subshell and may set one.
 set -u
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 cd "$root" && mkdir -p build || exit 1
@@ -32,18 +32,19 @@ record() { printf '%s\t%s\t%s\t%s\t%s\n' "$1" "$2" "$3" "$4" "${5:-}" >>"$ledger
 # count RESULT: the number of checks with that result.
 count() { grep -c "^check"$'\t'"$1" "$ledger/rows"; }
 
-# check NAME COMMAND...: runs the command and records its result and time. Exit code 4 means that it
-# could not run: the check is skipped, and the last line of its output is the reason. Returns 0.
+# check NAME COMMAND...: runs the command and records its result and time; returns 0. Exit code 77
+# means that it could not run: the check is skipped, and its last line of output is the reason.
 check() {
   local name=$1 started=$SECONDS status reason=
   shift
+  (($#)) || set -- sh -c "echo 'the check has no command' && exit 2"
   echo "==> $name"
   : >"$ledger/note"
   "$@" 2>&1 | tee "$ledger/output"
   status=${PIPESTATUS[0]}
   case $status in
     0) last_result=passed reason=$(<"$ledger/note") ;;
-    4)
+    77)
       last_result=skipped
       reason=$(grep -av '^[[:space:]]*$' "$ledger/output" | tail -n 1 | tr '\t' ' ')
       reason=${reason:-no reason given}
@@ -66,7 +67,15 @@ note() { echo "$*" | tee "$ledger/note"; }
 # skip REASON: ends the check that calls it as skipped.
 skip() {
   echo "$*"
-  exit 4
+  exit 77
+}
+
+# test_script COMMAND...: for the scripts in tests/, which exit with 4 when they cannot run. The
+# same code of the program itself is an internal error.
+test_script() {
+  local status=0
+  "$@" || status=$?
+  return $((status == 4 ? 77 : status))
 }
 
 # explain_exit STATUS NAME: records a failure that no check has recorded.
@@ -119,6 +128,7 @@ finish() {
   exit $((failed > 0))
 }
 trap finish EXIT
+trap 'record check failed 0 "line $LINENO" "a command outside a check ended with exit code $?"' ERR
 trap 'exit 130' INT
 trap 'exit 143' TERM
 

@@ -89,7 +89,7 @@ expect "a failed build skips what needs it" 1 env BUILD_EXIT=125 .ci/run <<'END'
 ^tests +skipped .* the build failed
 ^checks: 7 passed, 1 failed, 2 skipped$
 END
-expect "a linter's exit code 4 is a failure" 1 env SHELLCHECK_EXIT=4 .ci/run <<'END'
+expect "a linter's exit code is never a skip" 1 env SHELLCHECK_EXIT=77 .ci/run <<'END'
 ^checks: 9 passed, 1 failed, 0 skipped$
 END
 expect "another clang-format is skipped" 0 env FORMAT_VERSION=19 .ci/run <<'END'
@@ -132,6 +132,19 @@ expect "a part runs alone" 1 .ci/parts/bad <<<'^checks: 1 passed, 1 failed, 0 sk
 expect "no argument means all parts" 1 .ci/full <<<'^checks: 4 passed, 4 failed, 1 skipped$'
 expect "an unknown part is refused" 2 .ci/full good-1 goo <<<"no part 'goo'.* bad empty good-1"
 expect "the help describes the parts" 0 .ci/full --help <<<'without-lib +It does not source'
+
+part codes 'check program sh -c "exit 4"' 'check script test_script sh -c "echo no kcat; exit 4"'
+expect "exit code 4 is a skip for a test script only" 1 .ci/full codes <<'END'
+^  program +failed
+^  script +skipped .* no kcat
+^checks: 0 passed, 1 failed, 1 skipped$
+END
+part typos 'chekc one true' 'check two' 'check three true'
+expect "a mistyped line and a check without a command fail" 1 .ci/full typos <<'END'
+^  line 4 +failed .* exit code 127
+^  two +failed
+^checks: 1 passed, 2 failed, 0 skipped$
+END
 
 for file in "$root"/.ci/parts/*; do
   [[ -x $file && $(sed -n 2p "$file") == "# "[A-Za-z]* ]] ||
