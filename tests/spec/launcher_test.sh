@@ -163,6 +163,7 @@ new_machine "each command builds what it needs"
 export PROGRAMS="logarium logarium-viewer"
 start run x
 start topics list
+check "the reason for another build is said" said "this command needs logarium: the first"
 check "a later command gets the whole program" ran logarium
 start run x --verify
 check "so does run --verify" ran logarium
