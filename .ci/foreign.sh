@@ -21,13 +21,16 @@ need_java() {
 need_node() { have node npm || need_packages node; }
 
 # The Go clients need Go 1.26. Go 1.21 and later can download it as a module. Debian 12 has such a
-# Go in bookworm-backports, which the launcher sets up when it builds the program.
+# Go in bookworm-backports, which the launcher sets up for the program.
 need_go() {
   local minor=0
   if have go; then minor=$(go env GOVERSION | sed -E 's/^go1[.]([0-9]+).*/\1/'); fi
-  if ((minor < 21)); then
-    need_packages go
+  if ((minor < 21)) && grep -qs '^VERSION_CODENAME=bookworm' /etc/os-release; then
+    need_packages program
+    need_packages go-bookworm
     PATH=/usr/lib/go-1.22/bin:$PATH
+  elif ((minor < 21)); then
+    need_packages go
   fi
   if ((minor < 26)); then export GOTOOLCHAIN=go1.26.8; fi
   go version || exit 1

@@ -72,7 +72,7 @@ export GIT_CEILING_DIRECTORIES=$work CCACHE_BASEDIR=$copy CCACHE_NOHASHDIR=1
 
 build() {
   if ! (cd -- "$copy" && cmake --preset "${LOGARIUM_PRESET:-release}" &&
-    cmake --build build/release --target logarium) >"$work/build.log" 2>&1; then
+    cmake --build build/release -j "$(nproc)" --target logarium) >"$work/build.log" 2>&1; then
     tail -n 40 "$work/build.log" >&2
     say "the build failed: $1"
     exit 125
