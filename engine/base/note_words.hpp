@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/ids.hpp"
 #include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 

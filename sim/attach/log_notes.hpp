@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/base/ids.hpp"
 #include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 
