@@ -136,8 +136,24 @@ void check_file(const std::string& path) {
   }
 }
 
+// A quarter of the library, so that ctest runs the quarters in parallel.
+void check_quarter(std::size_t quarter) {
+  const std::vector<ListEntry> all = list("scenarios");
+  REQUIRE(quarter < all.size());
+  for (std::size_t i = quarter; i < all.size(); i += 4) check_file(all[i].path);
+}
+
 }  // namespace
 
-TEST_CASE("no mutation of a shipped scenario crashes or is passed over") {
-  for (const ListEntry& entry : list("scenarios")) check_file(entry.path);
+TEST_CASE("no mutation of a shipped scenario crashes or is passed over: 1 of 4") {
+  check_quarter(0);
+}
+TEST_CASE("no mutation of a shipped scenario crashes or is passed over: 2 of 4") {
+  check_quarter(1);
+}
+TEST_CASE("no mutation of a shipped scenario crashes or is passed over: 3 of 4") {
+  check_quarter(2);
+}
+TEST_CASE("no mutation of a shipped scenario crashes or is passed over: 4 of 4") {
+  check_quarter(3);
 }
