@@ -26,8 +26,10 @@ class Decoder {
 
   void event(Event& out, Instant& time) {
     const std::uint64_t step = number();
-    if (step > static_cast<std::uint64_t>(kNever.ns - time.ns)) return fail();
-    time = time + Duration{static_cast<std::int64_t>(step)};
+    // Unsigned, since a damaged chunk may begin at a negative time.
+    const auto before = static_cast<std::uint64_t>(time.ns);
+    if (step > static_cast<std::uint64_t>(kNever.ns) - before) return fail();
+    time = Instant{static_cast<std::int64_t>(before + step)};
     out.time = time;
     std::uint8_t head = byte();
     if (head == kLostMark) {
