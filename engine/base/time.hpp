@@ -20,8 +20,18 @@ struct Duration {
 };
 [[nodiscard]] constexpr Duration nanoseconds(std::int64_t n) { return {n}; }
 [[nodiscard]] constexpr Duration microseconds(std::int64_t n) { return {n * 1'000}; }
-[[nodiscard]] constexpr Duration milliseconds(std::int64_t n) { return {n * 1'000'000}; }
-[[nodiscard]] constexpr Duration seconds(std::int64_t n) { return {n * 1'000'000'000}; }
+// Configs say "forever" with the largest number of their type, which has no room in nanoseconds.
+// Longer times than this become this; two of them, or one and a clock's reading, can be added.
+inline constexpr Duration kCentury{std::int64_t{36'525} * 86'400 * 1'000'000'000};
+[[nodiscard]] constexpr Duration capped_duration(std::int64_t n, std::int64_t unit_ns) {
+  return n > kCentury.ns / unit_ns ? kCentury : Duration{n * unit_ns};
+}
+[[nodiscard]] constexpr Duration milliseconds(std::int64_t n) {
+  return capped_duration(n, 1'000'000);
+}
+[[nodiscard]] constexpr Duration seconds(std::int64_t n) {
+  return capped_duration(n, 1'000'000'000);
+}
 // For people: "5.3 s", "250 ms", "24 h"; exact when three decimals suffice, else rounded to one.
 [[nodiscard]] std::string to_string(Duration d);
 

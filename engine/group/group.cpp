@@ -56,7 +56,7 @@ Group::Group(std::string id, GroupNumber number, const GroupMetadataValue& store
       ref_(group_ref(id_)),
       number_(number),
       state_(stored.members.empty() ? State::kEmpty : State::kStable),
-      state_since_(WallTime{milliseconds(stored.current_state_timestamp).ns}),
+      state_since_(WallTime{(milliseconds(1) * stored.current_state_timestamp).ns}),
       generation_(stored.generation),
       protocol_type_(unless_empty(stored.protocol_type)),
       protocol_(stored.protocol) {

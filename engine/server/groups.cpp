@@ -26,7 +26,7 @@ group::Config config_of(const BrokerConfig& config, const Rules& rules) {
                                    : group::ServerAssignor::kUniform,
           .metadata_bytes_max = config.offset_metadata_max_bytes,
           .commit_timeout = milliseconds(config.offsets_commit_timeout_ms),
-          .retention = seconds(60) * config.offsets_retention_minutes,
+          .retention = capped_duration(config.offsets_retention_minutes, seconds(60).ns),
           .retention_check_interval = milliseconds(config.offsets_retention_check_interval_ms),
           .rules = rules};
 }

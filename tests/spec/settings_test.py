@@ -56,6 +56,16 @@ class Settings(unittest.TestCase):
         shown = run('trace', 'show', recorded, '--at', 1000, '--exact').stdout
         self.assertIn('event 1000', shown)
 
+    def test_the_largest_value_of_a_time_means_forever(self):
+        library = pathlib.Path(__file__).resolve().parents[2] / 'scenarios'
+        # Its group is empty twice, and must not read a record again.
+        scenario = library / 'groups/who-moved-my-offsets.json'
+        for setting in (f'offsets.retention.minutes={2**31 - 1}', f'max.block.ms={2**63 - 1}'):
+            with self.subTest(setting):
+                done = run('run', scenario, '--set', setting, '--json')
+                counts = json.loads(done.stdout)['counts']
+                self.assertGreaterEqual(counts['consumed'], counts['acked'])
+
     def test_what_cannot_be_set_is_refused_with_the_reason(self):
         for setting, reason in {
             'broker:min.insync.replicas=1': 'use topic:min.insync.replicas=1',
