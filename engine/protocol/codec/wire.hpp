@@ -22,6 +22,17 @@ template <class T>
   return key == ApiKey::kProduce || key == ApiKey::kFetch;
 }
 
+// Their descriptions are compiled in another unit than those of the other messages (HOT in
+// CMakeLists.txt), so that unit alone may instantiate them.
+struct ProduceRequest;
+struct ProduceResponse;
+struct FetchRequest;
+struct FetchResponse;
+extern template struct Wire<ProduceRequest, ApiKey::kProduce, Message::Direction::kRequest>;
+extern template struct Wire<ProduceResponse, ApiKey::kProduce, Message::Direction::kResponse>;
+extern template struct Wire<FetchRequest, ApiKey::kFetch, Message::Direction::kRequest>;
+extern template struct Wire<FetchResponse, ApiKey::kFetch, Message::Direction::kResponse>;
+
 // "Fetch request v17: " and the reason.
 [[nodiscard]] Error not_decoded(ApiKey key, Message::Direction way, std::int16_t version,
                                 std::string_view reason);
