@@ -6,7 +6,7 @@ Changed .cpp files come first, then one includer for each changed header that no
 A file that passed is remembered in the user's cache folder, under a hash of its text, the project
 headers it reaches, its compile command, and clang-tidy's version and configuration.
 
-Exit code: 0 if all files pass, 1 on a finding, 77 if some were not checked (the last line says why).
+Exit code: 0 if all files pass, 1 on a finding, 77 if some were left (the last line says why).
 """
 
 import functools
