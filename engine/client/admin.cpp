@@ -194,12 +194,14 @@ void Admin::on_reply(Context& c, const rpc::Reply& reply) {
     open->last = reply.body;
     error = error_of(*reply.body);
   }
+  // A failed attempt to connect is no retry: the call goes to the next broker, or waits for its
+  // own.
+  const bool unsent = !reply.sent && !c.port.outbound.ready(reply.from, c.now());
   const bool again = (protocol::is_retriable(error) || error == ErrorCode::kNotController) &&
                      open->failures < config_.retries;
-  if (again) {
-    const bool at_once = served_by_any(*open->call) && c.metadata.another_is_sound(c.port, reply);
-    if (!at_once) retry_later(c, *open);
-  } else {
+  if (again && !unsent) {
+    retry_later(c, *open);
+  } else if (!unsent) {
     finish(c, *open, error, open->last);
     open_.erase(open_.begin() + (open - open_.data()));
   }

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
-#include "engine/client/backoff.hpp"
 #include "engine/client/command.hpp"
 #include "engine/client/context.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/rpc/backoff.hpp"
 
 namespace logarium::client {
 
@@ -82,7 +82,7 @@ class Admin {
   [[nodiscard]] static MessageRef merged(const Open& open);
 
   AdminConfig config_;
-  Backoff backoff_;
+  rpc::Backoff backoff_;
   std::vector<Open> open_;
   std::uint64_t next_number_ = 1;
   TimerHandle timer_;

@@ -17,107 +17,147 @@ const ClientConfig& shared_part(const ClientConfigVariant& config) {
   return std::visit([](const auto& c) -> const ClientConfig& { return c.client; }, config);
 }
 
-rpc::OutboundOptions outbound_options(const ClientConfig& config) {
+rpc::OutboundOptions outbound_options(const ClientConfig& config, const ClientSetup& setup,
+                                      std::uint8_t number) {
   rpc::OutboundOptions options;
-  options.client_id = config.client_id;
-  options.reconnect_backoff = milliseconds(config.reconnect_backoff_ms);
-  options.reconnect_backoff_max = milliseconds(config.reconnect_backoff_max_ms);
-  options.connection_setup_timeout = milliseconds(config.socket_connection_setup_timeout_ms);
-  options.connection_setup_timeout_max =
-      milliseconds(config.socket_connection_setup_timeout_max_ms);
+  options.client_id =
+      config.client_id.empty() ? shared_part(setup.config).client_id : config.client_id;
+  options.number = number;
+  options.reconnect_backoff = {milliseconds(config.reconnect_backoff_ms),
+                               milliseconds(config.reconnect_backoff_max_ms)};
+  options.connection_setup_timeout = {milliseconds(config.socket_connection_setup_timeout_ms),
+                                      milliseconds(config.socket_connection_setup_timeout_max_ms)};
+  options.reports_changes = true;
   return options;
 }
 
 using MachineVariant = std::variant<Producer, Consumer, Admin>;
 
-MachineVariant make_machine(const ClientSetup& setup) {
-  if (const auto* producer = std::get_if<ProducerConfig>(&setup.config)) {
-    return Producer(*producer, setup.rules);
+MachineVariant make_machine(const ClientConfigVariant& config, const Rules& rules) {
+  if (const auto* producer = std::get_if<ProducerConfig>(&config)) {
+    return Producer(*producer, rules);
   }
-  if (const auto* consumer = std::get_if<ConsumerConfig>(&setup.config)) {
-    return Consumer(*consumer, setup.rules);
+  if (const auto* consumer = std::get_if<ConsumerConfig>(&config)) {
+    return Consumer(*consumer, rules);
   }
-  return Admin(std::get<AdminConfig>(setup.config));
+  return Admin(std::get<AdminConfig>(config));
 }
 
-Machine machine_name(const ClientConfigVariant& config) {
-  if (std::holds_alternative<ProducerConfig>(config)) return Machine::kProducer;
-  if (std::holds_alternative<ConsumerConfig>(config)) return Machine::kConsumer;
-  return Machine::kAdmin;
-}
-
-Metadata make_metadata(const ClientSetup& setup) {
+Metadata::Options metadata_options(const ClientConfigVariant& config) {
   using AutoCreate = Metadata::AutoCreate;
-  AutoCreate create = AutoCreate::kNo;
-  if (std::holds_alternative<ProducerConfig>(setup.config)) create = AutoCreate::kYes;
-  if (const auto* consumer = std::get_if<ConsumerConfig>(&setup.config)) {
-    create = consumer->allow_auto_create_topics ? AutoCreate::kYes : AutoCreate::kNo;
+  if (const auto* producer = std::get_if<ProducerConfig>(&config)) {
+    return {Machine::kProducer, AutoCreate::kYes,
+            static_cast<std::size_t>(producer->max_in_flight_requests_per_connection)};
   }
-  return Metadata(machine_name(setup.config), shared_part(setup.config), setup.bootstrap, create);
+  if (const auto* consumer = std::get_if<ConsumerConfig>(&config)) {
+    const bool creates = consumer->allow_auto_create_topics;
+    return {Machine::kConsumer, creates ? AutoCreate::kYes : AutoCreate::kNo};
+  }
+  return {Machine::kAdmin, AutoCreate::kNo};
 }
 
-}  // namespace
+// A producer, a consumer or an admin client, with its connections and its view of the cluster.
+struct OneClient {
+  OneClient(const ClientConfigVariant& config, const ClientSetup& setup, std::uint8_t number)
+      : outbound(outbound_options(shared_part(config), setup, number)),
+        metadata(metadata_options(config), shared_part(config), setup.bootstrap),
+        machine(make_machine(config, setup.rules)) {}
 
-struct ClientNode::State {
-  explicit State(std::shared_ptr<const ClientSetup> s)
-      : setup(std::move(s)),
-        outbound(outbound_options(shared_part(setup->config))),
-        metadata(make_metadata(*setup)),
-        machine(make_machine(*setup)) {
-    if (setup->producer) beside.emplace(*setup->producer, setup->rules);
-  }
-
-  std::shared_ptr<const ClientSetup> setup;
-  NodeCore core;
   rpc::Inbound inbound;  // a client serves nobody; outbound wants one for its loopback
   rpc::Outbound outbound;
   Metadata metadata;
   MachineVariant machine;
-  std::optional<Producer> beside;  // a consumer
   std::uint64_t metadata_seen = 0;
-  bool closing = false;
-  bool ended = false;
-  TimerHandle close_timer;
 
+  // Calls `take` with the machine and its context, if the machine is an M.
+  template <class M, class Take>
+  void if_is(StepContext& step, const Take& take) {
+    rpc::Port port{step, inbound, outbound};
+    Context c{port, metadata};
+    if (M* m = std::get_if<M>(&machine)) take(*m, c);
+  }
   // A command fits the client it is given to.
   template <class M>
   M& as() {
     ENSURE(std::holds_alternative<M>(machine));
     return *std::get_if<M>(&machine);
   }
-  Producer* find_producer() { return beside ? &*beside : std::get_if<Producer>(&machine); }
-  Producer& the_producer() { return beside ? *beside : as<Producer>(); }
-  // Calls `take` with the machine whose cookie it is.
-  template <class Take>
-  void route(Cookie cookie, const Take& take) {
-    if (beside && cookie.machine == Machine::kProducer) return take(*beside);
-    std::visit(take, machine);
+  void start(StepContext& step);
+  void on_command(StepContext& step, const CommandInput& input);
+  void on_timer(StepContext& step, Cookie cookie);
+  bool on_network(StepContext& step, const Input& input);
+  void drain(StepContext& step);
+  void describe(StateVisitor& v) const {
+    visit(v, "outbound", outbound);
+    visit(v, "metadata", metadata);
+    std::visit([&](const auto& m) { visit(v, "machine", m); }, machine);
+    visit(v, "metadata seen", metadata_seen);
   }
-  void start(Context& c);
-  void on_command(Context& c, const CommandInput& input);
-  void on_wake(Context& c);
-  void on_shutdown(Context& c);
-  void drain(Context& c);
 };
 
-void ClientNode::State::start(Context& c) {
-  metadata.start(c.port);
-  if (auto* producer = find_producer()) producer->start(c);
+void OneClient::start(StepContext& step) {
+  rpc::Port port{step, inbound, outbound};
+  metadata.start(port);
+  if_is<Producer>(step, [](Producer& m, Context& c) { m.run(c); });
 }
 
-void ClientNode::State::on_command(Context& c, const CommandInput& input) {
-  ENSURE(input.command != nullptr);
+void OneClient::on_timer(StepContext& step, Cookie cookie) {
+  if (cookie.machine == Machine::kRpc) return outbound.on_timer(step, cookie);
+  rpc::Port port{step, inbound, outbound};
+  Context c{port, metadata};
+  if (!metadata.on_timer(port, cookie))
+    std::visit([&](auto& m) { m.on_timer(c, cookie); }, machine);
+}
+
+// True when the input is about one of this client's connections.
+bool OneClient::on_network(StepContext& step, const Input& input) {
+  if (const auto* received = std::get_if<Received>(&input)) {
+    return outbound.received(step, received->connection, received->frame);
+  }
+  if (const auto* connected = std::get_if<Connected>(&input)) {
+    return outbound.connected(step, connected->connection);
+  }
+  if (const auto* failed = std::get_if<ConnectFailed>(&input)) {
+    return outbound.connect_failed(step, failed->connection);
+  }
+  const auto* gone = std::get_if<Disconnected>(&input);
+  return gone != nullptr && outbound.disconnected(step, gone->connection);
+}
+
+// Hands out replies, changes of connections and news until nothing is left of this step.
+void OneClient::drain(StepContext& step) {
+  rpc::Port port{step, inbound, outbound};
+  Context c{port, metadata};
+  for (;;) {
+    if (const auto reply = outbound.next_reply()) {
+      if (metadata.on_reply(port, *reply)) continue;
+      std::visit([&](auto& m) { m.on_reply(c, *reply); }, machine);
+    } else if (const auto change = outbound.next_change()) {
+      metadata.on_connection(port, *change);
+      if (auto* producer = std::get_if<Producer>(&machine)) producer->run(c);
+    } else if (metadata.version() != metadata_seen) {
+      metadata_seen = metadata.version();
+      std::visit([&](auto& m) { m.on_metadata(c); }, machine);
+    } else {
+      return;
+    }
+  }
+}
+
+void OneClient::on_command(StepContext& step, const CommandInput& input) {
   // Client nodes are given client commands only; their kind tells the rest.
   const auto& command = static_cast<const ClientCommand&>(*input.command);
+  rpc::Port port{step, inbound, outbound};
+  Context c{port, metadata};
   switch (command.kind) {
     case CommandKind::kProduce:
-      the_producer().produce(c, input.id, std::static_pointer_cast<const Produce>(input.command));
+      as<Producer>().produce(c, input.id, std::static_pointer_cast<const Produce>(input.command));
       break;
     case CommandKind::kFlush:
-      the_producer().flush(c, input.id);
+      as<Producer>().flush(c, input.id);
       break;
     case CommandKind::kTransact:
-      the_producer().transact(c, input.id, std::static_pointer_cast<const Transact>(input.command));
+      as<Producer>().transact(c, input.id, std::static_pointer_cast<const Transact>(input.command));
       break;
     case CommandKind::kAssign:
       as<Consumer>().assign(c, input.id, static_cast<const Assign&>(command));
@@ -143,50 +183,72 @@ void ClientNode::State::on_command(Context& c, const CommandInput& input) {
   }
 }
 
-void ClientNode::State::on_wake(Context& c) {
-  if (!core.timers.due(c.now())) return;
-  const Cookie cookie = core.timers.fire();
-  if (cookie.machine == Machine::kRpc) {
-    outbound.on_timer(c.step(), cookie);
-  } else if (cookie.machine == Machine::kProcess) {
-    close_timer = TimerHandle{};
-    if (auto* producer = find_producer()) producer->abort(c);
-    c.step().act(Exit{true, "closed; not everything was delivered in time"});
-    ended = true;
-  } else if (!metadata.on_timer(c.port, cookie)) {
-    route(cookie, [&](auto& m) { m.on_timer(c, cookie); });
+}  // namespace
+
+struct ClientNode::State {
+  explicit State(std::shared_ptr<const ClientSetup> s)
+      : setup(std::move(s)), main(setup->config, *setup, 0) {
+    if (setup->producer) beside.emplace(*setup->producer, *setup, 1);
   }
+
+  std::shared_ptr<const ClientSetup> setup;
+  NodeCore core;
+  OneClient main;
+  std::optional<OneClient> beside;  // a producer beside a consumer
+  bool closing = false;
+  bool ended = false;
+  TimerHandle close_timer;
+
+  // The one that produces, if any does.
+  OneClient& writer() { return beside ? *beside : main; }
+  Producer* find_producer() { return std::get_if<Producer>(&writer().machine); }
+  void on_command(StepContext& step, const CommandInput& input);
+  void on_wake(StepContext& step);
+  void on_shutdown(StepContext& step);
+  void drain(StepContext& step);
+};
+
+void ClientNode::State::on_command(StepContext& step, const CommandInput& input) {
+  ENSURE(input.command != nullptr);
+  const CommandKind kind = static_cast<const ClientCommand&>(*input.command).kind;
+  const bool writes = kind == CommandKind::kProduce || kind == CommandKind::kFlush ||
+                      kind == CommandKind::kTransact;
+  (writes ? writer() : main).on_command(step, input);
 }
 
-void ClientNode::State::on_shutdown(Context& c) {
+void ClientNode::State::on_wake(StepContext& step) {
+  if (!core.timers.due(step.now())) return;
+  const Cookie cookie = core.timers.fire();
+  if (cookie.machine == Machine::kProcess) {
+    close_timer = TimerHandle{};
+    writer().if_is<Producer>(step, [](Producer& m, Context& c) { m.abort(c); });
+    step.act(Exit{true, "closed; not everything was delivered in time"});
+    ended = true;
+    return;
+  }
+  const bool of_writer =
+      cookie.machine == Machine::kRpc ? cookie.what == 1 : cookie.machine == Machine::kProducer;
+  (of_writer ? writer() : main).on_timer(step, cookie);
+}
+
+void ClientNode::State::on_shutdown(StepContext& step) {
   if (closing) return;
   closing = true;
-  close_timer = c.step().arm(setup->close_timeout, Cookie{Machine::kProcess, kCloseTimer, 0, 0});
-  if (auto* producer = find_producer()) producer->close(c);
-  if (auto* consumer = std::get_if<Consumer>(&machine)) consumer->close(c, setup->close_timeout);
+  const Duration within = setup->close_timeout;
+  close_timer = step.arm(within, Cookie{Machine::kProcess, kCloseTimer, 0, 0});
+  writer().if_is<Producer>(step, [](Producer& m, Context& c) { m.close(c); });
+  main.if_is<Consumer>(step, [&](Consumer& m, Context& c) { m.close(c, within); });
 }
 
-// Hands out replies and news until nothing is left of this step.
-void ClientNode::State::drain(Context& c) {
-  for (;;) {
-    if (auto reply = outbound.next_reply()) {
-      if (!metadata.on_reply(c.port, *reply)) {
-        route(reply->cookie, [&](auto& m) { m.on_reply(c, *reply); });
-      }
-    } else if (metadata.version() != metadata_seen) {
-      metadata_seen = metadata.version();
-      std::visit([&](auto& m) { m.on_metadata(c); }, machine);
-      if (beside) beside->on_metadata(c);
-    } else {
-      break;
-    }
-  }
+void ClientNode::State::drain(StepContext& step) {
+  main.drain(step);
+  if (beside) beside->drain(step);
   if (!closing || ended) return;
   const auto* producer = find_producer();
   if (producer != nullptr && !producer->closed()) return;
-  const auto* consumer = std::get_if<Consumer>(&machine);
+  const auto* consumer = std::get_if<Consumer>(&main.machine);
   if (consumer != nullptr && !consumer->closed()) return;
-  c.step().act(Exit{true, "closed"});
+  step.act(Exit{true, "closed"});
   ended = true;
 }
 
@@ -206,28 +268,21 @@ void ClientNode::step(const Now& now, const Input& input, Effects& out) {
   State& s = *state_;
   if (s.ended) return;
   StepContext step(now, s.core, out);
-  rpc::Port port{step, s.inbound, s.outbound};
-  Context c{port, s.metadata};
   if (std::holds_alternative<Started>(input)) {
-    s.start(c);
+    s.main.start(step);
+    if (s.beside) s.beside->start(step);
   } else if (const auto* command = std::get_if<CommandInput>(&input)) {
-    s.on_command(c, *command);
-  } else if (const auto* connected = std::get_if<Connected>(&input)) {
-    s.outbound.connected(step, connected->connection);
-  } else if (const auto* failed = std::get_if<ConnectFailed>(&input)) {
-    s.outbound.connect_failed(step, failed->connection);
-  } else if (const auto* gone = std::get_if<Disconnected>(&input)) {
-    s.outbound.disconnected(step, gone->connection);
-  } else if (const auto* received = std::get_if<Received>(&input)) {
-    s.outbound.received(step, received->connection, received->frame);
+    s.on_command(step, *command);
   } else if (std::holds_alternative<Wake>(input)) {
-    s.on_wake(c);
+    s.on_wake(step);
   } else if (std::holds_alternative<ShutdownRequested>(input)) {
-    s.on_shutdown(c);
+    s.on_shutdown(step);
   } else if (const auto* accepted = std::get_if<Accepted>(&input)) {
     step.act(Disconnect{accepted->connection});
+  } else if (!s.main.on_network(step, input) && s.beside) {
+    s.beside->on_network(step, input);
   }
-  s.drain(c);
+  s.drain(step);
 }
 
 Instant ClientNode::next_deadline() const {
@@ -239,7 +294,7 @@ std::unique_ptr<Node> ClientNode::clone() const { return std::make_unique<Client
 const ClientSetup* ClientNode::setup() const { return state_ ? state_->setup.get() : nullptr; }
 
 std::vector<std::pair<PartitionRef, Offset>> ClientNode::positions() const {
-  const auto* consumer = state_ ? std::get_if<Consumer>(&state_->machine) : nullptr;
+  const auto* consumer = state_ ? std::get_if<Consumer>(&state_->main.machine) : nullptr;
   return consumer == nullptr ? std::vector<std::pair<PartitionRef, Offset>>{}
                              : consumer->positions();
 }
@@ -269,7 +324,7 @@ std::vector<std::pair<PartitionRef, std::uint64_t>> ClientNode::oldest_records()
     for (const OutBatch& batch : queue.on_wire) {
       if (oldest == nullptr || batch.created < oldest->created) oldest = &batch;
     }
-    const TopicInfo* topic = state_->metadata.find(queue.topic);
+    const TopicInfo* topic = state_->writer().metadata.find(queue.topic);
     if (oldest == nullptr || oldest->tags.empty() || topic == nullptr) continue;
     out.push_back({{topic->id, queue.partition}, oldest->tags.front()});
   }
@@ -286,11 +341,8 @@ void ClientNode::describe(StateVisitor& v) const {
     return;
   }
   visit(v, "core", state_->core);
-  visit(v, "outbound", state_->outbound);
-  visit(v, "metadata", state_->metadata);
-  std::visit([&](const auto& m) { visit(v, "machine", m); }, state_->machine);
+  state_->main.describe(v);
   if (state_->beside) visit(v, "producer", *state_->beside);
-  visit(v, "metadata seen", state_->metadata_seen);
   visit(v, "closing", state_->closing);
   visit(v, "ended", state_->ended);
 }

@@ -28,7 +28,8 @@ struct ClientSetup final : NodeSetup {
   std::vector<Endpoint> bootstrap;  // bootstrap.servers, at least one
   Rules rules;
   Duration close_timeout = seconds(30);
-  // A producer beside the consumer of `config`. It shares that one's connections and metadata.
+  // A producer beside the consumer of `config`. It has its own connections and metadata; without
+  // a client.id it takes the consumer's.
   std::optional<ProducerConfig> producer;
 
   // Of its producer, alone or beside a consumer; null without one.

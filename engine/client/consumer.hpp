@@ -21,7 +21,6 @@
 #include "engine/base/note_values.hpp"
 #include "engine/base/ring.hpp"
 #include "engine/client/aborted_transactions.hpp"
-#include "engine/client/backoff.hpp"
 #include "engine/client/command.hpp"
 #include "engine/client/context.hpp"
 #include "engine/client/fetch_session.hpp"
@@ -29,6 +28,7 @@
 #include "engine/config/client_config.hpp"
 #include "engine/config/rule_set.hpp"
 #include "engine/protocol/messages/fetch.hpp"
+#include "engine/rpc/backoff.hpp"
 
 namespace logarium::client {
 
@@ -208,7 +208,7 @@ class Consumer {
 
   ConsumerConfig config_;
   Rules rules_;
-  Backoff backoff_;
+  rpc::Backoff backoff_;
   std::vector<Partition> partitions_;  // by slot
   std::vector<std::uint32_t> free_slots_;
   std::vector<std::pair<PartitionRef, std::uint32_t>> by_ref_;  // ascending; topics that are known

@@ -11,6 +11,14 @@ namespace logarium::client {
 using protocol::FetchRequest;
 using protocol::FetchResponse;
 
+namespace {
+
+// Kafka's consumer repeats a refused fetch without any pause, whatever retry.backoff.ms says. This
+// comes close in time and keeps the number of requests bounded.
+constexpr rpc::Backoff kFetchBackoff{milliseconds(5), milliseconds(100)};
+
+}  // namespace
+
 void Consumer::mark(std::uint32_t slot) {
   Partition& p = partitions_[slot];
   if (p.dirty) return;
@@ -84,7 +92,7 @@ void Consumer::send_fetches(Context& c) {
   for (FetchSession& session : sessions_) {
     if (session.in_flight || session.partitions == 0 || session.buffered > 0) continue;
     if (session.retry_at > c.now()) continue;
-    const rpc::Peer peer{session.node, rpc::Lane::kFetch};
+    const rpc::Peer peer{session.node};
     const Instant reachable = c.port.outbound.ready_at(peer, c.now());
     if (reachable == kNever) {
       c.metadata.request_update(c.port);
@@ -152,7 +160,7 @@ void Consumer::send_fetch(Context& c, FetchSession& session) {
   rpc::SendOptions options{.timeout = milliseconds(config_.client.request_timeout_ms)};
   if (names_only_) options.version = kNewestFetchByName;
   const auto node = static_cast<std::uint64_t>(static_cast<std::uint32_t>(session.node.value()));
-  c.port.send(rpc::Peer{session.node, rpc::Lane::kFetch}, std::move(request),
+  c.port.send(rpc::Peer{session.node}, std::move(request),
               Cookie{Machine::kConsumer, kFetchReply, 0, node}, options);
 }
 
@@ -162,7 +170,10 @@ void Consumer::fetch_answered(Context& c, const rpc::Reply& reply) {
   session.in_flight = false;
   if (reply.outcome != rpc::Outcome::kAnswered) {
     session.failed(ErrorCode::kNetworkException);
-    session.retry_at = c.now() + backoff_.pause(c.step().random(), 1);
+    // After a lost connection only the reconnect backoff applies.
+    if (c.port.outbound.ready(reply.from, c.now())) {
+      session.retry_at = c.now() + kFetchBackoff.most;
+    }
     for (std::uint32_t slot = 0; slot < partitions_.size(); ++slot) {
       if (partitions_[slot].preferred != node) continue;
       partitions_[slot].preferred.reset();
@@ -184,6 +195,7 @@ void Consumer::fetch_answered(Context& c, const rpc::Reply& reply) {
     return;
   }
   session.answered(response.session_id);
+  c.metadata.learn_endpoints(c.port, response);
   for (const auto& topic : response.responses) {
     const TopicInfo* by_name = topic.topic_id.is_zero() ? c.metadata.find(topic.topic) : nullptr;
     const Uuid id = by_name == nullptr ? topic.topic_id : by_name->id;
@@ -252,6 +264,7 @@ void Consumer::fetch_refused(Context& c, std::uint32_t slot, ErrorCode error, No
     raise(slot, PollError::Kind::kFatal, error);
   }
   again_later(c, slot, error);
+  p.retry_at = c.now() + kFetchBackoff.pause(c.step().random(), ++p.failures);
 }
 
 }  // namespace logarium::client

@@ -124,6 +124,11 @@ void Consumer::check_leader(Context& c, std::uint32_t slot) {
     return;
   }
   p.preferred.reset();
+  // The backoff after the old leader's error does not apply to the new one.
+  if (p.state == State::kFetching && p.retry_at > c.now()) {
+    p.retry_at = c.now();
+    p.failures = 0;
+  }
   if (rules_.on(Rule::kFetchEpochValidation) && p.offset_epoch && info->leader_epoch) {
     p.state = State::kValidate;
     unsettle(slot);
@@ -248,7 +253,7 @@ Consumer::Question Consumer::take_question(std::uint64_t number) {
 
 void Consumer::again_later(Context& c, std::uint32_t slot, ErrorCode error) {
   Partition& p = partitions_[slot];
-  p.retry_at = c.now() + backoff_.pause(c.step().random(), ++p.failures);
+  p.retry_at = c.now() + std::max(backoff_.first, milliseconds(1));
   unsettle(slot);
   mark(slot);
   if (protocol::is_stale_metadata(error) || error == ErrorCode::kUnknownLeaderEpoch) {

@@ -58,7 +58,7 @@ void CoordinatorLink::find(Context& c) {
   request->key_type = use_ == Use::kTransaction ? kTransactionKey : kGroupKey;
   request->coordinator_keys.push_back(group_);
   asking_ = true;
-  const Machine owner = use_ == Use::kGroup ? Machine::kConsumer : Machine::kProducer;
+  const Machine owner = of_consumer() ? Machine::kConsumer : Machine::kProducer;
   c.port.send(*broker, std::move(request), Cookie{owner, what_, 0, 0},
               {.timeout = request_timeout_});
 }
@@ -70,6 +70,7 @@ void CoordinatorLink::try_later(Context& c) {
 void CoordinatorLink::lose(Context& c, ErrorCode told) {
   if (!node_) return;
   if (told == ErrorCode::kNotCoordinator && !rules_.on(Rule::kRediscoverCoordinator)) return;
+  if (use_ == Use::kClassicGroup) c.port.outbound.disconnect(c.step(), {*node_, rpc::Lane::kGroup});
   node_.reset();
   try_later(c);
 }
@@ -77,20 +78,22 @@ void CoordinatorLink::lose(Context& c, ErrorCode told) {
 void CoordinatorLink::send(Context& c, MessageRef request, Cookie cookie, Duration timeout,
                            std::optional<std::int16_t> version) const {
   ENSURE(node_.has_value());
-  const rpc::Lane lane = use_ == Use::kGroup ? rpc::Lane::kGroup : rpc::Lane::kTransaction;
-  c.port.send({*node_, lane}, std::move(request), cookie, {.timeout = timeout, .version = version});
+  const rpc::Peer to{*node_, of_consumer() ? rpc::Lane::kGroup : rpc::Lane::kMain};
+  c.port.send(to, std::move(request), cookie, {.timeout = timeout, .version = version});
 }
 
 void CoordinatorLink::send_past(Context& c, MessageRef request, Cookie cookie,
                                 Duration timeout) const {
   ENSURE(node_.has_value());
-  c.port.send({*node_, rpc::Lane::kMain}, std::move(request), cookie, {.timeout = timeout});
+  rpc::Peer to{*node_, rpc::Lane::kGroup};
+  if (c.port.outbound.in_flight(to) > 0) to.number = 1;
+  c.port.send(to, std::move(request), cookie, {.timeout = timeout});
 }
 
 void CoordinatorLink::on_reply(Context& c, const rpc::Reply& reply) {
   asking_ = false;
   if (reply.outcome != rpc::Outcome::kAnswered) {
-    if (!c.metadata.another_is_sound(c.port, reply)) try_later(c);
+    try_later(c);
     return;
   }
   const FindCoordinatorResponse::Coordinator found = answer_of(reply);

@@ -1,34 +1,37 @@
 #pragma once
 // CoordinatorLink: finds the broker that coordinates one group or transactional id, and sends
-// requests to it over a lane of its own, since a JoinGroup may wait there for minutes.
+// requests to it. As in Kafka a consumer has a second connection for that, since a JoinGroup may
+// wait there for minutes; a producer uses its one connection to that broker.
 
 #include <cstdint>
 #include <optional>
 #include <string>
 
-#include "engine/client/backoff.hpp"
 #include "engine/client/context.hpp"
 #include "engine/config/client_config.hpp"
 #include "engine/config/rule_set.hpp"
+#include "engine/rpc/backoff.hpp"
 
 namespace logarium::client {
 
 class CoordinatorLink {
  public:
   enum class Use : std::uint8_t {
-    kGroup,                 // a consumer's
+    kClassicGroup,          // a consumer's
+    kConsumerGroup,         // a consumer's, with group.protocol=consumer
     kTransaction,           // a producer's; `group` is its transactional id
     kOffsetsOfTransaction,  // a producer's, to a group's coordinator
   };
   // Its requests have the cookie {kConsumer or kProducer, what}.
   CoordinatorLink(std::string group, const ClientConfig& config, std::uint8_t what,
-                  const Rules& rules, Use use = Use::kGroup);
+                  const Rules& rules, Use use);
 
   // Looks for the coordinator unless it is known or being looked for; honours the pause between
   // attempts.
   void find(Context& c);
   [[nodiscard]] bool known() const { return node_.has_value(); }
   // It coordinates the group no more, or cannot be reached. `told`: what it answered, if it did.
+  // A classic member closes the connection, which ends the requests that wait there.
   void lose(Context& c, protocol::ErrorCode told = protocol::ErrorCode::kNone);
   // The newest versions of OffsetFetch and OffsetCommit that name topics by name.
   static constexpr std::int16_t kNewestFetchByName = 9, kNewestCommitByName = 9;
@@ -47,11 +50,14 @@ class CoordinatorLink {
 
  private:
   void try_later(Context& c);
+  [[nodiscard]] bool of_consumer() const {
+    return use_ == Use::kClassicGroup || use_ == Use::kConsumerGroup;
+  }
 
   std::string group_;
   Rules rules_;
   Duration request_timeout_;
-  Backoff backoff_;
+  rpc::Backoff backoff_;
   std::uint8_t what_;
   Use use_;
   std::optional<NodeId> node_;

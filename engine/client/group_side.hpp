@@ -23,7 +23,9 @@ struct GroupSide {
   };
   GroupSide(const ConsumerConfig& config, Cookies c, const Rules& rules)
       : cookies(c),
-        link(config.group_id, config.client, c.find, rules),
+        link(config.group_id, config.client, c.find, rules,
+             config.has_newer_protocol() ? CoordinatorLink::Use::kConsumerGroup
+                                         : CoordinatorLink::Use::kClassicGroup),
         place(place_of(config, c.member, rules)),
         commits(config.client, c.commit, rules) {}
 

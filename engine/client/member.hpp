@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/client/backoff.hpp"
 #include "engine/client/context.hpp"
 #include "engine/client/coordinator_link.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/rpc/backoff.hpp"
 
 namespace logarium::client {
 
@@ -71,7 +71,7 @@ class Member {
   void try_later(Context& c);
 
   ConsumerConfig config_;
-  Backoff backoff_;
+  rpc::Backoff backoff_;
   bool subscribed_ = false;
   std::vector<std::string> topics_;  // ascending
   std::string member_id_;

@@ -1,7 +1,7 @@
 #include "engine/client/metadata.hpp"
 
 #include <algorithm>
-#include <tuple>
+#include <utility>
 
 #include "engine/base/hash.hpp"
 #include "engine/base/state_visitor.hpp"
@@ -16,46 +16,33 @@ using protocol::MetadataResponse;
 // The first half of stand-in ids; no id that a cluster draws begins so.
 constexpr std::uint64_t kStandIn = 0x6e6f'2069'6420'2020;  // "no id   "
 
-rpc::Peer bootstrap_peer(std::size_t i) {
-  return {NodeId(-1 - static_cast<std::int32_t>(i)), rpc::Lane::kBootstrap};
-}
+// How often a client whose connections are all full looks for a free one.
+constexpr Duration kLookAgain = milliseconds(50);
 
-// The soundest of `count` peers that can be asked now; among equals the first from `start` on.
-template <class PeerAt>
-std::optional<rpc::Peer> soundest(rpc::Port& port, std::size_t count, std::size_t start,
-                                  const PeerAt& peer_at) {
-  const auto merit = [&port](rpc::Peer peer) {
-    const rpc::Outbound& outbound = port.outbound;
-    return std::tuple(outbound.health(peer), outbound.in_flight(peer), outbound.rested_at(peer));
-  };
-  std::optional<rpc::Peer> best;
-  for (std::size_t i = 0; i < count; ++i) {
-    const rpc::Peer peer = peer_at((start + i) % count);
-    if (!port.outbound.ready(peer, port.step.now())) continue;
-    if (!best || merit(peer) < merit(*best)) best = peer;
-  }
-  return best;
-}
+using Status = rpc::Outbound::Status;
 
 }  // namespace
 
 Uuid stand_in_id(std::string_view topic) { return {kStandIn, hash_text(topic)}; }
 bool is_stand_in(Uuid id) { return id.high == kStandIn; }
 
-Metadata::Metadata(Machine machine, const ClientConfig& config, std::vector<Endpoint> bootstrap,
-                   AutoCreate auto_create)
-    : machine_(machine),
+Metadata::Metadata(const Options& options, const ClientConfig& config,
+                   std::vector<Endpoint> bootstrap)
+    : options_(options),
       backoff_{milliseconds(config.retry_backoff_ms), milliseconds(config.retry_backoff_max_ms)},
       request_timeout_(milliseconds(config.request_timeout_ms)),
       max_age_(milliseconds(config.metadata_max_age_ms)),
-      auto_create_(auto_create),
-      bootstrap_(std::move(bootstrap)) {}
+      bootstrap_(std::move(bootstrap)) {
+  if (!config.rebootstraps()) return;
+  rebootstrap_after_ =
+      milliseconds(config.metadata_recovery_rebootstrap_trigger_ms) + milliseconds(1);
+}
 
 void Metadata::start(rpc::Port& port) {
   ENSURE(!bootstrap_.empty());
-  for (std::size_t i = 0; i < bootstrap_.size(); ++i) {
-    port.outbound.set_endpoint(port.step, bootstrap_peer(i).node, bootstrap_[i],
-                               rpc::Door::kBroker);
+  const std::vector<rpc::Peer> peers = bootstrap_peers();
+  for (std::size_t i = 0; i < peers.size(); ++i) {
+    port.outbound.set_endpoint(port.step, peers[i].node, bootstrap_[i], rpc::Door::kBroker);
   }
   maybe_send(port);
 }
@@ -64,16 +51,17 @@ void Metadata::want(rpc::Port& port, const std::string& topic) {
   const auto at = std::lower_bound(wanted_.begin(), wanted_.end(), topic);
   if (at != wanted_.end() && *at == topic) return;
   wanted_.insert(at, topic);
-  // A new topic need not wait for the pause after the last answer.
-  if (failures_ == 0) allowed_at_ = port.step.now();
-  asked_again_ = in_flight_;
-  request_update(port);
+  hurry(port);
 }
 
 void Metadata::want_all(rpc::Port& port) {
-  if (wants_all_) return;
-  wants_all_ = true;
-  if (failures_ == 0) allowed_at_ = port.step.now();
+  if (!std::exchange(wants_all_, true)) hurry(port);
+}
+
+// A request for new topics waits for no backoff.
+void Metadata::hurry(rpc::Port& port) {
+  allowed_at_ = port.step.now();
+  repeats_ = 0;
   asked_again_ = in_flight_;
   request_update(port);
 }
@@ -84,23 +72,47 @@ void Metadata::request_update(rpc::Port& port) {
 }
 
 void Metadata::wait_until(rpc::Port& port, Instant when) {
-  if (when == kNever) return;
-  port.step.timers().rearm(timer_, when, Cookie{machine_, kTimer, 0, 0});
+  if (rebootstrap_after_ && trying_since_ != kNever) {
+    when = std::min(when, trying_since_ + *rebootstrap_after_);
+  }
+  Timers& timers = port.step.timers();
+  if (when == kNever) {
+    timers.cancel(timer_);
+  } else if (timers.deadline(timer_) != when) {
+    timers.rearm(timer_, std::max(when, port.step.now()), Cookie{options_.machine, kTimer, 0, 0});
+  }
 }
 
+Instant Metadata::due() const {
+  return needed_ ? allowed_at_ : std::max(allowed_at_, refreshed_at_ + max_age_);
+}
+
+// The request goes only over a connection that is up, so that it never waits for a dead broker
+// while another one has become usable.
 void Metadata::maybe_send(rpc::Port& port) {
   if (in_flight_) return;
   const Instant now = port.step.now();
-  const Instant due = needed_ ? allowed_at_ : std::max(allowed_at_, refreshed_at_ + max_age_);
-  if (due > now) {
-    wait_until(port, due);
-    return;
+  if (due() > now) return wait_until(port, due());
+  trying_since_ = std::min(trying_since_, now);
+  const std::vector<rpc::Peer> peers = nodes();
+  const auto peer = least_loaded(port, peers);
+  if (peer && port.outbound.status(*peer) == Status::kUp) return send(port, *peer);
+  if (peer) port.outbound.open(port.step, *peer, request_timeout_);
+  const bool some_up = std::any_of(peers.begin(), peers.end(), [&port](rpc::Peer one) {
+    return port.outbound.status(one) == Status::kUp;
+  });
+  if (some_up) return wait_until(port, now + kLookAgain);
+  if (peer) return wait_until(port, kNever);  // on_connection() goes on
+  if (rebootstrap_after_ && !brokers_.empty()) {
+    rebootstrap(now);
+    return maybe_send(port);
   }
-  const auto peer = any_broker(port);
-  if (!peer) {
-    wait_until(port, next_reachable(port));
-    return;
-  }
+  Instant earliest = kNever;
+  for (const rpc::Peer one : peers) earliest = std::min(earliest, port.outbound.ready_at(one, now));
+  wait_until(port, earliest);
+}
+
+void Metadata::send(rpc::Port& port, rpc::Peer to) {
   auto request = std::make_shared<MetadataRequest>();
   asked_all_ = wants_all_;
   if (wants_all_) {
@@ -108,59 +120,101 @@ void Metadata::maybe_send(rpc::Port& port) {
   } else {
     for (const std::string& topic : wanted_) request->topics->push_back({kZeroUuid, topic});
   }
-  request->allow_auto_topic_creation = auto_create_ == AutoCreate::kYes;
+  request->allow_auto_topic_creation = options_.auto_create == AutoCreate::kYes;
   in_flight_ = true;
-  needed_ = false;
   asked_again_ = false;
-  port.step.timers().cancel(timer_);
-  port.send(*peer, std::move(request), Cookie{machine_, kRequest, 0, 0},
+  wait_until(port, kNever);
+  port.send(to, std::move(request), Cookie{options_.machine, kRequest, 0, 0},
             {.timeout = request_timeout_});
 }
 
-std::optional<rpc::Peer> Metadata::known_broker(rpc::Port& port, std::size_t start) const {
-  return soundest(port, brokers_.size(), start,
-                  [this](std::size_t i) { return rpc::Peer{brokers_[i]}; });
+// KIP-899: the client forgets brokers and leaders, but not the leader epochs that it has seen.
+void Metadata::rebootstrap(Instant now) {
+  trying_since_ = now;
+  needed_ = true;
+  if (brokers_.empty()) return;
+  brokers_.clear();
+  controller_.reset();
+  for (TopicInfo& topic : topics_) {
+    for (PartitionInfo& partition : topic.partitions) partition.leader.reset();
+  }
+  ++version_;
 }
 
-std::optional<rpc::Peer> Metadata::bootstrap_server(rpc::Port& port, std::size_t start) const {
-  return soundest(port, bootstrap_.size(), start, bootstrap_peer);
+std::vector<rpc::Peer> Metadata::bootstrap_peers() const {
+  std::vector<rpc::Peer> peers;
+  for (std::size_t i = 0; i < bootstrap_.size(); ++i) {
+    const NodeId id(-1 - static_cast<std::int32_t>(i));
+    peers.push_back({id, rpc::Lane::kBootstrap});
+  }
+  return peers;
+}
+
+std::vector<rpc::Peer> Metadata::nodes() const {
+  if (brokers_.empty()) return bootstrap_peers();
+  std::vector<rpc::Peer> peers;
+  peers.reserve(brokers_.size());
+  for (const NodeId broker : brokers_) peers.push_back({broker});
+  return peers;
+}
+
+std::optional<rpc::Peer> Metadata::least_loaded(rpc::Port& port,
+                                                const std::vector<rpc::Peer>& peers) const {
+  const rpc::Outbound& outbound = port.outbound;
+  const std::size_t start = peers.size() > 1 ? port.step.random().below(peers.size()) : 0;
+  std::optional<rpc::Peer> up, connecting, down;
+  for (std::size_t i = 0; i < peers.size(); ++i) {
+    const rpc::Peer one = peers[(start + i) % peers.size()];
+    switch (outbound.status(one)) {
+      case Status::kUp:
+        if (outbound.in_flight(one) < (up ? outbound.in_flight(*up) : options_.in_flight_max)) {
+          up = one;
+        }
+        break;
+      case Status::kConnecting:
+        connecting = one;
+        break;
+      case Status::kDown:
+        if (!outbound.ready(one, port.step.now())) break;
+        if (!down || outbound.backoff_end(one) < outbound.backoff_end(*down)) down = one;
+        break;
+    }
+  }
+  if (up) return up;
+  return connecting ? connecting : down;
 }
 
 std::optional<rpc::Peer> Metadata::any_broker(rpc::Port& port) const {
-  const auto draw = [&port](std::size_t count) {
-    return count > 1 ? port.step.random().below(count) : 0;
-  };
-  const auto broker = known_broker(port, draw(brokers_.size()));
-  return broker ? broker : bootstrap_server(port, draw(bootstrap_.size()));
-}
-
-bool Metadata::another_is_sound(rpc::Port& port, const rpc::Reply& undelivered) const {
-  using Health = rpc::Outbound::Health;
-  if (undelivered.outcome != rpc::Outcome::kDisconnected) return false;
-  // A full queue is no failure. Each failure leaves fewer that are sound.
-  if (port.outbound.health(undelivered.from) != Health::kFailing) return false;
-  auto next = known_broker(port, 0);
-  if (!next) next = bootstrap_server(port, 0);
-  return next && port.outbound.health(*next) != Health::kFailing;
-}
-
-Instant Metadata::next_reachable(rpc::Port& port) const {
-  const Instant now = port.step.now();
-  Instant earliest = kNever;
-  for (const NodeId broker : brokers_) {
-    earliest = std::min(earliest, port.outbound.ready_at(rpc::Peer{broker}, now));
-  }
-  for (std::size_t i = 0; i < bootstrap_.size(); ++i) {
-    earliest = std::min(earliest, port.outbound.ready_at(bootstrap_peer(i), now));
-  }
-  return earliest;
+  const auto broker = least_loaded(port, nodes());
+  if (broker || brokers_.empty() || !rebootstrap_after_) return broker;
+  return least_loaded(port, bootstrap_peers());
 }
 
 bool Metadata::on_timer(rpc::Port& port, Cookie cookie) {
   if (cookie.what != kTimer) return false;
   timer_ = TimerHandle{};
+  const Instant now = port.step.now();
+  // KIP-1102: brokers that accept connections and never answer must not hold the client for ever.
+  if (rebootstrap_after_ && trying_since_ != kNever && trying_since_ + *rebootstrap_after_ <= now) {
+    for (const rpc::Peer one : nodes()) port.outbound.disconnect(port.step, one);
+    rebootstrap(now);
+  }
   maybe_send(port);
   return true;
+}
+
+void Metadata::on_connection(rpc::Port& port, const rpc::ConnectionChange& change) {
+  if (change.kind == rpc::ConnectionChange::Kind::kLost) {
+    if (!in_flight_ && due() <= port.step.now()) failed(port);
+    needed_ = true;
+  }
+  maybe_send(port);
+}
+
+void Metadata::failed(rpc::Port& port) {
+  needed_ = true;
+  repeats_ = 0;
+  allowed_at_ = port.step.now() + backoff_.pause(port.step.random(), ++failures_);
 }
 
 bool Metadata::on_reply(rpc::Port& port, const rpc::Reply& reply) {
@@ -173,23 +227,27 @@ bool Metadata::on_reply(rpc::Port& port, const rpc::Reply& reply) {
                              ? &protocol::as<MetadataResponse>(reply.body)
                              : nullptr;
   if (response == nullptr || response->brokers.empty()) {
-    needed_ = true;
-    if (!another_is_sound(port, reply)) {
-      allowed_at_ = now + backoff_.pause(port.step.random(), ++failures_);
-    }
-    maybe_send(port);
-    return true;
-  }
-  apply(port, *response);
-  refreshed_at_ = now;
-  failures_ = needed_ ? failures_ + 1 : 0;
-  allowed_at_ = now + backoff_.pause(port.step.random(), failures_ + 1);
-  if (asked_again_) {
-    needed_ = true;
-    allowed_at_ = now;
+    failed(port);
+  } else {
+    repeats_ = now >= refreshed_at_ + max_age_ ? 1 : repeats_ + 1;
+    failures_ = 0;
+    needed_ = asked_again_;
+    trying_since_ = kNever;
+    refreshed_at_ = now;
+    apply(port, *response);
+    allowed_at_ = asked_again_ ? now : now + backoff_.pause(port.step.random(), repeats_);
   }
   maybe_send(port);
   return true;
+}
+
+void Metadata::learn_broker(rpc::Port& port, NodeId id, const std::string& host,
+                            std::int32_t tcp_port) {
+  if (id.value() < 0 || tcp_port < 0 || tcp_port > 0xffff) return;
+  const auto at = std::lower_bound(brokers_.begin(), brokers_.end(), id);
+  if (at == brokers_.end() || *at != id) brokers_.insert(at, id);
+  port.outbound.set_endpoint(port.step, id, {host, static_cast<std::uint16_t>(tcp_port)},
+                             rpc::Door::kBroker);
 }
 
 void Metadata::apply(rpc::Port& port, const MetadataResponse& response) {
@@ -197,15 +255,9 @@ void Metadata::apply(rpc::Port& port, const MetadataResponse& response) {
   brokers_.clear();
   racks_.clear();
   for (const auto& broker : response.brokers) {
-    const NodeId id(broker.node_id);
-    if (id.value() < 0 || broker.port < 0 || broker.port > 0xffff) continue;
-    brokers_.push_back(id);
+    learn_broker(port, NodeId(broker.node_id), broker.host, broker.port);
     if (broker.rack && !broker.rack->empty()) racks_.emplace(broker.node_id, *broker.rack);
-    port.outbound.set_endpoint(
-        port.step, id, {broker.host, static_cast<std::uint16_t>(broker.port)}, rpc::Door::kBroker);
   }
-  std::sort(brokers_.begin(), brokers_.end());
-  brokers_.erase(std::unique(brokers_.begin(), brokers_.end()), brokers_.end());
   controller_.reset();
   if (response.controller_id >= 0) controller_ = NodeId(response.controller_id);
   // No brokers, a topic with an error or a partition without a leader: ask again after a pause.
@@ -272,7 +324,9 @@ bool Metadata::apply_topic(const MetadataResponse::MetadataResponseTopic& answer
     }
     known.leader.reset();
     if (partition.leader_id >= 0) known.leader = NodeId(partition.leader_id);
-    if (partition.leader_epoch >= 0) known.leader_epoch = epoch;
+    if (partition.leader_epoch >= 0 && std::exchange(known.leader_epoch, epoch) != epoch) {
+      repeats_ = 0;
+    }
     incomplete = incomplete || !known.leader;
     learn_racks(topic, index, partition.replica_nodes);
   }
@@ -323,15 +377,15 @@ const PartitionInfo* Metadata::find(std::string_view topic, PartitionIndex parti
   return &info->partitions[index];
 }
 
-bool Metadata::learn_leader(const std::string& topic, PartitionIndex partition, NodeId leader,
+void Metadata::learn_leader(const std::string& topic, PartitionIndex partition, NodeId leader,
                             LeaderEpoch epoch) {
-  if (find(topic, partition) == nullptr || leader.value() < 0) return false;
+  if (!std::binary_search(brokers_.begin(), brokers_.end(), leader)) return;
+  if (find(topic, partition) == nullptr || epoch.value() < 0) return;
   PartitionInfo& known = entry(topic).partitions[static_cast<std::size_t>(partition.value())];
-  if (known.leader_epoch && epoch <= *known.leader_epoch) return false;
+  if (known.leader_epoch && epoch <= *known.leader_epoch) return;
   known.leader = leader;
   known.leader_epoch = epoch;
   ++version_;
-  return true;
 }
 
 void PartitionInfo::describe(StateVisitor& v) const {
@@ -358,6 +412,8 @@ void Metadata::describe(StateVisitor& v) const {
   visit(v, "in flight", in_flight_);
   visit(v, "asked again", asked_again_);
   visit(v, "failures", failures_);
+  visit(v, "repeats", repeats_);
+  visit(v, "trying since", trying_since_);
   visit(v, "allowed at", allowed_at_);
   visit(v, "refreshed at", refreshed_at_);
 }

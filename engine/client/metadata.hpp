@@ -1,7 +1,8 @@
 #pragma once
 // Metadata: what a client knows of the cluster: brokers, controller, and the leaders of the topics
 // it asked about. Starts from the bootstrap servers, refreshes on request (an error said that
-// something is stale) and by age, with backoff, one request at a time.
+// something is stale), after every lost connection and by age, one request at a time. Whom it asks,
+// how it backs off and when it returns to the bootstrap servers follows Kafka's NetworkClient.
 //
 // A partition's leader is taken over only when its leader epoch is not older than the known one,
 // unless the topic id changed (KIP-320, KIP-516): a stale broker cannot move a client back.
@@ -14,10 +15,10 @@
 #include <vector>
 
 #include "engine/base/ids.hpp"
-#include "engine/client/backoff.hpp"
 #include "engine/config/client_config.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "engine/protocol/messages/metadata.hpp"
+#include "engine/rpc/backoff.hpp"
 #include "engine/rpc/outbound.hpp"
 
 namespace logarium::client {
@@ -58,9 +59,12 @@ class Metadata {
 
   enum class AutoCreate : std::uint8_t { kNo, kYes };
 
-  // `machine` owns the cookies.
-  Metadata(Machine machine, const ClientConfig& config, std::vector<Endpoint> bootstrap,
-           AutoCreate auto_create);
+  struct Options {
+    Machine machine = Machine::kAdmin;  // owns the cookies
+    AutoCreate auto_create = AutoCreate::kNo;
+    std::size_t in_flight_max = 100;  // requests per connection
+  };
+  Metadata(const Options& options, const ClientConfig& config, std::vector<Endpoint> bootstrap);
 
   // Tells the outbound end where the bootstrap servers are and asks for the first time.
   void start(rpc::Port& port);
@@ -75,32 +79,43 @@ class Metadata {
   // True when the cookie is one of ours. version() tells whether something was learned.
   bool on_reply(rpc::Port& port, const rpc::Reply& reply);
   bool on_timer(rpc::Port& port, Cookie cookie);
+  void on_connection(rpc::Port& port, const rpc::ConnectionChange& change);
 
-  // Grows with every answer that names a broker.
+  // Grows with every answer that names a broker, and whenever leaders change without one.
   [[nodiscard]] std::uint64_t version() const { return version_; }
   // Null when the topic was never answered for.
   [[nodiscard]] const TopicInfo* find(std::string_view topic) const;
   [[nodiscard]] const TopicInfo* find(Uuid topic) const;
   // The partition's leader and its epoch; null when unknown.
   [[nodiscard]] const PartitionInfo* find(std::string_view topic, PartitionIndex partition) const;
-  // A leader hint from an error response (KIP-951). True when it was news.
-  bool learn_leader(const std::string& topic, PartitionIndex partition, NodeId leader,
+  // The endpoints that come with the leader hints of a Produce or Fetch response (KIP-951).
+  template <class Response>
+  void learn_endpoints(rpc::Port& port, const Response& response) {
+    for (const auto& node : response.node_endpoints) {
+      learn_broker(port, NodeId(node.node_id), node.host, node.port);
+    }
+  }
+  // A leader hint. It counts if its epoch is newer and the leader's endpoint is known.
+  void learn_leader(const std::string& topic, PartitionIndex partition, NodeId leader,
                     LeaderEpoch epoch);
   [[nodiscard]] std::optional<NodeId> controller() const { return controller_; }
   [[nodiscard]] const std::vector<NodeId>& brokers() const { return brokers_; }
-  // A broker for requests that any can serve: a connected one before an untried one before a
-  // failing one, then the one with the fewest requests in flight, then the one whose last failure
-  // is the longest ago; a bootstrap server, chosen likewise, while no broker can be reached.
+  // A broker for requests that any can serve (Kafka: leastLoadedNode): the connected one with the
+  // fewest requests in flight, else one that is being connected to, else the one whose last failure
+  // is the longest ago. A bootstrap server while none is known or, if the client may rebootstrap,
+  // available.
   [[nodiscard]] std::optional<rpc::Peer> any_broker(rpc::Port& port) const;
-  // Whether a request that any broker can serve, and that could not be delivered, may go out again
-  // at once: there is a broker that has not failed. As in Kafka a server that is down costs no
-  // pause while there are others.
-  [[nodiscard]] bool another_is_sound(rpc::Port& port, const rpc::Reply& undelivered) const;
   void describe(StateVisitor& v) const;
 
  private:
   void maybe_send(rpc::Port& port);
+  void send(rpc::Port& port, rpc::Peer to);
   void wait_until(rpc::Port& port, Instant when);
+  [[nodiscard]] Instant due() const;
+  void failed(rpc::Port& port);
+  void hurry(rpc::Port& port);
+  void rebootstrap(Instant now);
+  void learn_broker(rpc::Port& port, NodeId id, const std::string& host, std::int32_t tcp_port);
   void apply(rpc::Port& port, const protocol::MetadataResponse& response);
   void list(const protocol::MetadataResponse& response);
   static void learn_id(TopicInfo& topic, Uuid told);
@@ -108,16 +123,17 @@ class Metadata {
   void learn_racks(TopicInfo& topic, std::size_t partition,
                    const std::vector<std::int32_t>& replicas) const;
   TopicInfo& entry(std::string_view topic);
-  // The soundest that can be asked now; among equals the first from `start` on.
-  [[nodiscard]] std::optional<rpc::Peer> known_broker(rpc::Port& port, std::size_t start) const;
-  [[nodiscard]] std::optional<rpc::Peer> bootstrap_server(rpc::Port& port, std::size_t start) const;
-  [[nodiscard]] Instant next_reachable(rpc::Port& port) const;
+  // The known brokers, or without any the bootstrap servers.
+  [[nodiscard]] std::vector<rpc::Peer> nodes() const;
+  [[nodiscard]] std::vector<rpc::Peer> bootstrap_peers() const;
+  [[nodiscard]] std::optional<rpc::Peer> least_loaded(rpc::Port& port,
+                                                      const std::vector<rpc::Peer>& peers) const;
 
-  Machine machine_;
-  Backoff backoff_;
+  Options options_;
+  rpc::Backoff backoff_;
   Duration request_timeout_;
   Duration max_age_;
-  AutoCreate auto_create_;
+  std::optional<Duration> rebootstrap_after_;  // empty: metadata.recovery.strategy=none
   std::vector<Endpoint> bootstrap_;
   std::vector<NodeId> brokers_;                // ascending
   std::map<std::int32_t, std::string> racks_;  // of the brokers that name one
@@ -130,9 +146,11 @@ class Metadata {
   std::uint64_t version_ = 0;
   bool needed_ = true;
   bool in_flight_ = false;
-  bool asked_again_ = false;  // a new wish arrived while a request was in flight
-  std::int32_t failures_ = 0;
-  Instant allowed_at_{0};  // not before: backoff after the last answer or failure
+  bool asked_again_ = false;       // a new wish arrived while a request was in flight
+  std::int32_t failures_ = 0;      // in a row
+  std::int32_t repeats_ = 0;       // answers in a row that named no newer leader epoch
+  Instant trying_since_ = kNever;  // to get an answer
+  Instant allowed_at_{0};          // not before: backoff after the last answer or failure
   Instant refreshed_at_{0};
   TimerHandle timer_;
 };

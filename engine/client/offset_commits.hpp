@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "engine/base/ring.hpp"
-#include "engine/client/backoff.hpp"
 #include "engine/client/command.hpp"
 #include "engine/client/context.hpp"
 #include "engine/client/coordinator_link.hpp"
@@ -15,6 +14,7 @@
 #include "engine/config/client_config.hpp"
 #include "engine/config/rule_set.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
+#include "engine/rpc/backoff.hpp"
 
 namespace logarium::client {
 
@@ -64,7 +64,7 @@ class OffsetCommits {
 
   Rules rules_;
   Duration request_timeout_;
-  Backoff backoff_;
+  rpc::Backoff backoff_;
   std::uint8_t what_;
   Ring<Waiting> waiting_;  // the first may be on its way
   Ring<Done> done_;

@@ -135,6 +135,7 @@ void OutBatch::describe(StateVisitor& v) const {
   visit(v, "reserved bytes", reserved_bytes);
   visit(v, "attempts", attempts);
   visit(v, "topic", topic);
+  visit(v, "leader epoch", leader_epoch);
   visit(v, "retry at", retry_at);
   visit(v, "full", full);
   visit(v, "maybe in log", maybe_in_log);

@@ -51,9 +51,10 @@ struct OutBatch {
   std::int64_t reserved_bytes = 0;       // of buffer.memory
   std::int32_t attempts = 0;             // sends so far
   Uuid topic;  // that it was last sent to; zero before. Its name may belong to another one now.
-  Instant retry_at{0};
-  bool full = false;          // takes no further record
-  bool maybe_in_log = false;  // some attempt may have been appended
+  std::optional<LeaderEpoch> leader_epoch;  // known at the last send
+  Instant retry_at{0};                      // holds only while that epoch lasts
+  bool full = false;                        // takes no further record
+  bool maybe_in_log = false;                // some attempt may have been appended
 
   [[nodiscard]] std::int64_t size_bytes() const;
   [[nodiscard]] bool has_sequence() const;

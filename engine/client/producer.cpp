@@ -27,8 +27,6 @@ Producer::Producer(const ProducerConfig& config, const Rules& rules)
   if (!config.transactional_id.empty()) transactions_.emplace(config, rules);
 }
 
-void Producer::start(Context& c) { run(c); }
-
 void Producer::produce(Context& c, CommandId id, std::shared_ptr<const Produce> call) {
   InLine in_line;
   in_line.command = id;
@@ -97,7 +95,6 @@ void Producer::on_timer(Context& c, Cookie cookie) {
 }
 
 void Producer::on_metadata(Context& c) {
-  leave_dead_brokers(c);
   // Leaders may have moved: every listed partition goes to the lane of its present leader.
   std::vector<std::uint32_t> slots = std::move(strays_);
   strays_.clear();
@@ -107,6 +104,11 @@ void Producer::on_metadata(Context& c) {
   for (const std::uint32_t slot : slots) {
     partitions_[slot].listed = false;
     list(c, slot);
+  }
+  // A new leader ends the backoff of a retry.
+  for (std::uint32_t slot = 0; slot < partitions_.size(); ++slot) {
+    const Ring<OutBatch>& waiting = partitions_[slot].waiting;
+    if (!waiting.empty() && waiting.front().retry_at > c.now()) list(c, slot);
   }
   run(c);
 }

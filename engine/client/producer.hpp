@@ -8,7 +8,8 @@
 // in order, for max.block.ms at most.
 //
 // A batch's way: filling -> (full or linger over) listed in the lane of its leader -> on the wire
-// -> acknowledged, or back to waiting (retry), or failed.
+// -> acknowledged, or back to waiting (retry), or failed. It goes on the wire only over a
+// connection that is up, so an attempt to connect uses none of its retries.
 
 #include <cstdint>
 #include <memory>
@@ -16,7 +17,6 @@
 #include <string>
 #include <vector>
 
-#include "engine/client/backoff.hpp"
 #include "engine/client/command.hpp"
 #include "engine/client/context.hpp"
 #include "engine/client/partition_queue.hpp"
@@ -25,6 +25,7 @@
 #include "engine/config/client_config.hpp"
 #include "engine/config/rule_set.hpp"
 #include "engine/protocol/messages/produce.hpp"
+#include "engine/rpc/backoff.hpp"
 
 namespace logarium::client {
 
@@ -32,7 +33,8 @@ class Producer {
  public:
   Producer(const ProducerConfig& config, const Rules& rules);
 
-  void start(Context& c);
+  // Does what can be done now; for the start, and when a connection has come or gone.
+  void run(Context& c);
   void produce(Context& c, CommandId id, std::shared_ptr<const Produce> call);
   // Answered once nothing is outstanding; until then nothing lingers.
   void flush(Context& c, CommandId id);
@@ -137,7 +139,6 @@ class Producer {
   void expire_line(Context& c);
   std::uint32_t topic_index(const std::string& name);
   std::uint32_t slot_of(std::uint32_t topic, PartitionIndex partition);
-  void run(Context& c);
 
   // producer_send.cpp: from batches to requests
   void add_due(Instant when, std::uint32_t slot, std::uint64_t number);
@@ -147,11 +148,12 @@ class Producer {
   Lane& lane_of(NodeId node);
   [[nodiscard]] std::optional<NodeId> leader_of(const Context& c,
                                                 const PartitionQueue& queue) const;
-  [[nodiscard]] bool sendable(const PartitionQueue& queue, Instant now) const;
+  [[nodiscard]] bool sendable(const PartitionQueue& queue, const PartitionInfo& info,
+                              Instant now) const;
   [[nodiscard]] bool sequences_allow(const PartitionQueue& queue) const;
   void drain(Context& c);
   bool send_one(Context& c, std::size_t lane);
-  void leave_dead_brokers(Context& c);
+  bool connected(Context& c, Lane& lane);
   void send_request(Context& c, NodeId node, std::vector<SentBatch> batches);
   void prepare(PartitionQueue& queue, OutBatch& batch);
   void arm_timer(Context& c);
@@ -194,7 +196,7 @@ class Producer {
   ProducerConfig config_;
   Rules rules_;
   std::int16_t acks_;
-  Backoff backoff_;
+  rpc::Backoff backoff_;
   protocol::Codec codec_ = protocol::Codec::kNone;
 
   std::vector<TopicState> topics_;  // in order of first use; few
@@ -213,7 +215,6 @@ class Producer {
 
   ProducerIdentity identity_;
   bool id_asked_ = false;
-  std::int32_t id_failures_ = 0;
   Instant id_allowed_at_{0};
   std::vector<std::uint32_t> doubtful_;  // partitions that may have an unresolved sequence
   bool bump_required_ = false;

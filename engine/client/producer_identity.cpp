@@ -34,7 +34,6 @@ void Producer::id_answered(Context& c, const rpc::Reply& reply) {
     error = response.error_code;
     if (error == ErrorCode::kNone) {
       identity_ = {ProducerId(response.producer_id), ProducerEpoch(response.producer_epoch)};
-      id_failures_ = 0;
       c.step().note(note::ProducerIdAssigned{identity_.id, identity_.epoch});
       restart_rewritten();
       list_all(c);
@@ -49,8 +48,7 @@ void Producer::id_answered(Context& c, const rpc::Reply& reply) {
     abort(c);
     return;
   }
-  if (c.metadata.another_is_sound(c.port, reply)) return;
-  id_allowed_at_ = c.now() + backoff_.pause(c.step().random(), ++id_failures_);
+  id_allowed_at_ = c.now() + backoff_.pause(c.step().random(), 1);
 }
 
 void Producer::request_bump(PartitionQueue& queue) {

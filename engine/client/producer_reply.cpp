@@ -93,6 +93,7 @@ void Producer::produce_answered(Context& c, const rpc::Reply& reply) {
   const ProduceResponse* response = nullptr;
   if (reply.outcome == rpc::Outcome::kAnswered && reply.body != nullptr) {
     response = &protocol::as<ProduceResponse>(reply.body);
+    c.metadata.learn_endpoints(c.port, *response);
   }
   for (const SentBatch& sent : request.batches) {
     const PartitionQueue& queue = partitions_[sent.slot];
@@ -144,8 +145,11 @@ void Producer::settle(Context& c, const SentBatch& sent, const Verdict& verdict)
     // It is in the log; the broker no longer remembers where.
     complete(c, queue, batch, std::nullopt);
   } else {
-    // After the last attempt nobody knows whether the sequence was used: it is not given again.
-    const bool given_up = batch.attempts > config_.retries;
+    // After the last attempt nobody knows whether the sequence was used: it is not given again. If
+    // that left a gap, the next batch is refused for it, and its end bumps the epoch.
+    const bool gap =
+        error == ErrorCode::kOutOfOrderSequenceNumber || error == ErrorCode::kUnknownProducerId;
+    const bool given_up = batch.attempts > config_.retries && !gap;
     if (transactions_) doubt(sent.slot, batch);
     fail(c, queue, batch, error, given_up ? AdjustSequences::kNo : AdjustSequences::kYes);
   }

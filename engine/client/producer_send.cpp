@@ -1,6 +1,7 @@
 // Producer, from batches to requests.
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/base/note_client.hpp"
 #include "engine/client/producer.hpp"
@@ -77,10 +78,10 @@ bool Producer::sequences_allow(const PartitionQueue& queue) const {
   return !unsettled || *unsettled == first.built->base_sequence;
 }
 
-bool Producer::sendable(const PartitionQueue& queue, Instant now) const {
+bool Producer::sendable(const PartitionQueue& queue, const PartitionInfo& info, Instant now) const {
   if (queue.waiting.empty()) return false;
   const OutBatch& first = queue.waiting.front();
-  if (first.retry_at > now) return false;
+  if (first.retry_at > now && info.leader_epoch <= first.leader_epoch) return false;
   // With one request in flight order is kept without sequences, also across a change of leader.
   if (config_.max_in_flight_requests_per_connection == 1 && !queue.on_wire.empty()) return false;
   if (config_.enable_idempotence && !sequences_allow(queue)) return false;
@@ -105,15 +106,7 @@ bool Producer::send_one(Context& c, std::size_t index) {
   if (lane.ready.empty() || lane.in_flight >= config_.max_in_flight_requests_per_connection) {
     return false;
   }
-  const rpc::Peer peer{lane.node};
-  const Instant reachable = c.port.outbound.ready_at(peer, now);
-  if (reachable > now) {
-    if (reachable != kNever && lane.woken_at != reachable) {
-      lane.woken_at = reachable;
-      add_due(reachable, kNoSlot, 0);
-    }
-    return false;
-  }
+  if (!connected(c, lane)) return false;
   lane.stalled_since = kNever;
   std::vector<SentBatch> chosen;
   std::vector<std::uint32_t> moved;
@@ -121,12 +114,13 @@ bool Producer::send_one(Context& c, std::size_t index) {
   for (std::size_t left = lane.ready.size(); left > 0; --left) {
     const std::uint32_t slot = lane.ready.pop_front();
     PartitionQueue& queue = partitions_[slot];
-    if (leader_of(c, queue) != lane.node) {
+    const PartitionInfo* info = c.metadata.find(queue.topic, queue.partition);
+    if (info == nullptr || info->leader != lane.node) {
       queue.listed = false;
       moved.push_back(slot);
       continue;
     }
-    if (!sendable(queue, now) || (transactions_ && !transactions_->may_send(slot))) {
+    if (!sendable(queue, *info, now) || (transactions_ && !transactions_->may_send(slot))) {
       queue.listed = false;
       continue;
     }
@@ -138,6 +132,7 @@ bool Producer::send_one(Context& c, std::size_t index) {
     OutBatch batch = queue.waiting.pop_front();
     batches_left_ = true;
     prepare(queue, batch);
+    batch.leader_epoch = info->leader_epoch;
     bytes += size;
     chosen.push_back({slot, batch.number, {}});
     queue.on_wire.push_back(std::move(batch));
@@ -151,21 +146,20 @@ bool Producer::send_one(Context& c, std::size_t index) {
   return true;
 }
 
-// Requests that wait for a connection to a broker that no longer leads their partitions would
-// wait for the connection's setup timeout: they are taken back and go to the new leader.
-void Producer::leave_dead_brokers(Context& c) {
-  std::vector<NodeId> dead;
-  for (const SentRequest& request : requests_) {
-    if (c.port.outbound.health(rpc::Peer{request.node}) == rpc::Outbound::Health::kUp) continue;
-    const auto moved = [&](const SentBatch& sent) {
-      const auto leader = leader_of(c, partitions_[sent.slot]);
-      return leader && *leader != request.node;
-    };
-    if (std::any_of(request.batches.begin(), request.batches.end(), moved)) {
-      dead.push_back(request.node);
-    }
+// Whether the connection to the lane's broker is up. If not, run() is called again when it may be.
+bool Producer::connected(Context& c, Lane& lane) {
+  rpc::Outbound& outbound = c.port.outbound;
+  const rpc::Peer peer{lane.node};
+  if (outbound.status(peer) == rpc::Outbound::Status::kUp) return true;
+  const Instant reachable = outbound.ready_at(peer, c.now());
+  if (reachable == c.now()) {
+    outbound.open(c.step(), peer, milliseconds(config_.client.request_timeout_ms));
+  } else if (reachable == kNever) {
+    c.metadata.request_update(c.port);
+  } else if (std::exchange(lane.woken_at, reachable) != reachable) {
+    add_due(reachable, kNoSlot, 0);
   }
-  for (const NodeId node : dead) c.port.outbound.close(c.step(), rpc::Peer{node});
+  return false;
 }
 
 // Builds the batch; with idempotence it gets the partition's next sequence.

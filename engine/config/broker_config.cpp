@@ -49,11 +49,15 @@ void lifecycle_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "controlled.shutdown.enable", c.controlled_shutdown_enable,
         "Whether a stopping broker first hands its leaderships over.");
   field(v, "logarium.lifecycle.retry.backoff.ms", c.logarium_lifecycle_retry_backoff_ms, kPositive,
-        "First pause before a failed registration or heartbeat is repeated; it doubles up to "
-        "broker.heartbeat.interval.ms.");
+        "First pause before a registration or heartbeat that did not reach the active controller "
+        "is repeated; it doubles up to broker.heartbeat.interval.ms.");
   field(v, "logarium.registration.replace.silent", c.logarium_registration_replace_silent,
         "Whether a broker may register anew although its former incarnation's session is not over, "
         "as long as the active controller has not heard of that one.");
+  field(v, "logarium.quick.restart.enable", c.logarium_quick_restart_enable,
+        "Whether a graceful shutdown ends the broker's session at once. With false, as in Kafka, "
+        "the restarted broker registers only after broker.session.timeout.ms. `serve` and `lab` "
+        "begin with true.");
   field(v, "broker.rack", c.broker_rack, kAnyText, "The broker's rack; empty for none.");
 }
 

@@ -37,6 +37,7 @@ struct BrokerConfig {
   std::int64_t logarium_lifecycle_retry_backoff_ms = 100;
   // For a process that holds the directories of all brokers: no former one can be alive.
   bool logarium_registration_replace_silent = false;
+  bool logarium_quick_restart_enable = false;
   std::string broker_rack;  // empty: none
   // replication
   std::int64_t default_replication_factor = 1;

@@ -14,7 +14,7 @@ namespace {
 constexpr std::int64_t kInFlightMaxIdempotent = 5;
 
 // Kafka's names for producers and consumers that no row has, in order. Each client takes all.
-constexpr std::array<std::string_view, 46> kUnused{
+constexpr std::array<std::string_view, 43> kUnused{
     "auto.commit.interval.ms",
     "auto.include.jmx.reporter",
     "bootstrap.resolve.timeout.ms",
@@ -39,8 +39,6 @@ constexpr std::array<std::string_view, 46> kUnused{
     "max.poll.interval.ms",
     "metadata.cluster.check.enable",
     "metadata.max.idle.ms",
-    "metadata.recovery.rebootstrap.trigger.ms",
-    "metadata.recovery.strategy",
     "metric.reporters",
     "metrics.num.samples",
     "metrics.recording.level",
@@ -118,19 +116,16 @@ Result<C> parse_client_config(const Properties& given) {
   return config;
 }
 
-std::optional<Error> check_client(const ClientConfig& client) {
-  if (client.retry_backoff_max_ms < client.retry_backoff_ms) {
-    return Error{"config retry.backoff.max.ms (" + std::to_string(client.retry_backoff_max_ms) +
-                 ") must not be less than retry.backoff.ms (" +
-                 std::to_string(client.retry_backoff_ms) + ")"};
+// As in Kafka, reconnect.backoff.ms without its maximum is a constant pause.
+std::optional<Error> settle_client(ClientConfig& client, const Properties& given) {
+  if (given.contains("reconnect.backoff.ms") && !given.contains("reconnect.backoff.max.ms")) {
+    client.reconnect_backoff_max_ms = client.reconnect_backoff_ms;
   }
-  if (client.reconnect_backoff_max_ms < client.reconnect_backoff_ms) {
-    return Error{"config reconnect.backoff.max.ms (" +
-                 std::to_string(client.reconnect_backoff_max_ms) +
-                 ") must not be less than reconnect.backoff.ms (" +
-                 std::to_string(client.reconnect_backoff_ms) + ")"};
+  if (client.rebootstraps() || lower_case(client.metadata_recovery_strategy) == "none") {
+    return std::nullopt;
   }
-  return std::nullopt;
+  return Error{"config metadata.recovery.strategy is \"" + client.metadata_recovery_strategy +
+               "\"; allowed is rebootstrap or none"};
 }
 
 // A producer that did not ask for idempotence loses it silently when other configs exclude it;
@@ -167,13 +162,38 @@ void ClientConfig::fields(FieldVisitor& v) {
   field(v, "reconnect.backoff.ms", reconnect_backoff_ms, kNonNegative,
         "Pause before the first new attempt to connect.");
   field(v, "reconnect.backoff.max.ms", reconnect_backoff_max_ms, kNonNegative,
-        "Longest pause before an attempt to connect.");
+        "Longest pause before an attempt to connect. If only reconnect.backoff.ms is set, that is "
+        "the maximum, too.");
   field(v, "socket.connection.setup.timeout.ms", socket_connection_setup_timeout_ms, kPositive,
         "How long the first attempt to connect may take.");
   field(v, "socket.connection.setup.timeout.max.ms", socket_connection_setup_timeout_max_ms,
         kPositive, "How long an attempt to connect may take after repeated failures.");
   field(v, "metadata.max.age.ms", metadata_max_age_ms, kPositive,
         "Age at which metadata is asked for anew without a cause.");
+  field(v, "metadata.recovery.strategy", metadata_recovery_strategy, kAnyText,
+        "What a client does when it reaches no known broker: rebootstrap (it returns to the "
+        "bootstrap servers, KIP-899) or none.");
+  field(v, "metadata.recovery.rebootstrap.trigger.ms", metadata_recovery_rebootstrap_trigger_ms,
+        kNonNegative,
+        "How long a client tries to get metadata before it returns to the bootstrap servers.");
+}
+
+bool ClientConfig::rebootstraps() const {
+  return lower_case(metadata_recovery_strategy) == "rebootstrap";
+}
+
+std::vector<std::string> ClientConfig::warnings() const {
+  std::vector<std::string> out;
+  const auto check = [&out](const std::string& stem, std::int64_t first, std::int64_t most) {
+    if (first <= most) return;
+    out.push_back(stem + ".ms (" + std::to_string(first) + ") is above " + stem + ".max.ms (" +
+                  std::to_string(most) + "), so the client always uses " + std::to_string(most));
+  };
+  check("retry.backoff", retry_backoff_ms, retry_backoff_max_ms);
+  check("reconnect.backoff", reconnect_backoff_ms, reconnect_backoff_max_ms);
+  check("socket.connection.setup.timeout", socket_connection_setup_timeout_ms,
+        socket_connection_setup_timeout_max_ms);
+  return out;
 }
 
 void ProducerConfig::fields(FieldVisitor& v) {
@@ -362,8 +382,10 @@ Result<ProducerConfig> parse_producer_config(const Properties& properties) {
   Result<ProducerConfig> parsed = parse_client_config<ProducerConfig>(properties);
   if (!parsed) return parsed;
   ProducerConfig& config = parsed.value();
-  if (const auto error = check_client(config.client)) return *error;
-  const std::int64_t least = config.linger_ms + config.client.request_timeout_ms;
+  if (const auto error = settle_client(config.client, properties)) return *error;
+  const std::int64_t least =
+      std::min(config.linger_ms, INT64_MAX - config.client.request_timeout_ms) +
+      config.client.request_timeout_ms;
   if (config.delivery_timeout_ms < least) {
     if (properties.contains("delivery.timeout.ms")) {
       return Error{"config delivery.timeout.ms (" + std::to_string(config.delivery_timeout_ms) +
@@ -386,7 +408,7 @@ Result<ProducerConfig> parse_producer_config(const Properties& properties) {
 Result<ConsumerConfig> parse_consumer_config(const Properties& properties) {
   Result<ConsumerConfig> parsed = parse_client_config<ConsumerConfig>(properties);
   if (!parsed) return parsed;
-  if (const auto error = check_client(parsed.value().client)) return *error;
+  if (const auto error = settle_client(parsed.value().client, properties)) return *error;
   if (const auto error = check_protocol(parsed.value(), properties)) return *error;
   if (const auto error = check_member(parsed.value())) return *error;
   return parsed;
@@ -395,7 +417,7 @@ Result<ConsumerConfig> parse_consumer_config(const Properties& properties) {
 Result<AdminConfig> parse_admin_config(const Properties& properties) {
   Result<AdminConfig> parsed = parse_config<AdminConfig>(properties);
   if (!parsed) return parsed;
-  if (const auto error = check_client(parsed.value().client)) return *error;
+  if (const auto error = settle_client(parsed.value().client, properties)) return *error;
   return parsed;
 }
 

@@ -25,8 +25,14 @@ struct ClientConfig {
   std::int64_t socket_connection_setup_timeout_ms = 10'000;
   std::int64_t socket_connection_setup_timeout_max_ms = 30'000;
   std::int64_t metadata_max_age_ms = 300'000;
+  std::string metadata_recovery_strategy = "rebootstrap";  // or none; in any letter case
+  std::int64_t metadata_recovery_rebootstrap_trigger_ms = 300'000;
 
   void fields(FieldVisitor& v);
+  // Whether the client returns to its bootstrap servers when it reaches no broker (KIP-899).
+  [[nodiscard]] bool rebootstraps() const;
+  // One sentence for each backoff or timeout that exceeds its maximum and is cut to it.
+  [[nodiscard]] std::vector<std::string> warnings() const;
 };
 
 struct ProducerConfig {

@@ -22,6 +22,7 @@ namespace {
 
 // A pass that found as much as it may do goes on after this.
 constexpr Duration kNextPass = milliseconds(10);
+constexpr std::int64_t kSessionChecks = 8;  // per broker.session.timeout.ms
 
 }  // namespace
 
@@ -57,6 +58,7 @@ void Controller::activate(rpc::Port& port, QuorumEpoch epoch, const metadata::Im
   const BrokerConfig& config = options_.config.broker;
   active_.emplace();
   active_->epoch = epoch;
+  active_->since = port.step.now();
   active_->committed = committed;
   active_->image = committed;
   active_->index = Index(*committed);
@@ -261,7 +263,8 @@ void Controller::arm(rpc::Port& port, Timer timer, Duration delay) {
   port.step.rearm(handle_of(timer), delay, cookie);
 }
 
-// One timer for all sessions: it fires when the first of them ends.
+// Kafka looks for ended sessions eight times per timeout. One timer for all sessions fires at the
+// first of these checks that will find one.
 void Controller::arm_session_timer(rpc::Port& port) {
   if (!options_.rules.on(Rule::kFenceStaleSessions)) return;
   const Instant expiry = active_->sessions.next_expiry();
@@ -269,8 +272,11 @@ void Controller::arm_session_timer(rpc::Port& port) {
     port.step.timers().cancel(active_->session_timer);
     return;
   }
-  if (port.step.timers().deadline(active_->session_timer) == expiry) return;
-  arm(port, Timer::kSession, std::max(expiry - port.step.now(), Duration{}));
+  const Duration timeout = milliseconds(options_.config.broker.broker_session_timeout_ms);
+  const Duration period = std::max(timeout / kSessionChecks, milliseconds(1));
+  const Instant check = active_->since + period * ((expiry - active_->since).ns / period.ns + 1);
+  if (port.step.timers().deadline(active_->session_timer) == check) return;
+  arm(port, Timer::kSession, std::max(check - port.step.now(), Duration{}));
 }
 
 void Controller::on_timer(rpc::Port& port, Cookie cookie) {
@@ -348,6 +354,7 @@ void Controller::InFlight::describe(StateVisitor& v) const {
 
 void Controller::Active::describe(StateVisitor& v) const {
   visit(v, "epoch", epoch);
+  visit(v, "since", since);
   visit(v, "committed", committed);
   visit(v, "image", image);
   visit(v, "sessions", sessions);

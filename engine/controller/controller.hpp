@@ -130,6 +130,7 @@ class Controller {
   enum class Timer : std::uint8_t { kSession, kIdle, kRebalance, kUnclean };
   struct Active {
     QuorumEpoch epoch;
+    Instant since;
     metadata::ImageRef committed;
     metadata::ImageRef image;  // with everything in flight
     Index index;               // over `image`

@@ -62,8 +62,10 @@ ErrorCode check_registration(const View& view, const RegistrationContext& contex
   // Two processes under one id would both act on the same registration.
   const NodeId broker(request.broker_id);
   const bool silent = context.silent_may_be_replaced && !context.sessions.heard_of(broker);
-  if (view.rules.on(Rule::kCheckIncarnation) && another && !silent &&
-      context.sessions.has_valid_session(broker, context.now)) {
+  const bool lingers = !view.config.broker.logarium_quick_restart_enable &&
+                       context.sessions.fenced_and_heard_lately(broker, context.now);
+  const bool has_session = lingers || context.sessions.has_valid_session(broker, context.now);
+  if (view.rules.on(Rule::kCheckIncarnation) && another && !silent && has_session) {
     return ErrorCode::kDuplicateBrokerRegistration;
   }
   if (request.is_migrating_zk_broker) return ErrorCode::kBrokerIdNotRegistered;

@@ -40,7 +40,10 @@ void Sessions::set_standing(NodeId broker, Standing standing) {
   Session& session = found->second;
   untrack(broker, session);
   session.standing = standing;
-  if (standing == Standing::kFenced) session.shutdown_offset = std::nullopt;
+  if (standing == Standing::kFenced) {
+    session.shutdown_offset = std::nullopt;
+    session.heard_of = false;
+  }
   track(broker, session);
 }
 
@@ -60,6 +63,12 @@ bool Sessions::has_valid_session(NodeId broker, Instant now) const {
 bool Sessions::heard_of(NodeId broker) const {
   const auto found = sessions_.find(broker);
   return found != sessions_.end() && found->second.heard_of;
+}
+
+bool Sessions::fenced_and_heard_lately(NodeId broker, Instant now) const {
+  if (!heard_of(broker)) return false;
+  const Session& session = sessions_.at(broker);
+  return session.standing == Standing::kFenced && session.last_contact + timeout_ > now;
 }
 
 std::optional<NodeId> Sessions::stale(Instant now) const {

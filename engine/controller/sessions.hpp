@@ -29,7 +29,8 @@ class Sessions {
   void touch(NodeId broker, Standing standing, std::int64_t metadata_offset, Instant now);
   // What a new controller gives a broker that it has not heard of: the same as a contact now.
   void grant(NodeId broker, Standing standing, Instant now);
-  // The same without a contact: a decision of the controller changed the broker's standing.
+  // The same without a contact: a decision of the controller changed the broker's standing. If it
+  // is fenced so, its last contact no longer counts.
   void set_standing(NodeId broker, Standing standing);
   void remove(NodeId broker);
 
@@ -37,6 +38,9 @@ class Sessions {
   [[nodiscard]] bool has_valid_session(NodeId broker, Instant now) const;
   // Whether there was a contact; false for a session that was granted, and for none.
   [[nodiscard]] bool heard_of(NodeId broker) const;
+  // Fenced, but its last heartbeat is younger than the timeout: it is starting, or it has shut down
+  // gracefully. Kafka counts that as a valid session, too (KAFKA-19047).
+  [[nodiscard]] bool fenced_and_heard_lately(NodeId broker, Instant now) const;
   // The unfenced broker that was silent longest, when its session is over.
   [[nodiscard]] std::optional<NodeId> stale(Instant now) const;
   // When the next session ends; kNever when there is none.

@@ -18,6 +18,7 @@ Result<ClusterPlan> plan_quick_cluster(const QuickCluster& options) {
   start.broker.logarium_quorum_first_election_ms = 100;
   start.broker.logarium_lifecycle_retry_backoff_ms = 1;
   start.broker.logarium_registration_replace_silent = true;
+  start.broker.logarium_quick_restart_enable = true;
   start.broker.logarium_log_tail_unreplicated_bytes = kTailUnreplicatedBytes;
   // As many copies of the groups' offsets as Kafka wants, or as there are brokers.
   start.broker.offsets_topic_replication_factor =

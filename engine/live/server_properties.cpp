@@ -458,6 +458,7 @@ void Reader::read_configs() {
   tell_unused_configs(source(), in_file, plan_);
   node_.other_configs = other_server_configs(in_file);
   ServerConfig start;
+  start.broker.logarium_quick_restart_enable = true;
   start.broker.logarium_log_directory.clear();
   start.broker.logarium_kafka_ranges_enable = true;
   start.broker.logarium_quorum_first_election_ms = 100;

@@ -7,18 +7,6 @@
 namespace logarium::rpc {
 namespace {
 
-constexpr int kBackoffDoublingsMax = 30;
-
-// `first` doubled per failure up to `most`, then 20 % up or down (KIP-580's jitter).
-Duration grown(Random& random, Duration first, Duration most, std::int32_t failures) {
-  Duration grown = first;
-  for (std::int32_t i = 0; i < std::min(failures, kBackoffDoublingsMax) && grown < most; ++i) {
-    grown = grown * 2;
-  }
-  const Duration capped = std::min(grown, most);
-  return random.between(capped * 4 / 5, capped * 6 / 5);
-}
-
 constexpr std::uint64_t name_of(Peer peer) {
   const auto node = static_cast<std::uint32_t>(peer.node.value());
   return (std::uint64_t{node} << 16) | (static_cast<std::uint64_t>(peer.lane) << 8) | peer.number;
@@ -90,7 +78,12 @@ Outbound::Link* Outbound::link_of(ConnectionId connection) {
 }
 
 void Outbound::finish(const Link& link, const Pending& pending, Outcome outcome, MessageRef body) {
-  replies_.push_back({pending.cookie, outcome, link.peer, std::move(body), pending.api_version});
+  replies_.push_back({pending.cookie, outcome, link.peer, std::move(body), pending.api_version,
+                      pending.body == nullptr});
+}
+
+void Outbound::report(const Link& link, ConnectionChange::Kind kind) {
+  if (options_.reports_changes) changes_.push_back({link.peer, kind});
 }
 
 void Outbound::send(StepContext& ctx, Inbound& loopback, Peer to, MessageRef request, Cookie cookie,
@@ -156,8 +149,7 @@ void Outbound::connect(StepContext& ctx, Link& link) {
   open_.push_back({link.connection, index});
   ctx.act(Connect{link.connection, *endpoint});
   link.setup_deadline =
-      ctx.now() + grown(ctx.random(), options_.connection_setup_timeout,
-                        options_.connection_setup_timeout_max, link.failed_connects);
+      ctx.now() + options_.connection_setup_timeout.pause(ctx.random(), link.failed_connects + 1);
   watch(ctx, link, link.setup_deadline);
 }
 
@@ -183,6 +175,7 @@ void Outbound::handshake_answered(StepContext& ctx, Link& link, const Message& r
   link.versions = intern(std::move(handshake.versions));
   link.failures = 0;
   link.setup_deadline = kNever;
+  report(link, ConnectionChange::Kind::kUp);
   flush(ctx, link);
 }
 
@@ -234,16 +227,23 @@ Instant Outbound::ready_at(Peer to, Instant now) const {
 
 bool Outbound::ready(Peer to, Instant now) const { return ready_at(to, now) == now; }
 
-Outbound::Health Outbound::health(Peer to) const {
-  if (to.node == options_.self) return Health::kUp;
+Outbound::Status Outbound::status(Peer to) const {
+  if (to.node == options_.self) return Status::kUp;
   const Link* link = find_link(to);
-  if (link == nullptr) return Health::kUntried;
-  if (link->state == State::kReady) return Health::kUp;
-  return link->failures > 0 ? Health::kFailing : Health::kUntried;
+  if (link == nullptr || link->state == State::kIdle) return Status::kDown;
+  return link->state == State::kReady ? Status::kUp : Status::kConnecting;
 }
 
-Instant Outbound::rested_at(Peer to) const {
-  return health(to) == Health::kFailing ? find_link(to)->retry_at : Instant{0};
+Instant Outbound::backoff_end(Peer to) const {
+  const Link* link = find_link(to);
+  return link == nullptr ? Instant{0} : link->retry_at;
+}
+
+void Outbound::open(StepContext& ctx, Peer to, Duration timeout) {
+  if (status(to) != Status::kDown || !ready(to, ctx.now())) return;
+  Link& link = links_[link_index(to)];
+  link.request_timeout = timeout;
+  connect(ctx, link);
 }
 
 std::optional<std::int16_t> Outbound::version(Peer to, std::int16_t api_key) const {
@@ -263,6 +263,10 @@ void Outbound::close(StepContext& ctx, Peer peer) {
   if (find_link(peer) != nullptr) {
     take_down(ctx, links_[link_index(peer)], Failure::kClosedByUs);
   }
+}
+
+void Outbound::disconnect(StepContext& ctx, Peer peer) {
+  if (find_link(peer) != nullptr) take_down(ctx, links_[link_index(peer)], Failure::kDropped);
 }
 
 void Outbound::forget_connection(Link& link) {
@@ -285,10 +289,10 @@ void Outbound::take_down(StepContext& ctx, Link& link, Failure failure) {
     link.muted_until = Instant{0};
     link.setup_deadline = kNever;
     if (failure != Failure::kClosedByUs) {
-      link.retry_at = ctx.now() + grown(ctx.random(), options_.reconnect_backoff,
-                                        options_.reconnect_backoff_max, link.failures);
-      ++link.failures;
+      link.retry_at = ctx.now() + options_.reconnect_backoff.pause(ctx.random(), ++link.failures);
     }
+    const bool wanted = failure == Failure::kClosedByUs || failure == Failure::kDropped;
+    report(link, wanted ? ConnectionChange::Kind::kClosed : ConnectionChange::Kind::kLost);
   }
   ctx.timers().cancel(link.timer);
   while (!link.sent.empty()) finish(link, link.sent.pop_front(), Outcome::kDisconnected);
@@ -376,7 +380,8 @@ Instant Outbound::earliest_deadline(const Link& link) const {
 // fires with nothing overdue it is set anew. So a busy connection costs one wake per timeout.
 void Outbound::watch(StepContext& ctx, Link& link, Instant when) {
   if (when == kNever || ctx.timers().deadline(link.timer) <= when) return;
-  Cookie cookie{Machine::kRpc, 0, static_cast<std::uint32_t>(&link - links_.data()), 0};
+  Cookie cookie{Machine::kRpc, options_.number, static_cast<std::uint32_t>(&link - links_.data()),
+                0};
   ctx.timers().rearm(link.timer, when, cookie);
 }
 

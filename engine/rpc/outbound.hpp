@@ -1,7 +1,7 @@
 #pragma once
 // Outbound: the calling end of a node's connections: connects on demand, asks for ApiVersions,
 // picks the newest version both sides know, correlates answers, times requests out and backs off
-// before it connects again (reconnect.backoff.ms, exponential, +-20 %).
+// before it connects again (reconnect.backoff.ms).
 //
 // Used by clients, fetchers, raft, heartbeats and AlterPartition alike. A caller names the peer
 // and a lane: each lane is a connection of its own, so that a long poll never delays a heartbeat.
@@ -17,6 +17,7 @@
 
 #include "engine/base/node.hpp"
 #include "engine/base/ring.hpp"
+#include "engine/rpc/backoff.hpp"
 #include "engine/rpc/inbound.hpp"
 #include "engine/rpc/versions.hpp"
 
@@ -32,7 +33,7 @@ enum class Lane : std::uint8_t {
   kBootstrap,
   kForward,      // what a broker asks of the controller for its clients
   kGroup,        // what a member asks of its group's coordinator
-  kTransaction,  // what producers and partition leaders ask of a transaction coordinator
+  kTransaction,  // what partition leaders ask of a transaction coordinator
   kMarker,       // what a transaction coordinator tells partition leaders
 };
 
@@ -65,16 +66,30 @@ struct Reply {
   Peer from;
   MessageRef body;  // null unless kAnswered; null also for a request that expects no response
   std::int16_t api_version = 0;
+  bool sent = true;  // false: the request never left, for lack of a connection
+};
+
+// A connection has become usable, or has ended.
+struct ConnectionChange {
+  enum class Kind : std::uint8_t {
+    kUp,
+    kLost,    // refused, broken or timed out
+    kClosed,  // by this node, on purpose
+  };
+  Peer peer;
+  Kind kind = Kind::kUp;
 };
 
 struct OutboundOptions {
   std::string client_id;
-  Duration reconnect_backoff = milliseconds(50);
-  Duration reconnect_backoff_max = milliseconds(1000);
+  Backoff reconnect_backoff{milliseconds(50), milliseconds(1000)};
   // How long the network may take to connect; doubles from the first to the second while that keeps
   // failing (KIP-601). The ApiVersions exchange after it has the timeout of the requests that wait.
-  Duration connection_setup_timeout = seconds(10);
-  Duration connection_setup_timeout_max = seconds(30);
+  Backoff connection_setup_timeout{seconds(10), seconds(30)};
+  // Whether the owner drains next_change().
+  bool reports_changes = false;
+  // Cookie.what of its timers, for a node that has more than one Outbound.
+  std::uint8_t number = 0;
   // This process's own id: requests to it go over the loopback.
   std::optional<NodeId> self;
 };
@@ -113,12 +128,14 @@ class Outbound {
   [[nodiscard]] bool ready(Peer to, Instant now) const;
   // When ready() becomes true again; `now` when it is, kNever for a peer without an endpoint.
   [[nodiscard]] Instant ready_at(Peer to, Instant now) const;
-  // What a choice among peers goes by: kUp (negotiated: a send leaves now) before kUntried (no
-  // connection, or one in the making) before kFailing (its last attempts failed or broke).
-  enum class Health : std::uint8_t { kUp, kUntried, kFailing };
-  [[nodiscard]] Health health(Peer to) const;
-  // When the pause after a failing peer's last failure ended or ends; 0 for any other.
-  [[nodiscard]] Instant rested_at(Peer to) const;
+  // kConnecting lasts until the versions are negotiated; with kUp a send leaves at once.
+  enum class Status : std::uint8_t { kDown, kConnecting, kUp };
+  [[nodiscard]] Status status(Peer to) const;
+  // When the peer's last reconnect backoff ended or ends; 0 if it never had one.
+  [[nodiscard]] Instant backoff_end(Peer to) const;
+  // Begins to connect without a request, unless there is a connection or the peer is not ready().
+  // `timeout` limits the ApiVersions exchange.
+  void open(StepContext& ctx, Peer to, Duration timeout);
   // The version that a request of this API to this peer has; empty before the handshake, and for
   // an API without a common version.
   [[nodiscard]] std::optional<std::int16_t> version(Peer to, std::int16_t api_key) const;
@@ -126,6 +143,8 @@ class Outbound {
   [[nodiscard]] std::int16_t transaction_version(Peer to) const;
   // Closes a peer's lane; its requests end in kDisconnected.
   void close(StepContext& ctx, Peer peer);
+  // The same, followed by the reconnect backoff (Kafka: NetworkClient.disconnect).
+  void disconnect(StepContext& ctx, Peer peer);
 
   // Host events. Each returns true when the connection is one of ours.
   bool connected(StepContext& ctx, ConnectionId connection);
@@ -142,6 +161,11 @@ class Outbound {
   [[nodiscard]] std::optional<Reply> next_reply() {
     if (replies_.empty()) return std::nullopt;
     return replies_.pop_front();
+  }
+  // In order; always empty without OutboundOptions::reports_changes.
+  [[nodiscard]] std::optional<ConnectionChange> next_change() {
+    if (changes_.empty()) return std::nullopt;
+    return changes_.pop_front();
   }
 
   void describe(StateVisitor& v) const;
@@ -198,6 +222,7 @@ class Outbound {
   };
   enum class Failure : std::uint8_t {
     kClosedByUs,    // on purpose: no backoff
+    kDropped,       // on purpose: backoff
     kGivenUp,       // closed by us since it is of no use: backoff
     kBrokenByPeer,  // the host reported it gone: backoff
   };
@@ -208,6 +233,7 @@ class Outbound {
   std::uint32_t link_index(Peer peer);
   Link* link_of(ConnectionId connection);
   void finish(const Link& link, const Pending& pending, Outcome outcome, MessageRef body = {});
+  void report(const Link& link, ConnectionChange::Kind kind);
   void connect(StepContext& ctx, Link& link);
   void send_handshake(StepContext& ctx, Link& link, std::int16_t version);
   void handshake_answered(StepContext& ctx, Link& link, const Message& response);
@@ -234,6 +260,7 @@ class Outbound {
   std::vector<Open> open_;             // ascending connection ids
   std::vector<VersionsRef> versions_;  // each different one once
   Ring<Reply> replies_;
+  Ring<ConnectionChange> changes_;  // empty between steps
 };
 
 // What a machine that talks gets for one step.

@@ -18,6 +18,8 @@ using note::BrokerState;
 using protocol::ErrorCode;
 
 constexpr std::int32_t kRetryDoublingsMax = 10;
+constexpr Duration kImpatientPause = milliseconds(200);
+constexpr Duration kFirstShutdownPause = milliseconds(50);
 
 }  // namespace
 
@@ -28,7 +30,8 @@ BrokerLifecycle::BrokerLifecycle(const ServerSetup& setup)
       interval_(milliseconds(setup.config.broker.broker_heartbeat_interval_ms)),
       session_(milliseconds(setup.config.broker.broker_session_timeout_ms)),
       give_up_after_(milliseconds(setup.config.broker.initial_broker_registration_timeout_ms)),
-      retry_backoff_(milliseconds(setup.config.broker.logarium_lifecycle_retry_backoff_ms)) {
+      retry_backoff_(milliseconds(setup.config.broker.logarium_lifecycle_retry_backoff_ms)),
+      quick_(setup.config.broker.logarium_quick_restart_enable) {
   for (const Listener& listener : setup.listeners) {
     if (listener.serves.broker) listeners_.push_back(listener);
   }
@@ -167,10 +170,24 @@ void BrokerLifecycle::retry_later(rpc::Port& port) {
   schedule(port, std::min(retry_backoff_ * factor, interval_));
 }
 
+void BrokerLifecycle::refused(rpc::Port& port, ErrorCode error) {
+  if (quick_ || error == ErrorCode::kNotController) return retry_later(port);
+  schedule(port, interval_);
+}
+
+// After a heartbeat that was accepted (Kafka: BrokerLifecycleManager).
+Duration BrokerLifecycle::next_pause() {
+  if (state_ == BrokerState::kRunning) return interval_;
+  if (quick_ || state_ != BrokerState::kPendingControlledShutdown) {
+    return std::min(interval_, kImpatientPause);
+  }
+  return std::exchange(shutdown_deferred_, true) ? interval_ : kFirstShutdownPause;
+}
+
 void BrokerLifecycle::registration_answered(rpc::Port& port, const rpc::Reply& reply) {
   const auto& response = protocol::as<protocol::BrokerRegistrationResponse>(reply.body);
   if (response.error_code != ErrorCode::kNone) {
-    retry_later(port);
+    refused(port, response.error_code);
     return;
   }
   failures_ = 0;
@@ -184,7 +201,7 @@ void BrokerLifecycle::registration_answered(rpc::Port& port, const rpc::Reply& r
 void BrokerLifecycle::heartbeat_answered(rpc::Port& port, const rpc::Reply& reply) {
   const auto& response = protocol::as<protocol::BrokerHeartbeatResponse>(reply.body);
   if (response.error_code != ErrorCode::kNone) {
-    retry_later(port);
+    refused(port, response.error_code);
     return;
   }
   failures_ = 0;
@@ -196,9 +213,7 @@ void BrokerLifecycle::heartbeat_answered(rpc::Port& port, const rpc::Reply& repl
     push(Event::kShutdownGranted);
     return;
   }
-  // Until the broker serves, and while it waits to stop, it asks more often.
-  const bool settled = state_ == BrokerState::kRunning;
-  schedule(port, settled ? interval_ : std::min(interval_, milliseconds(200)));
+  schedule(port, next_pause());
 }
 
 void BrokerLifecycle::describe(StateVisitor& v) const {
@@ -211,6 +226,7 @@ void BrokerLifecycle::describe(StateVisitor& v) const {
   visit(v, "metadata next", metadata_next_);
   visit(v, "recovered", recovered_);
   visit(v, "shutdown wanted", shutdown_wanted_);
+  visit(v, "shutdown deferred", shutdown_deferred_);
   visit(v, "in flight", in_flight_);
   visit(v, "again", again_);
   visit(v, "failures", failures_);

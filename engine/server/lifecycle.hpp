@@ -10,8 +10,9 @@
 //   kPendingControlledShutdown kShuttingDown (controller lets us go)
 //
 // One request to the controller is in flight at a time. A heartbeat goes out every
-// broker.heartbeat.interval.ms, at once when something changed, and after a failure with an
-// exponential backoff (from 100 ms by default) up to the interval.
+// broker.heartbeat.interval.ms, and at once when something changed. A request that the controller
+// refused is repeated after the interval, as in Kafka; one that did not reach the active controller
+// after an exponential backoff (from 100 ms by default) up to the interval.
 
 #include <cstdint>
 #include <optional>
@@ -21,6 +22,7 @@
 
 #include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
+#include "engine/protocol/error_code.hpp"
 #include "engine/rpc/outbound.hpp"
 #include "engine/server/setup.hpp"
 
@@ -77,6 +79,8 @@ class BrokerLifecycle {
   void registration_answered(rpc::Port& port, const rpc::Reply& reply);
   void heartbeat_answered(rpc::Port& port, const rpc::Reply& reply);
   void retry_later(rpc::Port& port);
+  void refused(rpc::Port& port, protocol::ErrorCode error);
+  [[nodiscard]] Duration next_pause();
   void push(Event event);
 
   NodeId self_;
@@ -87,6 +91,7 @@ class BrokerLifecycle {
   Duration session_;
   Duration give_up_after_;
   Duration retry_backoff_;
+  bool quick_;  // logarium.quick.restart.enable
 
   note::BrokerState state_ = note::BrokerState::kNotRunning;
   Uuid incarnation_;
@@ -97,6 +102,7 @@ class BrokerLifecycle {
   Offset metadata_next_{0};
   bool recovered_ = false;
   bool shutdown_wanted_ = false;
+  bool shutdown_deferred_ = false;  // the controller has answered "not yet"
   bool in_flight_ = false;
   bool again_ = false;  // something changed while a request was in flight
   std::int32_t failures_ = 0;

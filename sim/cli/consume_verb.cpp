@@ -79,6 +79,7 @@ Result<ConsumerConfig> config_of(const ConsumeVerb& verb, const SeekTarget& star
   for (const std::string& name : unused_client_configs(settings.value(), ClientRole::kConsumer)) {
     complain("--set " + name + " has no effect here");
   }
+  for (const std::string& warning : config.value().client.warnings()) complain(warning);
   return config;
 }
 

@@ -55,6 +55,7 @@ Result<ProducerConfig> config_of(const ProduceVerb& verb) {
   for (const std::string& name : unused_client_configs(settings.value(), ClientRole::kProducer)) {
     complain("--set " + name + " has no effect here");
   }
+  for (const std::string& warning : config.value().client.warnings()) complain(warning);
   return config;
 }
 

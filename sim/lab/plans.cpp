@@ -63,6 +63,7 @@ Result<scenario::Model> default_model(std::int32_t brokers,
   set_default(model, "controller.quorum.append.linger.ms", "0");
   set_default(model, "logarium.quorum.first.election.ms", "100");
   set_default(model, "logarium.registration.replace.silent", "true");
+  set_default(model, "logarium.quick.restart.enable", "true");
   for (const std::string& text : topics) {
     Result<scenario::Topic> topic = parse_topic(text, copies);
     if (!topic) return topic.error();

@@ -75,6 +75,25 @@ TEST_CASE("a silent broker's session may be replaced where the owner of all dire
   CHECK(outcome_of(lab, true) == ErrorCode::kDuplicateBrokerRegistration);
 }
 
+TEST_CASE("the session of a broker that shut down gracefully lasts until its timeout") {
+  Lab lab;
+  lab.broker(1);
+  lab.sessions.touch(NodeId(1), Sessions::Standing::kFenced, 7, lab.now);
+  const auto outcome_after = [&lab](Duration time) {
+    const RegistrationContext context{"c", lab.sessions, lab.now + time, BrokerEpoch(500)};
+    const Decision decision = register_broker(lab.view(), context, registration(1));
+    return response_of<BrokerRegistrationResponse>(decision).error_code;
+  };
+  CHECK(outcome_after(milliseconds(8999)) == ErrorCode::kDuplicateBrokerRegistration);
+  CHECK(outcome_after(seconds(9)) == ErrorCode::kNone);
+  lab.config.broker.logarium_quick_restart_enable = true;
+  CHECK(outcome_after(Duration{}) == ErrorCode::kNone);
+  // A new controller has not heard of it, and grants a fenced broker no session.
+  lab.config.broker.logarium_quick_restart_enable = false;
+  lab.sessions.grant(NodeId(1), Sessions::Standing::kFenced, lab.now);
+  CHECK(outcome_after(Duration{}) == ErrorCode::kNone);
+}
+
 TEST_CASE("a new incarnation leaves every ISR in the batch that registers it") {
   for (const bool rule : {true, false}) {
     Lab lab;

@@ -66,10 +66,8 @@ void Cluster::restart(int id) {
   options.rules = options_.rules;
   rpc::OutboundOptions outbound;
   outbound.self = one.key.id;
-  outbound.reconnect_backoff = milliseconds(5);
-  outbound.reconnect_backoff_max = milliseconds(40);
-  outbound.connection_setup_timeout = milliseconds(100);
-  outbound.connection_setup_timeout_max = milliseconds(100);
+  outbound.reconnect_backoff = {milliseconds(5), milliseconds(40)};
+  outbound.connection_setup_timeout = {milliseconds(100), milliseconds(100)};
   one.machine = std::make_unique<Machine>(
       Machine{{}, {}, rpc::Outbound(outbound), Quorum(std::move(options))});
   one.machine->core.random = Random(options_.seed).derive(fmt::format("n{}", id), one.incarnation);

@@ -1,5 +1,6 @@
 #pragma once
-// Pauses between repetitions: doubling from `first` to `most`, 20 % up or down (KIP-580).
+// Exponential backoff as in Kafka's clients (KIP-580): the pause doubles from `first`, varies by
+// 20 %, and never exceeds `most`. If `most` is not above `first`, every pause is exactly `most`.
 
 #include <algorithm>
 #include <cstdint>
@@ -7,7 +8,7 @@
 #include "engine/base/random.hpp"
 #include "engine/base/time.hpp"
 
-namespace logarium::client {
+namespace logarium::rpc {
 
 struct Backoff {
   Duration first = milliseconds(100);
@@ -15,11 +16,13 @@ struct Backoff {
 
   // The pause after `failures` failures in a row, from 1.
   [[nodiscard]] Duration pause(Random& random, std::int32_t failures) const {
+    if (most <= first) return most;
+    if (first == Duration{}) return first;
     Duration grown = first;
     for (std::int32_t i = 1; i < failures && grown < most; ++i) grown = grown * 2;
-    const Duration capped = std::min(grown, most);
-    return random.between(capped * 4 / 5, capped * 6 / 5);
+    grown = std::min(grown, most);
+    return std::min(random.between(grown - grown / 5, grown + grown / 5), most);
   }
 };
 
-}  // namespace logarium::client
+}  // namespace logarium::rpc
