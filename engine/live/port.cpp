@@ -1,8 +1,11 @@
 #include "engine/live/port.hpp"
 
 #include <fcntl.h>
+#include <linux/filter.h>
+#include <sys/socket.h>
 
 #include <cerrno>
+#include <utility>
 
 #include "engine/base/ensure.hpp"
 #include "engine/live/system.hpp"
@@ -28,6 +31,15 @@ Result<> Port::open(Loop& loop, Listener::Taker taker, Listener::Complaint compl
 void Port::close() {
   listener_.reset();
   stop_listening(socket_.get());
+}
+
+// A filter that drops every packet before TCP sees it needs no privilege.
+void Port::set_presence(Presence presence) {
+  if (std::exchange(presence_, presence) == presence) return;
+  sock_filter drop{BPF_RET | BPF_K, 0, 0, 0};
+  const sock_fprog program{1, &drop};
+  const int option = presence == Presence::kSilent ? SO_ATTACH_FILTER : SO_DETACH_FILTER;
+  ::setsockopt(socket_.get(), SOL_SOCKET, option, &program, sizeof(program));
 }
 
 }  // namespace logarium::live

@@ -215,7 +215,7 @@ void Gateway::deliver() {
   }
   arrived_.clear();
   if (!std::exchange(fault_ended_, false)) return;
-  // The simulated network repeats no attempt to connect; the real one has long succeeded.
+  // The real connect has long succeeded, so the client does not wait for the next simulated SYN.
   for (auto& [id, line] : lines_) {
     if (line.client == nullptr || line.connected) continue;
     relay(line, Disconnect{line.relayed});
@@ -251,10 +251,11 @@ Result<> Gateway::tend() {
   for (std::size_t i = 0; i < doors_.size(); ++i) {
     live::Port& port = doors_[i].port;
     const NodeIndex broker = parts_.run.driver().roster().by_id.at(doors_[i].broker);
-    // A machine without power refuses nothing: it is silent.
+    // A machine without power refuses nothing, and only a port that listens can be silent.
     const Node* node = world.node(broker);
-    const bool takes =
-        world.state(broker) == world::ProcessState::kOff || (node != nullptr && node->listens(0));
+    const bool off = world.state(broker) == world::ProcessState::kOff;
+    port.set_presence(off ? live::Port::Presence::kSilent : live::Port::Presence::kResponds);
+    const bool takes = off || (node != nullptr && node->listens(0));
     if (takes == port.is_open()) continue;
     if (!takes) {
       port.close();

@@ -22,13 +22,12 @@ constexpr std::array<std::string_view, 2> kElectionWords = {"preferred", "unclea
 // In the order of ActionKind.
 constexpr std::array<ChoiceInfo, kActionKinds> kKinds = {{
     {"crash", "The process dies; its machine and page cache live on.", "target"},
-    {"power loss", "The machine dies; what is not synced is lost, the last write may be torn.",
+    {"power loss", "The machine dies; what is not synced or written back is lost, or torn.",
      "target"},
     {"restart",
      "Starts a process that is down; a running one is stopped in order first, and is back at once.",
      "target"},
-    {"stop", "Asks for an orderly stop (controlled shutdown); with `for` it is away for so long.",
-     "target"},
+    {"stop", "Asks for a controlled shutdown (SIGTERM); `for` counts from that signal.", "target"},
     {"wipe", "The process dies and its disk is emptied.", "target"},
     {"pause", "The process stands still (SIGSTOP).", "target"},
     {"resume", "A paused process goes on.", "target"},

@@ -37,6 +37,16 @@ world::LinkOptions link_options(const Number& latency, const Number& loss,
   return {to_delay(latency), bandwidth.value(), loss.value()};
 }
 
+world::TcpOptions tcp_options(const Tcp& tcp) {
+  return {.retransmit_timeout = tcp.retransmit_timeout.duration(),
+          .retransmit_timeout_max = tcp.retransmit_timeout_max.duration(),
+          .retries = static_cast<std::int32_t>(tcp.retries.value()),
+          .syn_retries = static_cast<std::int32_t>(tcp.syn_retries.value()),
+          .keepalive_time = tcp.keepalive_time.duration(),
+          .keepalive_interval = tcp.keepalive_interval.duration(),
+          .keepalive_probes = static_cast<std::int32_t>(tcp.keepalive_probes.value())};
+}
+
 world::WorldOptions world_options(const Plan& plan, const BuildOptions& options) {
   const Network& network = plan.model.network;
   world::WorldOptions out;
@@ -44,6 +54,7 @@ world::WorldOptions world_options(const Plan& plan, const BuildOptions& options)
   out.network.transport =
       network.mode == NetworkMode::kTcp ? world::Transport::kTcp : world::Transport::kDatagram;
   out.network.link = link_options(network.latency, network.loss, network.bandwidth);
+  out.network.tcp = tcp_options(network.tcp);
   if (plan.model.wire || options.wire) out.wire = std::make_shared<world::ProtocolWire>();
   if (options.codec) out.wire = options.codec;
   return out;
@@ -166,6 +177,8 @@ class Builder {
     out.read_latency = to_delay(model_.disk.read_latency);
     out.sync_latency = to_delay(model_.disk.sync_latency);
     out.torn = model_.disk.torn;
+    out.writeback_after = model_.disk.writeback_after.duration();
+    out.writeback_interval = model_.disk.writeback_interval.duration();
     return out;
   }
   [[nodiscard]] world::ClockOptions clock(const std::string& name) const {

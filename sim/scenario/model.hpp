@@ -54,6 +54,18 @@ struct Link {
   void fields(Visitor& v);
 };
 
+// The defaults are those of Linux.
+struct Tcp {
+  Number retransmit_timeout = Number::of(milliseconds(200));
+  Number retransmit_timeout_max = Number::of(seconds(120));
+  Number retries = Number::constant(15);
+  Number syn_retries = Number::constant(6);
+  Number keepalive_time = Number::of(seconds(7200));
+  Number keepalive_interval = Number::of(seconds(75));
+  Number keepalive_probes = Number::constant(9);
+  void fields(Visitor& v);
+};
+
 struct Network {
   NetworkMode mode = NetworkMode::kTcp;
   std::vector<int> mode_picks;                     // {"pick": [...]}, until resolved
@@ -61,6 +73,7 @@ struct Network {
   Number loss = Number::constant(0);
   Number bandwidth = Number::constant(0);
   std::vector<Link> links;
+  Tcp tcp;
   void fields(Visitor& v);
 };
 
@@ -70,6 +83,8 @@ struct Disk {
   Number sync_latency = Number::of(microseconds(150));
   Number capacity = Number::constant(std::int64_t{1} << 40);
   bool torn = true;  // a power loss may tear unfinished writes
+  Number writeback_after = Number::of(seconds(30));
+  Number writeback_interval = Number::of(seconds(5));  // 0: never
   void fields(Visitor& v);
 };
 

@@ -162,6 +162,27 @@ void Link::fields(Visitor& v) {
   v.number({"bandwidth", "0B/s: no limit."}, bandwidth, kBandwidth);
 }
 
+void Tcp::fields(Visitor& v) {
+  constexpr NumberRule kTimer{Unit::kDuration, milliseconds(1).ns, seconds(86'400).ns};
+  constexpr NumberRule kTries{Unit::kCount, 1, 127};
+  v.number({"retransmit timeout",
+            "Wait for the first retransmission; it doubles each time (net.ipv4.tcp_rto_min_us)."},
+           retransmit_timeout, kTimer);
+  v.number({"retransmit timeout max", "Longest such wait (net.ipv4.tcp_rto_max_ms)."},
+           retransmit_timeout_max, kTimer);
+  v.number({"retries", "Retransmissions before a connection fails (net.ipv4.tcp_retries2)."},
+           retries, kTries);
+  v.number({"syn retries", "Retransmissions before a connect fails (net.ipv4.tcp_syn_retries)."},
+           syn_retries, kTries);
+  v.number({"keepalive time", "Idle time before the first probe (net.ipv4.tcp_keepalive_time)."},
+           keepalive_time, kTimer);
+  v.number({"keepalive interval", "Time between probes (net.ipv4.tcp_keepalive_intvl)."},
+           keepalive_interval, kTimer);
+  v.number({"keepalive probes",
+            "Unanswered probes before a connection fails (net.ipv4.tcp_keepalive_probes)."},
+           keepalive_probes, kTries);
+}
+
 void Network::fields(Visitor& v) {
   v.word({"mode",
           "tcp: ordered, nothing vanishes singly. datagram: beyond what Kafka's transport "
@@ -171,6 +192,7 @@ void Network::fields(Visitor& v) {
   v.number({"loss", "Of messages; with tcp each costs a retransmission."}, loss, kShareRule);
   v.number({"bandwidth", "Of each link; 0B/s: no limit."}, bandwidth, kBandwidth);
   v.list({"links", "Links that differ."}, bound(links));
+  v.object({"tcp", "The timers of TCP on all machines."}, bound(tcp));
 }
 
 void Disk::fields(Visitor& v) {
@@ -180,6 +202,12 @@ void Disk::fields(Visitor& v) {
   v.number({"capacity", "Of each server's disk."}, capacity,
            {Unit::kBytes, 1 << 20, std::int64_t{1} << 50});
   v.flag({"torn", "A power loss may tear unfinished writes."}, torn);
+  v.number({"writeback after",
+            "A file that has been dirty for so long is written back (vm.dirty_expire_centisecs)."},
+           writeback_after, kTime);
+  v.number({"writeback interval",
+            "Time between checks for such files; 0s: never (vm.dirty_writeback_centisecs)."},
+           writeback_interval, kTime);
 }
 
 void Clocks::fields(Visitor& v) {

@@ -79,7 +79,17 @@ Duration Disk::duration_of(const FileOp& op) {
   return {};
 }
 
+void Disk::write_back(Instant now) {
+  files_.set_time(now);
+  const Duration interval = options_.writeback_interval;
+  if (now < next_writeback_ || interval.ns == 0) return;
+  const Instant last{now.ns - now.ns % interval.ns};
+  files_.write_back(last - options_.writeback_after);
+  next_writeback_ = last + interval;
+}
+
 Instant Disk::begin(Instant now, FaultCounts& counts) {
+  write_back(now);
   // The one before ended just now, or there was none.
   if (done_at_ != now) busy_since_ = now;
   Duration took = duration_of(queue_.front());
@@ -186,7 +196,8 @@ void Disk::perform_sound(FileOp& op, IoDone& done, FaultCounts& counts) {
   }
 }
 
-void Disk::finish(IoDone& done, FaultCounts& counts, Counters& counters) {
+void Disk::finish(Instant now, IoDone& done, FaultCounts& counts, Counters& counters) {
+  write_back(now);
   FileOp& op = queue_.front();
   done.id = op.id;
   done.cookie = op.cookie;
@@ -235,7 +246,8 @@ std::int64_t Disk::apply_unfinished() {
   return torn;
 }
 
-std::int64_t Disk::crash() {
+std::int64_t Disk::crash(Instant now) {
+  write_back(now);
   const std::int64_t torn = apply_unfinished();
   open_.clear();
   spoiled_.clear();
@@ -243,7 +255,8 @@ std::int64_t Disk::crash() {
   return torn;
 }
 
-Disk::PowerLoss Disk::lose_power() {
+Disk::PowerLoss Disk::lose_power(Instant now) {
+  write_back(now);
   PowerLoss loss;
   loss.torn_bytes = apply_unfinished();
   open_.clear();

@@ -31,20 +31,20 @@ class Disk {
   // Starts the oldest operation and returns when it is done. REQUIRES: !idle().
   Instant begin(Instant now, FaultCounts& counts);
   // Performs the oldest operation and answers it in `done`. REQUIRES: !idle().
-  void finish(IoDone& done, FaultCounts& counts, Counters& counters);
+  void finish(Instant now, IoDone& done, FaultCounts& counts, Counters& counters);
   // Grows when the queue is dropped or the oldest operation gets another end, so that a scheduled
   // completion is known to be stale.
   [[nodiscard]] std::uint32_t generation() const { return generation_; }
 
   // The process died: a seeded prefix of the unfinished operations is applied, the last one
   // possibly torn. Returns bytes of unfinished writes that were not applied.
-  std::int64_t crash();
+  std::int64_t crash(Instant now);
   struct PowerLoss {
     FileSystem::Loss files;
     std::int64_t torn_bytes = 0;  // as crash() returns
   };
   // The machine lost its power.
-  PowerLoss lose_power();
+  PowerLoss lose_power(Instant now);
   // Everything is gone; returns how many bytes. REQUIRES: idle().
   std::int64_t wipe();
   // Flips one seeded bit of one seeded file whose path starts with `prefix` and that is not
@@ -77,6 +77,9 @@ class Disk {
   [[nodiscard]] std::size_t slot_of(FileId file) const;
   [[nodiscard]] bool fails(const FileOp& op, FaultCounts& counts);
   [[nodiscard]] bool full() const;
+  // Catches up with the kernel's periodic writeback. Only operations and a power loss can tell
+  // whether it has happened, so it needs no events.
+  void write_back(Instant now);
   // How long the operation takes on a healthy disk.
   [[nodiscard]] Duration duration_of(const FileOp& op);
   void perform(FileOp& op, IoDone& done, FaultCounts& counts);
@@ -103,6 +106,7 @@ class Disk {
   Instant done_at_{0};              // of the oldest operation, once begun
   Instant busy_since_{0};           // of use while there are operations
   std::vector<FaultId> slowed_by_;  // that operation
+  Instant next_writeback_{0};
   std::vector<Rot> rotten_;
   std::uint32_t generation_ = 0;
 };

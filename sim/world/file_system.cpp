@@ -100,6 +100,7 @@ void FileSystem::link(Inode directory, std::string_view name, Inode target, Grou
   Directory& dir = nodes_[directory].dir.edit();
   const auto found = dir.entries.find(name);
   const Inode before = found == dir.entries.end() ? kNone : found->second;
+  if (dir.unsynced.empty()) nodes_[directory].dirtied = now_;
   // The reference of the entry passes to the undo.
   dir.unsynced.push_back({std::string(name), before, group == Group::kStart});
   if (target == kNone) {
@@ -147,15 +148,20 @@ void FileSystem::resize(Inode file, std::int64_t before) {
   used_bytes_ += nodes_[file].file->size() - before;
 }
 
+File& FileSystem::dirty(Inode file) {
+  if (nodes_[file].file->clean()) nodes_[file].dirtied = now_;
+  return nodes_[file].file.edit();
+}
+
 void FileSystem::write(Inode file, std::int64_t position, FileBytes bytes) {
   const std::int64_t before = nodes_[file].file->size();
-  nodes_[file].file.edit().write(position, std::move(bytes));
+  dirty(file).write(position, std::move(bytes));
   resize(file, before);
 }
 
 void FileSystem::truncate(Inode file, std::int64_t length) {
   const std::int64_t before = nodes_[file].file->size();
-  nodes_[file].file.edit().truncate(length);
+  dirty(file).truncate(length);
   resize(file, before);
 }
 
@@ -288,6 +294,17 @@ IoStatus FileSystem::sync_dir(std::string_view path) {
   if (!nodes_[inode].directory) return IoStatus::kIoError;
   forget_undos(inode);
   return IoStatus::kOk;
+}
+
+void FileSystem::write_back(Instant until) {
+  for (Inode inode = 0; inode < nodes_.size(); ++inode) {
+    if (nodes_[inode].refs == 0 || nodes_[inode].dirtied > until) continue;
+    if (nodes_[inode].directory) {
+      forget_undos(inode);
+    } else {
+      sync(inode);
+    }
+  }
 }
 
 // Takes back the changes from number `keep` on, the latest first. Returns how many.

@@ -2,7 +2,8 @@
 // FileSystem: the files and directories of one simulated disk, as the running machine sees them,
 // with what stable storage holds. A file's content is durable after its sync; a created, renamed
 // or removed name is durable after a sync of its directory (POSIX promises no more). A power loss
-// takes the rest. It knows no time and no faults; that is the Disk's part.
+// takes the rest, unless it was written back. It has no clock and no faults; that is the Disk's
+// part.
 //
 // A path with a part of more than kFileNameBytesMax bytes is answered with kIoError.
 
@@ -15,6 +16,7 @@
 #include "engine/base/bytes.hpp"
 #include "engine/base/io.hpp"
 #include "engine/base/random.hpp"
+#include "engine/base/time.hpp"
 #include "sim/world/cow.hpp"
 #include "sim/world/file.hpp"
 
@@ -42,6 +44,11 @@ class FileSystem {
   IoStatus remove(std::string_view path);
   IoStatus list(std::string_view path, std::vector<std::string>& names) const;
   IoStatus sync_dir(std::string_view path);
+
+  // The time of the changes that follow.
+  void set_time(Instant now) { now_ = now; }
+  // Syncs each file and directory whose oldest unsynced change was made at `until` or before.
+  void write_back(Instant until);
 
   // Performs one operation of a node: on `file`, the inode that its open gave (kNone: none is open,
   // which answers kNotFound), or on the names it names. Fills in status, length, data and names of
@@ -80,6 +87,7 @@ class FileSystem {
     bool directory = false;
     std::uint32_t refs = 0;     // entries, undos and opens that hold it
     std::uint32_t handles = 0;  // opens among them
+    Instant dirtied{0};         // of its oldest unsynced change
     Cow<File> file;
     Cow<Directory> dir;
   };
@@ -97,6 +105,8 @@ class FileSystem {
   Inode make(bool directory);
   void hold(Inode inode) { ++nodes_[inode].refs; }
   void drop(Inode inode);
+  // The file, for a change of its content.
+  [[nodiscard]] File& dirty(Inode file);
   void resize(Inode file, std::int64_t before);
   enum class Group : std::uint8_t { kStart, kJoin };
   // Points the name at `target` (kNone: nothing) and remembers how to undo it.
@@ -108,6 +118,7 @@ class FileSystem {
   std::vector<Entry> nodes_;
   std::vector<Inode> free_;
   std::int64_t used_bytes_ = 0;
+  Instant now_{0};
 };
 
 }  // namespace logarium::world

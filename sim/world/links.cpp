@@ -92,23 +92,17 @@ Duration Links::latency(LinkIndex index) {
   return link.options.latency.draw(link.random);
 }
 
-void Links::lose(Link& link, std::int64_t ppm, Passage& passage, FaultCounts& counts) {
-  if (options_.transport == Transport::kDatagram) {
-    if (!happens(link.random, ppm)) return;
-    passage.dropped = true;
-    counts.add(FaultKind::kLoss);
-    return;
+bool Links::loses(Link& link, FaultCounts& counts) {
+  bool lost = link.options.loss_ppm > 0 && happens(link.random, link.options.loss_ppm);
+  for (const FaultId id : link.faults) {
+    Running& running = faults_.find(id)->second;
+    if (running.fault.kind != FaultKind::kLoss) continue;
+    if (!happens(link.random, running.fault.ppm)) continue;
+    running.selector.count();
+    lost = true;
   }
-  Duration wait = options_.retransmit_timeout;
-  for (std::int32_t attempt = 0; happens(link.random, ppm); ++attempt) {
-    if (attempt == options_.retransmits_max) {
-      passage.gave_up = true;
-      return;
-    }
-    counts.add(FaultKind::kLoss);
-    passage.delay = passage.delay + wait;
-    wait = std::min(wait * 2, options_.retransmit_timeout_max);
-  }
+  if (lost) counts.add(FaultKind::kLoss);
+  return lost;
 }
 
 void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
@@ -130,12 +124,6 @@ void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
     Running& running = faults_.find(id)->second;
     const LinkFault& fault = running.fault;
     switch (fault.kind) {
-      case FaultKind::kLoss: {
-        const std::uint64_t before = counts.of(FaultKind::kLoss);
-        lose(link, fault.ppm, passage, counts);
-        if (counts.of(FaultKind::kLoss) > before) running.selector.count();
-        break;
-      }
       case FaultKind::kDelay:
         if (hits(id, running)) slow(fault);
         break;
@@ -181,7 +169,7 @@ Passage Links::pass(LinkIndex index, Instant now, const Exchange& exchange, std:
       count_hit(link, FaultKind::kBandwidth);
     }
   }
-  if (link.options.loss_ppm > 0) lose(link, link.options.loss_ppm, passage, counts);
+  passage.dropped = loses(link, counts);
   pass_faults(link, exchange, passage, counts);
   return passage;
 }

@@ -21,12 +21,11 @@ using LinkIndex = std::uint32_t;
 
 // What the link does with one message, decided when it is sent.
 struct Passage {
-  Duration delay;        // from sending to arrival, retransmissions included
+  Duration delay;        // from sending to arrival
   Duration hindrance;    // the part of it that slowing faults added
-  bool dropped = false;  // filtered, or lost as a datagram
+  bool dropped = false;  // lost; tcp retransmits it
   bool filtered = false;
   bool silenced = false;      // filtered, and nobody is told
-  bool gave_up = false;       // tcp: lost too often; the connection is reset after `delay`
   bool duplicated = false;    // datagram: arrives twice
   bool out_of_order = false;  // datagram: does not wait for earlier messages
 };
@@ -47,6 +46,10 @@ class Links {
   // `bytes` is 0 unless measured(link).
   [[nodiscard]] Passage pass(LinkIndex link, Instant now, const Exchange& exchange,
                              std::int64_t bytes, FaultCounts& counts);
+  // Draws whether the link loses a retransmission.
+  [[nodiscard]] bool loses(LinkIndex link, FaultCounts& counts) {
+    return loses(links_[link], counts);
+  }
   // A message or an attempt to connect did not get through the link's cut.
   void count_cut(LinkIndex link, FaultCounts& counts);
   // A filter or delay runs that chooses among the messages.
@@ -110,7 +113,7 @@ class Links {
   void apply_faults(Link& link);
   void pass_faults(Link& link, const Exchange& exchange, Passage& passage, FaultCounts& counts);
   void count_hit(const Link& link, FaultKind kind);
-  void lose(Link& link, std::int64_t ppm, Passage& passage, FaultCounts& counts);
+  [[nodiscard]] bool loses(Link& link, FaultCounts& counts);
 
   NetworkOptions options_;
   bool any_measured_ = false;

@@ -12,8 +12,14 @@ namespace {
 constexpr std::uint64_t kLocal = 1;
 // A name that cannot be resolved fails after this.
 constexpr Duration kResolveTime = milliseconds(1);
+// The first retransmission timeout of a handshake (RFC 6298).
+constexpr Duration kSynTimeout = seconds(1);
+// Linux retransmits the FIN of a closed socket so often (tcp_orphan_retries).
+constexpr std::uint8_t kFinRetries = 8;
 
 unsigned other(unsigned side) { return 1 - side; }
+
+std::uint8_t one_more(std::uint8_t retries) { return static_cast<std::uint8_t>(retries + 1); }
 
 }  // namespace
 
@@ -76,19 +82,10 @@ bool Network::blocked(const End& end) const {
   return links_.cut(end.link) || !ends_[end.node].powered;
 }
 
-Duration Network::timeout(std::int32_t attempt) const {
-  const NetworkOptions& options = links_.options();
-  Duration wait = options.retransmit_timeout;
-  for (std::int32_t i = 0; i < attempt && wait < options.retransmit_timeout_max; ++i) {
-    wait = wait * 2;
-  }
-  return std::min(wait, options.retransmit_timeout_max);
-}
-
-Duration Network::patience() const {
-  Duration total;
-  for (std::int32_t i = 0; i < links_.options().retransmits_max; ++i) total = total + timeout(i);
-  return total;
+Duration Network::backoff(Duration first, std::int32_t retries) const {
+  Duration wait = first;
+  for (std::int32_t i = 0; i < retries && wait < tcp().retransmit_timeout_max; ++i) wait = wait * 2;
+  return std::min(wait, tcp().retransmit_timeout_max);
 }
 
 Pending& Network::schedule(NetworkScope scope, Instant when, PendingKind kind, std::uint32_t index,
@@ -96,6 +93,7 @@ Pending& Network::schedule(NetworkScope scope, Instant when, PendingKind kind, s
   Pending& pending = scope.scheduler.push(when);
   pending.kind = kind;
   pending.side = static_cast<std::uint8_t>(side);
+  pending.retries = 0;
   pending.connection = index;
   pending.generation = connections_[index].generation;
   pending.hash = 0;
@@ -122,12 +120,23 @@ void Network::connect(NetworkScope scope, std::uint32_t from, std::uint32_t inca
   bind(from, id, index, 0);
   if (links_.cut(there)) {
     links_.count_cut(there, scope.counts);
-    schedule(scope, scope.now + links_.options().connect_timeout, PendingKind::kConnectFailed,
-             index, 0);
-    return;
+    return retry_handshake(scope, PendingKind::kConnect, index, 0);
   }
   far.last_arrival = scope.now + links_.latency(there);
   schedule(scope, far.last_arrival, PendingKind::kConnect, index, 1).node = to;
+}
+
+void Network::retry_handshake(NetworkScope scope, PendingKind kind, std::uint32_t index,
+                              std::uint8_t retries) {
+  const Instant when = scope.now + backoff(kSynTimeout, retries);
+  if (retries >= tcp().syn_retries) {
+    schedule(scope, when, PendingKind::kConnectFailed, index, 0);
+    return;
+  }
+  const unsigned side = kind == PendingKind::kConnect ? 1 : 0;
+  Pending& pending = schedule(scope, when, kind, index, side);
+  pending.node = connections_[index].ends[side].node;
+  pending.retries = one_more(retries);
 }
 
 void Network::refuse(NetworkScope scope, std::uint32_t from, std::uint32_t incarnation,
@@ -149,8 +158,7 @@ std::optional<Network::Arrival> Network::on_connect(NetworkScope scope, const Pe
   const bool cut = links_.cut(far.link) || links_.cut(near.link);
   if (cut) links_.count_cut(links_.cut(far.link) ? far.link : near.link, scope.counts);
   if (cut || answer == Answer::kSilence) {
-    schedule(scope, scope.now + links_.options().connect_timeout, PendingKind::kConnectFailed,
-             pending.connection, 0);
+    retry_handshake(scope, PendingKind::kConnect, pending.connection, pending.retries);
     return std::nullopt;
   }
   const Instant back = scope.now + links_.latency(near.link);
@@ -163,6 +171,7 @@ std::optional<Network::Arrival> Network::on_connect(NetworkScope scope, const Pe
   ends.next_accepted += 2;
   far.incarnation = incarnation;
   far.state = EndState::kOpen;
+  far.heard = scope.now;
   bind(far.node, far.id, pending.connection, 1);
   near.last_arrival = back;
   schedule(scope, back, PendingKind::kConnected, pending.connection, 0);
@@ -175,11 +184,12 @@ std::optional<Network::Arrival> Network::on_connected(NetworkScope scope, const 
   if (near.state != EndState::kOpening) return std::nullopt;
   if (blocked(near)) {
     scope.counts.add(FaultKind::kCut);
-    schedule(scope, scope.now + links_.options().connect_timeout, PendingKind::kConnectFailed,
-             pending.connection, 0);
+    retry_handshake(scope, PendingKind::kConnected, pending.connection, pending.retries);
     return std::nullopt;
   }
   near.state = EndState::kOpen;
+  near.heard = scope.now;
+  if (!live(connections_[pending.connection].ends[1])) watch_idle(scope, pending.connection, 0);
   return Arrival{near.node, near.incarnation, near.id};
 }
 
@@ -217,6 +227,18 @@ void Network::bring_forward(Instant now, End& to, std::vector<Scheduler::Move>& 
   to.last_arrival = when;
 }
 
+void Network::begin_fault(NetworkScope scope, FaultId id, const LinkFault& fault) {
+  links_.begin_fault(id, fault);
+  if (fault.kind != FaultKind::kCut) return;
+  for (std::uint32_t index = 0; index < connections_.size(); ++index) {
+    const Connection& connection = connections_[index];
+    if (!connection.used) continue;
+    if (!links_.cut(connection.ends[0].link) && !links_.cut(connection.ends[1].link)) continue;
+    watch_idle(scope, index, 0);
+    watch_idle(scope, index, 1);
+  }
+}
+
 void Network::end_fault(NetworkScope scope, FaultId id) {
   links_.end_fault(id);
   std::vector<Scheduler::Move> moves;
@@ -245,6 +267,7 @@ void Network::drop(NetworkScope scope, std::uint32_t to, const Frame& frame, Ori
 void Network::drop_held(NetworkScope scope, End& end) {
   for (const Held& message : end.held) drop(scope, end.node, message.frame, message.origin);
   end.held.clear();
+  end.overtaken = 0;
 }
 
 void Network::schedule_message(NetworkScope scope, Instant when, std::uint32_t index, unsigned side,
@@ -261,10 +284,26 @@ void Network::hold(NetworkScope scope, std::uint32_t index, unsigned side, Held 
   End& to = connections_[index].ends[side];
   if (links_.cut(to.link)) links_.count_cut(to.link, scope.counts);
   to.held.push_back(std::move(message));
-  if (to.retransmitting) return;
-  to.retransmitting = true;
-  to.attempts = 0;
-  schedule(scope, scope.now + timeout(0), PendingKind::kRetransmit, index, side);
+  retransmit_later(scope, index, side);
+}
+
+void Network::retransmit_later(NetworkScope scope, std::uint32_t index, unsigned side) {
+  End& to = connections_[index].ends[side];
+  if (std::exchange(to.retransmitting, true)) return;
+  schedule(scope, scope.now + backoff(tcp().retransmit_timeout, to.retries),
+           PendingKind::kRetransmit, index, side);
+}
+
+void Network::release_held(NetworkScope scope, std::uint32_t index, unsigned side) {
+  End& to = connections_[index].ends[side];
+  to.overtaken = 0;
+  for (Held& message : std::exchange(to.held, {})) {
+    const Instant unhindered =
+        std::max(message.due - message.hindrance, scope.now + links_.latency(to.link));
+    const Instant due = links_.slowed(to.link) ? std::max(message.due, unhindered) : unhindered;
+    const Instant arrival = line_up(scope, to, due, due - unhindered);
+    schedule_message(scope, arrival, index, side, std::move(message));
+  }
 }
 
 std::optional<NodeIndex> Network::peer(std::uint32_t from, ConnectionId id) const {
@@ -283,20 +322,20 @@ void Network::send(NetworkScope scope, std::uint32_t from, ConnectionId id,
   End& to = connections_[index].ends[side];
   const Origin origin{from, scope.event};
   if (to.state == EndState::kClosed || to.silenced) return drop(scope, to.node, frame, origin);
-  const bool tcp = links_.options().transport == Transport::kTcp;
-  if (tcp && (blocked(to) || !to.held.empty())) {
-    hold(scope, index, side, {frame, hash, origin});
-    return;
-  }
+  const bool stream = links_.options().transport == Transport::kTcp;
+  if (stream && blocked(to)) return hold(scope, index, side, {frame, hash, origin});
   const Passage passage = links_.pass(to.link, scope.now, exchange, bytes, scope.counts);
-  if (passage.dropped || passage.filtered || passage.gave_up) drop(scope, to.node, frame, origin);
-  to.silenced = passage.silenced && tcp;
-  if (passage.dropped || passage.silenced || (passage.filtered && !tcp)) return;
-  if (passage.gave_up || passage.filtered) {
-    reset(scope, index, scope.now + passage.delay);
+  Instant arrival = scope.now + passage.delay;
+  if (passage.filtered || (passage.dropped && !stream)) {
+    drop(scope, to.node, frame, origin);
+    to.silenced = passage.silenced && stream;
+    if (stream && !passage.silenced) reset(scope, index, arrival);
     return;
   }
-  Instant arrival = scope.now + passage.delay;
+  // After a timeout TCP sends nothing new until its retransmission is acknowledged.
+  if (stream && (passage.dropped || !to.held.empty() || to.retries > 0)) {
+    return hold(scope, index, side, {frame, hash, origin, arrival, passage.hindrance});
+  }
   if (!passage.out_of_order) arrival = line_up(scope, to, arrival, passage.hindrance);
   schedule_message(scope, arrival, index, side, {frame, hash, origin});
   if (passage.duplicated) {
@@ -315,12 +354,14 @@ std::optional<Network::Arrival> Network::on_message(NetworkScope scope, Pending&
   Connection& connection = connections_[pending.connection];
   End& to = connection.ends[pending.side];
   End& from = connection.ends[other(pending.side)];
-  if (blocked(to) || !to.held.empty()) {
+  if (blocked(to) || to.overtaken > 0) {
     if (links_.options().transport == Transport::kDatagram) {
       if (links_.cut(to.link)) scope.counts.add(FaultKind::kCut);
       return vanish();
     }
     hold(scope, pending.connection, pending.side, {frame, pending.hash, pending.origin});
+    // It was sent before those that were held back when they were sent.
+    std::rotate(to.held.begin() + to.overtaken++, to.held.end() - 1, to.held.end());
     return std::nullopt;
   }
   if (to.state == EndState::kVanished && live(from)) {
@@ -330,11 +371,10 @@ std::optional<Network::Arrival> Network::on_message(NetworkScope scope, Pending&
     return vanish();
   }
   if (to.state != EndState::kOpen) return vanish();
-  if (links_.cut(from.link) && !from.ack_check && live(from)) {
-    // The acknowledgement cannot get back.
-    from.ack_check = true;
-    schedule(scope, scope.now + patience(), PendingKind::kAckCheck, pending.connection,
-             other(pending.side));
+  to.heard = scope.now;
+  if (links_.cut(from.link) && live(from)) {
+    to.unacknowledged = true;
+    retransmit_later(scope, pending.connection, pending.side);
   }
   return Arrival{to.node, to.incarnation, to.id};
 }
@@ -345,33 +385,30 @@ std::optional<Network::Arrival> Network::on_retransmit(NetworkScope scope, const
   End& to = connection.ends[pending.side];
   End& from = connection.ends[other(pending.side)];
   to.retransmitting = false;
-  if (to.held.empty()) return std::nullopt;
   if (!live(from)) {
     drop_held(scope, to);
     return std::nullopt;
   }
-  if (blocked(to)) {
-    if (++to.attempts < links_.options().retransmits_max) {
-      to.retransmitting = true;
-      schedule(scope, scope.now + timeout(to.attempts), PendingKind::kRetransmit,
-               pending.connection, pending.side);
-      return std::nullopt;
-    }
+  if (to.retries >= tcp().retries) {
     ++scope.counts.connections_reset;
+    drop_held(scope, to);
     return lose(scope, pending.connection, other(pending.side));
   }
-  if (!live(to)) {
-    drop_held(scope, to);
-    schedule(scope, scope.now + links_.latency(from.link), PendingKind::kClose, pending.connection,
-             other(pending.side));
+  if (blocked(to) || (to.unacknowledged && blocked(from)) || links_.loses(to.link, scope.counts)) {
+    ++to.retries;
+    retransmit_later(scope, pending.connection, pending.side);
     return std::nullopt;
   }
-  std::vector<Held> held;
-  held.swap(to.held);
-  for (Held& message : held) {
-    const Instant arrival = line_up(scope, to, scope.now + links_.latency(to.link));
-    schedule_message(scope, arrival, pending.connection, pending.side, std::move(message));
+  to.retries = 0;
+  to.unacknowledged = false;
+  if (live(to)) {
+    release_held(scope, pending.connection, pending.side);
+    return std::nullopt;
   }
+  // The machine knows nothing of this connection any more: it answers with a reset.
+  drop_held(scope, to);
+  schedule(scope, scope.now + links_.latency(from.link), PendingKind::kClose, pending.connection,
+           other(pending.side));
   return std::nullopt;
 }
 
@@ -381,10 +418,7 @@ std::optional<Network::Arrival> Network::lose(NetworkScope scope, std::uint32_t 
                                               unsigned side) {
   const End& end = connections_[index].ends[side];
   const Arrival arrival{end.node, end.incarnation, end.id};
-  if (live(connections_[index].ends[other(side)])) {
-    schedule(scope, scope.now + links_.options().keepalive, PendingKind::kKeepalive, index,
-             other(side));
-  }
+  watch_idle(scope, index, other(side));
   unbind(scope, index, side, EndState::kVanished);
   return arrival;
 }
@@ -392,7 +426,9 @@ std::optional<Network::Arrival> Network::lose(NetworkScope scope, std::uint32_t 
 void Network::tell_peer(NetworkScope scope, std::uint32_t index, unsigned closing_side) {
   End& peer = connections_[index].ends[other(closing_side)];
   if (!live(peer)) return;
-  drop_held(scope, peer);
+  // Data that was lost once still arrives before the FIN; a stalled connection gives its data up.
+  if (blocked(peer) || peer.retries > 0) drop_held(scope, peer);
+  release_held(scope, index, other(closing_side));
   const Instant arrival = line_up(scope, peer, scope.now + links_.latency(peer.link));
   schedule(scope, arrival, PendingKind::kClose, index, other(closing_side));
 }
@@ -420,32 +456,61 @@ std::optional<Network::Arrival> Network::on_close(NetworkScope scope, const Pend
   End& end = connection.ends[pending.side];
   if (!live(end)) return std::nullopt;
   if (pending.hash != kLocal && blocked(end)) {
-    // The news is lost; the keepalive finds out.
     scope.counts.add(FaultKind::kCut);
-    connection.ends[other(pending.side)].state = EndState::kVanished;
-    schedule(scope, scope.now + links_.options().keepalive, PendingKind::kKeepalive,
-             pending.connection, pending.side);
+    End& peer = connection.ends[other(pending.side)];
+    // A FIN is retransmitted for a while. A reset is not, but the next message causes another.
+    const bool fin = peer.state == EndState::kClosed || pending.retries > 0;
+    peer.state = EndState::kVanished;
+    if (fin && pending.retries < kFinRetries) {
+      const Instant when = scope.now + backoff(tcp().retransmit_timeout, pending.retries);
+      schedule(scope, when, PendingKind::kClose, pending.connection, pending.side).retries =
+          one_more(pending.retries);
+    } else if (!fin) {
+      peer.unacknowledged = true;
+      retransmit_later(scope, pending.connection, other(pending.side));
+    }
+    watch_idle(scope, pending.connection, pending.side);
+    return std::nullopt;
+  }
+  // The machine has lost its power since the first FIN.
+  if (pending.retries > 0 && !ends_[connection.ends[other(pending.side)].node].powered) {
     return std::nullopt;
   }
   return lose(scope, pending.connection, pending.side);
 }
 
-std::optional<Network::Arrival> Network::on_keepalive(NetworkScope scope, const Pending& pending) {
-  if (stale(pending)) return std::nullopt;
-  const Connection& connection = connections_[pending.connection];
-  if (!live(connection.ends[pending.side])) return std::nullopt;
-  if (live(connection.ends[other(pending.side)])) return std::nullopt;
-  return lose(scope, pending.connection, pending.side);
+// While all was well, the probes since `heard` were answered.
+void Network::watch_idle(NetworkScope scope, std::uint32_t index, unsigned side) {
+  End& end = connections_[index].ends[side];
+  if (end.state != EndState::kOpen || std::exchange(end.keepalive, true)) return;
+  const Duration idle = tcp().keepalive_time;
+  end.heard = scope.now - Duration{(scope.now - end.heard).ns % idle.ns};
+  schedule(scope, end.heard + idle, PendingKind::kKeepalive, index, side);
 }
 
-std::optional<Network::Arrival> Network::on_ack_check(NetworkScope scope, const Pending& pending) {
+std::optional<Network::Arrival> Network::on_keepalive(NetworkScope scope, const Pending& pending) {
   if (stale(pending)) return std::nullopt;
   End& end = connections_[pending.connection].ends[pending.side];
-  end.ack_check = false;
-  if (!live(end) || !links_.cut(end.link)) return std::nullopt;
-  scope.counts.add(FaultKind::kCut);
-  ++scope.counts.connections_reset;
-  tell_peer(scope, pending.connection, pending.side);
+  const End& peer = connections_[pending.connection].ends[other(pending.side)];
+  if (!live(end)) return std::nullopt;
+  const auto again = [&](Instant when, std::uint8_t probes) {
+    schedule(scope, when, PendingKind::kKeepalive, pending.connection, pending.side).retries =
+        probes;
+    return std::nullopt;
+  };
+  // Only an idle connection is probed; one with unacknowledged data is left to retransmission.
+  if (peer.retransmitting) return again(scope.now + tcp().keepalive_time, 0);
+  const Instant idle_at = end.heard + tcp().keepalive_time;
+  if (idle_at > scope.now) return again(idle_at, 0);
+  if (pending.retries < tcp().keepalive_probes && (blocked(end) || blocked(peer))) {
+    return again(scope.now + tcp().keepalive_interval, one_more(pending.retries));
+  }
+  if (pending.retries < tcp().keepalive_probes && live(peer)) {
+    end.keepalive = false;
+    end.heard = scope.now;
+    return std::nullopt;
+  }
+  if (live(peer)) ++scope.counts.connections_reset;
   return lose(scope, pending.connection, pending.side);
 }
 

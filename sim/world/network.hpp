@@ -4,9 +4,9 @@
 // scheduler; the world hands arriving things back to it and passes on what comes out.
 //
 // A connection has two ends, 0 (connecting) and 1 (accepting). A direction is named by the end it
-// leads to. A blocked direction (cut link, or a target without power) holds its messages back in
-// order and tries again with doubling timeouts; after the last try the sending end is reset, and
-// the other end learns it from its keepalive, or from sending.
+// leads to. A direction that loses a message (packet loss, a cut link, a target without power)
+// holds it and all later ones back in order and retransmits with doubling timeouts; after the last
+// one the sending end is reset, and the other end learns it from its keepalive, or from sending.
 
 #include <cstdint>
 #include <optional>
@@ -40,6 +40,7 @@ class Network {
   }
   [[nodiscard]] Links& links() { return links_; }
   [[nodiscard]] const Links& links() const { return links_; }
+  void begin_fault(NetworkScope scope, FaultId id, const LinkFault& fault);
   // Where no fault slows a link any more, what is still under way arrives as it would have without
   // the fault, but not before now.
   void end_fault(NetworkScope scope, FaultId id);
@@ -77,7 +78,6 @@ class Network {
   std::optional<Arrival> on_close(NetworkScope scope, const Pending& pending);
   std::optional<Arrival> on_keepalive(NetworkScope scope, const Pending& pending);
   std::optional<Arrival> on_retransmit(NetworkScope scope, const Pending& pending);
-  std::optional<Arrival> on_ack_check(NetworkScope scope, const Pending& pending);
 
   // ---- asked for by processes and faults ----
   // A process ended and its machine runs on: its peers hear it after one latency.
@@ -105,6 +105,8 @@ class Network {
     Frame frame;
     std::uint64_t hash = 0;
     Origin origin;
+    Instant due{0};           // it arrives no earlier, as its link decided when it was sent
+    Duration hindrance = {};  // the part of that which slowing faults added
   };
   // Something under way towards an end.
   struct UnderWay {
@@ -119,13 +121,16 @@ class Network {
     ConnectionId id;
     EndState state = EndState::kNone;
     bool retransmitting = false;  // a kRetransmit is scheduled
-    bool ack_check = false;       // a kAckCheck is scheduled
+    bool unacknowledged = false;  // a message arrived, and its acknowledgement was lost
+    bool keepalive = false;       // a kKeepalive is scheduled
     bool silenced = false;        // by a filter: nothing comes through any more
-    std::int32_t attempts = 0;
-    LinkIndex link = 0;       // of the direction
-    Instant last_arrival{0};  // nothing on this direction arrives before it
-    std::vector<Held> held;   // blocked messages, in order
-    Ring<UnderWay> slowed;    // from the first on that a fault slowed; else empty
+    std::int32_t retries = 0;     // retransmissions that were lost
+    std::uint32_t overtaken = 0;  // the first so many of `held` were under way when they were lost
+    Instant heard{0};             // when the end last received anything
+    LinkIndex link = 0;           // of the direction
+    Instant last_arrival{0};      // nothing on this direction arrives before it
+    std::vector<Held> held;       // blocked messages, in order
+    Ring<UnderWay> slowed;        // from the first on that a fault slowed; else empty
   };
   struct Connection {
     End ends[2];
@@ -163,6 +168,15 @@ class Network {
                                        Duration hindrance = {});
   static void bring_forward(Instant now, End& to, std::vector<Scheduler::Move>& moves);
   void hold(NetworkScope scope, std::uint32_t connection, unsigned side, Held message);
+  // Starts the direction's retransmission timer, unless it runs.
+  void retransmit_later(NetworkScope scope, std::uint32_t connection, unsigned side);
+  // A retransmission came through: all that was held back follows.
+  void release_held(NetworkScope scope, std::uint32_t connection, unsigned side);
+  // A SYN (kConnect) or its answer (kConnected) was lost, after so many retransmissions.
+  void retry_handshake(NetworkScope scope, PendingKind kind, std::uint32_t connection,
+                       std::uint8_t retries);
+  // Starts the end's keepalive timer, unless it runs. It runs only where a probe can fail.
+  void watch_idle(NetworkScope scope, std::uint32_t connection, unsigned side);
   void schedule_message(NetworkScope scope, Instant when, std::uint32_t connection, unsigned side,
                         Held message);
   // The message will not arrive; all that are held back for an end will not.
@@ -173,9 +187,9 @@ class Network {
   void reset(NetworkScope scope, std::uint32_t connection, Instant when);
   // The end is gone now, and its peer is not told.
   std::optional<Arrival> lose(NetworkScope scope, std::uint32_t connection, unsigned side);
-  [[nodiscard]] Duration timeout(std::int32_t attempt) const;
-  // How long all tries together take.
-  [[nodiscard]] Duration patience() const;
+  [[nodiscard]] const TcpOptions& tcp() const { return links_.options().tcp; }
+  // The retransmission timeout after so many retransmissions.
+  [[nodiscard]] Duration backoff(Duration first, std::int32_t retries) const;
 
   Links links_;
   std::vector<Connection> connections_;

@@ -34,16 +34,22 @@ struct LinkOptions {
 // message level; beyond what Kafka's transport does, and reports say so.
 enum class Transport : std::uint8_t { kTcp, kDatagram };
 
+// The timers of TCP, with the defaults of Linux and the names of its sysctls (net.ipv4).
+struct TcpOptions {
+  // tcp_rto_min_us and tcp_rto_max_ms: the timeout doubles with each retransmission.
+  Duration retransmit_timeout = milliseconds(200);
+  Duration retransmit_timeout_max = seconds(120);
+  std::int32_t retries = 15;                  // tcp_retries2: gives up after 924.6 s
+  std::int32_t syn_retries = 6;               // tcp_syn_retries: gives up after 127 s
+  Duration keepalive_time = seconds(7200);    // tcp_keepalive_time
+  Duration keepalive_interval = seconds(75);  // tcp_keepalive_intvl
+  std::int32_t keepalive_probes = 9;          // tcp_keepalive_probes
+};
+
 struct NetworkOptions {
   Transport transport = Transport::kTcp;
-  LinkOptions link;                                 // of every pair without options of its own
-  Duration retransmit_timeout = milliseconds(200);  // first one; doubles each time
-  Duration retransmit_timeout_max = seconds(4);
-  std::int32_t retransmits_max = 6;  // then the connection is reset
-  Duration connect_timeout = seconds(10);
-  // An end whose peer vanished without a word (power loss, a reset lost in a cut) learns it then
-  // at the latest; sending finds out earlier.
-  Duration keepalive = seconds(30);
+  LinkOptions link;  // of every pair without options of its own
+  TcpOptions tcp;
 };
 
 struct DiskOptions {
@@ -58,6 +64,10 @@ struct DiskOptions {
   // At a power loss a seeded part of the unsynced bytes may survive, cut anywhere or zeroed, and a
   // seeded prefix of the unsynced directory changes. Off: exactly the synced state survives.
   bool torn = true;
+  // Every interval, files and directories that have been dirty for so long become durable, as with
+  // vm.dirty_expire_centisecs and vm.dirty_writeback_centisecs. An interval of 0 means never.
+  Duration writeback_after = seconds(30);
+  Duration writeback_interval = seconds(5);
 };
 
 struct ClockOptions {

@@ -23,8 +23,7 @@ enum class PendingKind : std::uint8_t {
   kMessage,        // a message reaches the end `side`
   kClose,          // the news that the peer closed or reset reaches the end `side`
   kRetransmit,     // the direction towards `side` tries again
-  kAckCheck,       // the end opposite `side` looks whether its data was acknowledged
-  kKeepalive,      // the end `side` finds out that its peer vanished
+  kKeepalive,      // the keepalive timer of the end `side` fires
   kDisk,           // the oldest operation of a node's disk is done
   kDrain,          // a node that was slow or paused takes the next waiting input
 };
@@ -32,6 +31,7 @@ enum class PendingKind : std::uint8_t {
 struct Pending {
   PendingKind kind = PendingKind::kInput;
   std::uint8_t side = 0;
+  std::uint8_t retries = 0;  // of a SYN, a FIN or a keepalive probe
   std::uint32_t node = 0;
   std::uint32_t incarnation = 0;
   std::uint32_t connection = 0;

@@ -145,8 +145,6 @@ void World::happen(Pending& pending) {
       return give_arrival<Disconnected>(pending, network_.on_close(scope(), pending));
     case PendingKind::kRetransmit:
       return give_arrival<Disconnected>(pending, network_.on_retransmit(scope(), pending));
-    case PendingKind::kAckCheck:
-      return give_arrival<Disconnected>(pending, network_.on_ack_check(scope(), pending));
     case PendingKind::kKeepalive:
       return give_arrival<Disconnected>(pending, network_.on_keepalive(scope(), pending));
     case PendingKind::kDisk:
@@ -177,7 +175,7 @@ void World::disk_done(NodeIndex node, Pending& pending) {
   if (pending.generation != process.disk.generation()) return;
   Input& input = pending.input;
   if (!std::holds_alternative<IoDone>(input)) input.emplace<IoDone>();
-  process.disk.finish(std::get<IoDone>(input), fault_counts_, counters_);
+  process.disk.finish(now_, std::get<IoDone>(input), fault_counts_, counters_);
   if (!process.disk.idle()) schedule_disk(node);
   give(node, 0, {}, input);
 }

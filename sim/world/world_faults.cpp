@@ -161,7 +161,7 @@ void World::forget_process(NodeIndex node, note::EndCause cause) {
 
 void World::end_process(NodeIndex node, note::EndCause cause) {
   forget_process(node, cause);
-  fault_counts_.bytes_torn += at(node).disk.crash();
+  fault_counts_.bytes_torn += at(node).disk.crash(now_);
   network_.process_ended(scope(), node.value());
   publish_host_notes(node);
 }
@@ -184,7 +184,7 @@ bool World::power_loss(NodeIndex node, FaultTag tag) {
   if (process.state == ProcessState::kUp) forget_process(node, note::EndCause::kPowerLoss);
   process.state = ProcessState::kOff;
   network_.power_lost(scope(), node.value());
-  const Disk::PowerLoss loss = process.disk.lose_power();
+  const Disk::PowerLoss loss = process.disk.lose_power(now_);
   fault_counts_.bytes_torn += loss.torn_bytes;
   fault_counts_.bytes_lost += loss.files.bytes;
   if (loss.files.bytes > 0 || loss.files.files > 0) {
@@ -272,7 +272,7 @@ FaultId World::begin(const LinkFault& fault, FaultTag tag) {
   if (nodes.empty()) {
     for (std::uint32_t i = 0; i < processes_.size(); ++i) nodes.emplace_back(i);
   }
-  network_.links().begin_fault(next_fault_, fault);
+  network_.begin_fault(scope(), next_fault_, fault);
   std::vector<note::FaultSide> sides;
   for (const NodeIndex node : nodes) sides.push_back(side_of(fault, node));
   for (std::size_t i = 0; i < sides.size(); ++i) {

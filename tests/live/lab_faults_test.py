@@ -2,6 +2,7 @@
 client that sends its requests by hand."""
 
 import re
+import socket
 import sys
 import threading
 
@@ -170,6 +171,25 @@ def test_held_messages_hold_up_those_behind_them_until_the_fault_ends(fault):
         same(shop.outcome(leader), 0)
         same(len(shop.receive(leader, 'Metadata', 1)['Brokers']), 3)
         lab.passes(acked=2)
+
+
+def test_machine_without_power_neither_accepts_nor_refuses_a_connection():
+    def connect(address):
+        try:
+            socket.create_connection(address, timeout=0.5).close()
+        except OSError as error:
+            return type(error)
+        return None
+
+    with Lab('--brokers', 1) as lab:
+        host, port = lab.bootstrap.rsplit(':', 1)
+        address = (host, int(port))
+        lab.fault({'crash': 'broker(1)'})
+        eventually(lambda: connect(address) is ConnectionRefusedError, 'a refused connection')
+        lab.fault({'power loss': 'broker(1)'})
+        eventually(lambda: connect(address) is socket.timeout, 'a connect without a response')
+        lab.heal()
+        eventually(lambda: connect(address) is None, 'an accepted connection')
 
 
 def test_error_for_acks_0_closes_the_connection():

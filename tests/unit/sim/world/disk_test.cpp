@@ -120,6 +120,38 @@ TEST_CASE("a crash keeps the page cache, a power loss only what was synced") {
   CHECK(disk.world.fault_counts().bytes_lost == 7);
 }
 
+TEST_CASE("dirty files and names are written back at the first check after 30 s") {
+  OneDisk disk(untorn());
+  const auto after_power_loss = [&disk] {
+    World copy = disk.world;
+    copy.power_loss(disk.node);
+    return content(copy, disk.node, "x");
+  };
+  disk.perform({open(1, "x"), write(1, 0, "old")});
+  disk.run(seconds(32));
+  disk.perform({write(1, 3, " young")});
+  CHECK(after_power_loss() == "(none)");
+  disk.run(seconds(2));
+  CHECK(after_power_loss() == "old young");
+  disk.perform({write(1, 9, " next")});
+  disk.world.crash(disk.node);
+  disk.run(seconds(32));
+  CHECK(after_power_loss() == "old young");
+  CHECK(disk.world.next_time() == kNever);
+  disk.run(seconds(2));
+  CHECK(after_power_loss() == "old young next");
+}
+
+TEST_CASE("nothing is written back when the interval is 0") {
+  DiskOptions options = untorn();
+  options.writeback_interval = {};
+  OneDisk disk(options);
+  disk.perform({open(1, "x"), sync_dir(""), write(1, 0, "cached")});
+  disk.run(seconds(3600));
+  disk.world.power_loss(disk.node);
+  CHECK(disk.read("x").empty());
+}
+
 TEST_CASE("a power loss takes back an unsynced truncation and overwriting") {
   OneDisk disk(untorn());
   disk.perform({open(1, "x"), sync_dir(""), write(1, 0, "0123456789"), sync(1), write(1, 10, "new"),

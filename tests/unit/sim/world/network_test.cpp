@@ -74,9 +74,81 @@ TEST_CASE("loss over tcp delays and keeps the order; too much of it resets the c
   loss.ppm = 1'000'000;
   pair.world.begin(loss);
   pair.send(pair.a, 2, "lost");
+  pair.run(seconds(925));
+  CHECK(pair.story(pair.a).back() == "closed 2");
+  CHECK(pair.story(pair.b).back() == "received 19");
+}
+
+TEST_CASE("a retransmission passes once the packet loss has ended") {
+  NetworkPair pair;
+  pair.send(pair.a, 2, "one");
+  const FaultId loss = pair.world.begin(link_fault(FaultKind::kLoss, {}, {}));
+  pair.send(pair.a, 2, "two");
+  pair.run(seconds(5));
+  pair.world.end(loss);
+  pair.send(pair.a, 2, "three");
+  pair.run(seconds(1));
+  CHECK(joined(pair.story(pair.b)) == "accepted 1;received one;");
+  pair.run(milliseconds(210));
+  CHECK(joined(pair.story(pair.b)) == "accepted 1;received one;received two;received three;");
+}
+
+TEST_CASE("after a long network partition the next retransmission is far away") {
+  NetworkPair pair;
+  const FaultId cut = pair.world.begin(link_fault(FaultKind::kCut, {}, {}));
+  pair.send(pair.a, 2, "one");
   pair.run(seconds(60));
+  pair.world.end(cut);
+  pair.run(seconds(42));
+  CHECK(joined(pair.story(pair.b)) == "accepted 1;");
+  pair.run(milliseconds(210));
+  CHECK(joined(pair.story(pair.b)) == "accepted 1;received one;");
+}
+
+TEST_CASE("a rebooted machine answers the next retransmission with a reset") {
+  NetworkPair pair;
+  pair.world.power_loss(pair.b);
+  pair.send(pair.a, 2, "one");
+  pair.run(seconds(15));
+  pair.world.start(pair.b);
+  pair.run(seconds(10));
+  CHECK(joined(pair.story(pair.a)) == "connected 2;");
+  pair.run(milliseconds(410));
+  CHECK(joined(pair.story(pair.a)) == "connected 2;closed 2;");
+}
+
+TEST_CASE("keepalive ends an idle connection in a network partition, and only there") {
+  WorldOptions options;
+  options.network.tcp.keepalive_time = seconds(10);
+  options.network.tcp.keepalive_interval = seconds(2);
+  options.network.tcp.keepalive_probes = 3;
+  NetworkPair pair(options);
+  const FaultId cut = pair.world.begin(link_fault(FaultKind::kCut, {}, {}));
+  pair.run(seconds(13));
+  pair.world.end(cut);
+  pair.run(seconds(100));
+  pair.send(pair.a, 2, "one");
+  pair.send(pair.b, 1, "two");
+  pair.run(seconds(1));
+  pair.world.begin(link_fault(FaultKind::kCut, {}, {}));
+  pair.run(seconds(14));
+  CHECK(joined(pair.story(pair.a)) == "connected 2;received two;");
+  pair.run(seconds(2));
   CHECK(pair.story(pair.a).back() == "closed 2");
   CHECK(pair.story(pair.b).back() == "closed 1");
+}
+
+TEST_CASE("a SYN and a FIN are retransmitted until the network partition ends") {
+  NetworkPair pair;
+  const FaultId cut = pair.world.begin(link_fault(FaultKind::kCut, {}, {}));
+  pair.act(pair.a, {Disconnect{ConnectionId(2)}, Connect{ConnectionId(4), Endpoint{"b", 1}}});
+  pair.run(seconds(4));
+  pair.world.end(cut);
+  pair.run(seconds(2));
+  CHECK(joined(pair.story(pair.b)) == "accepted 1;");
+  pair.run(milliseconds(1010));
+  CHECK(joined(pair.story(pair.b)) == "accepted 1;closed 1;accepted 3;");
+  CHECK(pair.story(pair.a).back() == "connected 4");
 }
 
 TEST_CASE("a short cut holds messages back; a long one resets the connection") {
@@ -92,8 +164,11 @@ TEST_CASE("a short cut holds messages back; a long one resets the connection") {
   CHECK(pair.world.fault_counts().of(FaultKind::kCut) == 2);
   pair.world.begin(link_fault(FaultKind::kCut, {pair.a}, {pair.b}));
   pair.send(pair.a, 2, "three");
-  pair.run(seconds(60));
+  pair.run(seconds(924));
+  CHECK(joined(pair.story(pair.a)) == "connected 2;");
+  pair.run(seconds(1));
   CHECK(joined(pair.story(pair.a)) == "connected 2;closed 2;");
+  pair.run(seconds(7000));
   CHECK(pair.story(pair.b).back() == "closed 1");
 }
 
@@ -101,8 +176,8 @@ TEST_CASE("messages in flight when a cut begins are held back too") {
   NetworkPair pair;
   pair.send(pair.a, 2, "one");
   const FaultId cut = pair.world.begin(link_fault(FaultKind::kCut, {}, {}));
-  pair.run(milliseconds(300));
   pair.send(pair.a, 2, "two");
+  pair.run(milliseconds(300));
   CHECK(times(pair.story(pair.b), "received one") == 0);
   pair.world.end(cut);
   pair.run(seconds(2));
@@ -117,7 +192,9 @@ TEST_CASE("a one-way cut lets the other way through until acknowledgements are m
   pair.run(seconds(1));
   CHECK(times(pair.story(pair.a), "received to a") == 1);
   CHECK(times(pair.story(pair.b), "received to b") == 0);
-  pair.run(seconds(60));
+  pair.send(pair.b, 1, "after the timeout");
+  pair.run(seconds(925));
+  CHECK(times(pair.story(pair.a), "received after the timeout") == 0);
   CHECK(pair.story(pair.a).back() == "closed 2");
   CHECK(pair.story(pair.b).back() == "closed 1");
   CHECK(times(pair.story(pair.b), "received to b") == 0);
@@ -133,7 +210,7 @@ TEST_CASE(
   CHECK(bench.story(a).back() == "refused 2");
   const FaultId cut = bench.world.begin(link_fault(FaultKind::kCut, {a}, {b}));
   bench.act(a, {Connect{ConnectionId(4), Endpoint{"b", 1}}});
-  bench.run(seconds(9));
+  bench.run(seconds(126));
   CHECK(bench.story(a).back() == "refused 2");
   bench.run(seconds(2));
   CHECK(bench.story(a).back() == "refused 4");
@@ -146,7 +223,7 @@ TEST_CASE(
   bench.act(a, {Connect{ConnectionId(8), Endpoint{"b", 1}}});
   bench.run(milliseconds(5));
   CHECK(bench.story(a).back() == "refused 6");
-  bench.run(seconds(11));
+  bench.run(seconds(128));
   CHECK(bench.story(a).back() == "refused 8");
 }
 
@@ -160,9 +237,9 @@ TEST_CASE("a crash is heard after one latency, a power loss by keepalive or by s
   pair.run(milliseconds(1));
   pair.connect(pair.a, "b", 4);
   pair.world.power_loss(pair.b);
-  pair.run(seconds(20));
+  pair.run(seconds(7200 + 9 * 75 - 1));
   CHECK(pair.story(pair.a).back() == "connected 4");
-  pair.run(seconds(11));
+  pair.run(seconds(2));
   CHECK(pair.story(pair.a).back() == "closed 4");
   pair.world.start(pair.b);
   pair.run(milliseconds(1));
