@@ -20,7 +20,8 @@ Result<std::int64_t> amount_of(std::string_view option, scenario::Unit unit,
                                const std::string& text) {
   const scenario::UnitValue parsed = parse_unit(unit, text);
   if (parsed.ok && parsed.value > 0) return parsed.value;
-  return Error{fmt::format("{} {}: expected {}", option, text, unit_example(unit))};
+  return Error{fmt::format("{} {}: expected {}", option, text,
+                           parsed.ok ? std::string(unit_example(unit)) : parsed.error)};
 }
 
 // The first line, without the blanks around it.

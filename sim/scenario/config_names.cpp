@@ -8,6 +8,7 @@
 #include "engine/config/client_config.hpp"
 #include "engine/config/kafka_names.hpp"
 #include "engine/config/topic_config.hpp"
+#include "engine/config/value_text.hpp"
 #include "sim/scenario/number.hpp"
 
 namespace logarium::scenario {
@@ -38,8 +39,34 @@ constexpr ValueEnding kValueEndings[] = {{".ms", Unit::kDuration, 1'000'000},
                                          {".minutes", Unit::kDuration, 60'000'000'000},
                                          {".hours", Unit::kDuration, 3'600'000'000'000},
                                          {".bytes", Unit::kBytes, 1},
+                                         {".bytes.between.snapshots", Unit::kBytes, 1},
+                                         {".max.size", Unit::kCount, 1},
                                          {".size", Unit::kBytes, 1},
                                          {".memory", Unit::kBytes, 1}};
+
+// Empty when the config is no whole number.
+std::optional<ValueEnding> unit_of_config(std::string_view name) {
+  for (const ValueEnding& ending : kValueEndings) {
+    if (name.ends_with(ending.of)) return ending;
+  }
+  const ConfigEntry* entry = find_topic_config(name);
+  for (const ConfigKind kind :
+       {ConfigKind::kServer, ConfigKind::kProducer, ConfigKind::kConsumer}) {
+    if (entry == nullptr) entry = find_config(kind, name);
+  }
+  const bool whole = is_topic_key(name) || (entry != nullptr && entry->type == "long");
+  return whole ? std::optional(ValueEnding{"", Unit::kCount, 1}) : std::nullopt;
+}
+
+// In the config's own unit, which a number without one has.
+UnitValue read_config_number(const ValueEnding& ending, const std::string& value) {
+  const bool has_unit = value.find_first_of("kKM") != std::string::npos;
+  if (UnitValue bare = parse_unit(Unit::kCount, value); bare.ok && !has_unit) return bare;
+  const UnitValue read = parse_unit(ending.unit, value);
+  if (!read.ok) return read;
+  if (read.value % ending.step == 0) return {true, read.value / ending.step, {}};
+  return {false, 0, "a multiple of " + unit_text(ending.unit, ending.step)};
+}
 
 }  // namespace
 
@@ -142,16 +169,21 @@ std::string misplaced(ConfigKind given_to, std::string_view name) {
 }
 
 std::string plain_value(std::string_view name, const std::string& value) {
-  for (const ValueEnding& ending : kValueEndings) {
-    if (!name.ends_with(ending.of)) continue;
-    const UnitValue read = parse_unit(ending.unit, value);
-    if (read.ok && read.value % ending.step == 0) return std::to_string(read.value / ending.step);
+  const UnitValue share = parse_unit(Unit::kShare, value);
+  if (share.ok && share.value > 0 && name.ends_with(".ratio")) {
+    const std::string ratio = fmt::format("{}e-6", share.value);
+    return double_text(ratio).value_or(ratio);
   }
-  return value;
+  const std::optional<ValueEnding> ending = unit_of_config(name);
+  const UnitValue read = ending ? read_config_number(*ending, value) : UnitValue{};
+  return read.ok ? std::to_string(read.value) : value;
 }
 
-std::string_view or_with_unit(std::string_view name) {
-  return name.ends_with(".ms") ? ", or a time such as 6s" : "";
+std::string unit_problem(std::string_view name, const std::string& value) {
+  const std::optional<ValueEnding> ending = unit_of_config(name);
+  if (!ending) return {};
+  const UnitValue read = read_config_number(*ending, value);
+  return read.ok ? "" : fmt::format("\"{}\" is not {}", value, read.error);
 }
 
 }  // namespace logarium::scenario

@@ -46,9 +46,10 @@ struct ConfigOwner {
 // What is wrong with giving the config to this kind, when another one has it; else empty.
 [[nodiscard]] std::string misplaced(ConfigKind given_to, std::string_view name);
 
-// "3s" of a config in milliseconds is "3000", "1MiB" of one in bytes "1048576"; all else stays.
+// "3s" of a config in milliseconds is "3000", "1MiB" of one in bytes "1048576", "2.0" of a whole
+// number "2", "50%" of a ratio "0.5"; all else stays.
 [[nodiscard]] std::string plain_value(std::string_view name, const std::string& value);
-// What ends a complaint about the value of such a config: ", or a time such as 6s"; else empty.
-[[nodiscard]] std::string_view or_with_unit(std::string_view name);
+// Why plain_value() cannot read the value of a config that is a number; else empty.
+[[nodiscard]] std::string unit_problem(std::string_view name, const std::string& value);
 
 }  // namespace logarium::scenario

@@ -2,9 +2,9 @@
 // Value: a small JSON tree that keeps the line and column of every key and value. It is what a
 // scenario file is read into and written from. Objects keep the order of their keys.
 //
-// parse() accepts comments, trailing commas and whole numbers such as 2.0 or 1e6. It refuses what
-// nlohmann's DOM would let pass: a key that comes twice, nesting deeper than kDepthMax, numbers
-// that are not whole or need more than 64 bits.
+// parse() reads JSON as people type it: with comments, trailing commas, other quotes, and whole
+// numbers such as 2.0 or 1e6. Any other number becomes a text. It refuses a key that comes twice,
+// and nesting deeper than kDepthMax.
 
 #include <cstdint>
 #include <string>

@@ -1,242 +1,236 @@
+// JSON as people type it. Libraries take comments, but no trailing commas, and give no places.
+
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <cstddef>
-#include <iterator>
-#include <limits>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
+#include <string>
+#include <string_view>
 #include <utility>
 
+#include "engine/config/value_text.hpp"
 #include "sim/scenario/json.hpp"
+#include "sim/scenario/number.hpp"
 
 namespace logarium::scenario::json {
 namespace {
 
-// Where the lexer stands, and where the token began that it read last.
-struct Cursor {
-  Place next;           // of the next byte
-  Place token_begin;    // of the first byte after blanks and punctuation
-  Place before;         // the token begin before this one
-  bool closes = false;  // the last byte was } or ]
-  bool in_token = false;
-  bool in_text = false;
-  bool escaped = false;
-
-  void pass(char c) {
-    const bool separates = c == ' ' || c == '\t' || c == '\r' || c == '\n' || c == ',' || c == ':';
-    const bool brackets = c == '{' || c == '[' || c == '}' || c == ']';
-    closes = !in_text && (c == '}' || c == ']');
-    if (in_text) {
-      if (escaped) {
-        escaped = false;
-      } else if (c == '\\') {
-        escaped = true;
-      } else if (c == '"') {
-        in_text = false;
-        in_token = false;
-      }
-    } else if (separates) {
-      in_token = false;
-    } else if (!in_token || brackets || c == '"') {
-      before = token_begin;
-      token_begin = next;
-      in_token = !brackets;
-      in_text = c == '"';
-    }
-    if (c == '\n') {
-      ++next.line;
-      next.column = 1;
-    } else {
-      ++next.column;
-    }
-  }
+constexpr std::string_view kByteOrderMark = "\uFEFF";
+constexpr std::array<std::string_view, 8> kBlanks = {" ",      "\t",     "\r",     "\n",
+                                                     "\u00A0", "\u202F", "\u200B", kByteOrderMark};
+// Word processors replace straight quotes, and not always both of a pair.
+struct Quotes {
+  std::string_view opening;
+  std::array<std::string_view, 3> closing;
 };
+constexpr std::array<Quotes, 6> kQuotes = {{{"\"", {"\"", "\"", "\""}},
+                                            {"'", {"'", "'", "'"}},
+                                            {"\u201C", {"\u201D", "\u201C", "\""}},
+                                            {"\u201D", {"\u201D", "\u201C", "\""}},
+                                            {"\u201E", {"\u201D", "\u201C", "\""}},
+                                            {"\u2018", {"\u2019", "\u2018", "'"}}}};
 
-class CountingIterator {
+// Each function that returns false has put the reason into `out_`.
+class Parser {
  public:
-  using iterator_category = std::input_iterator_tag;
-  using value_type = char;
-  using difference_type = std::ptrdiff_t;
-  using pointer = const char*;
-  using reference = const char&;
-  CountingIterator(const char* at, Cursor* cursor) : at_(at), cursor_(cursor) {}
-  reference operator*() const { return *at_; }
-  CountingIterator& operator++() {
-    if (cursor_ != nullptr) cursor_->pass(*at_);
-    ++at_;
-    return *this;
+  Parser(std::string_view text, Parsed& out) : rest_(text), out_(out) {
+    if (rest_.starts_with(kByteOrderMark)) rest_.remove_prefix(kByteOrderMark.size());
   }
-  bool operator==(const CountingIterator& other) const { return at_ == other.at_; }
-  bool operator!=(const CountingIterator& other) const { return at_ != other.at_; }
+
+  bool document() {
+    if (!value(out_.value, 0) || !skip_blanks()) return false;
+    return rest_.empty() || malformed("something follows the end of the value");
+  }
 
  private:
-  const char* at_;
-  Cursor* cursor_;
-};
-
-Place place_of(std::string_view text, std::size_t at) {
-  Place out;
-  for (std::size_t i = 0; i < at && i < text.size(); ++i) {
-    ++out.column;
-    if (text[i] == '\n') ++out.line, out.column = 1;
+  bool refuse(Place place, std::string why) {
+    out_.place = place;
+    out_.error = std::move(why);
+    return false;
   }
-  return out;
-}
-
-// What people write who know JSON's relatives, by its name.
-struct Mistake {
-  std::size_t at = 0;
-  std::string_view what;
-};
-// `read`: so many bytes were read when the parser gave up.
-std::optional<Mistake> mistake_at(std::string_view text, std::size_t read) {
-  if (read == 0 || read > text.size()) return std::nullopt;
-  // The token may have begun earlier.
-  std::size_t at = read - 1;
-  while (at > 0 && std::string_view(" \t\r\n,:[]{}").find(text[at - 1]) == std::string_view::npos) {
-    --at;
+  bool malformed(std::string_view why) {
+    return refuse(place_,
+                  fmt::format("this is no JSON: {}", rest_.empty() ? "it ends too early" : why));
   }
-  const std::string_view token = text.substr(at);
-  if (token.starts_with("//") || token.starts_with("/*") || token.starts_with('#')) {
-    return Mistake{at,
-                   "JSON has no remarks; what is to be said stands in \"story\" or in a \"label\""};
-  }
-  for (const std::string_view quote : {"'", "\u2018", "\u2019", "\u201C", "\u201D", "\u201E"}) {
-    if (token.starts_with(quote))
-      return Mistake{at, "texts stand in straight double quotes: \"text\""};
-  }
-  if (text[read - 1] != '}' && text[read - 1] != ']') return std::nullopt;
-  const std::size_t before = text.find_last_not_of(" \t\r\n", read - 2);
-  if (read < 2 || before == std::string_view::npos || text[before] != ',') return std::nullopt;
-  return Mistake{before, "nothing follows this comma; leave it out"};
-}
 
-// What a number that is not whole was to be. A share is the likely one below 1.
-std::string with_unit(double number, std::string_view text) {
-  const std::string time =
-      fmt::format("a time has a unit and stands in quotes, such as \"{}s\"", text);
-  if (number <= 0 || number >= 1) return time;
-  return fmt::format("a share is written as \"{:.4g}%\"; {}", number * 100, time);
-}
-
-class Builder final : public nlohmann::json_sax<nlohmann::json> {
- public:
-  Builder(std::string_view text, const Cursor& cursor, Parsed& out)
-      : text_(text), cursor_(cursor), out_(out) {}
-
-  bool null() override { return put(Value{}, cursor_.token_begin); }
-  bool boolean(bool flag) override { return put(Value::of_flag(flag), cursor_.token_begin); }
-  bool number_integer(number_integer_t n) override {
-    return put(Value::of(std::int64_t{n}), number_place());
-  }
-  bool number_unsigned(number_unsigned_t n) override {
-    if (n > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max())) {
-      return refuse(number_place(), "the number is too large");
+  void advance(std::size_t bytes) {
+    for (; bytes > 0 && !rest_.empty(); --bytes) {
+      const bool ends_line = rest_[0] == '\n' || (rest_[0] == '\r' && !rest_.starts_with("\r\n"));
+      place_ = ends_line ? Place{place_.line + 1, 1} : Place{place_.line, place_.column + 1};
+      rest_.remove_prefix(1);
     }
-    return put(Value::of(static_cast<std::int64_t>(n)), number_place());
   }
-  bool number_float(number_float_t number, const string_t& text) override {
-    if (of_config_) return put(Value::of(text), number_place());
-    return refuse(number_place(),
-                  fmt::format("{} is not a whole number; {}", text, with_unit(number, text)));
-  }
-  bool string(string_t& text) override { return put(Value::of(text), cursor_.token_begin); }
-  bool binary(binary_t&) override { return refuse(cursor_.token_begin, "binary data"); }
-  bool start_object(std::size_t) override { return open(Value::object()); }
-  bool start_array(std::size_t) override { return open(Value::list()); }
-  bool end_object() override { return close(); }
-  bool end_array() override { return close(); }
-  bool key(string_t& name) override {
-    // Kafka's configs have dots in their names, and some take a fraction.
-    if (name != "pick") of_config_ = name.find('.') != string_t::npos;
-    const Place place = cursor_.token_begin;
-    if (!levels_.back().keys.insert(name).second) {
-      return refuse(place, fmt::format("the key \"{}\" comes twice in this object", name));
-    }
-    levels_.back().key = name;
-    levels_.back().key_place = place;
+  bool take(std::string_view token) {
+    if (!rest_.starts_with(token)) return false;
+    advance(token.size());
     return true;
   }
-  bool parse_error(std::size_t position, const std::string&,
-                   const nlohmann::detail::exception& error) override {
-    if (!out_.error.empty()) return false;
-    if (const std::optional<Mistake> known = mistake_at(text_, position)) {
-      return refuse(place_of(text_, known->at), std::string(known->what));
-    }
-    std::string what = error.what();
-    const std::size_t colon = what.find("; last read");
-    const std::size_t from = what.find(": syntax error ");
-    if (from != std::string::npos) what = what.substr(from + 2, colon - from - 2);
-    return refuse(cursor_.next, "this is no JSON: " + what);
+  template <std::size_t N>
+  bool take_any(const std::array<std::string_view, N>& tokens) {
+    return std::any_of(tokens.begin(), tokens.end(),
+                       [this](std::string_view token) { return take(token); });
   }
 
- private:
-  struct Level {
-    Value value;
-    std::string key;  // under which the next value comes
-    Place key_place;
-    std::set<std::string> keys;
-  };
+  bool skip_blanks() {
+    while (true) {
+      if (rest_.starts_with("//") || rest_.starts_with('#')) {
+        advance(rest_.find_first_of("\r\n"));
+      } else if (rest_.starts_with("/*")) {
+        const std::size_t end = rest_.find("*/", 2);
+        if (end == std::string_view::npos) return refuse(place_, "this comment has no closing */");
+        advance(end + 2);
+      } else if (!take_any(kBlanks)) {
+        return true;
+      }
+    }
+  }
 
-  bool refuse(Place place, std::string text) {
-    if (out_.error.empty()) {
-      out_.place = place;
-      out_.error = std::move(text);
+  [[nodiscard]] const Quotes* opening_quote() const {
+    const auto found = std::find_if(kQuotes.begin(), kQuotes.end(), [this](const Quotes& one) {
+      return rest_.starts_with(one.opening);
+    });
+    return found == kQuotes.end() ? nullptr : &*found;
+  }
+
+  // Escapes and the encoding are the library's part.
+  bool quoted(const Quotes& quotes, std::string& out) {
+    const Place start = place_;
+    advance(quotes.opening.size());
+    std::string strict = "\"";
+    bool plain = true;
+    while (!take_any(quotes.closing)) {
+      if (rest_.empty() || rest_[0] == '\n' || rest_[0] == '\r') {
+        return refuse(start, "this text has no closing quote on its line");
+      }
+      const std::string_view next = rest_.substr(0, rest_[0] == '\\' ? 2 : 1);
+      strict += next == "\\'" ? "'" : next == "\"" ? "\\\"" : next == "\t" ? "\\t" : next;
+      plain = plain && next[0] >= ' ' && next[0] <= '~' && next[0] != '\\' && next[0] != '"';
+      advance(next.size());
+    }
+    if (plain) {
+      out = strict.substr(1);
+      return true;
+    }
+    const auto decoded = nlohmann::json::parse(strict + '"', nullptr, false);
+    if (!decoded.is_string()) {
+      return refuse(start, "this text is not UTF-8, or has an unknown escape; write \\ as \\\\");
+    }
+    out = decoded.get<std::string>();
+    return true;
+  }
+
+  // What stands without quotes: a number, a literal, "5s", or a key of one word.
+  std::string_view word() {
+    std::size_t size = 0;
+    for (; size < rest_.size(); ++size) {
+      const std::string_view from = rest_.substr(size);
+      const auto blank = [from](std::string_view one) { return from.starts_with(one); };
+      if (std::string_view(",:[]{}\"'#").find(from[0]) != std::string_view::npos) break;
+      if (from.starts_with("//") || from.starts_with("/*")) break;
+      if (std::any_of(kBlanks.begin(), kBlanks.end(), blank) || from[0] < '!' || from[0] > '~')
+        break;
+    }
+    const std::string_view out = rest_.substr(0, size);
+    advance(size);
+    return out;
+  }
+
+  // A number that is not whole, or has a unit, becomes a text: its key decides what it may be.
+  bool unquoted(Value& out) {
+    const Place start = place_;
+    const std::string_view text = word();
+    if (text.empty()) return malformed("a value is missing here");
+    const std::string lower = lower_case(text);
+    if (lower == "true" || lower == "false") {
+      out = Value::of_flag(lower == "true");
+    } else if (text.find_first_of("0123456789+-.") == 0) {
+      // In a list, [1,000] would be two numbers.
+      if (text.size() > 1 && text[0] == '0' && text[1] >= '0' && text[1] <= '9') {
+        return refuse(start, fmt::format("the number {} begins with 0; leave out leading zeros and "
+                                         "commas between thousands",
+                                         text));
+      }
+      const bool digits = text.find_first_not_of("0123456789+-.eE_") == std::string_view::npos;
+      const UnitValue whole = digits ? parse_unit(Unit::kCount, text) : UnitValue{};
+      out = whole.ok ? Value::of(whole.value) : Value::of(text);
+    } else if (text != "null") {
+      return refuse(start, "this is no JSON: a text needs quotes");
+    }
+    return true;
+  }
+
+  bool member(Value& object, std::set<std::string>& keys, std::size_t depth) {
+    Member out{{}, place_, {}};
+    if (const Quotes* quotes = opening_quote()) {
+      if (!quoted(*quotes, out.key)) return false;
+    } else {
+      out.key = word();
+      if (out.key.empty()) return malformed("a key is missing here");
+      if (out.key[0] >= '0' && out.key[0] <= '9') {
+        return refuse(out.place, "a key is missing here; a number with commas needs quotes");
+      }
+    }
+    if (!keys.insert(out.key).second) {
+      return refuse(out.place, fmt::format("the key \"{}\" comes twice in this object", out.key));
+    }
+    if (!skip_blanks()) return false;
+    if (!take(":")) return malformed("a colon is missing here; a key with blanks needs quotes");
+    if (!value(out.value, depth)) return false;
+    object.members.push_back(std::move(out));
+    return true;
+  }
+
+  bool container(Value& out, std::size_t depth) {
+    if (depth >= kDepthMax) {
+      return refuse(place_, fmt::format("nested deeper than {} levels", kDepthMax));
+    }
+    const bool is_list = rest_[0] == '[';
+    const std::string_view closing = is_list ? "]" : "}";
+    out = is_list ? Value::list() : Value::object();
+    std::set<std::string> keys;
+    advance(1);
+    while (skip_blanks()) {
+      if (take(closing)) return true;
+      const bool read =
+          is_list ? value(out.items.emplace_back(), depth + 1) : member(out, keys, depth + 1);
+      if (!read || !skip_blanks()) return false;
+      if (!take(",") && !rest_.starts_with(closing)) {
+        return malformed(fmt::format("a comma or {} is missing here", closing));
+      }
     }
     return false;
   }
-  // The lexer has read one byte past the number; when that closed an object or a list, a new
-  // token began there.
-  [[nodiscard]] Place number_place() const {
-    return cursor_.closes ? cursor_.before : cursor_.token_begin;
-  }
-  bool open(Value value) {
-    if (levels_.size() >= kDepthMax) {
-      return refuse(cursor_.token_begin, fmt::format("nested deeper than {} levels", kDepthMax));
-    }
-    value.place = cursor_.token_begin;
-    levels_.push_back({std::move(value), {}, {}, {}});
-    return true;
-  }
-  bool close() {
-    Value value = std::move(levels_.back().value);
-    levels_.pop_back();
-    const Place place = value.place;
-    return put(std::move(value), place);
-  }
-  bool put(Value value, Place place) {
-    value.place = place;
-    if (levels_.empty()) {
-      out_.value = std::move(value);
-      return true;
-    }
-    Level& level = levels_.back();
-    if (level.value.kind == Value::Kind::kList) {
-      level.value.items.push_back(std::move(value));
+
+  bool value(Value& out, std::size_t depth) {
+    if (!skip_blanks()) return false;
+    const Place start = place_;
+    bool read = false;
+    if (rest_.starts_with('{') || rest_.starts_with('[')) {
+      read = container(out, depth);
+    } else if (const Quotes* quotes = opening_quote()) {
+      out.kind = Value::Kind::kText;
+      read = quoted(*quotes, out.text);
     } else {
-      level.value.members.push_back({level.key, level.key_place, std::move(value)});
+      read = unquoted(out);
     }
-    return true;
+    out.place = start;
+    return read;
   }
 
-  std::string_view text_;
-  const Cursor& cursor_;
-  bool of_config_ = false;  // the value belongs to a config of Kafka
+  std::string_view rest_;
+  Place place_;  // of rest_
   Parsed& out_;
-  std::vector<Level> levels_;
 };
 
 }  // namespace
 
 Parsed parse(std::string_view text) {
   Parsed out;
-  Cursor cursor;
-  Builder builder(text, cursor, out);
-  const char* begin = text.data();
-  const CountingIterator first(begin, &cursor);
-  const CountingIterator last(begin + text.size(), nullptr);
-  out.ok = nlohmann::json::sax_parse(first, last, &builder);
+  out.ok = Parser(text, out).document();
   return out;
 }
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <optional>
 #include <span>
 
 #include "engine/base/ensure.hpp"
@@ -56,52 +55,6 @@ std::span<const Suffix> suffixes(Unit unit) {
   return {};
 }
 
-// A decimal with at most nine places, as its value times 10^9; empty when it is none.
-struct Decimal {
-  std::int64_t digits = 0;
-  std::int64_t scale = 1;  // 10^places
-};
-std::optional<Decimal> parse_decimal(std::string_view text) {
-  Decimal out;
-  bool negative = false;
-  if (!text.empty() && text.front() == '-') {
-    negative = true;
-    text.remove_prefix(1);
-  }
-  bool point = false;
-  bool any = false;
-  for (const char c : text) {
-    if (c == '.' && !point && any) {
-      point = true;
-      continue;
-    }
-    if (c < '0' || c > '9' || out.digits > 100'000'000'000'000'000) return std::nullopt;
-    out.digits = out.digits * 10 + (c - '0');
-    any = true;
-    if (point) out.scale *= 10;
-  }
-  if (!any || text.back() == '.') return std::nullopt;
-  if (negative) out.digits = -out.digits;
-  return out;
-}
-
-// digits / scale * factor when that is whole and fits.
-std::optional<std::int64_t> scaled(Decimal decimal, std::int64_t factor) {
-  constexpr std::int64_t kLimit = std::int64_t{1} << 62;
-  const std::int64_t whole = decimal.digits / decimal.scale;
-  std::int64_t rest = decimal.digits % decimal.scale;
-  std::int64_t scale = decimal.scale;
-  const std::int64_t magnitude = whole < 0 ? -whole : whole;
-  if (magnitude > kLimit / factor) return std::nullopt;
-  while (rest != 0 && rest % 10 == 0 && scale > 1) {
-    rest /= 10;
-    scale /= 10;
-  }
-  if (rest != 0 && scale > kLimit / factor) return std::nullopt;
-  if ((rest * (factor % scale)) % scale != 0) return std::nullopt;
-  return whole * factor + rest * (factor / scale) + rest * (factor % scale) / scale;
-}
-
 }  // namespace
 
 std::int64_t Number::value() const {
@@ -150,21 +103,6 @@ workload::Delay to_delay(const Number& number) {
   return {};
 }
 
-UnitValue parse_unit(Unit unit, std::string_view text) {
-  std::size_t digits = text.find_first_not_of("-0123456789.");
-  if (digits == std::string_view::npos) digits = text.size();
-  const std::string_view suffix = text.substr(digits);
-  for (const Suffix& known : suffixes(unit)) {
-    if (known.text != suffix) continue;
-    const auto decimal = parse_decimal(text.substr(0, digits));
-    if (!decimal) break;
-    const auto value = scaled(*decimal, known.factor);
-    if (!value) break;
-    return {true, *value, {}};
-  }
-  return {false, 0, std::string(unit_example(unit))};
-}
-
 std::string unit_text(Unit unit, std::int64_t value) {
   if (unit == Unit::kCount) return std::to_string(value);
   if (unit == Unit::kShare) {
@@ -197,35 +135,15 @@ std::string_view unit_example(Unit unit) {
     case Unit::kDuration:
       return "a time such as \"250ms\" or \"5s\" (h, m, s, ms, us, ns)";
     case Unit::kBytes:
-      return "a size such as \"100B\" or \"1MiB\" (B, KiB, MiB, GiB, TiB)";
+      return "a size such as \"100B\" or \"1MiB\" (B, KB, KiB, MB, MiB, ...)";
     case Unit::kRate:
       return "a rate such as \"500/s\" (/s, /m, /h)";
     case Unit::kByteRate:
-      return "a bandwidth such as \"10MiB/s\" (B/s, KiB/s, MiB/s, GiB/s)";
+      return "a bandwidth such as \"10MiB/s\" (B/s, MB/s, MiB/s, Mbit/s, ...)";
     case Unit::kShare:
       return "a share such as \"5%\"";
     case Unit::kDrift:
       return "a drift such as \"200ppm\"";
-  }
-  return {};
-}
-
-std::string_view unit_pattern(Unit unit) {
-  switch (unit) {
-    case Unit::kCount:
-      return "";
-    case Unit::kDuration:
-      return "^-?[0-9]+(\\.[0-9]+)?(h|m|s|ms|us|ns)$";
-    case Unit::kBytes:
-      return "^[0-9]+(\\.[0-9]+)?(B|KiB|MiB|GiB|TiB)$";
-    case Unit::kRate:
-      return "^[0-9]+(\\.[0-9]+)?/(s|m|h)$";
-    case Unit::kByteRate:
-      return "^[0-9]+(\\.[0-9]+)?(B|KiB|MiB|GiB)/s$";
-    case Unit::kShare:
-      return "^[0-9]+(\\.[0-9]+)?%$";
-    case Unit::kDrift:
-      return "^-?[0-9]+ppm$";
   }
   return {};
 }

@@ -57,7 +57,7 @@ struct UnitValue {
   std::string error;  // what would be right: `a time such as "250ms" or "5s"`
 };
 // Reads an amount as people type it: "5.3 s", "1 min 30 s", "1KB", "1,000,000", "50 %". What has
-// two meanings, such as "1,500 s" or "1Mb", is refused, and the error names both.
+// two meanings, such as "1,500 s" or "16k", is refused, and the error names both.
 [[nodiscard]] UnitValue parse_unit(Unit unit, std::string_view text);
 // The shortest exact text: 1500000000 ns is "1500ms", 1048576 bytes "1MiB". Without quotes.
 [[nodiscard]] std::string unit_text(Unit unit, std::int64_t value);
@@ -65,6 +65,6 @@ struct UnitValue {
 [[nodiscard]] std::string unit_words(Unit unit, std::int64_t value);
 [[nodiscard]] std::string_view unit_example(Unit unit);
 // A JSON Schema pattern that its texts match.
-[[nodiscard]] std::string_view unit_pattern(Unit unit);
+[[nodiscard]] std::string unit_pattern(Unit unit);
 
 }  // namespace logarium::scenario

@@ -7,6 +7,7 @@
 
 #include "engine/base/json_string.hpp"
 #include "engine/config/definition.hpp"
+#include "engine/config/value_text.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -32,12 +33,6 @@ constexpr std::pair<std::string_view, std::string_view> kElsewhere[] = {
     {"packet loss", "loss"},
     {"nodes", "brokers"},
     {"replication", "replication.factor"}};
-
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
-  return lower;
-}
 
 // Kafka writes "PreparingRebalance" and "PREPARING_REBALANCE" for "preparing rebalance".
 std::string bare_letters(std::string_view word) {
@@ -160,8 +155,14 @@ void Reader::texts(const Field& f, std::vector<std::string>& member, TextKind ki
 
 void Reader::flag(const Field& f, bool& member) {
   const Here here = find(f);
-  if (here.value == nullptr || !expect(here, Value::Kind::kFlag, "true or false")) return;
-  member = here.value->flag;
+  if (here.value == nullptr) return;
+  const std::string word = bare_letters(here.value->text);
+  const bool yes = word == "true" || word == "yes" || word == "on";
+  if (yes || word == "false" || word == "no" || word == "off") {
+    member = yes;
+  } else if (expect(here, Value::Kind::kFlag, "true or false")) {
+    member = here.value->flag;
+  }
 }
 
 bool Reader::read_word(const Here& here, const WordBound& member, int& chosen) {

@@ -107,6 +107,22 @@ std::string text_problem(std::string_view text, TextKind kind) {
   return {};
 }
 
+// Takes the units out of a distribution of a config. Returns what is wrong with one of them.
+std::string make_plain(std::string_view name, Value& value) {
+  std::string problem;
+  if (value.kind == Value::Kind::kText) {
+    problem = unit_problem(name, value.text);
+    value.text = plain_value(name, value.text);
+  }
+  for (Value& one : value.items) {
+    if (problem.empty()) problem = make_plain(name, one);
+  }
+  for (json::Member& one : value.members) {
+    if (problem.empty()) problem = make_plain(name, one.value);
+  }
+  return problem;
+}
+
 }  // namespace
 
 const std::vector<std::string>& assignor_names() {
@@ -188,19 +204,18 @@ void Reader::integer(const Field& f, std::int64_t& member, const NumberRule& rul
 }
 
 bool Reader::read_amount(const Here& here, std::int64_t& member, const NumberRule& rule) {
-  std::int64_t value = 0;
-  if (rule.unit == Unit::kCount) {
-    if (!expect(here, Value::Kind::kNumber, unit_example(rule.unit))) return false;
-    value = here.value->number;
-  } else {
-    if (!expect(here, Value::Kind::kText, unit_example(rule.unit))) return false;
-    const UnitValue parsed = parse_unit(rule.unit, here.value->text);
-    if (!parsed.ok) {
-      wrong(here, fmt::format("\"{}\" is not {}", here.value->text, parsed.error));
-      return false;
+  const bool is_number = here.value->kind == Value::Kind::kNumber;
+  const std::string text = is_number ? std::to_string(here.value->number) : here.value->text;
+  const UnitValue parsed = parse_unit(rule.unit, text);
+  if (!parsed.ok) {
+    if (is_number) {
+      wrong(here, "this must be " + parsed.error);
+    } else if (expect(here, Value::Kind::kText, unit_example(rule.unit))) {
+      wrong(here, fmt::format("\"{}\" is not {}", text, parsed.error));
     }
-    value = parsed.value;
+    return false;
   }
+  const std::int64_t value = parsed.value;
   if (value < rule.least || value > rule.greatest) {
     const bool low = value < rule.least;
     wrong(here, fmt::format("{} is too {}: {} {} is allowed", unit_words(rule.unit, value),
@@ -338,12 +353,9 @@ void Reader::counts(const Field& f, std::map<std::string, std::int64_t>& member)
 void Reader::read_count(const Here& here, std::string_view name, std::int64_t& count) {
   constexpr std::int64_t kMost = std::int64_t{1} << 60;
   const bool time = counts_time(name);
-  const bool is_text = here.value->kind == Value::Kind::kText;
-  if (time && here.value->kind == Value::Kind::kNumber) {
-    return wrong(here,
-                 fmt::format("{0} has no unit; write \"{0}s\" or \"{0}ms\"", here.value->number));
-  }
-  if (!time && !(is_text && counts_seconds(name))) {
+  const bool has_unit =
+      here.value->kind == Value::Kind::kText && !parse_unit(Unit::kCount, here.value->text).ok;
+  if (!time && !(has_unit && counts_seconds(name))) {
     read_amount(here, count, {Unit::kCount, 0, kMost});
     return;
   }
@@ -395,7 +407,12 @@ void Reader::read_config_value(const Here& here, std::string_view name, ConfigVa
     candidates = member.pick;
   } else if (value.kind == Value::Kind::kObject) {
     constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max() / 64;
-    if (!read_distribution(here, member.number.emplace(), {Unit::kCount, -1, kMost})) return;
+    Value plain = value;
+    if (const std::string problem = make_plain(name, plain); !problem.empty()) {
+      return wrong(here, problem);
+    }
+    const Here numbers{&plain, here.path, here.place};
+    if (!read_distribution(numbers, member.number.emplace(), {Unit::kCount, -1, kMost})) return;
     candidates = {std::to_string(member.number->least()),
                   std::to_string(member.number->greatest())};
   } else {
@@ -433,7 +450,10 @@ std::string config_problem(ConfigKind kind, std::string_view name, const std::st
   const bool more = name == "group.protocol" || name.find(".cleanable.") != std::string_view::npos;
   if (end) return more ? config_problem(kind, properties) : "";
   if (std::string elsewhere = misplaced(kind, name); !elsewhere.empty()) return elsewhere;
-  if (has_config(kind, name)) return end.error().message + std::string(or_with_unit(name));
+  if (has_config(kind, name)) {
+    const std::string of_unit = unit_problem(name, value);
+    return end.error().message + (of_unit.empty() ? "" : "; " + of_unit);
+  }
   if (name == "internal.segment.bytes") return "in a scenario segment.bytes itself may be small";
   if (is_of_servers(name)) return fmt::format("the simulation itself decides about {}", name);
   return has_no_effect(name) ? fmt::format("config {} of Kafka has no effect in a simulation", name)

@@ -59,8 +59,12 @@ constexpr std::array<std::string_view, 7> kUnitNames = {"count",    "duration", 
 std::string_view unit_name(Unit unit) { return kUnitNames[static_cast<std::size_t>(unit)]; }
 
 Value amount_schema(Unit unit) {
-  Value out = typed(unit == Unit::kCount ? "integer" : "string");
-  if (unit != Unit::kCount) out.put("pattern", Value::of(unit_pattern(unit)));
+  // Counts and bytes need no unit, and neither does zero.
+  Value number = typed("integer");
+  if (unit != Unit::kCount && unit != Unit::kBytes) number.put("const", Value::of(std::int64_t{0}));
+  Value text = typed("string");
+  text.put("pattern", Value::of(unit_pattern(unit)));
+  Value out = either(std::move(number), std::move(text));
   out.put("description", Value::of(unit_example(unit)));
   return out;
 }
@@ -138,7 +142,7 @@ class SchemaMaker final : public Visitor {
     put(f, either(text_schema(kind), list_of(text_schema(kind))));
   }
   void flag(const Field& f, bool& member) override {
-    put(f, typed("boolean"), Value::of_flag(member));
+    put(f, reference("boolean"), Value::of_flag(member));
   }
   void word(const Field& f, const WordBound& member) override {
     Value value = Value::object();
@@ -161,10 +165,10 @@ class SchemaMaker final : public Visitor {
     put(f, reference("counts"));
   }
   void integers(const Field& f, std::vector<std::int64_t>&) override {
-    put(f, list_of(typed("integer")));
+    put(f, list_of(reference("count")));
   }
   void integer_lists(const Field& f, std::vector<std::vector<std::int64_t>>&) override {
-    put(f, list_of(list_of(typed("integer"))));
+    put(f, list_of(list_of(reference("count"))));
   }
   void object(const Field& f, const Bound& member) override { put(f, make(member)); }
   void object(const Field& f, const OptionalBound& member) override {
@@ -236,22 +240,26 @@ Value definitions() {
     out.put(unit_name(unit), amount_schema(unit));
     out.put(fmt::format("{}OrDistribution", unit_name(unit)), number_schema(unit));
   }
+  Value words = typed("string");
+  words.put("pattern",
+            Value::of("^([tT](rue|RUE)|[fF](alse|ALSE)|[yY](es|ES)|[nN][oO]|[oO]([nN]|ff|FF))$"));
+  out.put("boolean", either(typed("boolean"), std::move(words)));
   out.put("serverConfig", config_schema(ConfigKind::kServer));
   out.put("topicConfig", config_schema(ConfigKind::kTopic));
   out.put("producerConfig", config_schema(ConfigKind::kProducer));
   out.put("consumerConfig", config_schema(ConfigKind::kConsumer));
   Value counts = closed_object();
   const auto time = [] { return reference(unit_name(Unit::kDuration)); };
-  const auto whole_seconds = [&time] { return either(typed("integer"), time()); };
+  const auto whole_seconds = [&time] { return either(reference("count"), time()); };
   for (const std::string& name : count_names()) {
     part(counts, "properties")
         .put(name, counts_time(name)      ? time()
                    : counts_seconds(name) ? whole_seconds()
-                                          : typed("integer"));
+                                          : reference("count"));
   }
   Value of_topics = Value::object();
   of_topics.put("^(partition-)?seconds without (writes|reads) in .", whole_seconds());
-  of_topics.put("^(lost|failed and read) in .", typed("integer"));
+  of_topics.put("^(lost|failed and read) in .", reference("count"));
   counts.put("patternProperties", std::move(of_topics));
   out.put("counts", std::move(counts));
   return out;
@@ -264,6 +272,9 @@ std::string schema() {
   Value root = Value::object();
   root.put("$schema", Value::of("https://json-schema.org/draft/2020-12/schema"));
   root.put("title", Value::of("Logarium scenario"));
+  // Editors based on VS Code read these two.
+  root.put("allowComments", Value::of_flag(true));
+  root.put("allowTrailingCommas", Value::of_flag(true));
   for (json::Member& member : SchemaMaker().make(bound(model)).members) {
     root.put(member.key, std::move(member.value));
   }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "engine/config/value_text.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/txn/records.hpp"
 #include "sim/scenario/clients.hpp"
@@ -254,8 +255,8 @@ Result<Setting> parse_setting(std::string_view text) {
                     "topic:min.insync.replicas=1",
                     text)};
   }
-  out.value = text.substr(equals + 1);
-  std::string_view name = text.substr(0, equals);
+  out.value = without_blanks(text.substr(equals + 1));
+  std::string_view name = without_blanks(text.substr(0, equals));
   constexpr std::pair<std::string_view, SettingScope> kScopes[] = {
       {"broker:", SettingScope::kBroker},
       {"topic:", SettingScope::kTopic},

@@ -42,17 +42,10 @@ TEST_CASE("a quota that could limit nobody is a mistake") {
   CHECK(names_cause(with_quota(R"J("client.id": "a")J"), "a quota is missing"));
 }
 
-TEST_CASE("remarks, other quotes and a last comma are named, where they stand") {
-  CHECK(names_cause("{ \"name\": \"x\", // my scenario\n}", "no remarks"));
-  CHECK(names_cause("{ /* mine */ \"name\": \"x\" }", "no remarks"));
-  CHECK(names_cause("# mine\n{ \"name\": \"x\" }", "no remarks"));
-  CHECK(names_cause("{ 'name': 'x' }", "double quotes"));
-  CHECK(names_cause("{ \u201Cname\u201D: \"x\" }", "double quotes"));
-  const Problem comma = first_mistake("{ \"name\": \"x\",\n\n}");
-  CHECK(comma.message.find("nothing follows this comma") != std::string::npos);
-  CHECK(comma.line == 1);
-  CHECK(comma.column == 14);
-  CHECK(names_cause("{ \"name\" \"x\" }", "this is no JSON"));
+TEST_CASE("what is missing from the JSON is named") {
+  CHECK(names_cause("{ \"name\" \"x\" }", "this is no JSON: a colon is missing"));
+  CHECK(names_cause("{ \"name\": \"x\"\n \"seed\": 1 }", "a comma or } is missing"));
+  CHECK(names_cause("{ \"name\": x }", "a text needs quotes"));
 }
 
 TEST_CASE("a number that is not whole, and a text for an object, are answered with an example") {
@@ -116,8 +109,8 @@ TEST_CASE("configs of times and sizes take units, as on the command line") {
   CHECK(config.at("log.retention.hours").text == "2");
   CHECK(config.at("log.segment.bytes").text == "1048576");
   CHECK(names_cause(
-      R"J({"name": "x", "cluster": {"config": {"broker.session.timeout.ms": "3sec"}}})J",
-      "or a time such as 6s"));
+      R"J({"name": "x", "cluster": {"config": {"broker.session.timeout.ms": "3 secx"}}})J",
+      "is not a time such as"));
 }
 
 TEST_CASE("defaults that no topic is made with are noticed") {
@@ -146,7 +139,7 @@ TEST_CASE("nodes as reports write them are answered with the target") {
 
 TEST_CASE("a share without its unit, and times of counts in either spelling") {
   CHECK(names_cause(with_fault(R"J({"at": "5s", "crash": "broker(1)", "chance": 0.5})J"),
-                    "a share is written as \"50%\""));
+                    "write \"50%\" or \"0.5%\""));
   const auto expect = [](const std::string& most) {
     return R"J({"name": "x", "expect": {"at most": {)J" + most + "}}}";
   };
