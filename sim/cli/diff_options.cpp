@@ -23,6 +23,7 @@ void add_diff(CLI::App& app, ChosenVerb& chosen) {
                 "A with the rules that its scenario switches off");
   diff.add_flag("--rules-on-b", verb->rules_on_b, "The same for B");
   add_json(diff, verb->format);
+  add_memory(diff);
   diff.callback([&chosen, verb] { chosen = [verb] { return logarium::cli::diff(*verb); }; });
 }
 

@@ -49,6 +49,7 @@ void add_compare(CLI::App& app, Verbs& verbs) {
                   "Seeds from..to: 1..20; shows the median and the worst")
       ->excludes(&seed);
   add_jobs(compare, verbs.compare.jobs);
+  add_memory(compare);
   add_settings(compare, verbs.compare.settings);
   compare
       .add_option(
@@ -269,6 +270,7 @@ void add_bench(CLI::App& app, Verbs& verbs) {
       ->check(CLI::Range(0.1, 1e6))
       ->capture_default_str();
   add_jobs(hunt, verbs.bench_hunt.jobs);
+  add_memory(hunt);
   add_json(hunt, verbs.bench_hunt.format);
   bench.callback([&verbs, &live, &groups, &hunt] {
     verbs.chosen = [&verbs, &live, &groups, &hunt] {

@@ -21,6 +21,7 @@ void add_shrink(CLI::App& app, ChosenVerb& chosen) {
       ->check(CLI::Range(1, 86'400))
       ->capture_default_str();
   add_jobs(shrink, verb->jobs);
+  add_memory(shrink);
   add_settings(shrink, verb->settings);
   add_rules_on(shrink, verb->rules_on);
   add_json(shrink, verb->format);

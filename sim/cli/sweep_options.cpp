@@ -57,6 +57,7 @@ void add_sweep(CLI::App& app, ChosenVerb& chosen) {
   add_limits(sweep, *verb);
   add_shrinking(sweep, *verb);
   add_jobs(sweep, verb->jobs);
+  add_memory(sweep);
   add_settings(sweep, verb->settings);
   add_rules_on(sweep, verb->rules_on);
   add_ci(sweep, verb->ci);

@@ -68,7 +68,12 @@ std::optional<SweepPlan> plan_of(const SweepVerb& verb) {
 ExitCode report(const explore::SweepResult& result, const explore::Swept& of, const CiOutput& ci,
                 Format format, double wall_s) {
   if (result.trouble) complain("sweep: " + result.trouble->message);
-  if (!result.complete) complain("sweep: the system refuses to start worker processes");
+  if (!result.out_of_memory.empty()) {
+    complain("logarium: " + result.out_of_memory);
+    if (result.seeds == 0) return ExitCode::kBadInput;
+  } else if (!result.complete) {
+    complain("sweep: the system refuses to start worker processes");
+  }
   if (result.stopped == explore::Stopped::kMissing) {
     complain("sweep: not all seeds are there: " + result.missing);
   }
@@ -76,7 +81,9 @@ ExitCode report(const explore::SweepResult& result, const explore::Swept& of, co
                                                    : explore::to_text(result, of.command_words);
   const bool written =
       write_for_ci(ci, ci.wanted() ? checked_runs(result, of) : std::vector<run::CheckedRun>{});
-  if (!print(text) || !result.complete || result.trouble || !written) return ExitCode::kOwnFailure;
+  if (!print(text) || result.trouble || !written) return ExitCode::kOwnFailure;
+  if (!result.out_of_memory.empty()) return ExitCode::kBadInput;
+  if (!result.complete) return ExitCode::kOwnFailure;
   if (!result.failures.empty()) return ExitCode::kNotAsExpected;
   const bool any = result.seeds > 0 || result.asked == 0;
   const bool whole = any && result.stopped != explore::Stopped::kMissing &&

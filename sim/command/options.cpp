@@ -5,10 +5,13 @@
 #include <CLI/CLI.hpp>
 #include <charconv>
 #include <exception>
+#include <new>
 
 #include "engine/config/definition.hpp"
 #include "sim/command/output.hpp"
+#include "sim/run/memory.hpp"
 #include "sim/scenario/library.hpp"
+#include "sim/scenario/number.hpp"
 
 namespace logarium::cli {
 namespace {
@@ -23,6 +26,18 @@ CLI::Validator seed_up_to(std::uint64_t greatest) {
     return "\"" + text + "\" is no whole number from 0 to " + std::to_string(greatest);
   };
   return {problem, "0 to " + std::to_string(greatest)};
+}
+
+void limit_memory(std::int64_t bytes) {
+  run::set_memory_limit({bytes, [](const run::OutOfMemory& failure) { throw failure; }});
+}
+
+void limit_memory_to(const std::string& text) {
+  constexpr std::int64_t kLeast = std::int64_t{1} << 20;
+  const scenario::UnitValue size = parse_unit(scenario::Unit::kBytes, text);
+  if (size.ok && size.value >= kLeast) return limit_memory(size.value);
+  throw CLI::ValidationError(
+      "--memory", fmt::format("\"{}\" is not {}", text, size.ok ? "1MiB or more" : size.error));
 }
 
 CLI::Validator in_library() {
@@ -125,6 +140,14 @@ void add_jobs(CLI::App& app, std::uint32_t& jobs) {
       ->check(CLI::Range(0, 1024));
 }
 
+void add_memory(CLI::App& app) {
+  app.preparse_callback([](std::size_t) { limit_memory(run::default_memory_limit()); });
+  app.add_option_function<std::string>(
+         "--memory", limit_memory_to,
+         "Memory limit of all runs together, such as 4GiB; by default 80% of the machine's")
+      ->type_name("SIZE");
+}
+
 void add_settings(CLI::App& app, std::vector<std::string>& settings) {
   app.add_option("--set", settings,
                  "A config over the scenario's: NAME=VALUE, broker:NAME=VALUE, topic:NAME=VALUE, "
@@ -152,6 +175,7 @@ void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen) {
   run.add_flag("--wire", verb.wire, "Encode and decode every message");
   add_rules_on(run, verb.rules_on);
   add_settings(run, verb.settings);
+  add_memory(run);
   add_ci(run, verb.ci);
   add_json(run, verb.format);
   run.callback([&verb, &chosen] { chosen = [&verb] { return cli::run(verb); }; });
@@ -167,6 +191,11 @@ int run_program(int argc, char** argv, const ChosenVerb& chosen,
     app.require_subcommand(1);
     add_commands(app);
     return parse_and_run(app, argc, argv, chosen);
+  } catch (const std::bad_alloc& failure) {
+    // Only commands that run scenarios have a limit.
+    const bool of_scenario = run::memory_limit().bytes > 0;
+    complain("logarium: " + (of_scenario ? run::memory_advice(failure) : "out of memory"));
+    return static_cast<int>(of_scenario ? ExitCode::kBadInput : ExitCode::kOwnFailure);
   } catch (const std::exception& error) {
     complain(std::string("logarium: internal error: ") + error.what());
     return static_cast<int>(ExitCode::kOwnFailure);

@@ -35,6 +35,8 @@ CLI::Option& add_seed(CLI::App& app, std::optional<std::uint64_t>& seed, const s
 CLI::Option& add_text(CLI::App& app, const std::string& name, std::optional<std::string>& text,
                       const std::string& help);
 void add_jobs(CLI::App& app, std::uint32_t& jobs);
+// Gives the command a memory limit (sim/run/memory.hpp): the default, or that of --memory.
+void add_memory(CLI::App& app);
 void add_settings(CLI::App& app, std::vector<std::string>& settings);
 void add_rules_on(CLI::App& app, bool& rules_on);
 void add_ci(CLI::App& app, CiOutput& ci);

@@ -1,12 +1,14 @@
 #include "sim/command/run_verb.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <iterator>
 #include <memory>
+#include <new>
 #include <optional>
 
 #include "engine/base/digest.hpp"
@@ -14,6 +16,7 @@
 #include "sim/command/ci_output.hpp"
 #include "sim/command/output.hpp"
 #include "sim/run/judge.hpp"
+#include "sim/run/memory.hpp"
 #include "sim/run/recorder.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/scenario_file.hpp"
@@ -147,15 +150,27 @@ ExitCode run_folder(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
     RunVerb one = verb;
     one.scenario = entry.path;
     one.brief = true;
-    const ExitCode code = run_file(one, runs);
+    std::string why = entry.problems.empty() ? "" : to_string(entry.problems.front());
+    ExitCode code = ExitCode::kBadInput;
+    try {
+      code = run_file(one, runs);
+    } catch (const std::bad_alloc& failure) {
+      why = run::memory_advice(failure);
+      complain("logarium: " + why);
+    }
     if (code == ExitCode::kBadInput) {
-      const std::string why = entry.problems.empty() ? "" : to_string(entry.problems.front());
       runs.push_back(
           {entry.path, entry.path, 0, run::Verdict::kInconclusive, false,
            "the scenario cannot be run: " + why,
            scenario::program_command() + " scenario validate " + shell_word(entry.path)});
     }
     if (weight(code) > weight(worst)) worst = code;
+    // The allocator gives no memory back, so later runs would be stopped at once.
+    if (code == ExitCode::kBadInput && &entry != &all.back() &&
+        run::resident_bytes(::getpid()) > run::memory_limit().bytes) {
+      complain(fmt::format("run: the scenarios after {} were not run", entry.path));
+      break;
+    }
   }
   return worst;
 }

@@ -3,6 +3,7 @@
 #include <poll.h>
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 #include <list>
 #include <memory>
@@ -10,10 +11,13 @@
 #include "sim/explore/signature.hpp"
 #include "sim/explore/worker.hpp"
 #include "sim/run/judge.hpp"
+#include "sim/run/memory.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::explore {
 namespace {
+
+constexpr int kMemoryCheckMs = 50;
 
 // Hands out numbers to workers and passes on what they find.
 class Pool {
@@ -48,10 +52,21 @@ class Pool {
     waiting_.reset();
   }
 
+  // Each worker holds its own memory against the limit; here it is that of all together.
+  void check_memory() {
+    const auto now = std::chrono::steady_clock::now();
+    if (workers_.size() < 2 || now < next_memory_check_) return;
+    next_memory_check_ = now + std::chrono::milliseconds(kMemoryCheckMs);
+    std::int64_t bytes = 0;
+    for (const Worker& worker : workers_) bytes += run::resident_bytes(worker.process());
+    run::check_memory_of_workers(bytes, workers_.size());
+  }
+
   void wait() {
+    check_memory();
     std::vector<pollfd> waiting;
     for (const Worker& worker : workers_) waiting.push_back({worker.socket(), POLLIN, 0});
-    if (::poll(waiting.data(), waiting.size(), -1) <= 0) return;
+    if (::poll(waiting.data(), waiting.size(), kMemoryCheckMs) <= 0) return;
     std::size_t i = 0;
     for (auto worker = workers_.begin(); i < waiting.size(); ++i) {
       const auto next = std::next(worker);
@@ -76,6 +91,7 @@ class Pool {
   std::optional<std::uint64_t> waiting_;  // taken from next_, and given to nobody yet
   bool ended_ = false;                    // next_ had nothing more
   std::list<Worker> workers_;
+  std::chrono::steady_clock::time_point next_memory_check_;
 };
 
 std::vector<Violated> violated_in(const run::Outcome& outcome) {

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <charconv>
+#include <new>
 #include <utility>
 
 #include "sim/explore/kept_results.hpp"
 #include "sim/explore/pool.hpp"
+#include "sim/run/memory.hpp"
 
 namespace logarium::explore {
 namespace {
@@ -198,9 +200,15 @@ SweepResult sweep(const scenario::Model& model, const SweepOptions& options) {
   Sweeping sweeping(options);
   sweeping.announce();
   const auto job = [&model](std::uint64_t seed) { return run_seed(model, seed); };
-  const bool complete = run_jobs([&sweeping] { return sweeping.next(); }, options.jobs, job,
-                                 [&sweeping](const SeedResult& one) { sweeping.take(one); });
-  return sweeping.finish(complete);
+  try {
+    return sweeping.finish(run_jobs([&sweeping] { return sweeping.next(); }, options.jobs, job,
+                                    [&sweeping](const SeedResult& one) { sweeping.take(one); }));
+  } catch (const std::bad_alloc& failure) {
+    // The seeds that are done are still worth a report.
+    SweepResult result = sweeping.finish(false);
+    result.out_of_memory = run::memory_advice(failure);
+    return result;
+  }
 }
 
 }  // namespace logarium::explore

@@ -10,9 +10,11 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <new>
 #include <utility>
 
 #include "sim/explore/seed_line.hpp"
+#include "sim/run/memory.hpp"
 
 namespace logarium::explore {
 namespace {
@@ -41,8 +43,19 @@ bool receive_all(int socket, void* data, std::size_t size) {
   return true;
 }
 
-// The worker's life; never returns to the caller's program. What is thrown in it, as when memory
-// runs out, ends it.
+// Begins a line that is no result but the advice of a job that ran out of memory.
+constexpr char kOutOfMemoryMark = '!';
+
+std::string line_of_job(const Job& job, std::uint64_t number) {
+  if (run::memory_limit().bytes == 0) return to_line(job(number));
+  try {
+    return to_line(job(number));
+  } catch (const std::bad_alloc& failure) {
+    return kOutOfMemoryMark + run::memory_advice(failure) + '\n';
+  }
+}
+
+// The worker's life; never returns to the caller's program. What is thrown in it ends it.
 [[noreturn]] void work(int socket, const Job& job) noexcept {
   // Ctrl-C is for the process that gives out the numbers. When that ends, however it does, nobody
   // wants the result any more.
@@ -50,7 +63,7 @@ bool receive_all(int socket, void* data, std::size_t size) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   std::uint64_t number = 0;
   while (receive_all(socket, &number, sizeof(number))) {
-    const std::string line = to_line(job(number));
+    const std::string line = line_of_job(job, number);
     if (!send_all(socket, line.data(), line.size())) break;
   }
   ::_exit(0);
@@ -98,6 +111,7 @@ Worker::Worker(Worker&& other) noexcept
 
 Worker::~Worker() {
   if (socket_ >= 0) ::close(socket_);
+  if (process_ > 0 && busy()) ::kill(process_, SIGKILL);
   if (process_ > 0) ::waitpid(process_, nullptr, 0);
 }
 
@@ -114,6 +128,9 @@ std::optional<SeedResult> Worker::take() {
   if (got <= 0) return died();
   received_.append(buffer.data(), static_cast<std::size_t>(got));
   if (received_.back() != '\n') return std::nullopt;
+  if (received_.front() == kOutOfMemoryMark) {
+    run::memory_limit().exceeded(run::OutOfMemory(received_.substr(1, received_.size() - 2)));
+  }
   const std::optional<SeedResult> result = from_line(std::exchange(received_, {}));
   if (!result) return died();
   seed_.reset();

@@ -22,14 +22,16 @@ class Worker {
   Worker& operator=(const Worker&) = delete;
   Worker(Worker&& other) noexcept;
   Worker& operator=(Worker&&) = delete;
-  // Closes the socket, upon which the process ends, and waits for it.
+  // Ends the process, also in the middle of a job, and waits for it.
   ~Worker();
 
   void give(std::uint64_t seed);
   // Reads what has come; blocks until something has. The result once it is complete; when the
-  // process has died, a failure of its seed (and alive() is false).
+  // process has died, a failure of its seed (and alive() is false). When it ran out of memory,
+  // so does this process (sim/run/memory.hpp).
   [[nodiscard]] std::optional<SeedResult> take();
   [[nodiscard]] int socket() const { return socket_; }
+  [[nodiscard]] pid_t process() const { return process_; }
   [[nodiscard]] bool busy() const { return seed_.has_value(); }
   [[nodiscard]] bool alive() const { return alive_; }
 

@@ -6,6 +6,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "sim/checkers/catalogue.hpp"
+#include "sim/run/memory.hpp"
 #include "sim/run/unready.hpp"
 #include "sim/scenario/clients.hpp"
 
@@ -60,8 +61,10 @@ void Run::State::watch() {
   world.add_observer(driver);
 }
 
-Run::Run(scenario::PlanRef plan, const RunOptions& options, scenario::Openness openness)
-    : state_(std::make_unique<State>(scenario::build(*plan, options), plan, openness)) {}
+Run::Run(scenario::PlanRef plan, const RunOptions& options, scenario::Openness openness) {
+  check_memory_before(*plan);
+  state_ = std::make_unique<State>(scenario::build(*plan, options), plan, openness);
+}
 
 Run::Run(const Run& other) : state_(std::make_unique<State>(*other.state_)) {}
 
@@ -75,6 +78,7 @@ void Run::add_observer(world::Observer& observer) { state_->world.add_observer(o
 bool Run::step() {
   State& state = *state_;
   if (state.over) return false;
+  check_memory_during(state.driver.plan(), state.world.now());
   try {
     // Not before the first step, so that whoever watches sees the first event too.
     if (!std::exchange(state.started, true)) state.driver.start(state.world);
