@@ -133,7 +133,8 @@ void OneClient::drain(StepContext& step) {
       if (metadata.on_reply(port, *reply)) continue;
       std::visit([&](auto& m) { m.on_reply(c, *reply); }, machine);
     } else if (const auto change = outbound.next_change()) {
-      metadata.on_connection(port, *change);
+      metadata.on_connection(port, *change);  // as in Kafka its request goes first
+      outbound.send_queued(step, change->peer);
       if (auto* producer = std::get_if<Producer>(&machine)) producer->run(c);
     } else if (metadata.version() != metadata_seen) {
       metadata_seen = metadata.version();

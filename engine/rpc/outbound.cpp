@@ -176,7 +176,7 @@ void Outbound::handshake_answered(StepContext& ctx, Link& link, const Message& r
   link.failures = 0;
   link.setup_deadline = kNever;
   report(link, ConnectionChange::Kind::kUp);
-  flush(ctx, link);
+  if (!options_.reports_changes) flush(ctx, link);
 }
 
 VersionsRef Outbound::intern(VersionsRef versions) {
@@ -244,6 +244,10 @@ void Outbound::open(StepContext& ctx, Peer to, Duration timeout) {
   Link& link = links_[link_index(to)];
   link.request_timeout = timeout;
   connect(ctx, link);
+}
+
+void Outbound::send_queued(StepContext& ctx, Peer to) {
+  if (status(to) == Status::kUp) flush(ctx, links_[link_index(to)]);
 }
 
 std::optional<std::int16_t> Outbound::version(Peer to, std::int16_t api_key) const {

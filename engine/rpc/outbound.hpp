@@ -86,7 +86,8 @@ struct OutboundOptions {
   // How long the network may take to connect; doubles from the first to the second while that keeps
   // failing (KIP-601). The ApiVersions exchange after it has the timeout of the requests that wait.
   Backoff connection_setup_timeout{seconds(10), seconds(30)};
-  // Whether the owner drains next_change().
+  // Whether the owner drains next_change(). If so, it calls send_queued() after each kUp; what it
+  // sends before that goes first.
   bool reports_changes = false;
   // Cookie.what of its timers, for a node that has more than one Outbound.
   std::uint8_t number = 0;
@@ -136,6 +137,8 @@ class Outbound {
   // Begins to connect without a request, unless there is a connection or the peer is not ready().
   // `timeout` limits the ApiVersions exchange.
   void open(StepContext& ctx, Peer to, Duration timeout);
+  // Sends the requests that have waited for the connection, if that is up.
+  void send_queued(StepContext& ctx, Peer to);
   // The version that a request of this API to this peer has; empty before the handshake, and for
   // an API without a common version.
   [[nodiscard]] std::optional<std::int16_t> version(Peer to, std::int16_t api_key) const;

@@ -1,6 +1,7 @@
 #pragma once
 // A client node with brokers that answer by script: ApiVersions and Metadata are answered from
-// tables, everything else waits in `requests` until the test answers it.
+// tables, everything else waits in `requests` until the test answers it. As with a broker, a
+// Metadata request waits for the requests before it on its connection.
 
 #include <catch2/catch_test_macros.hpp>
 #include <deque>
@@ -15,6 +16,7 @@
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/messages/api_versions.hpp"
 #include "engine/protocol/messages/metadata.hpp"
+#include "engine/protocol/messages/produce.hpp"
 
 namespace logarium::client {
 
@@ -45,6 +47,7 @@ struct FakeCluster {
   std::map<std::string, Topic> topics{{"t", {Uuid{7, 7}, {{1, 0}, {2, 0}}}}};
   std::map<ConnectionId, std::string> connections;
   std::deque<Request> requests;
+  std::map<ConnectionId, std::deque<Request>> unanswered;  // in order
   std::deque<Given> answers;
   std::vector<Note> notes;
   std::set<std::string> unreachable;  // connects to them hear nothing
@@ -106,12 +109,21 @@ struct FakeCluster {
       response->finalized_features.push_back(
           {"transaction.version", transaction_version, transaction_version});
       answer(request, response);
-    } else if (key == protocol::ApiKey::kMetadata) {
-      ++metadata_asked;
-      answer(request, metadata(protocol::as<protocol::MetadataRequest>(request.frame.body)));
-    } else {
-      requests.push_back(request);
+      return;
     }
+    const bool one_way = key == protocol::ApiKey::kProduce &&
+                         protocol::as<protocol::ProduceRequest>(request.frame.body).acks == 0;
+    if (!one_way) unanswered[request.connection].push_back(request);
+    if (key != protocol::ApiKey::kMetadata) requests.push_back(request);
+    serve_metadata(request.connection);
+  }
+
+  void serve_metadata(ConnectionId connection) {
+    if (unanswered[connection].empty()) return;
+    const Request first = unanswered[connection].front();
+    if (!protocol::is<protocol::MetadataRequest>(*first.frame.body)) return;
+    ++metadata_asked;
+    answer(first, metadata(protocol::as<protocol::MetadataRequest>(first.frame.body)));
   }
 
   MessageRef metadata(const protocol::MetadataRequest& asked) const {
@@ -152,8 +164,12 @@ struct FakeCluster {
 
   void answer(const Request& request, MessageRef response) {
     if (!connections.contains(request.connection)) return;
+    std::erase_if(unanswered[request.connection], [&request](const Request& one) {
+      return one.frame.correlation_id == request.frame.correlation_id;
+    });
     input(Received{request.connection, Frame{std::move(response), request.frame.correlation_id,
                                              request.frame.api_version, nullptr}});
+    if (connections.contains(request.connection)) serve_metadata(request.connection);
   }
   void disconnect(ConnectionId connection) {
     connections.erase(connection);

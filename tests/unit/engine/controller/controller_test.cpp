@@ -182,7 +182,10 @@ TEST_CASE("another incarnation waits for the session of the first to end") {
   CHECK(bench.enrol(1, 2).error_code == ErrorCode::kDuplicateBrokerRegistration);
   bench.advance(seconds(8));
   CHECK(bench.enrol(1, 2).error_code == ErrorCode::kDuplicateBrokerRegistration);
-  bench.advance(seconds(2));
+  // The session ends after 9 s, and the next check, every 1.125 s, finds that.
+  bench.advance(milliseconds(2100));
+  CHECK_FALSE(bench.committed->broker(NodeId(1))->fenced);
+  bench.advance(milliseconds(50));
   CHECK(bench.committed->broker(NodeId(1))->fenced);
   const protocol::BrokerRegistrationResponse registered = bench.enrol(1, 2);
   CHECK(registered.error_code == ErrorCode::kNone);
@@ -204,7 +207,7 @@ TEST_CASE("a session that ends on command makes room for another incarnation at 
   // The other session keeps its time.
   bench.advance(seconds(6));
   CHECK(bench.committed->active(NodeId(2)));
-  bench.advance(seconds(2));
+  bench.advance(seconds(3));
   CHECK_FALSE(bench.committed->active(NodeId(2)));
   bench.check_replay();
 }
@@ -257,7 +260,7 @@ TEST_CASE("a new controller gives every broker a fresh session") {
   bench.fail_over();
   bench.advance(seconds(8));
   CHECK(bench.committed->active(NodeId(1)));
-  bench.advance(seconds(2));
+  bench.advance(seconds(3));
   CHECK_FALSE(bench.committed->active(NodeId(1)));
 }
 
