@@ -47,7 +47,11 @@ Transition initialize(const Deciding& with, const Transaction* current,
     const bool repeats = expected && expected == current->previous;
     if (expected && !repeats && expected != current->producer) return ErrorCode::kProducerFenced;
     if (current->decided()) return ErrorCode::kConcurrentTransactions;
-    if (repeats) return ErrorCode::kNone;
+    // The epoch was bumped already, by the same request or at the end of a transaction.
+    if (repeats && current->state != State::kOngoing) {
+      return Transaction{
+          .producer = current->producer, .previous = expected, .timeout_ms = timeout_ms};
+    }
     if (current->state == State::kOngoing) {
       Transaction aborted = *current;
       aborted.previous = expected;

@@ -91,6 +91,20 @@ TEST_CASE("a producer that repeats its wish for a new epoch gets the same one") 
   CHECK(desk.init(bumped(producer))->error == ErrorCode::kProducerFenced);
 }
 
+TEST_CASE("InitProducerId with the previous epoch makes the state Empty and keeps the epoch") {
+  Desk desk;
+  const Producer producer = desk.begin();
+  SECTION("after a commit") { desk.commit(producer); }
+  SECTION("after a timeout") { desk.pass(seconds(70)); }
+  desk.answer_markers();
+  desk.timeout_ms = 5000;
+  CHECK(desk.init(producer)->producer == bumped(producer));
+  CHECK(desk.init(producer)->producer == bumped(producer));
+  desk.fail_over();
+  CHECK(desk.stored().state == State::kEmpty);
+  CHECK(desk.stored().timeout_ms == 5000);
+}
+
 TEST_CASE("after the last epoch comes a new producer id") {
   Desk desk({.first_epoch = kLastEpoch});
   const Producer last = desk.begin();
