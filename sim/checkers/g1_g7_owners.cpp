@@ -140,11 +140,22 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     }
   }
 
+  static bool moved_after(const GroupPartition& partition, Generation generation) {
+    return std::any_of(partition.owners.begin(), partition.owners.end(), [&](const Owner& owner) {
+      const bool rejoined = partition.released && partition.released->node == owner.node;
+      return owner.assigned_in > generation && !rejoined;
+    });
+  }
+
   void check_committed(const ClusterState& state, const ClusterState::At& at,
                        const note::OffsetCommitted& n, Findings& findings) const {
     const GroupState& group = *state.groups().find(n.group);
     const GroupState::Completed& now = group.completed;
     if (n.generation.value() < 0 || n.generation >= now.generation) return;
+    // With KIP-848 an older epoch is valid for a partition that has not changed its owner since.
+    if (now.generation > group.classic && !moved_after(*group.find(n.partition), n.generation)) {
+      return;
+    }
     if (may_have_forgotten(state, group, now.event) || !coordinates(state, group, at.node)) return;
     tell(kOneOwner, at, findings,
          {fmt::format("a former member of {} committed an offset of {}", group.text(),

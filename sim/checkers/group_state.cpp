@@ -142,6 +142,7 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   state.changed = at.time;
   if (n.state == note::GroupState::kReconciling) state.newer = true;
   if (n.state == note::GroupState::kPreparingRebalance) state.newer = false;
+  if (n.state == note::GroupState::kCompletingRebalance) state.classic = n.generation;
   if (n.state != note::GroupState::kDead) {
     state.coordinator = at.node;
     return;
@@ -149,6 +150,7 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   if (state.coordinator == at.node) state.coordinator.reset();
   // The next group of that name begins anew.
   state.completed = {};
+  state.classic = Generation(-1);
   for (GroupPartition& one : state.partitions) one.released.reset();
 }
 

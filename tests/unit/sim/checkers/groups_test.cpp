@@ -96,7 +96,22 @@ void expelled(Stream& s) {
   joins(s, kFirst, 3);
 }
 
+// The first member keeps its partition from generation 1 to 2, and commits in generation 1.
+void commits_late(Stream& s, note::GroupState before_stable) {
+  begins(s);
+  completes(s, 1);
+  joins(s, kFirst, 1);
+  gets(s, kFirst, 1);
+  s.tell(kCoordinator, note::GroupStateChanged{kBilling, before_stable, Generation(2), 1});
+  completes(s, 2);
+  joins(s, kFirst, 2);
+  writes(s, 50, 1);
+}
+
 const PropertyCase kGroupCases[] = {
+    {"G1", "only KIP-848 takes an older generation's commit from the owner",
+     [](Stream& s) { commits_late(s, note::GroupState::kReconciling); },
+     [](Stream& s) { commits_late(s, note::GroupState::kCompletingRebalance); }},
     {"G1", "an expelled member's commit is taken", expelled,
      [](Stream& s) {
        expelled(s);
