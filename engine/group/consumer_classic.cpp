@@ -3,11 +3,13 @@
 // join again whenever it has a step to make. No member leads, nobody waits for another.
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "engine/base/note_values.hpp"
 #include "engine/group/consumer_draft.hpp"
 #include "engine/group/consumer_group.hpp"
+#include "engine/group/leave_response.hpp"
 #include "engine/group/protocol_change.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 
@@ -26,6 +28,16 @@ void refuse_join(const Scene& scene, const Call& call, ErrorCode error, std::str
   response.error_code = error;
   response.member_id = std::move(member);
   scene.out.answer(call.id, std::move(response));
+}
+
+ReplyFollows join_reply(const Call& call, const std::string& member, std::int32_t generation,
+                        const std::string& assignor) {
+  auto response = std::make_shared<JoinGroupResponse>();
+  response->member_id = member;
+  response->generation_id = generation;
+  response->protocol_type = std::string(protocol::kConsumerProtocolType);
+  response->protocol_name = assignor;
+  return {call.id, call.body, call.version, std::move(response)};
 }
 
 MemberValue updated(MemberValue about, const Call& call, const protocol::JoinGroupRequest& request,
@@ -69,8 +81,8 @@ ErrorCode ConsumerGroup::begin(Draft& draft, const protocol::JoinGroupRequest& r
     return ErrorCode::kNone;
   }
   if (request.group_instance_id) {
-    if (holder == nullptr) return ErrorCode::kUnknownMemberId;
-    if (*holder != request.member_id) return ErrorCode::kFencedInstanceId;
+    const ErrorCode wrong = check_member(request.member_id, request.group_instance_id);
+    if (wrong != ErrorCode::kNone) return wrong;
   }
   const auto at = members_.find(draft.id);
   if (at != members_.end()) draft.take(at->second);
@@ -86,7 +98,8 @@ void ConsumerGroup::join(const Scene& scene, const Call& call,
   const auto subscription = request.protocols.empty()
                                 ? Result<protocol::ConsumerProtocolSubscription>(Error{"none"})
                                 : protocol::decode_subscription(request.protocols[0].metadata);
-  if (!supports(request) || !subscription) {
+  const bool may_migrate = scene.config.may_upgrade || scene.config.may_downgrade;
+  if (!may_migrate || !supports(request) || !subscription) {
     return refuse_join(scene, call, ErrorCode::kInconsistentGroupProtocol, request.member_id);
   }
   Draft draft;
@@ -105,31 +118,46 @@ void ConsumerGroup::join(const Scene& scene, const Call& call,
   draft.about = updated(std::move(draft.about), call, request, subscription.value());
   const Reading before = draft.reading;
   plan(scene, draft);
+  if (downgrade_with(scene, call, draft)) return;
   const PartitionSet owned = by_id(subscription.value().owned_partitions, scene.image);
-  draft.reading =
-      next_step(before, {draft.target_epoch, draft.target}, claims_, owned, scene.config.rules);
+  draft.reading = next_step(before, draft.goal(), claims_, owned, scene.config.rules);
   if (draft.is_new() || draft.reading != before) draft.store_reading(id_);
   if (const auto at = members_.find(draft.id); at != members_.end()) {
     renew_session(scene, at->second);
     scene.step.timers().cancel(at->second.task);
     expect(scene, at->second, GroupTimer::kSync);
   }
-  auto response = std::make_shared<JoinGroupResponse>();
-  response->member_id = draft.id;
-  response->generation_id = draft.reading.epoch;
-  response->protocol_type = std::string(protocol::kConsumerProtocolType);
-  response->protocol_name = request.protocols[0].name;
-  draft.write.follows = ReplyFollows{call.id, call.body, call.version, std::move(response)};
+  draft.write.follows = join_reply(call, draft.id, draft.reading.epoch, request.protocols[0].name);
   scene.out.writes.push_back(std::move(draft.write));
+}
+
+// The group becomes classic when a static member replaces its last KIP-848 member. It rebalances
+// unless the target assignment is up to date and all other members have reached it.
+bool ConsumerGroup::downgrade_with(const Scene& scene, const Call& call, const Draft& draft) {
+  if (draft.replaced.empty() || members_.at(draft.replaced).is_classic()) return false;
+  std::vector<RemainingMember> remaining = members_except(*this, {draft.replaced});
+  Write write;
+  write.keeps_assignment =
+      draft.epoch == target_epoch_ &&
+      std::all_of(remaining.begin(), remaining.end(),
+                  [this](const RemainingMember& one) { return has_arrived(members_.at(one.id)); });
+  remaining.push_back({draft.id, draft.about, members_.at(draft.replaced).target});
+  if (!may_become_classic(scene, remaining)) return false;
+  GroupMetadataRecord classic = in_classic_protocol(scene, *this, remaining);
+  write.follows = join_reply(call, draft.id, epoch_, *classic.value->protocol);
+  write.changes = tombstones();
+  write.changes.push_back(std::move(classic));
+  scene.out.writes.push_back(std::move(write));
+  return true;
 }
 
 // The member of a request that is not its first.
 ErrorCode ConsumerGroup::check_classic(const std::string& member,
                                        const std::optional<std::string>& instance,
                                        std::int32_t generation) const {
-  const ErrorCode wrong = admit(member, instance, generation);
+  const ErrorCode wrong = check_member(member, instance);
   if (wrong != ErrorCode::kNone) return wrong;
-  return members_.at(member).is_classic() ? ErrorCode::kNone : ErrorCode::kUnknownMemberId;
+  return members_.at(member).is_classic() ? admit(member, generation) : ErrorCode::kUnknownMemberId;
 }
 
 void ConsumerGroup::expect(const Scene& scene, ConsumerMember& member, GroupTimer task) {
@@ -185,28 +213,22 @@ ErrorCode ConsumerGroup::heartbeat(const Scene& scene, const protocol::Heartbeat
   return ErrorCode::kRebalanceInProgress;
 }
 
-protocol::LeaveGroupResponse::MemberResponse ConsumerGroup::leave(
-    const Scene& scene, const protocol::LeaveGroupRequest::MemberIdentity& who) {
-  protocol::LeaveGroupResponse::MemberResponse left;
-  left.member_id = who.member_id;
-  left.group_instance_id = who.group_instance_id;
-  const std::string* holder = holder_of(who.group_instance_id);
-  // An administrator removes a static member by its instance id alone.
-  const std::string id = holder != nullptr && who.member_id.empty() ? *holder : who.member_id;
-  const auto at = members_.find(id);
-  if (at == members_.end() || (who.group_instance_id && holder == nullptr) ||
-      !at->second.is_classic()) {
-    left.error_code = ErrorCode::kUnknownMemberId;
-  } else if (holder != nullptr && *holder != id) {
-    left.error_code = ErrorCode::kFencedInstanceId;
-  } else {
-    left.member_id = id;
-    Write write{{}, RemovalFollows{number_, at->second.number}};
-    remove_from(scene, write, id,
-                {note::RebalanceReason::kMemberLeft, id, who.reason.value_or(std::string())});
-    scene.out.writes.push_back(std::move(write));
+void ConsumerGroup::leave(const Scene& scene, const Call& call, const Group::Leaving& leaving) {
+  Group::Left left;
+  std::set<std::string> gone;
+  std::vector<Cause> causes;
+  for (const auto& who : leaving) {
+    const std::string* holder = holder_of(who.group_instance_id);
+    // An administrator removes a static member by its instance id alone.
+    const std::string& id = holder != nullptr && who.member_id.empty() ? *holder : who.member_id;
+    const ErrorCode error = check_member(id, who.group_instance_id);
+    left.push_back({who.member_id, who.group_instance_id, error});
+    if (error != ErrorCode::kNone || !gone.insert(id).second) continue;
+    causes.push_back({note::RebalanceReason::kMemberLeft, id, who.reason.value_or(std::string())});
   }
-  return left;
+  Write write{{}, ReplyFollows{call.id, call.body, call.version, leave_response(call, left)}};
+  if (!causes.empty()) remove_from(scene, write, causes);
+  scene.out.writes.push_back(std::move(write));
 }
 
 }  // namespace logarium::group

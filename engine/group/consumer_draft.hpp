@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "engine/group/consumer_group.hpp"
 
@@ -13,13 +14,7 @@ namespace logarium::group {
 [[nodiscard]] inline CurrentAssignmentRecord stored(const std::string& group,
                                                     const std::string& member,
                                                     const Reading& reading) {
-  CurrentAssignmentValue value;
-  value.member_epoch = reading.epoch;
-  value.previous_member_epoch = reading.previous_epoch;
-  value.state = static_cast<std::int8_t>(reading.state);
-  value.assigned_partitions = to_topics<StoredPartitions>(reading.assigned);
-  value.partitions_pending_revocation = to_topics<StoredPartitions>(reading.revoking);
-  return {{group, member}, std::move(value)};
+  return {{group, member}, record_value_of(reading)};
 }
 
 [[nodiscard]] inline TargetMemberRecord stored_target(const std::string& group,
@@ -34,7 +29,8 @@ struct ConsumerGroup::Draft {
   std::string id;
   std::string replaced;  // the member whose instance id it takes over
   MemberValue before, about;
-  std::optional<Interests::Number> interest;  // that it had
+  std::optional<Interests::Number> interest;      // that it had
+  const std::vector<Uuid>* new_topics = nullptr;  // see Goal
   Reading reading;
   PartitionSet target;
   std::int32_t epoch = 0, target_epoch = 0;  // of the group, once the records are written
@@ -42,6 +38,7 @@ struct ConsumerGroup::Draft {
 
   // Whether the group has no member of this id yet.
   [[nodiscard]] bool is_new() const { return !known_; }
+  [[nodiscard]] Goal goal() const { return {target_epoch, target, new_topics}; }
   void take(const ConsumerMember& member) {
     known_ = true;
     copy(member);

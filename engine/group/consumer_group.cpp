@@ -67,15 +67,35 @@ const std::string* ConsumerGroup::holder_of(const std::optional<std::string>& in
   return at == instances_.end() ? nullptr : &at->second;
 }
 
-ErrorCode ConsumerGroup::admit(const std::string& member,
-                               const std::optional<std::string>& instance,
-                               std::int32_t epoch) const {
+ErrorCode ConsumerGroup::check_member(const std::string& id,
+                                      const std::optional<std::string>& instance) const {
+  if (instance) {
+    const std::string* holder = holder_of(instance);
+    if (holder == nullptr) return ErrorCode::kUnknownMemberId;
+    if (*holder != id) return ErrorCode::kFencedInstanceId;
+  }
+  return members_.contains(id) ? ErrorCode::kNone : ErrorCode::kUnknownMemberId;
+}
+
+ErrorCode ConsumerGroup::admit(const std::string& member, std::int32_t epoch) const {
   const auto at = members_.find(member);
   if (at == members_.end()) return ErrorCode::kUnknownMemberId;
-  const std::string* holder = holder_of(instance);
-  if (instance && (holder == nullptr || *holder != member)) return ErrorCode::kFencedInstanceId;
   if (epoch == at->second.reading.epoch) return ErrorCode::kNone;
   return at->second.is_classic() ? ErrorCode::kIllegalGeneration : ErrorCode::kStaleMemberEpoch;
+}
+
+ErrorCode ConsumerGroup::admit_commit(const std::string& member, std::int32_t epoch,
+                                      const std::vector<PartitionRef>& partitions) const {
+  const ErrorCode error = admit(member, epoch);
+  if (error == ErrorCode::kNone || error == ErrorCode::kUnknownMemberId) return error;
+  const Reading& reading = members_.at(member).reading;
+  const auto owned_since = [&](const PartitionRef& partition) {
+    const std::optional<std::int32_t> assigned = reading.assignment_epoch(partition);
+    return assigned && *assigned <= epoch;
+  };
+  const bool valid =
+      epoch < reading.epoch && std::all_of(partitions.begin(), partitions.end(), owned_since);
+  return valid ? ErrorCode::kNone : error;
 }
 
 std::vector<std::string> ConsumerGroup::topics_of(const std::string& member,
@@ -173,14 +193,7 @@ void ConsumerGroup::take(CurrentAssignmentRecord record) {
   arrived_ -= has_arrived(member) ? 1U : 0U;
   claims_.drop(member.reading);
   const bool blocked = member.reading.state == MemberState::kUnreleased;
-  member.reading = {};
-  if (record.value) {
-    member.reading = {.epoch = record.value->member_epoch,
-                      .previous_epoch = record.value->previous_member_epoch,
-                      .state = static_cast<MemberState>(record.value->state),
-                      .assigned = to_set(record.value->assigned_partitions),
-                      .revoking = to_set(record.value->partitions_pending_revocation)};
-  }
+  member.reading = record.value ? reading_of(*record.value) : Reading();
   claims_.add(member.reading);
   arrived_ += has_arrived(member) ? 1U : 0U;
   changed_.push_back(member.number);

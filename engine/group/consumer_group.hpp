@@ -84,13 +84,14 @@ class ConsumerGroup {
   void sync(const Scene& scene, const Call& call, const protocol::SyncGroupRequest& request);
   [[nodiscard]] protocol::ErrorCode heartbeat(const Scene& scene,
                                               const protocol::HeartbeatRequest& request);
-  // What became of one that leaves; its removal is still to be written.
-  [[nodiscard]] protocol::LeaveGroupResponse::MemberResponse leave(
-      const Scene& scene, const protocol::LeaveGroupRequest::MemberIdentity& who);
-  // Whether a member of this epoch may commit or ask for offsets now.
-  [[nodiscard]] protocol::ErrorCode admit(const std::string& member,
-                                          const std::optional<std::string>& instance,
-                                          std::int32_t epoch) const;
+  // Removes members of either protocol, in one write.
+  void leave(const Scene& scene, const Call& call,
+             const std::vector<protocol::LeaveGroupRequest::MemberIdentity>& leaving);
+  // Whether this is a member, in its current epoch.
+  [[nodiscard]] protocol::ErrorCode admit(const std::string& member, std::int32_t epoch) const;
+  // An older epoch may also commit, if the member has owned all these partitions since then.
+  [[nodiscard]] protocol::ErrorCode admit_commit(const std::string& member, std::int32_t epoch,
+                                                 const std::vector<PartitionRef>& partitions) const;
   using Described = protocol::ConsumerGroupDescribeResponse::DescribedGroup;
   [[nodiscard]] Described described(const metadata::Image* image, ServerAssignor usual) const;
 
@@ -135,6 +136,8 @@ class ConsumerGroup {
   [[nodiscard]] ErrorCode check_classic(const std::string& member,
                                         const std::optional<std::string>& instance,
                                         std::int32_t generation) const;
+  // False if the group stays as it is.
+  [[nodiscard]] bool downgrade_with(const Scene& scene, const Call& call, const Draft& draft);
   void expect(const Scene& scene, ConsumerMember& member, GroupTimer task);
 
   // consumer_heartbeat.cpp
@@ -148,10 +151,11 @@ class ConsumerGroup {
                                             const Draft* draft = nullptr) const;
   void answer(const Scene& scene, const Call& call, const HeartbeatRequest& request, Draft& draft,
               bool reading_changed);
-  void new_epoch(Write& write, std::int64_t hash, const Cause& cause);
+  void new_epoch(Write& write, std::int64_t hash) const;
   void tell_start(Write& write, const Cause& cause);
   void leave(const Scene& scene, const Call& call, const HeartbeatRequest& request);
-  void remove_from(const Scene& scene, Write& write, const std::string& member, const Cause& cause);
+  // REQUIRES: each cause names another member, and there is one at least.
+  void remove_from(const Scene& scene, Write& write, const std::vector<Cause>& causes);
 
   // consumer_group.cpp
   void take(GroupEpochRecord record);
@@ -163,6 +167,8 @@ class ConsumerGroup {
   // Makes one that wants nothing yet: its records may come in any order after compaction.
   ConsumerMember& member_of(const std::string& id);
   [[nodiscard]] const std::string* holder_of(const std::optional<std::string>& instance) const;
+  [[nodiscard]] ErrorCode check_member(const std::string& id,
+                                       const std::optional<std::string>& instance) const;
   void remove(const std::string& member);
   [[nodiscard]] GroupConfig config(const Scene& scene) const;
   [[nodiscard]] Duration session_of(const Scene& scene, const ConsumerMember& member) const;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "engine/base/note_group.hpp"
@@ -49,10 +50,11 @@ bool brings_news(const protocol::ConsumerGroupHeartbeatRequest& request) {
          request.subscribed_topic_regex || request.topic_partitions;
 }
 
-// The answer to a request in an older epoch was lost if the member owns no more than it was given.
+// A member may always rejoin with epoch 0, as it does after it was fenced. The answer to a request
+// in an older epoch was lost if the member owns no more than it was given.
 ErrorCode check_epoch(const Reading& known, std::int32_t epoch,
                       const std::optional<PartitionSet>& owned) {
-  if (epoch == known.epoch) return ErrorCode::kNone;
+  if (epoch == 0 || epoch == known.epoch) return ErrorCode::kNone;
   const bool repeated =
       epoch < known.epoch && epoch == known.previous_epoch && owned &&
       std::includes(known.assigned.begin(), known.assigned.end(), owned->begin(), owned->end());
@@ -82,9 +84,9 @@ void ConsumerGroup::answer(const Scene& scene, const Call& call, const Heartbeat
   response->member_epoch = draft.reading.epoch;
   response->heartbeat_interval_ms =
       static_cast<std::int32_t>(config(scene).consumer_heartbeat_interval_ms);
-  const bool complete =
-      request.member_epoch == 0 || (request.rebalance_timeout_ms != -1 &&
-                                    request.subscribed_topic_names && request.topic_partitions);
+  const bool subscribes = request.subscribed_topic_names || request.subscribed_topic_regex;
+  const bool complete = request.member_epoch == 0 || (request.rebalance_timeout_ms != -1 &&
+                                                      subscribes && request.topic_partitions);
   if (complete || reading_changed) {
     response->assignment.emplace().topic_partitions =
         to_topics<protocol::ConsumerGroupTopicPartitions>(draft.reading.assigned);
@@ -106,12 +108,12 @@ ErrorCode ConsumerGroup::begin(Draft& draft, const HeartbeatRequest& request,
     draft.replace(id_, *holder, before);
     return ErrorCode::kNone;
   }
-  if (request.instance_id && !joins) {
-    if (holder == nullptr) return ErrorCode::kUnknownMemberId;
-    if (*holder != request.member_id) return ErrorCode::kFencedInstanceId;
+  if (!joins) {
+    const ErrorCode wrong = check_member(request.member_id, request.instance_id);
+    if (wrong != ErrorCode::kNone) return wrong;
   }
   const auto at = members_.find(request.member_id);
-  if (at == members_.end()) return joins ? ErrorCode::kNone : ErrorCode::kUnknownMemberId;
+  if (at == members_.end()) return ErrorCode::kNone;
   draft.take(at->second);
   return check_epoch(at->second.reading, request.member_epoch, owned);
 }
@@ -149,8 +151,7 @@ void ConsumerGroup::heartbeat(const Scene& scene, const Call& call,
   update(draft.about, call, request);
   const Reading before = draft.reading;
   plan(scene, draft);
-  draft.reading =
-      next_step(before, {draft.target_epoch, draft.target}, claims_, owned, scene.config.rules);
+  draft.reading = next_step(before, draft.goal(), claims_, owned, scene.config.rules);
   if (draft.is_new() || draft.reading != before) draft.store_reading(id_);
   answer(scene, call, request, draft, draft.reading.assigned != before.assigned);
 }
@@ -160,6 +161,7 @@ void ConsumerGroup::plan(const Scene& scene, Draft& draft) {
   if (topics_changed_) interests_.resolve(scene.image);
   const Interests::Number interest = interests_.number_of(wish_of(draft.about), scene.image);
   const bool other_wish = draft.interest != interest;
+  if (other_wish) draft.new_topics = &interests_.topics(interest);
   if (draft.is_new() || draft.about != draft.before) {
     draft.write.changes.push_back(MemberRecord{{id_, draft.id}, draft.about});
   }
@@ -168,7 +170,9 @@ void ConsumerGroup::plan(const Scene& scene, Draft& draft) {
   draft.target_epoch = target_epoch_;
   // Most members on their way to a target: what the group reads is as it was.
   if (!other_wish && !topics_changed_ && epoch_ == target_epoch_) return;
-  const auto partitions = interests_.partitions(scene.image, draft.interest, interest);
+  std::vector<Interests::Number> replaced;
+  if (draft.interest) replaced.push_back(*draft.interest);
+  const auto partitions = interests_.partitions(scene.image, replaced, interest);
   const std::int64_t hash = hash_of(partitions);
   // Looked at once more when the epoch that follows from it is written.
   topics_changed_ = topics_changed_ && hash != topics_hash_;
@@ -177,18 +181,18 @@ void ConsumerGroup::plan(const Scene& scene, Draft& draft) {
                                    : draft.interest ? RebalanceReason::kSubscriptionChanged
                                                     : RebalanceReason::kMemberJoined;
     const bool of_member = reason != RebalanceReason::kTopicsChanged;
-    new_epoch(draft.write, hash, {reason, of_member ? draft.id : std::string()});
+    new_epoch(draft.write, hash);
+    tell_start(draft.write, {reason, of_member ? draft.id : std::string()});
     ++draft.epoch;
   }
   if (draft.epoch > target_epoch_) assign_anew(scene, draft, interest, partitions);
 }
 
-void ConsumerGroup::new_epoch(Write& write, std::int64_t hash, const Cause& cause) {
+void ConsumerGroup::new_epoch(Write& write, std::int64_t hash) const {
   GroupEpochValue value;
   value.epoch = epoch_ + 1;
   value.metadata_hash = hash;
   write.changes.push_back(GroupEpochRecord{{id_}, value});
-  tell_start(write, cause);
 }
 
 void ConsumerGroup::tell_start(Write& write, const Cause& cause) {
@@ -248,22 +252,19 @@ void ConsumerGroup::assign_anew(const Scene& scene, Draft& draft, Interests::Num
 // ---- members go ---------------------------------------------------------------------------------
 
 void ConsumerGroup::leave(const Scene& scene, const Call& call, const HeartbeatRequest& request) {
-  const std::string* holder = holder_of(request.instance_id);
-  const bool missing =
-      request.instance_id ? holder == nullptr : !members_.contains(request.member_id);
-  if (missing || (holder != nullptr && *holder != request.member_id)) {
-    const ErrorCode error = missing ? ErrorCode::kUnknownMemberId : ErrorCode::kFencedInstanceId;
-    return refuse(scene, call, error, std::string(text_of(error)));
-  }
+  const ErrorCode wrong = check_member(request.member_id, request.instance_id);
+  if (wrong != ErrorCode::kNone) return refuse(scene, call, wrong, std::string(text_of(wrong)));
   Write write;
   if (request.member_epoch == kLeavesForAWhile) {
-    // Its partitions wait for it until its session ends.
+    // Its partitions wait for it until its session ends. Its successor owns them from epoch 0.
     Reading reading = members_.at(request.member_id).reading;
     reading.epoch = kLeavesForAWhile;
+    reading.state = MemberState::kStable;
     reading.revoking.clear();
+    for (AssignmentEpoch& assigned : reading.assignment_epochs) assigned.epoch = 0;
     write.changes.push_back(stored(id_, request.member_id, reading));
   } else {
-    remove_from(scene, write, request.member_id, {RebalanceReason::kMemberLeft, request.member_id});
+    remove_from(scene, write, {Cause{RebalanceReason::kMemberLeft, request.member_id}});
   }
   auto response = std::make_shared<ConsumerGroupHeartbeatResponse>();
   response->member_id = request.member_id;
@@ -272,18 +273,27 @@ void ConsumerGroup::leave(const Scene& scene, const Call& call, const HeartbeatR
   scene.out.writes.push_back(std::move(write));
 }
 
-void ConsumerGroup::remove_from(const Scene& scene, Write& write, const std::string& member,
-                                const Cause& cause) {
-  if (may_become_classic(scene, *this, member)) {
-    write.changes = tombstones();
-    write.changes.push_back(in_classic_protocol(scene, *this, member));
-    return tell_start(write, cause);
+void ConsumerGroup::remove_from(const Scene& scene, Write& write,
+                                const std::vector<Cause>& causes) {
+  std::set<std::string> gone;
+  for (const Cause& cause : causes) {
+    gone.insert(cause.member);
+    tell_start(write, cause);
   }
-  write.changes.push_back(CurrentAssignmentRecord{{id_, member}, {}});
-  write.changes.push_back(TargetMemberRecord{{id_, member}, {}});
-  write.changes.push_back(MemberRecord{{id_, member}, {}});
-  const auto left = interests_.partitions(scene.image, members_.at(member).interest, std::nullopt);
-  new_epoch(write, hash_of(left), cause);
+  const std::vector<RemainingMember> remaining = members_except(*this, gone);
+  if (may_become_classic(scene, remaining)) {
+    write.changes = tombstones();
+    write.changes.push_back(in_classic_protocol(scene, *this, remaining));
+    return;
+  }
+  std::vector<Interests::Number> leaving;
+  for (const std::string& member : gone) {
+    write.changes.push_back(CurrentAssignmentRecord{{id_, member}, {}});
+    write.changes.push_back(TargetMemberRecord{{id_, member}, {}});
+    write.changes.push_back(MemberRecord{{id_, member}, {}});
+    leaving.push_back(members_.at(member).interest);
+  }
+  new_epoch(write, hash_of(interests_.partitions(scene.image, leaving, std::nullopt)));
 }
 
 void ConsumerGroup::on_timer(const Scene& scene, GroupTimer timer, Number number) {
@@ -296,7 +306,7 @@ void ConsumerGroup::on_timer(const Scene& scene, GroupTimer timer, Number number
   const RebalanceReason reason = silent                       ? RebalanceReason::kSessionExpired
                                  : timer == GroupTimer::kSync ? RebalanceReason::kNoSyncInTime
                                                               : RebalanceReason::kNotRevokedInTime;
-  remove_from(scene, write, id, {reason, id});
+  remove_from(scene, write, {Cause{reason, id}});
   scene.out.writes.push_back(std::move(write));
 }
 

@@ -25,6 +25,13 @@ void StoredPartitions::describe(V& v, M& m) {
 }
 
 template <class V, class M>
+void OwnedPartitions::describe(V& v, M& m) {
+  v("TopicId", m.topic_id, since(0));
+  v("Partitions", m.partitions, since(0));
+  v("AssignmentEpochs", m.assignment_epochs, since(0).nullable().tagged(0));
+}
+
+template <class V, class M>
 void GroupEpochValue::describe(V& v, M& m) {
   v("Epoch", m.epoch, since(0));
   v("MetadataHash", m.metadata_hash, since(0).tagged(0));
@@ -58,6 +65,7 @@ void MemberValue::describe(V& v, M& m) {
 template <class V, class M>
 void TargetEpochValue::describe(V& v, M& m) {
   v("AssignmentEpoch", m.assignment_epoch, since(0));
+  v("AssignmentTimestamp", m.assignment_timestamp, since(0).tagged(0));
 }
 
 template <class V, class M>

@@ -57,6 +57,17 @@ struct StoredPartitions {
   static void describe(V& v, M& m);
 };
 
+struct OwnedPartitions {
+  Uuid topic_id = {};
+  std::vector<std::int32_t> partitions = {};
+  // One per partition. Records of Kafka before 4.3 and of earlier releases have none.
+  std::optional<std::vector<std::int32_t>> assignment_epochs = {};
+
+  bool operator==(const OwnedPartitions&) const = default;
+  template <class V, class M>
+  static void describe(V& v, M& m);
+};
+
 struct GroupEpochValue : ConsumerRecordValue {
   std::int32_t epoch = 0;
   std::int64_t metadata_hash = 0;  // of the topics that the group reads, as of this epoch
@@ -102,6 +113,7 @@ struct MemberValue : ConsumerRecordValue {
 
 struct TargetEpochValue : ConsumerRecordValue {
   std::int32_t assignment_epoch = 0;
+  std::int64_t assignment_timestamp = 0;  // 0: not known. Only Kafka sets and uses it.
 
   bool operator==(const TargetEpochValue&) const = default;
   template <class V, class M>
@@ -120,8 +132,8 @@ struct CurrentAssignmentValue : ConsumerRecordValue {
   std::int32_t member_epoch = 0;
   std::int32_t previous_member_epoch = 0;
   std::int8_t state = 0;
-  std::vector<StoredPartitions> assigned_partitions = {};
-  std::vector<StoredPartitions> partitions_pending_revocation = {};
+  std::vector<OwnedPartitions> assigned_partitions = {};
+  std::vector<OwnedPartitions> partitions_pending_revocation = {};
 
   bool operator==(const CurrentAssignmentValue&) const = default;
   template <class V, class M>

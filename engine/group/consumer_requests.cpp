@@ -36,10 +36,10 @@ Refusal check_first(const ConsumerGroupHeartbeatRequest& request) {
   if (!request.topic_partitions || !request.topic_partitions->empty()) {
     return invalid("TopicPartitions must be empty when (re-)joining.");
   }
-  const bool names = request.subscribed_topic_names && !request.subscribed_topic_names->empty();
-  const bool pattern = request.subscribed_topic_regex && !request.subscribed_topic_regex->empty();
-  if (!names && !pattern) {
-    return invalid("SubscribedTopicNames or SubscribedTopicRegex must be set in first request.");
+  // Empty ones are valid: a pattern that the client resolves may match no topic yet.
+  if (!request.subscribed_topic_names && !request.subscribed_topic_regex) {
+    return invalid(
+        "SubscribedTopicNames and SubscribedTopicRegex can't both be null when joining.");
   }
   return {};
 }
@@ -90,18 +90,22 @@ void Coordinator::consumer_heartbeat(StepContext& step, const Call& call) {
   ConsumerGroup* group = shard.find_consumers(request.group_id);
   const Group* classic = shard.find(request.group_id);
   const Scene now = scene(step, shard.partition());
-  const bool may_join = classic == nullptr || is_idle(*classic) || may_become_newer(now, *classic);
-  const bool gathers = group == nullptr && classic != nullptr && !is_idle(*classic) &&
-                       classic->state() != Group::State::kStable;
-  if (may_join && joins && gathers) {
-    // Nobody knows what its members still read, so nothing could be given to another one.
-    return refuse(ErrorCode::kCoordinatorLoadInProgress,
-                  "Group " + request.group_id + " is rebalancing by the classic protocol.");
-  }
-  if (group == nullptr && (!joins || !may_join)) {
+  if (group == nullptr && !joins) {
     return refuse(ErrorCode::kGroupIdNotFound,
                   "Group " + request.group_id +
                       (classic == nullptr ? " not found." : " is not a consumer group."));
+  }
+  if (group == nullptr && classic != nullptr && !is_idle(*classic)) {
+    if (const auto obstacle = upgrade_obstacle(now, *classic)) {
+      return refuse(ErrorCode::kGroupIdNotFound,
+                    "The classic group " + request.group_id +
+                        " cannot be upgraded: " + std::string(*obstacle) + ".");
+    }
+    // Nobody knows what its members still read, so nothing could be given to another one.
+    if (classic->state() != Group::State::kStable) {
+      return refuse(ErrorCode::kCoordinatorLoadInProgress,
+                    "Group " + request.group_id + " is rebalancing by the classic protocol.");
+    }
   }
   std::vector<Change> conversion;
   if (group == nullptr) {
@@ -112,6 +116,7 @@ void Coordinator::consumer_heartbeat(StepContext& step, const Call& call) {
   }
   if (joins && !group->members().contains(request.member_id) &&
       group->members().size() >= static_cast<std::size_t>(config_.consumer_size_max)) {
+    shard.drop_unwritten(request.group_id);
     return refuse(ErrorCode::kGroupMaxSizeReached,
                   "The consumer group has reached its maximum capacity of " +
                       std::to_string(config_.consumer_size_max) + " members.");

@@ -109,7 +109,8 @@ class Coordinator {
   void describe_consumer_groups(const Call& call);
   // offset_requests.cpp
   void commit_offsets(StepContext& step, const Call& call);
-  [[nodiscard]] ErrorCode admit_commit(StepContext& step, Shard& shard, const Call& call);
+  [[nodiscard]] ErrorCode admit_commit(StepContext& step, Shard& shard, const Call& call,
+                                       const std::vector<PartitionRef>& partitions);
   void fetch_offsets(const Call& call);
   void delete_offsets(StepContext& step, const Call& call);
   using AskedGroup = protocol::OffsetFetchRequest::OffsetFetchRequestGroup;

@@ -52,13 +52,12 @@ void Interests::resolve(Entry& entry, const metadata::Image* image) {
 }
 
 Interests::PartitionCounts Interests::partitions(const metadata::Image* image,
-                                                 std::optional<Number> leaving,
+                                                 const std::vector<Number>& leaving,
                                                  std::optional<Number> coming) const {
   PartitionCounts counts;
   for (const auto& [number, entry] : entries_) {
-    const std::uint32_t members =
-        entry.members - (leaving == number ? 1U : 0U) + (coming == number ? 1U : 0U);
-    if (members == 0) continue;
+    const auto leaves = std::count(leaving.begin(), leaving.end(), number);
+    if (std::cmp_equal(entry.members, leaves) && coming != number) continue;
     for (const Uuid id : entry.topics) {
       const metadata::Topic* topic = image == nullptr ? nullptr : image->topic(id);
       if (topic != nullptr) {

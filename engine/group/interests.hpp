@@ -46,9 +46,9 @@ class Interests {
   [[nodiscard]] const std::vector<Uuid>& topics(Number interest) const {
     return entries_.at(interest).topics;
   }
-  // Of all members, as if one of `leaving` had gone and one of `coming` had come.
+  // Of all members, as if one of each of `leaving` had gone and one of `coming` had come.
   [[nodiscard]] PartitionCounts partitions(const metadata::Image* image,
-                                           std::optional<Number> leaving,
+                                           const std::vector<Number>& leaving,
                                            std::optional<Number> coming) const;
   [[nodiscard]] bool includes(const std::string& topic) const;
   void describe(StateVisitor& v) const;

@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "engine/group/coordinator.hpp"
+#include "engine/group/leave_response.hpp"
 
 namespace logarium::group {
 
 using protocol::JoinGroupResponse;
 using protocol::LeaveGroupRequest;
-using protocol::LeaveGroupResponse;
 
 void Coordinator::join(StepContext& step, const Call& call) {
   const auto& request = protocol::as<protocol::JoinGroupRequest>(call.body);
@@ -90,30 +90,27 @@ void Coordinator::leave(StepContext& step, const Call& call) {
   if (request.group_id.empty()) return answer_error(call, ErrorCode::kInvalidGroupId);
   const Place place = place_of(request.group_id);
   if (place.shard == nullptr) return answer_error(call, place.error);
-  // Before version 3 one member leaves at a time, and the answer as a whole is about it.
-  constexpr std::int16_t kManyFrom = 3;
   Group::Leaving leaving = request.members;
-  if (call.version < kManyFrom) {
+  if (call.version < kManyLeaveFrom) {
     leaving.resize(1);
     leaving.front().member_id = request.member_id;
   }
-  LeaveGroupResponse response;
   if (ConsumerGroup* newer = place.shard->find_consumers(request.group_id)) {
-    for (const auto& who : leaving) {
-      response.members.push_back(newer->leave(scene(step, place.shard->partition()), who));
-    }
-  } else if (Group* group = place.shard->find(request.group_id)) {
-    response.members = group->leave(scene(step, place.shard->partition()), leaving);
+    newer->leave(scene(step, place.shard->partition()), call, leaving);
+    return flush(step, *place.shard);
+  }
+  Group::Left left;
+  if (Group* group = place.shard->find(request.group_id)) {
+    left = group->leave(scene(step, place.shard->partition()), leaving);
   } else {
     for (const auto& who : leaving) {
-      auto& result = response.members.emplace_back();
+      auto& result = left.emplace_back();
       result.member_id = who.member_id;
       result.group_instance_id = who.group_instance_id;
       result.error_code = ErrorCode::kUnknownMemberId;
     }
   }
-  if (call.version < kManyFrom) response.error_code = response.members.front().error_code;
-  out_.answer(call.id, std::move(response));
+  out_.answers.push_back({call.id, leave_response(call, left)});
   flush(step, *place.shard);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <utility>
+#include <vector>
 
 #include "engine/base/note_group.hpp"
 #include "engine/config/rules.hpp"
@@ -20,7 +21,8 @@ using protocol::OffsetFetchResponse;
 namespace {
 
 constexpr std::int16_t kMissingGroupIsErrorFrom = 9;
-constexpr std::int16_t kManyGroupsFrom = 8;  // KIP-709
+constexpr std::int16_t kMemberEpochFrom = 9;  // KIP-848
+constexpr std::int16_t kManyGroupsFrom = 8;   // KIP-709
 
 // By id from version 10 on, by name before; null when there is none.
 template <class Asked>
@@ -52,7 +54,8 @@ OffsetCommitValue value_of(const OffsetCommitRequest& request,
 
 // ---- commit -------------------------------------------------------------------------------------
 
-protocol::ErrorCode Coordinator::admit_commit(StepContext& step, Shard& shard, const Call& call) {
+protocol::ErrorCode Coordinator::admit_commit(StepContext& step, Shard& shard, const Call& call,
+                                              const std::vector<PartitionRef>& partitions) {
   const auto& request = protocol::as<OffsetCommitRequest>(call.body);
   if (Group* group = shard.find(request.group_id)) {
     return group->admit_commit(scene(step, shard.partition()), request);
@@ -62,7 +65,12 @@ protocol::ErrorCode Coordinator::admit_commit(StepContext& step, Shard& shard, c
     // An administrator, or a consumer that assigns partitions to itself.
     if (epoch < 0 && group->members().empty()) return ErrorCode::kNone;
     if (!config_.rules.on(Rule::kCommitInCurrentGeneration)) return ErrorCode::kNone;
-    return group->admit(request.member_id, request.group_instance_id, epoch);
+    const auto member = group->members().find(request.member_id);
+    if (member == group->members().end()) return ErrorCode::kUnknownMemberId;
+    if (!member->second.is_classic() && call.version < kMemberEpochFrom) {
+      return ErrorCode::kUnsupportedVersion;
+    }
+    return group->admit_commit(request.member_id, epoch, partitions);
   }
   if (request.generation_id_or_member_epoch >= 0) {
     return call.version >= kMissingGroupIsErrorFrom ? ErrorCode::kGroupIdNotFound
@@ -77,8 +85,7 @@ void Coordinator::commit_offsets(StepContext& step, const Call& call) {
   const auto& request = protocol::as<OffsetCommitRequest>(call.body);
   const Place place = place_of(request.group_id);
   if (place.shard == nullptr) return answer_error(call, place.error);
-  const ErrorCode refused = admit_commit(step, *place.shard, call);
-  if (refused != ErrorCode::kNone) return answer_error(call, refused);
+  std::vector<PartitionRef> partitions;
   auto response = std::make_shared<OffsetCommitResponse>();
   Write write;
   for (const auto& topic : request.topics) {
@@ -99,17 +106,18 @@ void Coordinator::commit_offsets(StepContext& step, const Call& call) {
         result.error_code = ErrorCode::kOffsetMetadataTooLarge;
       } else {
         OffsetCommitValue value = value_of(request, asked, step.wall().unix_ms());
-        value.topic_id = topic.topic_id;
+        value.topic_id = known->id;
+        partitions.push_back({known->id, PartitionIndex(asked.partition_index)});
         write.changes.push_back(OffsetCommitRecord{
             {request.group_id, known->name, asked.partition_index}, std::move(value)});
-        write.notes.emplace_back(
-            note::OffsetCommitted{group_ref(request.group_id),
-                                  {known->id, PartitionIndex(asked.partition_index)},
-                                  Offset(asked.committed_offset),
-                                  Generation(request.generation_id_or_member_epoch)});
+        write.notes.emplace_back(note::OffsetCommitted{
+            group_ref(request.group_id), partitions.back(), Offset(asked.committed_offset),
+            Generation(request.generation_id_or_member_epoch)});
       }
     }
   }
+  const ErrorCode refused = admit_commit(step, *place.shard, call, partitions);
+  if (refused != ErrorCode::kNone) return answer_error(call, refused);
   if (write.changes.empty()) {
     out_.answers.push_back({call.id, std::move(response)});
   } else {
@@ -167,7 +175,7 @@ Coordinator::ToldGroup Coordinator::offsets_of(const AskedGroup& asked, bool req
   // Only a member in its current epoch knows that nobody commits before it.
   if (consumers != nullptr && (asked.member_id || asked.member_epoch >= 0)) {
     group.error_code =
-        consumers->admit(asked.member_id.value_or(std::string()), std::nullopt, asked.member_epoch);
+        consumers->admit(asked.member_id.value_or(std::string()), asked.member_epoch);
     if (group.error_code != ErrorCode::kNone) return group;
   }
   const OffsetTable::Offsets* offsets = place.shard->offsets().of(asked.group_id);
@@ -196,7 +204,8 @@ Coordinator::ToldGroup Coordinator::offsets_of(const AskedGroup& asked, bool req
   }
   if (offsets == nullptr) return group;
   for (const auto& [partition, entry] : *offsets) {
-    if (!entry.committed && !require_stable) continue;
+    // A partition with only a pending offset of a transaction is left out.
+    if (!entry.committed && !(require_stable && entry.latest)) continue;
     if (group.topics.empty() || group.topics.back().name != partition.topic) {
       auto& answered = group.topics.emplace_back();
       answered.name = partition.topic;

@@ -89,6 +89,7 @@ struct Write {
   Follows follows;
   std::vector<Note> notes{};                   // what the changes mean, told when they are appended
   std::optional<InTransaction> transaction{};  // then all changes are offsets with a value
+  bool keeps_assignment = false;  // a group that becomes classic with this write stays stable
 };
 
 struct Outbox {

@@ -44,9 +44,21 @@ Bytes assignment_for(const Bytes& subscription, const PartitionSet& partitions,
 
 // ---- to the newer protocol ----------------------------------------------------------------------
 
-bool may_become_newer(const Scene& scene, const Group& classic) {
-  return scene.config.may_upgrade && classic.is_of_consumers() && classic.subscriptions_known() &&
-         classic.members().size() <= static_cast<std::size_t>(scene.config.consumer_size_max);
+std::optional<std::string_view> upgrade_obstacle(const Scene& scene, const Group& classic) {
+  if (!scene.config.may_upgrade) return "group.consumer.migration.policy does not allow it";
+  if (!classic.is_of_consumers()) return "its members are not consumers";
+  if (!classic.subscriptions_known()) return "a subscription is malformed";
+  if (classic.members().size() > static_cast<std::size_t>(scene.config.consumer_size_max)) {
+    return "it has more members than group.consumer.max.size";
+  }
+  for (const auto& [number, member] : classic.members().all()) {
+    if (member.assignment.empty()) continue;
+    const auto assignment = protocol::decode_assignment(member.assignment);
+    if (!assignment) return "an assignment is malformed";
+    const std::optional<Bytes>& user_data = assignment.value().user_data;
+    if (user_data && !user_data->empty()) return "the user data of its assignor would be lost";
+  }
+  return std::nullopt;
 }
 
 namespace {
@@ -96,14 +108,20 @@ std::vector<Change> in_newer_protocol(const Scene& scene, const Group& classic) 
 
 // ---- to the classic protocol --------------------------------------------------------------------
 
-bool may_become_classic(const Scene& scene, const ConsumerGroup& group,
-                        const std::string& without) {
-  const std::size_t left = group.members().size() - 1;
-  return scene.config.may_downgrade && left > 0 &&
-         left <= static_cast<std::size_t>(scene.config.size_max) &&
-         !group.members().at(without).is_classic() &&
-         std::all_of(group.members().begin(), group.members().end(), [&](const auto& member) {
-           return member.first == without || member.second.is_classic();
+std::vector<RemainingMember> members_except(const ConsumerGroup& group,
+                                            const std::set<std::string>& gone) {
+  std::vector<RemainingMember> members;
+  for (const auto& [id, member] : group.members()) {
+    if (!gone.contains(id)) members.push_back({id, member.about, member.target});
+  }
+  return members;
+}
+
+bool may_become_classic(const Scene& scene, const std::vector<RemainingMember>& members) {
+  return scene.config.may_downgrade && !members.empty() &&
+         members.size() <= static_cast<std::size_t>(scene.config.size_max) &&
+         std::all_of(members.begin(), members.end(), [](const RemainingMember& member) {
+           return member.about.classic_member_metadata.has_value();
          });
 }
 
@@ -118,18 +136,12 @@ const ClassicMemberValue::Protocol* find(const Protocols& protocols, const std::
 }
 
 // The first that all of them support: whoever joined was asked for one.
-std::string common_protocol(const ConsumerGroup& group, const std::string& without) {
-  const auto all_support = [&](const std::string& name) {
-    return std::all_of(group.members().begin(), group.members().end(), [&](const auto& member) {
-      return member.first == without ||
-             find(member.second.about.classic_member_metadata->supported_protocols, name);
-    });
-  };
-  for (const auto& [id, member] : group.members()) {
-    if (id == without) continue;
-    for (const auto& one : member.about.classic_member_metadata->supported_protocols) {
-      if (all_support(one.name)) return one.name;
-    }
+std::string common_protocol(const std::vector<RemainingMember>& members) {
+  for (const auto& one : members.front().about.classic_member_metadata->supported_protocols) {
+    const auto supports = [&one](const RemainingMember& member) {
+      return find(member.about.classic_member_metadata->supported_protocols, one.name) != nullptr;
+    };
+    if (std::all_of(members.begin(), members.end(), supports)) return one.name;
   }
   return {};
 }
@@ -137,19 +149,18 @@ std::string common_protocol(const ConsumerGroup& group, const std::string& witho
 }  // namespace
 
 GroupMetadataRecord in_classic_protocol(const Scene& scene, const ConsumerGroup& group,
-                                        const std::string& without) {
+                                        const std::vector<RemainingMember>& members) {
   GroupMetadataValue value;
   value.protocol_type = std::string(protocol::kConsumerProtocolType);
   value.generation = group.epoch();
-  value.protocol = common_protocol(group, without);
+  value.protocol = common_protocol(members);
   value.current_state_timestamp = scene.step.wall().unix_ms();
-  for (const auto& [id, member] : group.members()) {
-    if (id == without) continue;
-    if (!value.leader) value.leader = id;
+  value.leader = members.front().id;
+  for (const RemainingMember& member : members) {
     const ClassicMemberValue& classic = *member.about.classic_member_metadata;
     const auto* protocol = find(classic.supported_protocols, *value.protocol);
     GroupMetadataValue::MemberMetadata& one = value.members.emplace_back();
-    one.member_id = id;
+    one.member_id = member.id;
     one.group_instance_id = member.about.instance_id;
     one.client_id = member.about.client_id;
     one.client_host = member.about.client_host;

@@ -28,11 +28,107 @@ bool still_owns(const std::optional<PartitionSet>& owned, const PartitionSet& re
   return !owned || !common(*owned, revoked).empty();
 }
 
+bool has_partition(const PartitionSet& partitions, PartitionRef partition) {
+  return std::binary_search(partitions.begin(), partitions.end(), partition);
+}
+
+// The member keeps its epoch until it has revoked all that is not in `kept`.
+Reading revoke_all_but(const Reading& now, PartitionSet kept, const PartitionSet& pending) {
+  Reading next;
+  next.epoch = next.previous_epoch = now.epoch;
+  next.state = MemberState::kUnrevoked;
+  next.revoking = without(now.assigned, kept);
+  next.revoking.insert(next.revoking.end(), pending.begin(), pending.end());
+  tidy(next.revoking);
+  next.assigned = std::move(kept);
+  for (const AssignmentEpoch& one : now.assignment_epochs) {
+    if (has_partition(next.assigned, one.partition) ||
+        has_partition(next.revoking, one.partition)) {
+      next.assignment_epochs.push_back(one);
+    }
+  }
+  return next;
+}
+
+// A member that is still revoking also loses the topics that it has unsubscribed from.
+Reading while_revoking(const Reading& now, const Goal& goal) {
+  if (goal.new_topics == nullptr) return now;
+  PartitionSet kept = now.assigned;
+  std::erase_if(kept, [&topics = *goal.new_topics](const PartitionRef& partition) {
+    return !std::binary_search(topics.begin(), topics.end(), partition.topic);
+  });
+  return kept == now.assigned ? now : revoke_all_but(now, std::move(kept), now.revoking);
+}
+
+std::vector<OwnedPartitions> with_epochs(const PartitionSet& partitions, const Reading& reading) {
+  std::vector<OwnedPartitions> topics = to_topics<OwnedPartitions>(partitions);
+  for (OwnedPartitions& topic : topics) {
+    std::vector<std::int32_t>& epochs = topic.assignment_epochs.emplace();
+    for (const std::int32_t index : topic.partitions) {
+      epochs.push_back(reading.assignment_epoch({topic.topic_id, PartitionIndex(index)})
+                           .value_or(std::max(reading.epoch, 0)));
+    }
+  }
+  return topics;
+}
+
+void read_epochs(const std::vector<OwnedPartitions>& topics, Reading& reading) {
+  for (const OwnedPartitions& topic : topics) {
+    const bool has_epochs =
+        topic.assignment_epochs && topic.assignment_epochs->size() == topic.partitions.size();
+    for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
+      reading.assignment_epochs.push_back(
+          {{topic.topic_id, PartitionIndex(topic.partitions[i])},
+           has_epochs ? (*topic.assignment_epochs)[i] : std::max(reading.epoch, 0)});
+    }
+  }
+}
+
+bool by_partition(const AssignmentEpoch& a, const AssignmentEpoch& b) {
+  return a.partition < b.partition;
+}
+
 }  // namespace
+
+void AssignmentEpoch::describe(StateVisitor& v) const {
+  visit(v, "partition", partition), visit(v, "epoch", epoch);
+}
+
+std::optional<std::int32_t> Reading::assignment_epoch(PartitionRef partition) const {
+  const auto at = std::lower_bound(assignment_epochs.begin(), assignment_epochs.end(),
+                                   AssignmentEpoch{partition}, by_partition);
+  if (at == assignment_epochs.end() || at->partition != partition) return std::nullopt;
+  return at->epoch;
+}
 
 void Reading::describe(StateVisitor& v) const {
   visit(v, "epoch", epoch), visit(v, "previous epoch", previous_epoch), visit(v, "state", state);
   visit(v, "assigned", assigned), visit(v, "revoking", revoking);
+  visit(v, "assignment epochs", assignment_epochs);
+}
+
+Reading reading_of(const CurrentAssignmentValue& value) {
+  Reading reading;
+  reading.epoch = value.member_epoch;
+  reading.previous_epoch = value.previous_member_epoch;
+  reading.state = static_cast<MemberState>(value.state);
+  reading.assigned = to_set(value.assigned_partitions);
+  reading.revoking = to_set(value.partitions_pending_revocation);
+  read_epochs(value.assigned_partitions, reading);
+  read_epochs(value.partitions_pending_revocation, reading);
+  std::stable_sort(reading.assignment_epochs.begin(), reading.assignment_epochs.end(),
+                   by_partition);
+  return reading;
+}
+
+CurrentAssignmentValue record_value_of(const Reading& reading) {
+  CurrentAssignmentValue value;
+  value.member_epoch = reading.epoch;
+  value.previous_member_epoch = reading.previous_epoch;
+  value.state = static_cast<std::int8_t>(reading.state);
+  value.assigned_partitions = with_epochs(reading.assigned, reading);
+  value.partitions_pending_revocation = with_epochs(reading.revoking, reading);
+  return value;
 }
 
 void tidy(PartitionSet& partitions) {
@@ -74,31 +170,27 @@ Reading next_step(const Reading& now, const Goal& goal, const Claims& claims,
                   const std::optional<PartitionSet>& owned, const Rules& rules) {
   ENSURE(now.state != MemberState::kUnknown);
   if (now.state == MemberState::kStable && now.epoch == goal.epoch) return now;
-  if (now.state == MemberState::kUnrevoked && still_owns(owned, now.revoking)) return now;
+  if (now.state == MemberState::kUnrevoked && still_owns(owned, now.revoking)) {
+    return while_revoking(now, goal);
+  }
+  PartitionSet kept = common(now.assigned, goal.partitions);
+  if (kept != now.assigned && still_owns(owned, without(now.assigned, kept))) {
+    return revoke_all_but(now, std::move(kept), {});
+  }
   Reading next;
   next.previous_epoch = now.epoch;
-  next.assigned = common(now.assigned, goal.partitions);
-  next.revoking = without(now.assigned, next.assigned);
-  if (!next.revoking.empty() && still_owns(owned, next.revoking)) {
-    // In its old epoch, so that it can still commit what it has read; in the next one after a
-    // revocation, so that it hears of this one.
-    next.epoch = now.state == MemberState::kUnrevoked ? now.epoch + 1 : now.epoch;
-    next.state = MemberState::kUnrevoked;
-    return next;
-  }
-  next.revoking.clear();
   next.epoch = goal.epoch;
-  const std::size_t kept = next.assigned.size();
-  for (const PartitionRef& partition : without(goal.partitions, next.assigned)) {
-    if (claims.free(partition, rules)) {
-      next.assigned.push_back(partition);
-    } else {
+  for (const PartitionRef& partition : goal.partitions) {
+    const bool keeps = has_partition(kept, partition);
+    // The claim on a partition that the member has just revoked is its own.
+    if (!keeps && !has_partition(now.revoking, partition) && !claims.free(partition, rules)) {
       next.state = MemberState::kUnreleased;
+      continue;
     }
+    next.assigned.push_back(partition);
+    next.assignment_epochs.push_back(
+        {partition, keeps ? now.assignment_epoch(partition).value_or(goal.epoch) : goal.epoch});
   }
-  std::inplace_merge(next.assigned.begin(),
-                     next.assigned.begin() + static_cast<std::ptrdiff_t>(kept),
-                     next.assigned.end());
   return next;
 }
 

@@ -26,17 +26,34 @@ enum class MemberState : std::int8_t {
   kUnknown = 127,   // written by a newer coordinator; the member begins anew
 };
 
+// The member epoch in which a member got a partition that it has owned ever since.
+struct AssignmentEpoch {
+  PartitionRef partition;
+  std::int32_t epoch = 0;
+
+  bool operator==(const AssignmentEpoch&) const = default;
+  void describe(StateVisitor& v) const;
+};
+
 // What a member reads, as its coordinator knows it.
 struct Reading {
   std::int32_t epoch = 0;
   std::int32_t previous_epoch = 0;  // that the member still believes in if an answer was lost
   MemberState state = MemberState::kStable;
   PartitionSet assigned;
-  PartitionSet revoking;  // that it has yet to give up
+  PartitionSet revoking;                           // that it has yet to give up
+  std::vector<AssignmentEpoch> assignment_epochs;  // of both sets, ascending by partition
 
+  // Empty for a partition that the member does not own.
+  [[nodiscard]] std::optional<std::int32_t> assignment_epoch(PartitionRef partition) const;
   bool operator==(const Reading&) const = default;
   void describe(StateVisitor& v) const;
 };
+
+// In both directions a partition without an assignment epoch gets the member epoch, or 0 if that
+// is negative.
+[[nodiscard]] Reading reading_of(const CurrentAssignmentValue& value);
+[[nodiscard]] CurrentAssignmentValue record_value_of(const Reading& reading);
 
 // How many members read or are giving up a partition: more than none, and it is not free. A count,
 // because records of a log that is read anew may give it to the next one first.
@@ -58,6 +75,8 @@ class Claims {
 struct Goal {
   std::int32_t epoch = 0;
   const PartitionSet& partitions;
+  // The member's topics, ascending, if this request changes its subscription.
+  const std::vector<Uuid>* new_topics = nullptr;
 };
 
 // The next step towards the goal. `owned`: what the member says that it reads; none: it said

@@ -185,7 +185,8 @@ void Shard::appended(const Scene& scene, std::optional<Offset> base, ErrorCode e
       // A group of the newer protocol becomes one of the classic protocol, under its number.
       if (record->value && classic == nullptr) {
         restore(*record, freed);
-        find(record->key.group)->gather(scene);
+        classic = find(record->key.group);
+        write.keeps_assignment ? classic->begin_sessions(scene) : classic->gather(scene);
       }
     }
     if (const auto* record = std::get_if<GroupEpochRecord>(&change); record && !record->value) {

@@ -1,6 +1,7 @@
 // TxnOffsetCommit: offsets that count when their transaction has committed (KIP-98, KIP-447).
 
 #include <utility>
+#include <vector>
 
 #include "engine/base/note_group.hpp"
 #include "engine/config/rules.hpp"
@@ -38,7 +39,8 @@ ErrorCode transactional_error(ErrorCode error, std::int16_t version) {
 }
 
 // Unlike OffsetCommit this is taken during a rebalance, and from a producer that names no member.
-ErrorCode check_committer(Shard& shard, const TxnOffsetCommitRequest& request) {
+ErrorCode check_committer(Shard& shard, const TxnOffsetCommitRequest& request,
+                          const std::vector<PartitionRef>& partitions) {
   const std::int32_t generation = request.generation_id;
   if (generation < 0 && request.member_id.empty() && !request.group_instance_id)
     return ErrorCode::kNone;
@@ -48,12 +50,14 @@ ErrorCode check_committer(Shard& shard, const TxnOffsetCommitRequest& request) {
   }
   if (const ConsumerGroup* group = shard.find_consumers(request.group_id)) {
     if (generation < 0 && group->members().empty()) return ErrorCode::kNone;
-    return group->admit(request.member_id, request.group_instance_id, generation);
+    return group->admit_commit(request.member_id, generation, partitions);
   }
   return generation < 0 ? ErrorCode::kNone : ErrorCode::kIllegalGeneration;
 }
 
-Write transactional_write(const Scene& scene, const Call& call) {
+// `partitions` gets those that have an offset in the write.
+Write transactional_write(const Scene& scene, const Call& call,
+                          std::vector<PartitionRef>& partitions) {
   const auto& request = protocol::as<TxnOffsetCommitRequest>(call.body);
   auto response = std::make_shared<protocol::TxnOffsetCommitResponse>();
   Write write;
@@ -75,6 +79,7 @@ Write transactional_write(const Scene& scene, const Call& call) {
       } else if (std::ssize(value.metadata) > scene.config.metadata_bytes_max) {
         result.error_code = ErrorCode::kOffsetMetadataTooLarge;
       } else {
+        partitions.push_back({known->id, index});
         write.changes.push_back(
             OffsetCommitRecord{{request.group_id, topic.name, index.value()}, std::move(value)});
         if (scene.config.rules.on(Rule::kOffsetsWaitForTransaction)) continue;
@@ -102,14 +107,16 @@ void Coordinator::commit_in_transaction(StepContext& step, const Call& call) {
   const Place place = place_of(id);
   if (place.shard == nullptr) return refuse_in_transaction(call, place.error);
   Shard& shard = *place.shard;
+  std::vector<PartitionRef> partitions;
+  Write write = transactional_write(scene(step, shard.partition()), call, partitions);
   if (config_.rules.on(Rule::kCheckMemberInTransaction)) {
-    const ErrorCode refused = check_committer(shard, request);
+    const ErrorCode refused = check_committer(shard, request, partitions);
     if (refused != ErrorCode::kNone) return refuse_in_transaction(call, refused);
   }
   if (shard.find(id) == nullptr && shard.find_consumers(id) == nullptr) {
     shard.make(id, std::exchange(next_group_, next_group_.next()), step.wall());
   }
-  out_.writes.push_back(transactional_write(scene(step, shard.partition()), call));
+  out_.writes.push_back(std::move(write));
   flush(step, shard);
 }
 

@@ -1,105 +1,20 @@
 // Groups of the newer protocol (KIP-848) as their members see them.
 
 #include <catch2/catch_test_macros.hpp>
-#include <map>
-#include <set>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "engine/base/note_group.hpp"
 #include "engine/protocol/messages/consumer_group_describe.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/delete_groups.hpp"
 #include "engine/protocol/messages/list_groups.hpp"
-#include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "tests/unit/engine/group/house.hpp"
+#include "tests/unit/engine/group/reader.hpp"
 
 namespace logarium::group {
 namespace {
 
 using protocol::ConsumerGroupDescribeResponse;
-using protocol::ConsumerGroupHeartbeatRequest;
-using protocol::ConsumerGroupHeartbeatResponse;
-using protocol::ErrorCode;
-using Numbers = std::set<std::int32_t>;
-
-// A consumer that does what it is told with every heartbeat.
-class Reader {
- public:
-  Reader(House& house, std::string id, std::vector<std::string> topics = {"orders"})
-      : house_(house), id_(std::move(id)), topics_(std::move(topics)) {}
-
-  std::optional<std::string> instance{}, pattern{}, assignor{};
-  bool stubborn = false;  // gives nothing up
-
-  // Tells all there is to tell: when it joins, and when it has something new to say.
-  ErrorCode tell_all() {
-    auto request = begin();
-    request->instance_id = instance;
-    request->rebalance_timeout_ms = 60'000;
-    request->subscribed_topic_names = topics_;
-    request->subscribed_topic_regex = pattern;
-    request->server_assignor = assignor;
-    return take(house_.ask(std::move(request), 1));
-  }
-  ErrorCode join() {
-    epoch_ = 0;
-    owned_.clear();
-    return tell_all();
-  }
-  ErrorCode beat() { return take(house_.ask(begin(), 1)); }
-  ErrorCode leave(std::int32_t epoch = -1) {
-    auto request = std::make_shared<ConsumerGroupHeartbeatRequest>();
-    request->group_id = "readers";
-    request->member_id = id_;
-    request->instance_id = instance;
-    request->member_epoch = epoch;
-    return error_of(house_.ask(std::move(request), 1));
-  }
-  void want(std::vector<std::string> topics) { topics_ = std::move(topics); }
-
-  [[nodiscard]] std::int32_t epoch() const { return epoch_; }
-  [[nodiscard]] Numbers owned(const std::string& topic = "orders") const {
-    const auto at = owned_.find(house_.topic_id(topic));
-    return at == owned_.end() ? Numbers() : at->second;
-  }
-  [[nodiscard]] const std::string& id() const { return id_; }
-
-  std::shared_ptr<ConsumerGroupHeartbeatRequest> begin() const {
-    auto request = std::make_shared<ConsumerGroupHeartbeatRequest>();
-    request->group_id = "readers";
-    request->member_id = id_;
-    request->member_epoch = epoch_;
-    auto& owned = request->topic_partitions.emplace();
-    for (const auto& [topic, numbers] : owned_) {
-      owned.push_back({topic, {numbers.begin(), numbers.end()}});
-    }
-    return request;
-  }
-
- private:
-  ErrorCode error_of(CallId call) const {
-    const auto* answer = house_.answer<ConsumerGroupHeartbeatResponse>(call);
-    REQUIRE(answer != nullptr);
-    return answer->error_code;
-  }
-  ErrorCode take(CallId call) {
-    const auto* answer = house_.answer<ConsumerGroupHeartbeatResponse>(call);
-    REQUIRE(answer != nullptr);
-    if (answer->error_code != ErrorCode::kNone) return answer->error_code;
-    epoch_ = answer->member_epoch;
-    if (!answer->assignment || stubborn) return ErrorCode::kNone;
-    owned_.clear();
-    for (const auto& topic : answer->assignment->topic_partitions) {
-      owned_[topic.topic_id].insert(topic.partitions.begin(), topic.partitions.end());
-    }
-    return ErrorCode::kNone;
-  }
-
-  House& house_;
-  std::string id_;
-  std::vector<std::string> topics_;
-  std::int32_t epoch_ = 0;
-  std::map<Uuid, Numbers> owned_;
-};
 
 ConsumerGroupDescribeResponse::DescribedGroup described(House& house) {
   auto request = std::make_shared<protocol::ConsumerGroupDescribeRequest>();
@@ -111,25 +26,6 @@ ConsumerGroupDescribeResponse::DescribedGroup described(House& house) {
 std::string state(House& house) { return described(house).group_state; }
 
 }  // namespace
-
-TEST_CASE("a transaction commits offsets in its member's current epoch only") {
-  House house;
-  Reader reader(house, "a");
-  REQUIRE(reader.join() == ErrorCode::kNone);
-  const auto commit_in = [&](const std::string& member, std::int32_t epoch) {
-    auto request = std::make_shared<protocol::TxnOffsetCommitRequest>();
-    request->group_id = "readers";
-    request->member_id = member;
-    request->generation_id = epoch;
-    request->topics = {{"orders", {{.committed_offset = 5}}}};
-    const auto* told = house.answer<protocol::TxnOffsetCommitResponse>(house.ask(request, 5));
-    REQUIRE(told != nullptr);
-    return told->topics.at(0).partitions.at(0).error_code;
-  };
-  CHECK(commit_in("a", reader.epoch()) == ErrorCode::kNone);
-  CHECK(commit_in("a", reader.epoch() - 1) == ErrorCode::kIllegalGeneration);
-  CHECK(commit_in("b", reader.epoch()) == ErrorCode::kUnknownMemberId);
-}
 
 TEST_CASE("the first consumer gets all partitions with its first heartbeat") {
   House house;
@@ -372,17 +268,136 @@ TEST_CASE("a join that cannot be written leaves no group") {
   CHECK(described(house).error_code == ErrorCode::kGroupIdNotFound);
 }
 
-TEST_CASE("offsets are committed in the member's epoch") {
+TEST_CASE("a member may join without topics, but not without a subscription") {
   House house;
-  Reader a(house, "a");
+  Reader a(house, "a", {}), b(house, "b");
+  auto request = a.begin();
+  request->rebalance_timeout_ms = 60'000;
+  CHECK(house.answer<ConsumerGroupHeartbeatResponse>(house.ask(request, 1))->error_code ==
+        ErrorCode::kInvalidRequest);
+  a.pattern = GENERATE(std::optional<std::string>(), std::optional<std::string>(""));
+  a.assignor = GENERATE("uniform", "range");
+  REQUIRE(a.join() == ErrorCode::kNone);
+  CHECK(a.epoch() > 0);
+  CHECK(state(house) == "Stable");
+  REQUIRE(b.join() == ErrorCode::kNone);
+  CHECK(b.owned() == Numbers{0});
+  house.fail_over();
+  house.grow("bills", 1);
+  a.want({"bills"});
+  REQUIRE(a.tell_all() == ErrorCode::kNone);
+  CHECK(a.owned("bills") == Numbers{0});
+}
+
+TEST_CASE("a known member that rejoins with epoch 0 is taken back at once") {
+  House house;
+  house.grow("orders", 2);
+  Reader a(house, "a"), b(house, "b");
+  a.join(), b.join();
+  a.beat(), a.beat(), b.beat();
+  const Numbers had = a.owned();
+  REQUIRE(a.join() == ErrorCode::kNone);
+  CHECK(a.epoch() == 2);
+  CHECK(a.owned() == had);
+  CHECK(state(house) == "Stable");
+}
+
+TEST_CASE("a full heartbeat with a pattern and no names gets the assignment") {
+  House house;
+  Reader a(house, "a", {});
+  a.pattern = "ord.*";
   a.join();
-  CHECK(house.committed(house.commit({.member = "a", .generation = 0, .offset = 3})) ==
-        ErrorCode::kStaleMemberEpoch);
-  CHECK(house.committed(house.commit({.member = "b", .generation = 1, .offset = 3})) ==
-        ErrorCode::kUnknownMemberId);
-  CHECK(house.committed(house.commit({.member = "a", .generation = 1, .offset = 3})) ==
-        ErrorCode::kNone);
-  CHECK(house.offset() == 3);
+  auto request = a.begin();
+  request->rebalance_timeout_ms = 60'000;
+  request->subscribed_topic_regex = a.pattern;
+  const auto* answer = house.answer<ConsumerGroupHeartbeatResponse>(house.ask(request, 1));
+  REQUIRE(answer->assignment);
+  CHECK(answer->assignment->topic_partitions.size() == 1);
+}
+
+TEST_CASE("a member that unsubscribes while it revokes loses that topic too") {
+  House house;
+  house.grow("orders", 2);
+  house.grow("bills", 1);
+  Reader a(house, "a", {"orders", "bills"}), b(house, "b");
+  a.join(), b.join();
+  a.stubborn = true;
+  a.beat();
+  a.want({"orders"});
+  a.stubborn = false;
+  a.tell_all();
+  CHECK(a.epoch() == 1);
+  CHECK(a.owned("bills").empty());
+  b.beat();
+  CHECK(b.owned().empty());
+  a.beat(), b.beat();
+  CHECK(a.owned().size() == 1);
+  CHECK(b.owned().size() == 1);
+  CHECK(state(house) == "Stable");
+}
+
+TEST_CASE("a member keeps its epoch through two revocations in a row") {
+  House house;
+  house.grow("orders", 6);
+  Reader a(house, "a"), b(house, "b"), c(house, "c");
+  a.join(), b.join();
+  a.beat();
+  c.join();
+  a.beat();
+  CHECK(a.owned().size() == 2);
+  CHECK(a.epoch() == 1);
+}
+
+TEST_CASE("a member gets back at once what it has revoked for one that left") {
+  House house;
+  house.grow("orders", 2);
+  Reader a(house, "a"), b(house, "b");
+  a.join(), b.join();
+  a.beat();
+  b.leave();
+  a.beat();
+  CHECK(a.owned() == Numbers{0, 1});
+}
+
+TEST_CASE("a static member that leaves while it revokes has its whole session to return") {
+  House house;
+  house.grow("orders", 2);
+  house.configure("consumer.session.timeout.ms", "120000");
+  Reader a(house, "a"), b(house, "b");
+  a.instance = "left";
+  a.join(), b.join();
+  a.beat();
+  a.leave(kLeavesForAWhile);
+  house.pass(seconds(100));
+  CHECK(described(house).members.size() == 2);
+}
+
+TEST_CASE("LeaveGroup removes members of the KIP-848 protocol, in one epoch") {
+  House house;
+  house.grow("orders", 3);
+  Reader a(house, "a"), b(house, "b"), c(house, "c");
+  a.instance = "left", c.instance = "right";
+  a.join(), b.join(), c.join();
+  auto request = std::make_shared<protocol::LeaveGroupRequest>();
+  request->group_id = "readers";
+  request->members = {{"", "left"}, {"b"}, {"a"}, {"other", "right"}, {"", "nobody"}};
+  house.hold_commits();
+  const CallId call = house.ask(request, 5);
+  CHECK(house.answer<protocol::LeaveGroupResponse>(call) == nullptr);
+  house.commit_all();
+  // Java's admin client finds each result by the ids that it has sent.
+  const Group::Left expected{{"", "left"},
+                             {"b"},
+                             {"a"},
+                             {"other", "right", ErrorCode::kFencedInstanceId},
+                             {"", "nobody", ErrorCode::kUnknownMemberId}};
+  REQUIRE(house.answer<protocol::LeaveGroupResponse>(call) != nullptr);
+  CHECK(house.answer<protocol::LeaveGroupResponse>(call)->members == expected);
+  house.fail_over();
+  CHECK(a.beat() == ErrorCode::kUnknownMemberId);
+  c.beat();
+  CHECK(c.epoch() == 4);
+  CHECK(c.owned() == Numbers{0, 1, 2});
 }
 
 TEST_CASE("a group changes its protocol when nobody is there, and keeps its offsets") {

@@ -175,10 +175,12 @@ CallId House::commit(const Committing& committing) {
   request->generation_id_or_member_epoch = committing.generation;
   auto& topic = request->topics.emplace_back();
   topic.name = committing.topic;
-  auto& partition = topic.partitions.emplace_back();
-  partition.partition_index = 0;
-  partition.committed_offset = committing.offset;
-  return ask(std::move(request), 8);
+  for (const std::int32_t index : committing.partitions) {
+    auto& partition = topic.partitions.emplace_back();
+    partition.partition_index = index;
+    partition.committed_offset = committing.offset;
+  }
+  return ask(std::move(request), committing.version);
 }
 
 ErrorCode House::committed(CallId call) const {

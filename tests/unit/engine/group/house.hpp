@@ -57,6 +57,8 @@ class House {
     std::int32_t generation = -1;
     std::string topic = "orders";
     std::int64_t offset = 0;
+    std::vector<std::int32_t> partitions{0};
+    std::int16_t version = 8;
   };
   CallId commit(const Committing& committing);
   [[nodiscard]] protocol::ErrorCode committed(CallId call) const;

@@ -2,11 +2,13 @@
 // back (KIP-848).
 
 #include <catch2/catch_test_macros.hpp>
-#include <set>
+#include <catch2/generators/catch_generators.hpp>
+#include <string_view>
 
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "tests/unit/engine/group/house.hpp"
+#include "tests/unit/engine/group/reader.hpp"
 
 namespace logarium::group {
 namespace {
@@ -16,8 +18,6 @@ using protocol::ConsumerGroupHeartbeatResponse;
 using protocol::ErrorCode;
 using protocol::JoinGroupResponse;
 using protocol::SyncGroupResponse;
-
-using Numbers = std::set<std::int32_t>;
 
 Numbers numbers_in(const Bytes& assignment) {
   Numbers numbers;
@@ -29,8 +29,9 @@ Numbers numbers_in(const Bytes& assignment) {
   return numbers;
 }
 
-std::string assignment_of(std::vector<std::int32_t> numbers) {
+std::string assignment_of(std::vector<std::int32_t> numbers, std::string_view user_data = {}) {
   protocol::ConsumerProtocolAssignment assignment;
+  assignment.user_data = Bytes::copy_of(user_data);
   assignment.assigned_partitions = {{"orders", std::move(numbers)}};
   const Bytes bytes = protocol::encode_assignment(assignment);
   return {reinterpret_cast<const char*>(bytes.view().data()), bytes.size()};
@@ -115,7 +116,131 @@ void check_shared(const Classic& a, const Classic& b, const Newer& c) {
   CHECK(a.owned.size() + b.owned.size() + c.owned.size() == 4);
 }
 
+// Two classic members and a static KIP-848 member with the instance id "third".
+struct MixedGroup {
+  House house;
+  std::pair<Classic, Classic> classic = two_members(house);
+  Classic& a = classic.first;
+  Classic& b = classic.second;
+  Reader c{house, "newer"};
+
+  MixedGroup() {
+    c.instance = "third";
+    REQUIRE(c.join() == ErrorCode::kNone);
+  }
+  void converge() {
+    for (int round = 0; round < 3; ++round) a.live(), b.live(), c.beat();
+    REQUIRE(c.owned().size() == 1);
+  }
+  const JoinGroupResponse& replace_third(const std::string& topic) {
+    const auto* joined =
+        house.answer<JoinGroupResponse>(house.join({.instance = "third", .topic = topic}));
+    REQUIRE(joined != nullptr);
+    REQUIRE(joined->error_code == ErrorCode::kNone);
+    return *joined;
+  }
+};
+
 }  // namespace
+
+TEST_CASE("a group becomes classic when a static member replaces its last KIP-848 member") {
+  MixedGroup mixed;
+  House& house = mixed.house;
+  mixed.converge();
+  mixed.c.leave(kLeavesForAWhile);
+  const JoinGroupResponse& joined = mixed.replace_third("orders");
+  if (GENERATE(false, true)) house.fail_over();
+  REQUIRE(house.group() != nullptr);
+  CHECK(house.state() == "Stable");
+  Classic third{house, joined.member_id, joined.generation_id};
+  third.sync();
+  CHECK(third.owned == mixed.c.owned());
+  CHECK(house.beat(mixed.a.id, mixed.a.generation) == ErrorCode::kNone);
+  CHECK(house.group()->members().size() == 3);
+  house.pass(seconds(11));
+  CHECK(house.beat(third.id, third.generation) == ErrorCode::kUnknownMemberId);
+}
+
+TEST_CASE("that group rebalances if its assignment is not final") {
+  MixedGroup mixed;
+  SECTION("the others have yet to revoke") { mixed.replace_third("orders"); }
+  SECTION("the subscription changes") {
+    mixed.converge();
+    mixed.replace_third("others");
+  }
+  CHECK(mixed.house.state() == "PreparingRebalance");
+}
+
+TEST_CASE("one LeaveGroup removes the last KIP-848 member and a classic one") {
+  MixedGroup mixed;
+  auto request = std::make_shared<protocol::LeaveGroupRequest>();
+  request->group_id = "readers";
+  request->members = {{"", "third"}, {mixed.a.id}};
+  mixed.house.ask(request, 5);
+  mixed.house.fail_over();
+  REQUIRE(mixed.house.group() != nullptr);
+  CHECK(mixed.house.group()->members().size() == 1);
+  CHECK(mixed.house.group()->members().find(mixed.b.id));
+}
+
+TEST_CASE("a classic member of a KIP-848 group is fenced by its instance id") {
+  House house;
+  Reader newer(house, "newer");
+  newer.join();
+  const auto join = [&] {
+    return *house.answer<JoinGroupResponse>(house.join({.instance = "static"}));
+  };
+  const JoinGroupResponse first = join();
+  join();
+  auto request = std::make_shared<protocol::HeartbeatRequest>();
+  request->group_id = "readers";
+  request->member_id = first.member_id;
+  request->group_instance_id = "static";
+  request->generation_id = first.generation_id;
+  CHECK(house.answer<protocol::HeartbeatResponse>(house.ask(request, 4))->error_code ==
+        ErrorCode::kFencedInstanceId);
+  CHECK(house.beat("newer", 99) == ErrorCode::kUnknownMemberId);
+}
+
+TEST_CASE("a classic member of a KIP-848 group commits with any version") {
+  MixedGroup mixed;
+  mixed.converge();
+  const auto commit = [&](std::int32_t generation) {
+    return mixed.house.committed(mixed.house.commit({mixed.a.id, generation}));
+  };
+  CHECK(commit(mixed.a.generation) == ErrorCode::kNone);
+  CHECK(commit(0) == ErrorCode::kIllegalGeneration);
+}
+
+TEST_CASE("with migration disabled no classic member joins a KIP-848 group") {
+  Config config;
+  config.may_upgrade = false;
+  config.may_downgrade = GENERATE(false, true);
+  House house(config);
+  Reader newer(house, "newer");
+  newer.join();
+  CHECK(house.answer<JoinGroupResponse>(house.join())->error_code ==
+        (config.may_downgrade ? ErrorCode::kMemberIdRequired
+                              : ErrorCode::kInconsistentGroupProtocol));
+}
+
+TEST_CASE("a group is not upgraded if its assignments would lose data") {
+  House house;
+  const House::Member a = house.enter();
+  house.pass(seconds(6));
+  house.sync(a.id, 1, {{a.id, GENERATE(assignment_of({0}, "custom"), std::string("malformed"))}});
+  CHECK(Newer{house}.beat() == ErrorCode::kGroupIdNotFound);
+  CHECK(house.state() == "Stable");
+}
+
+TEST_CASE("a full classic group stays classic when it refuses a KIP-848 member") {
+  Config config;
+  config.consumer_size_max = 2;
+  House house(config);
+  two_members(house);
+  CHECK(Newer{house}.beat() == ErrorCode::kGroupMaxSizeReached);
+  CHECK(house.coordinator().shards().begin()->second.consumers().empty());
+}
 
 TEST_CASE("sessions end on command while their group becomes a classic one again") {
   House house;

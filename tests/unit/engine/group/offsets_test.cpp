@@ -14,6 +14,15 @@ namespace {
 
 using protocol::ErrorCode;
 
+TEST_CASE("an offset that is committed by topic name is stored with the topic id") {
+  House house;
+  house.commit({.offset = 3});
+  house.fail_over();
+  const auto* offsets = house.coordinator().shards().begin()->second.offsets().of("readers");
+  REQUIRE(offsets != nullptr);
+  CHECK(offsets->begin()->second.committed->topic_id == house.topic_id("orders"));
+}
+
 TEST_CASE("a committed offset is read back, also from the next coordinator") {
   House house;
   CHECK(house.offset() == -1);

@@ -78,6 +78,22 @@ TEST_CASE("of offsets that were not aborted the one that stands last in the log 
   CHECK(offset_is_stable(house));
 }
 
+TEST_CASE("a fetch of all stable offsets leaves out a partition with only a pending one") {
+  House house;
+  house.grow("bills", 1);
+  house.commit({.offset = 3});
+  commit_as(house, kTeller, {.offset = 9});
+  commit_as(house, kTeller, {.topic = "bills", .offset = 9});
+  auto request = std::make_shared<protocol::OffsetFetchRequest>();
+  request->group_id = "readers";
+  request->topics.reset();
+  request->require_stable = true;
+  const auto& topics = house.answer<protocol::OffsetFetchResponse>(house.ask(request, 7))->topics;
+  REQUIRE(topics.size() == 1);
+  CHECK(topics[0].name == "orders");
+  CHECK(topics[0].partitions.at(0).error_code == ErrorCode::kUnstableOffsetCommit);
+}
+
 TEST_CASE("a pending offset does not expire, and goes with its group") {
   Config config;
   config.retention = config.retention_check_interval = seconds(1);
