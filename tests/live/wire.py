@@ -21,6 +21,7 @@ class Field:
     kind: str
     versions: range
     default: str = ''
+    nullable: bool = False  # of a struct that is no element of an array
     fields: list = dataclasses.field(default_factory=list)
 
 
@@ -43,7 +44,8 @@ def _definitions():
             continue
         versions = range(0) if 'tag' in words else _versions(words[2])
         field = Field(words[0].lstrip('.'), words[1], versions,
-                      words[-1] if words[-2] == 'default' else '')
+                      words[-1] if words[-2] == 'default' else '',
+                      words[1] == 'struct' and 'nullable' in words)
         depth = words[0].count('.')
         parents[depth - 1].append(field)
         parents[depth:] = [field.fields]
@@ -109,7 +111,7 @@ class _Reader(Fields):
         if kind in NUMBERS:
             return self.number(NUMBERS[kind])
         if kind == 'struct':
-            return self.fields(field.fields)
+            return None if field.nullable and self.number('b') < 0 else self.fields(field.fields)
         form = 'h' if kind == 'string' else 'i'
         length = self.varint() - 1 if self.flexible else self.number(form)
         if length < 0:
