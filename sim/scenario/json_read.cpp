@@ -77,7 +77,8 @@ class Parser {
 
   bool skip_blanks() {
     while (true) {
-      if (rest_.starts_with("//") || rest_.starts_with('#')) {
+      // A scenario that was copied from Markdown may still have its fence.
+      if (rest_.starts_with("//") || rest_.starts_with('#') || rest_.starts_with("```")) {
         advance(rest_.find_first_of("\r\n"));
       } else if (rest_.starts_with("/*")) {
         const std::size_t end = rest_.find("*/", 2);
@@ -128,11 +129,9 @@ class Parser {
     std::size_t size = 0;
     for (; size < rest_.size(); ++size) {
       const std::string_view from = rest_.substr(size);
-      const auto blank = [from](std::string_view one) { return from.starts_with(one); };
       if (std::string_view(",:[]{}\"'#").find(from[0]) != std::string_view::npos) break;
       if (from.starts_with("//") || from.starts_with("/*")) break;
-      if (std::any_of(kBlanks.begin(), kBlanks.end(), blank) || from[0] < '!' || from[0] > '~')
-        break;
+      if (from[0] < '!' || from[0] > '~') break;
     }
     const std::string_view out = rest_.substr(0, size);
     advance(size);
@@ -158,7 +157,8 @@ class Parser {
       const UnitValue whole = digits ? parse_unit(Unit::kCount, text) : UnitValue{};
       out = whole.ok ? Value::of(whole.value) : Value::of(text);
     } else if (text != "null") {
-      return refuse(start, "this is no JSON: a text needs quotes");
+      return refuse(start,
+                    fmt::format("this is no JSON: {} is no value; a text needs quotes", text));
     }
     return true;
   }

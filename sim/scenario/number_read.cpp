@@ -146,7 +146,8 @@ class AmountReader {
     }
     const std::optional<std::string> whole = whole_digits(digits_.substr(0, point));
     const std::string_view places = point < digits_.size() ? digits_.substr(point + 1) : "";
-    if (!whole || whole->size() + places.size() == 0) return std::nullopt;
+    // In "1.s" a digit may be missing.
+    if (!whole || digits_.empty() || !is_decimal_digit(digits_.back())) return std::nullopt;
     Fraction out{0, 1};
     for (const char c : *whole + std::string(places)) {
       if (!is_decimal_digit(c)) return std::nullopt;
@@ -367,7 +368,7 @@ std::string names_pattern(std::span<const UnitNames> table) {
 }
 
 std::string pattern_of(Unit unit) {
-  const std::string number = "[.,]?[0-9]([0-9.,_'\u2019\\s]*[0-9.])?([eE][-+]?[0-9]+)?\\s*";
+  const std::string number = "[.,]?[0-9]([0-9.,_'\u2019\\s]*[0-9])?([eE][-+]?[0-9]+)?\\s*";
   const std::string time = fmt::format("({}|(\u00B5|\u03BC)s)", names_pattern(kTimeNames));
   const std::string per =
       fmt::format("\\s*((/|{})\\s*({})?{}|{})", any_case("per "), number, time, any_case("ps|hz"));

@@ -8,6 +8,7 @@
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
 #include "engine/config/rules.hpp"
+#include "engine/config/value_text.hpp"
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/checkers/suite.hpp"
@@ -181,12 +182,14 @@ std::string_view text_kind_example(TextKind kind) {
 
 bool Reader::read_text(const Here& here, std::string& member, TextKind kind) {
   if (!expect(here, Value::Kind::kText, text_kind_example(kind))) return false;
-  const std::string problem = text_problem(here.value->text, kind);
+  const std::string_view text = kind == TextKind::kFree ? std::string_view(here.value->text)
+                                                        : without_blanks(here.value->text);
+  const std::string problem = text_problem(text, kind);
   if (!problem.empty()) {
     wrong(here, problem);
     return false;
   }
-  member = here.value->text;
+  member = text;
   return true;
 }
 

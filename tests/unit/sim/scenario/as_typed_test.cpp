@@ -98,20 +98,25 @@ TEST_CASE("an ambiguous amount is refused with its meanings") {
 
 TEST_CASE("a scenario as typed is the same model as its clean form") {
   const std::string clean = reading_of(R"J({
-    "name": "as-typed", "story": "See http://x/* it's #1, ]", "duration": "1m", "wire": true, "strict": true,
+    "name": "as-typed", "story": "See http://x/* it's #1, ]", "duration": "1m",
+    "wire": true, "strict": true,
     "topics": [{"name": "orders", "partitions": 3, "config": {"min.insync.replicas": 2,
       "retention.ms": 604800000, "segment.bytes": 2000000, "min.cleanable.dirty.ratio": "0.25"}}],
     "clients": [{"producer": {"topic": "orders", "rate": "100/s", "value size": "1000B", "count": 2,
       "config": {"client.id": "1.0", "linger.ms": {"uniform": [0, 1000]}}}}],
     "faults": [{"at": "5300ms", "crash": "leader(orders-0)", "for": "10s"}]})J");
   REQUIRE(clean.starts_with('{'));
-  const std::string typed = "\uFEFF// A comment.\r\n# Another.\r" + std::string(R"J({
-    name: 'as-typed', "story": "See http://x/* it's #1, ]", "duration": "1 min", "wire": True, "strict": "yes",
+  const std::string typed = "\uFEFF```json\n// A comment.\r\n# Another.\r" + std::string(R"J({
+    name: 'as-typed', "story": "See http://x/* it's #1, ]", "duration": "1 min",
+    "wire": True, "strict": "yes",
     "topics": [{"name": “orders”, "partitions": "3", "config": {"min.insync.replicas": "2.0",
       "retention.ms": "7 days", "segment.bytes": "2 MB", "min.cleanable.dirty.ratio": "25 %",},},],
-    "clients": [{"producer": {"topic": "orders", "rate": "100 /s", "value size": 1e3, "count": 2.0,
+    "clients": [{"producer": {"topic": " orders ", "rate": "100 /s",
+      "value size": 1e3, "count": 2.0,
       "config": {"client.id": "1.0", "linger.ms": {"uniform": [0, "1 s"]}}}}],
-    "faults": [{"at": "5.3 s", "crash": "leader(orders-0)", "for": 10s}] /* The end. */ , } // Really.)J");
+    "faults": [{"at": "5.3 s", "crash": "leader(orders-0)", "for": 10s}]
+    /* The end. */ , } // Really.
+```)J");
   CHECK(reading_of(typed) == clean);
 }
 

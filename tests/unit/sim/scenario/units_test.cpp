@@ -31,7 +31,7 @@ TEST_CASE("amounts with units are exact, and print in the shortest unit that is 
 
 TEST_CASE("what is no amount is refused") {
   for (const char* text :
-       {"", "s", "5", "5 s 1 m", "1m 30", ".s", "1 5s", "1.2.3s", "--1s", "1e99s",
+       {"", "s", "5", "5 s 1 m", "1m 30", ".s", "1.s", "1 5s", "1.2.3s", "--1s", "1e99s",
         "99999999999999999999s", "9999999999h", "0.0000000001s", "5m s"}) {
     INFO(text);
     CHECK_FALSE(parse_unit(Unit::kDuration, text).ok);
