@@ -1,7 +1,6 @@
 #include "sim/command/run_verb.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
@@ -167,7 +166,7 @@ ExitCode run_folder(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
     if (weight(code) > weight(worst)) worst = code;
     // The allocator gives no memory back, so later runs would be stopped at once.
     if (code == ExitCode::kBadInput && &entry != &all.back() &&
-        run::resident_bytes(::getpid()) > run::memory_limit().bytes) {
+        run::resident_bytes() > run::memory_limit().bytes) {
       complain(fmt::format("run: the scenarios after {} were not run", entry.path));
       break;
     }

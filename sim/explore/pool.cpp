@@ -7,6 +7,7 @@
 #include <iterator>
 #include <list>
 #include <memory>
+#include <string>
 
 #include "sim/explore/signature.hpp"
 #include "sim/explore/worker.hpp"
@@ -58,7 +59,8 @@ class Pool {
     if (workers_.size() < 2 || now < next_memory_check_) return;
     next_memory_check_ = now + std::chrono::milliseconds(kMemoryCheckMs);
     std::int64_t bytes = 0;
-    for (const Worker& worker : workers_) bytes += run::resident_bytes(worker.process());
+    for (const Worker& worker : workers_)
+      bytes += run::resident_bytes(std::to_string(worker.process()));
     run::check_memory_of_workers(bytes, workers_.size());
   }
 

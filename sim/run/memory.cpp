@@ -1,12 +1,12 @@
 #include "sim/run/memory.hpp"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <fstream>
 #include <limits>
+#include <optional>
+#include <sstream>
 #include <string_view>
 
 #include "sim/run/memory_estimate.hpp"
@@ -16,7 +16,7 @@ namespace {
 
 // Memory is measured before producers can have made so much more of it.
 constexpr std::int64_t kBytesBetweenChecks = std::int64_t{32} << 20;
-constexpr std::int64_t kStepsBetweenChecksMax = 8192;
+constexpr std::int64_t kStepsBetweenChecksMax = 32'768;
 constexpr std::string_view kReduceAnything =
     "\"duration\", the \"rate\" or \"value size\" of producers, or the number of partitions";
 
@@ -36,6 +36,17 @@ std::string memory_text(std::int64_t bytes) {
 void exceed(std::string_view cause, std::string_view reduce) {
   process_limit.exceeded(
       OutOfMemory(fmt::format("{}. Reduce {}, or raise the limit with --memory.", cause, reduce)));
+}
+
+// The number behind the label in a file of /proc; empty when there is none, as with "unlimited".
+std::optional<std::int64_t> labelled_number(const std::string& path, std::string_view label) {
+  std::ifstream file(path);
+  for (std::string line; std::getline(file, line);) {
+    if (!line.starts_with(label)) continue;
+    std::istringstream rest(line.substr(label.size()));
+    if (std::int64_t number = 0; rest >> number) return number;
+  }
+  return std::nullopt;
 }
 
 // The lowest limit of this process's control groups and those above them, version 1 or 2.
@@ -68,19 +79,17 @@ void set_memory_limit(const MemoryLimit& limit) { process_limit = limit; }
 const MemoryLimit& memory_limit() { return process_limit; }
 
 std::int64_t default_memory_limit() {
-  const std::int64_t machine = std::int64_t{::sysconf(_SC_PHYS_PAGES)} * ::sysconf(_SC_PAGESIZE);
-  std::int64_t least = std::min(machine, control_group_limit());
-  rlimit addresses{};
-  if (::getrlimit(RLIMIT_AS, &addresses) == 0 && addresses.rlim_cur < static_cast<rlim_t>(least)) {
-    least = static_cast<std::int64_t>(addresses.rlim_cur);
+  std::int64_t least = control_group_limit();
+  if (const auto kib = labelled_number("/proc/meminfo", "MemTotal:")) {
+    least = std::min(least, *kib * 1024);
   }
-  return std::max<std::int64_t>(least, 0) / 5 * 4;
+  least =
+      std::min(least, labelled_number("/proc/self/limits", "Max address space").value_or(least));
+  return least / 5 * 4;
 }
 
-std::int64_t resident_bytes(pid_t process) {
-  std::int64_t size = 0, resident = 0, of_files = 0;
-  std::ifstream(fmt::format("/proc/{}/statm", process)) >> size >> resident >> of_files;
-  return (resident - of_files) * ::sysconf(_SC_PAGESIZE);
+std::int64_t resident_bytes(std::string_view process) {
+  return labelled_number(fmt::format("/proc/{}/status", process), "RssAnon:").value_or(0) * 1024;
 }
 
 void check_memory_before(const scenario::Plan& plan) {
@@ -101,7 +110,7 @@ void check_memory_during(const scenario::Plan& plan, Instant now) {
     steps_until_check =
         std::min(steps_until_check, kBytesBetweenChecks / client.value_size.value());
   }
-  if (resident_bytes(::getpid()) <= process_limit.bytes) return;
+  if (resident_bytes() <= process_limit.bytes) return;
   exceed(fmt::format("{} with seed {} reached the memory limit of {} after {} of simulated time",
                      plan.model.name, plan.seed, memory_text(process_limit.bytes),
                      to_string(now - Instant{0})),

@@ -3,11 +3,11 @@
 // run does never depends on it. There is no limit until a program sets one, as the commands of
 // sim/command do; a program with a limit has one thread.
 
-#include <sys/types.h>
-
+#include <cstddef>
 #include <cstdint>
 #include <new>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "sim/scenario/plan.hpp"
@@ -35,8 +35,8 @@ void set_memory_limit(const MemoryLimit& limit);
 [[nodiscard]] const MemoryLimit& memory_limit();
 // Four fifths of what the machine, the control group and `ulimit -v` allow.
 [[nodiscard]] std::int64_t default_memory_limit();
-// Resident memory that belongs to no file; 0 when it cannot be told.
-[[nodiscard]] std::int64_t resident_bytes(pid_t process);
+// Resident memory that belongs to no file, of a process by its id; 0 when it cannot be told.
+[[nodiscard]] std::int64_t resident_bytes(std::string_view process = "self");
 
 // Before a run: holds its estimate against the limit.
 void check_memory_before(const scenario::Plan& plan);

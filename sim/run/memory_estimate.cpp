@@ -16,6 +16,8 @@ namespace {
 
 // Measured peaks are above 7 KB.
 constexpr double kBytesPerReplica = 4000;
+// The controller refuses to create more at once, and the run then ends before its clients start.
+constexpr double kPartitionsCreatedMax = 10'000;
 // Clients are taken to write again so long after a fault has ended.
 constexpr double kRecoverySeconds = 60;
 // Below Kafka's default limits for a request and a batch.
@@ -59,21 +61,24 @@ Stretches stretches_of(const scenario::Plan& plan, const scenario::Client& produ
     const double records = real_of(producer.records) * real_of(producer.count);
     whole = std::min(whole, records / real_of(producer.rate) * 3600);
   }
-  double until = whole, lost = 0;
+  double before_faults = whole, until = whole, lost = 0;
   bool stopped = false, discarded = false;
   for (const scenario::Fault& fault : plan.model.faults) {
     const ActionKind kind = fault.action.kind;
     stopped = stopped || may_hit_clients(fault.action);
     discarded = discarded || loses_state(kind) || is_admin(kind) ||
                 kind == ActionKind::kErrorCode || kind == ActionKind::kExpire;
+    const double begins = fault.at ? seconds_in(fault.at->least()) - start : 0;
+    before_faults = std::min(before_faults, begins);
     if (fault.lasts) {
       lost += seconds_in(fault.lasts->greatest()) + kRecoverySeconds;
     } else {
-      until = std::min(until, fault.at ? seconds_in(fault.at->least()) - start : 0);
+      until = std::min(until, begins);
     }
   }
   Stretches out;
-  out.writing = std::max(0.0, until - lost) / static_cast<double>(plan.model.faults.size() + 1);
+  const double between_faults = (until - lost) / static_cast<double>(plan.model.faults.size() + 1);
+  out.writing = std::max({0.0, before_faults, between_faults});
   out.sending = stopped ? out.writing : whole;
   out.keeping = discarded ? out.writing : out.sending;
   return out;
@@ -92,7 +97,8 @@ bool values_stay(const scenario::Model& model, const scenario::Client& producer,
          !sets_any(producer.config, {"compression", "request.size", "buffer.memory", "retries"});
 }
 
-// Records that a producer surely gets written in a second: a batch in each slow round trip.
+// Records that a producer surely gets written in a second: half a batch for each partition in a
+// slow round trip. Keys may send all to one partition.
 double records_written(const scenario::Model& model, const scenario::Client& producer,
                        const scenario::Topic& topic, const ProducerConfig& config) {
   const scenario::Network& network = model.network;
@@ -101,10 +107,11 @@ double records_written(const scenario::Model& model, const scenario::Client& pro
       sets_any(model.cluster.config, {"fetch", "flush"}) || sets_any(topic.config, {"flush"});
   if (narrow || config.acks_number() == 0) return 0;
   const double size = real_of(producer.value_size);
-  const double batch = std::min(static_cast<double>(config.batch_size), kRecordBytesMax);
+  const double partitions = producer.keys ? 1 : real_of(topic.partitions);
+  const double batch = std::max(1.0, static_cast<double>(config.batch_size) / 2 / (size + 30));
   const double round_trip =
       seconds_in(8 * network.latency.greatest() + 4 * model.disk.write_latency.greatest()) + 0.002;
-  const double at_once = std::max(1.0, batch / 2 / (size + 30));
+  const double at_once = std::min(batch * partitions, kRecordBytesMax / 2 / size);
   return std::min(at_once * real_of(producer.count) / round_trip,
                   100e6 / size);  // well below what a disk takes
 }
@@ -140,10 +147,12 @@ double bytes_of_producer(const scenario::Plan& plan, const scenario::Client& pro
 }  // namespace
 
 MemoryEstimate estimate_memory(const scenario::Plan& plan) {
-  double replicas = 0;
+  double partitions = 0, replicas = 0;
   for (const scenario::Topic& topic : plan.model.topics) {
+    partitions += real_of(topic.partitions);
     replicas += real_of(topic.partitions) * real_of(topic.replication_factor);
   }
+  if (partitions > kPartitionsCreatedMax) return {};
   MemoryEstimate out{0, "\"partitions\" or \"replication.factor\" of the topics"};
   double total = replicas * kBytesPerReplica;
   double largest = total;

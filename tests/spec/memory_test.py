@@ -9,6 +9,7 @@ import tempfile
 import unittest
 
 PROGRAM = os.environ.get('LOGARIUM', 'build/dev/bin/logarium')
+INCONCLUSIVE = 2
 BAD_INPUT = 3
 
 
@@ -53,6 +54,11 @@ class MemoryLimit(unittest.TestCase):
     def test_the_advice_names_the_largest_part(self):
         path = self.file(writing('10s', '1/s', '100B', partitions=9000))
         self.assertIn('Reduce "partitions"', self.program('run', path, '--memory', '64 MB').stderr)
+
+    def test_what_the_cluster_would_not_hold_is_not_counted(self):
+        for scenario in (writing('10s', '1/s', '100B', partitions=100_000),
+                         writing('10s', '20/s', '2MiB')):
+            self.program('run', self.file(scenario), '--memory', '200MiB', code=INCONCLUSIVE)
 
     def test_a_run_that_reaches_the_limit_is_stopped(self):
         path = self.file(GROWING)
