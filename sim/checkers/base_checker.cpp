@@ -36,18 +36,24 @@ Origin causes_in(const GroupState& group, const GroupPartition& partition) {
 
 void tell(const Property& property, const ClusterState::At& at, Findings& findings, Words words) {
   const PartitionState* partition = words.origin.records_of;
-  if (partition != nullptr && partition->misread) return;
+  if (partition != nullptr && partition->misled()) {
+    findings.excuse(property, Excuse::kCorruptHeader, {at.event, partition->ref});
+    return;
+  }
   findings.violation({property, at.event, at.time, at.node, std::move(words.explanation),
                       std::move(words.expected), std::move(words.seen),
                       std::move(words.origin.causes), std::move(words.fork)});
 }
 
-bool out_of_sequence(const ClusterState& state, const PartitionState& partition, Offset offset) {
-  if (partition.rewritten(offset)) return true;
+std::optional<Excuse> out_of_sequence(const ClusterState& state, const PartitionState& partition,
+                                      Offset offset) {
+  if (partition.rewritten(offset)) return Excuse::kLostRecords;
   const std::size_t at = entry_at(partition.ghost, offset);
-  if (at == partition.ghost.size()) return false;
-  const ContentNumber sent = partition.ghost[at].sent;
-  return sent != kNoContent && state.sends().sent_anew(partition.ref, state.sends().at(sent));
+  const ContentNumber sent = at == partition.ghost.size() ? kNoContent : partition.ghost[at].sent;
+  if (sent == kNoContent || !state.sends().sent_anew(partition.ref, state.sends().at(sent))) {
+    return std::nullopt;
+  }
+  return Excuse::kSentAgain;
 }
 
 }  // namespace logarium::checkers

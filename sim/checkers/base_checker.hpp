@@ -31,8 +31,7 @@ struct Words {
   Origin origin = {};
   std::optional<Fork> fork = {};  // where the logs part that it is about (fork.hpp)
 };
-// A violation; nothing when it is about records that a rotten disk changed unseen (Misread). What
-// was lost by that, R3 and R4 say.
+// A violation, unless it is about records that a corrupt batch header has changed (Misread).
 void tell(const Property& property, const ClusterState::At& at, Findings& findings, Words words);
 
 [[nodiscard]] inline ClusterState::At moment_of(const Moment& moment, NodeIndex node) {
@@ -67,10 +66,10 @@ class CheckerOf : public Checker {
   }
 };
 
-// Whether an idempotent producer's record may stand at this offset out of order, or at another one
+// Why an idempotent producer's record may stand at this offset out of order, or at another one
 // besides: a cut took what stood here, or the record was on its way when a leader had forgotten the
 // producer.
-[[nodiscard]] bool out_of_sequence(const ClusterState& state, const PartitionState& partition,
-                                   Offset offset);
+[[nodiscard]] std::optional<Excuse> out_of_sequence(const ClusterState& state,
+                                                    const PartitionState& partition, Offset offset);
 
 }  // namespace logarium::checkers

@@ -24,6 +24,7 @@ class FencedLeadNothing final : public CheckerOf<FencedLeadNothing> {
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
+    findings.checked(kFencedLeadNothing);
     const auto* fenced = note.get_if<note::BrokerFenced>();
     const NodeId broker =
         fenced != nullptr ? fenced->broker : note.get<note::BrokerInControlledShutdown>().broker;
@@ -71,6 +72,7 @@ class AlterPartitionByLeader final : public CheckerOf<AlterPartitionByLeader> {
   void check(const ClusterState& state, const ClusterState::At& at,
              const note::AlterPartitionAnswered& answer, Findings& findings) {
     if (answer.error != 0) return;
+    findings.checked(kAlterPartitionByLeader);
     const PartitionState& partition = *state.find(answer.partition);
     const Known known = known_[answer.partition];
     const LeaderEpoch newest = known.event == at.event ? known.before : known.now;
@@ -110,7 +112,10 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
     if (const auto* done = note.get_if<note::ReassignmentCompleted>()) {
       // Changes of one batch are told as one: with more than this one among them, the ISR that the
       // last left need not be the one that this one had.
-      if (changes_[done->partition].last <= 1) check_completed(state, at, *done, findings);
+      findings.checked(kReassignmentComplete);
+      if (changes_[done->partition].last <= 1) return check_completed(state, at, *done, findings);
+      findings.excuse(kReassignmentComplete, Excuse::kUnreportedChange,
+                      {at.event, done->partition});
     } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       Changes& changes = changes_[committed->partition];
       changes.last = committed->partition_epoch.value() - changes.epoch.value();
@@ -181,6 +186,7 @@ class SafeShutdown final : public CheckerOf<SafeShutdown> {
     } else if (note.is<note::ControllerActive>()) {
       expired_.clear();  // what the one before decided may never be committed
     } else {
+      findings.checked(kSafeShutdown);
       granted_.push_back(note.get<note::ShutdownGranted>().broker);
       check_leads_nothing(state, at, granted_.back(), findings);
     }

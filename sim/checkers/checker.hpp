@@ -4,14 +4,19 @@
 // end (in tests after every event); the two must agree, so that a node which forgets a note cannot
 // hide its bug. Checkers draw nothing and schedule nothing; a copy of a run copies them.
 
+#include <array>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
+#include "engine/base/input.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
 #include "sim/checkers/cluster_state.hpp"
+#include "sim/checkers/excuses.hpp"
 #include "sim/checkers/verdict.hpp"
 
 namespace logarium::world {
@@ -29,6 +34,16 @@ class Findings {
 
   void violation(Violation violation);
   void explained(ExplainedLoss loss);
+  // Counts checks of a property, whatever their result.
+  void checked(const Property& property, std::uint64_t count = 1) {
+    checks_[slot_of(property)] += count;
+  }
+  // Counts a check that the excuse sets aside. False, and nothing is counted, without an excuse.
+  bool excuse(const Property& property, std::optional<Excuse> excuse, const Scope& scope);
+  [[nodiscard]] std::uint64_t checks_of(const Property& property) const {
+    return checks_[slot_of(property)];
+  }
+  [[nodiscard]] std::vector<ExcuseUse> excuses() const;
   [[nodiscard]] const std::vector<Violation>& violations() const { return violations_; }
   [[nodiscard]] const std::vector<ExplainedLoss>& explained_losses() const { return explained_; }
   [[nodiscard]] std::uint64_t violation_count() const { return violation_count_; }
@@ -42,6 +57,19 @@ class Findings {
   [[nodiscard]] std::int64_t missed_deletions() const { return missed_deletions_; }
 
  private:
+  // An id is a letter and a number below kNumbers.
+  static constexpr std::size_t kNumbers = 32;
+  static constexpr std::size_t slot_of(const Property& property) {
+    const auto digit = [&](std::size_t i) {
+      return static_cast<std::size_t>(property.id[i] - '0');
+    };
+    return static_cast<std::size_t>(property.id[0] - 'A') * kNumbers +
+           (property.id.size() == 2 ? digit(1) : 10 * digit(1) + digit(2));
+  }
+
+  std::array<std::uint64_t, 26 * kNumbers> checks_{};
+  std::map<std::tuple<std::size_t, Excuse, std::optional<PartitionRef>, std::string>, ExcuseUse>
+      uses_;
   std::vector<Violation> violations_;
   std::vector<ExplainedLoss> explained_;
   std::uint64_t violation_count_ = 0;
@@ -62,6 +90,9 @@ struct Moment {
   bool healed_wholly = true;
   // Which nodes keep each other busy with nothing to do, at the end of a run; empty when none do.
   std::string chatter{};
+
+  // Whether the liveness properties apply.
+  [[nodiscard]] bool healed() const { return healed_since && healed_wholly; }
 };
 
 // Whether a following replica tells it, of a batch or of its high watermark. Two of three such
@@ -86,6 +117,11 @@ class Checker {
   [[nodiscard]] bool wants(const Note& note) const {
     return interests().has(note.index()) &&
            !(told_by_follower(note) && of_leaders_only().has(note.index()));
+  }
+  // A server gets what allows it to remove data: DeleteRecords, OffsetCommit with its retention
+  // time, or the command of an `expire` fault. Called before the notes of that event.
+  virtual void on_request(const ClusterState::At& at, const Input& input) {
+    static_cast<void>(at), static_cast<void>(input);
   }
   // After ClusterState::apply. `state` already holds the note.
   virtual void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,

@@ -18,69 +18,6 @@ std::optional<NodeId> known(NodeId id) { return id.value() < 0 ? std::nullopt : 
 
 }  // namespace
 
-void ClusterState::add_node(NodeIndex node, NodeId id, world::NodeKind kind) {
-  if (nodes_.size() <= node.value()) nodes_.resize(node.value() + 1);
-  NodeState& state = nodes_[node.value()];
-  state.id = id;
-  state.kind = kind;
-  if (kind != world::NodeKind::kClient) servers_[id] = node;
-}
-
-const PartitionState* ClusterState::search(PartitionRef ref) const {
-  const std::size_t* at = index_.find(ref);
-  return at == nullptr ? nullptr : &partitions_[*at];
-}
-
-std::optional<NodeIndex> ClusterState::server_index(NodeId id) const {
-  const auto at = servers_.find(id);
-  return at == servers_.end() ? std::nullopt : std::optional(at->second);
-}
-
-const NodeState* ClusterState::server(NodeId id) const {
-  const auto index = server_index(id);
-  return index ? &nodes_[index->value()] : nullptr;
-}
-
-PartitionState& ClusterState::partition(PartitionRef ref) {
-  if (last_ref_ == ref) return partitions_[last_partition_];
-  const auto [at, fresh] = index_.get(ref);
-  if (fresh) {
-    at = partitions_.size();
-    const auto sibling =
-        std::find_if(partitions_.begin(), partitions_.end(),
-                     [&](const PartitionState& state) { return state.ref.topic == ref.topic; });
-    const TopicPromise promise = sibling == partitions_.end() ? TopicPromise{} : sibling->promise;
-    partitions_.emplace_back();
-    partitions_.back().ref = ref;
-    partitions_.back().promise = promise;
-    partitions_.back().index = at;
-  }
-  last_ref_ = ref;
-  last_partition_ = at;
-  return partitions_[at];
-}
-
-ReplicaState& ClusterState::replica(const At& at, PartitionState& state) {
-  const NodeId id = nodes_[at.node.value()].id;
-  if (ReplicaState* found = state.replica(id)) return *found;
-  ReplicaState fresh;
-  fresh.node = at.node;
-  fresh.id = id;
-  state.states.push_back(std::move(fresh));
-  return state.states.back();
-}
-
-void ClusterState::set_promise(Uuid topic, const TopicPromise& promise) {
-  for (PartitionState& state : partitions_) {
-    if (state.ref.topic != topic) continue;
-    const std::int64_t least = state.promise.least_min_insync_replicas;
-    const bool expired_once = state.promise.never_expires == false;
-    state.promise = promise;
-    if (expired_once) state.promise.never_expires = false;
-    state.promise.least_min_insync_replicas = std::min(least, promise.min_insync_replicas);
-  }
-}
-
 struct ClusterState::Folder {
   ClusterState& self;
   const At& at;
@@ -103,7 +40,7 @@ struct ClusterState::Folder {
 
   // ---- replicas -------------------------------------------------------------------------------
   void operator()(const note::ReplicaOpened& n) const {
-    self.sends_.opened(at.node, n);
+    self.sends_.reloaded(at.node, n.partition, n.log_end);
     ReplicaState& replica = self.replica(at, n.partition);
     replica.open = true;
     replica.leading = false;
@@ -115,7 +52,7 @@ struct ClusterState::Folder {
                cause(fmt::format("after recovery the log of {} ends at {} instead of {}",
                                  name_of(replica.id), n.log_end.value(), replica.log_end.value())),
                replica.id, n.log_end});
-      if (node().rotten && node().orderly) {
+      if (node().orderly) {
         misread(n.partition, {{}, replica.id, n.log_end, replica.log_end, true});
       }
     }
@@ -157,9 +94,9 @@ struct ClusterState::Folder {
       const bool compacted = n.next <= partition.compacted_below && entry.next == n.next;
       if (compacted && entry.leader_epoch == n.leader_epoch) return;
       if (entry.content == n.content && entry.leader_epoch == n.leader_epoch) return;
-      if (node().rotten) misread(n.partition, {{}, replica.id, n.base, n.next});
+      misread(n.partition, {{}, replica.id, n.base, n.next});
       cut(replica.entries, n.base);
-    } else if (node().rotten && !replica.entries.empty() && n.base > replica.entries.back().next) {
+    } else if (!replica.entries.empty() && n.base > replica.entries.back().next) {
       misread(n.partition, {{}, replica.id, n.base, n.next});
     }
     append_history(partition, replica, found, replica.log_start);
@@ -185,7 +122,11 @@ struct ClusterState::Folder {
   }
   void misread(PartitionRef ref, Misread found) const {
     PartitionState& partition = self.partition(ref);
-    if (partition.misread) return;
+    if (!node().rot_in(partition)) return;
+    if (partition.misled()) {
+      partition.misread->spread |= partition.misread->replica != found.replica;
+      return;
+    }
     found.cause = cause(found.what());
     partition.losses.push_back({LossEvent::Kind::kMisread, found.cause, found.replica, found.base});
     partition.misread = std::move(found);
@@ -198,16 +139,20 @@ struct ClusterState::Folder {
   void operator()(const note::ReplicaDeleted& n) const {
     PartitionState& partition = self.partition(n.partition);
     const NodeId id = node().id;
+    partition.replica_removed(id, at.event);
     std::erase_if(partition.states, [&](const ReplicaState& r) { return r.id == id; });
   }
   void operator()(const note::BecameLeader& n) const {
-    ReplicaState& replica = self.replica(at, n.partition);
+    PartitionState& partition = self.partition(n.partition);
+    ReplicaState& replica = self.replica(at, partition);
+    partition.steps_down(replica, at.event);
+    if (partition.misled() && partition.misread->replica == replica.id)
+      partition.misread->spread = true;
     replica.role = note::Role::kLeader;
     replica.leading = true;
     replica.has_led = true;
     replica.leader_epoch = n.leader_epoch;
     replica.partition_epoch = n.partition_epoch;
-    PartitionState& partition = self.partition(n.partition);
     if (partition.commits(replica)) {
       partition.office = n.leader_epoch;
       partition.office_end = replica.log_end;
@@ -216,6 +161,7 @@ struct ClusterState::Folder {
   }
   void operator()(const note::BecameFollower& n) const {
     ReplicaState& replica = self.replica(at, n.partition);
+    self.partition(n.partition).steps_down(replica, at.event);
     replica.role = note::Role::kFollower;
     replica.leading = false;
     replica.leader_epoch = n.leader_epoch;
@@ -229,6 +175,10 @@ struct ClusterState::Folder {
     const LogEntry entry{n.base, n.next, n.leader_epoch, sent, n.content, 0, at.event};
     if (leads) {
       append(partition, replica, entry);
+      // A leader that has not heard of a cut writes on, and may serve what it writes.
+      for (GhostCut& cut : partition.cuts) {
+        if (n.leader_epoch < cut.leader_epoch) cut.reach = std::max(cut.reach, n.next);
+      }
     } else {
       append_history(partition, replica, entry, replica.log_end);
     }
@@ -254,6 +204,7 @@ struct ClusterState::Folder {
     replica.synced_end = std::min(replica.synced_end, n.to);
     replica.high_watermark = std::min(replica.high_watermark, n.to);
     if (n.to >= n.from) return;
+    self.sends_.reloaded(at.node, n.partition, n.to);
     ++self.counts_.truncations;
     self.counts_.records_truncated += static_cast<std::uint64_t>(n.from - n.to);
     PartitionState& partition = self.partition(n.partition);
@@ -279,6 +230,9 @@ struct ClusterState::Folder {
     // A follower begins where its leader does, and may lead from there.
     const bool copied = n.cause == note::StartCause::kLeader && n.start <= partition.ghost_start;
     if (legal || copied) replica.removed_below = std::max(replica.removed_below, n.start);
+    if (legal && partition.removals.lower_bound(n.start) == partition.removals.end()) {
+      partition.removals[n.start] = at.event;
+    }
     if (!legal || !replica.leading) return;
     partition.ghost_start = std::max(partition.ghost_start, n.start);
     partition.losses.push_back(
@@ -491,20 +445,25 @@ struct ClusterState::Folder {
   }
   void operator()(const note::Delivered& n) const {
     self.counts_.consumed += static_cast<std::uint64_t>(n.next - n.base);
-    reads_on(n.partition, n.next);
+    reads_on(n.partition, n.next).delivered = n.next;
+    PartitionState& partition = self.partition(n.partition);
+    if (!partition.misled()) return;
+    const std::size_t i = entry_at(partition.ghost, n.base);
+    partition.misread->spread |=
+        i == partition.ghost.size() || partition.ghost[i].content != n.content;
   }
   void operator()(const note::PositionReset& n) const {
     ++self.counts_.resets;
     reads_on(n.partition, n.to);
   }
-  void reads_on(PartitionRef ref, Offset next) const {
+  Reader& reads_on(PartitionRef ref, Offset next) const {
     std::vector<Reader>& readers = self.partition(ref).readers;
     for (Reader& reader : readers) {
       if (reader.node != at.node) continue;
       reader.next = next;
-      return;
+      return reader;
     }
-    readers.push_back({at.node, next});
+    return readers.emplace_back(Reader{at.node, next});
   }
 
   // ---- the host ---------------------------------------------------------------------------------
@@ -526,6 +485,7 @@ struct ClusterState::Folder {
     self.groups_.process_ended(at.node);
     for (PartitionState& partition : self.partitions_) {
       if (ReplicaState* replica = partition.replica(state.id)) {
+        partition.steps_down(*replica, at.event);
         replica->open = false;
         replica->leading = false;
         replica->leader_epoch = LeaderEpoch(-1);
@@ -546,6 +506,7 @@ struct ClusterState::Folder {
     for (PartitionState& partition : self.partitions_) {
       ReplicaState* replica = partition.replica(node().id);
       if (replica == nullptr) continue;
+      partition.replica_removed(replica->id, at.event);
       replica->entries.truncate(0);
       replica->returned.clear();
       replica->removed_below = replica->dropped_below = Offset(0);
@@ -557,11 +518,13 @@ struct ClusterState::Folder {
   }
   void operator()(const note::FaultBegan& n) const {
     ++self.counts_.faults;
-    const auto kind = static_cast<world::FaultKind>(n.kind);
-    const bool disturbs = kind == world::FaultKind::kPause || kind == world::FaultKind::kSlowNode ||
-                          kind == world::FaultKind::kClock;
-    if (disturbs) node().disturbed = true;
-    if (kind == world::FaultKind::kBitRot) node().rotten = true;
+    if (disturbs(n.kind)) ++node().disturbances;
+    if (static_cast<world::FaultKind>(n.kind) == world::FaultKind::kBitRot) node().rotten = true;
+  }
+  void operator()(const note::FaultEnded& n) const {
+    if (!disturbs(n.kind)) return;
+    --node().disturbances;
+    node().disturbed_until = at.time;
   }
   template <class Other>
   void operator()(const Other& n) const {
@@ -571,7 +534,7 @@ struct ClusterState::Folder {
       if (known != nullptr && !coordinates(self, *known, at.node)) return;
     }
     if constexpr (requires { self.groups_.apply(GroupStates::At{}, n); }) {
-      self.groups_.apply({at.event, at.time, at.node}, n);
+      self.groups_.apply(at, n);
     }
   }
 };

@@ -19,10 +19,12 @@
 #include "engine/base/flat_map.hpp"
 #include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
+#include "sim/checkers/excuses.hpp"
 #include "sim/checkers/group_state.hpp"
 #include "sim/checkers/sends.hpp"
 #include "sim/checkers/transaction_ledger.hpp"
 #include "sim/checkers/verdict.hpp"
+#include "sim/world/disk.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium {
@@ -132,6 +134,9 @@ struct GhostCut {
   // From where on the leader's log is the reference. Below `from` when it also lacks offsets whose
   // records had been removed (by retention, say), or holds others there: it gives those once more.
   Offset anew;
+  // The last event in which a leader from before the cut stepped down; it may have written till
+  // then.
+  std::uint64_t deposed_until = 0;
 
   // Whether an acknowledgement before the cut was for records that had been removed already.
   [[nodiscard]] bool concerns_removed(Offset next, std::uint64_t acked) const {
@@ -151,17 +156,17 @@ struct Misread {
   NodeId replica;
   Offset base, next;  // the batch; of a log that was not found, where it ends now and had ended
   bool missed = false;
+  bool spread =
+      false;  // the replica has led or served a wrong record since, or another one misread
+  std::uint64_t ended = 0;  // the event in which the replica was removed before that; 0: none
   [[nodiscard]] std::string what() const;
 };
 
 // What a topic's configuration promises, as far as checkers judge by it.
 struct TopicPromise {
   std::int64_t min_insync_replicas = 1;
-  std::int64_t retention_ms = -1;
   bool unclean_leader_election = false;
-  // Whether the topic's own configs have always ruled out that records go by their age; empty
-  // before they are known.
-  std::optional<bool> never_expires = {};
+  std::string name = {};  // empty while it is not known
   // The smallest min.insync.replicas that the topic has had: what was committed under it is as safe
   // as that, whatever was promised later.
   std::int64_t least_min_insync_replicas = std::numeric_limits<std::int64_t>::max();
@@ -171,6 +176,7 @@ struct TopicPromise {
 struct Reader {
   NodeIndex node;
   Offset next;
+  Offset delivered{-1};  // the end of the last batch that it was given
 };
 
 struct PartitionState {
@@ -210,8 +216,10 @@ struct PartitionState {
   std::vector<GhostCut> cuts;
   std::vector<ReplicaState> states;  // in the order in which they showed up
   std::vector<LossEvent> losses;
-  std::optional<Misread> misread;  // the first; what the logs hold is not to be judged after it
+  std::optional<Misread> misread;  // until it ends, what the logs hold is not judged
   std::vector<Reader> readers;     // in the order in which they showed up
+  // Each log start that removed more than any replica had before, with its event.
+  std::map<Offset, std::uint64_t> removals;
 
   // Null when the node has none, or told nothing of it.
   [[nodiscard]] const ReplicaState* replica(NodeId id) const {
@@ -272,6 +280,14 @@ struct PartitionState {
   // Whether a cut took, or may have taken, what stood at the offset: clients may have seen two
   // records there.
   [[nodiscard]] bool rewritten(Offset offset) const;
+  [[nodiscard]] bool misled() const { return misread && misread->ended == 0; }
+  // Why the record at the offset may be gone: it was removed or compacted, or its topic deleted.
+  [[nodiscard]] std::optional<Excuse> gone(Offset offset) const;
+  // The replica leads no more in the epoch that it had, if it did.
+  void steps_down(const ReplicaState& replica, std::uint64_t event);
+  void replica_removed(NodeId id, std::uint64_t event) {
+    if (misled() && misread->replica == id && !misread->spread) misread->ended = event;
+  }
   void describe(StateVisitor& v) const;
 };
 
@@ -280,11 +296,13 @@ struct NodeState {
   world::NodeKind kind = world::NodeKind::kClient;
   bool up = false;
   Incarnation incarnation;
-  Instant started;               // the present or last incarnation
-  bool orderly = false;          // the last one that ended had been asked to
-  bool disturbed = false;        // was ever paused, slowed, or given a wrong clock
-  bool rotten = false;           // bits of its disk have flipped since that was last empty
-  std::optional<Cause> emptied;  // its disk, since it last registered
+  Instant started;                         // the present or last incarnation
+  bool orderly = false;                    // the last one that ended had been asked to
+  std::int32_t disturbances = 0;           // that go on: it is paused, slowed, or has a wrong clock
+  std::optional<Instant> disturbed_until;  // when the last one ended
+  bool rotten = false;                // bits of its disk have flipped since that was last empty
+  std::vector<world::Disk::Rot> rot;  // where, as far as that is known
+  std::optional<Cause> emptied;       // its disk, since it last registered
   note::BrokerState broker_state = note::BrokerState::kNotRunning;
   Instant broker_state_since;
   note::QuorumRole quorum_role = note::QuorumRole::kUnattached;
@@ -302,12 +320,21 @@ struct NodeState {
   bool idempotent = false;
   std::optional<std::int16_t> acks;
   std::uint32_t acked = 0;  // records, as they were told; wraps around
+  // Whether one of those bits is in the partition's files, or in one that all partitions share.
+  [[nodiscard]] bool rot_in(const PartitionState& partition) const;
   // In the metadata quorum.
   [[nodiscard]] bool votes() const {
     return kind == world::NodeKind::kController || kind == world::NodeKind::kCombined;
   }
   void describe(StateVisitor& v) const;
 };
+
+// Whether a fault of this kind keeps a process from meeting its deadlines.
+[[nodiscard]] inline bool disturbs(std::int32_t fault_kind) {
+  const auto kind = static_cast<world::FaultKind>(fault_kind);
+  return kind == world::FaultKind::kPause || kind == world::FaultKind::kSlowNode ||
+         kind == world::FaultKind::kClock;
+}
 
 // Sums for the report; effects, not attempts.
 struct Counts {
@@ -342,6 +369,10 @@ class ClusterState {
   // Folds one note. Checkers see it after this.
   void apply(const At& at, const Note& note);
   void set_promise(Uuid topic, const TopicPromise& promise);
+  void set_rot(NodeIndex node, const std::vector<world::Disk::Rot>& rot) {
+    nodes_[node.value()].rot = rot;
+  }
+  void member_stopped(NodeIndex node) { groups_.process_ended(node); }
   void ask_unclean(std::size_t partition) { partitions_.at(partition).unclean_asked = true; }
 
   [[nodiscard]] const std::vector<PartitionState>& partitions() const { return partitions_; }

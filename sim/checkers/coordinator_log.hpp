@@ -2,7 +2,9 @@
 // What transaction coordinators have stored, read from the ledger. O(history).
 
 #include <map>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/txn/transaction.hpp"
@@ -19,5 +21,15 @@ struct StoredTransaction {
 // By transactional id, oldest first; without the tombstones of ids that expired.
 using CoordinatorLog = std::map<std::string, std::vector<StoredTransaction>>;
 [[nodiscard]] CoordinatorLog coordinator_log(const ClusterState& state);
+// What one batch of __transaction_state holds.
+[[nodiscard]] std::vector<std::pair<std::string, txn::Transaction>> transactions_in(
+    const protocol::Batch& batch);
+
+// Why the coordinator of the transactional id may have forgotten, by `event`, what it had stored.
+[[nodiscard]] std::optional<Excuse> forgotten(const ClusterState& state, const std::string& id,
+                                              std::uint64_t event);
+// The same by a producer id. When the log lacks it, any coordinator may have had it.
+[[nodiscard]] std::optional<Excuse> forgotten(const ClusterState& state, const CoordinatorLog& log,
+                                              ProducerId producer, std::uint64_t event);
 
 }  // namespace logarium::checkers

@@ -42,6 +42,7 @@ class NotesAgree final : public CheckerOf<NotesAgree> {
       const NodeIndex node(i);
       const server::ServerNode* server = server_at(world, node);
       if (server == nullptr || server->setup() == nullptr) continue;
+      findings.checked(kNotesAgree);
       Look look{state, state.node(node), node, moment, findings, standing};
       check_quorum(look, *server);
       check_image(look, *server);

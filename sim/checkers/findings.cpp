@@ -14,6 +14,24 @@ void Findings::violation(Violation violation) {
   if (!told) violations_.push_back(std::move(violation));
 }
 
+bool Findings::excuse(const Property& property, std::optional<Excuse> excuse, const Scope& scope) {
+  if (!excuse) return false;
+  ExcuseUse& use = uses_[{slot_of(property), *excuse, scope.partition, scope.subject}];
+  if (use.count++ == 0) use = {property.id, *excuse, scope, scope.event, scope.offset, 1};
+  use.first.event = std::min(use.first.event, scope.event);
+  use.last_event = std::max(use.last_event, scope.event);
+  if (!scope.offset) return true;
+  use.first.offset = std::min(use.first.offset.value_or(*scope.offset), *scope.offset);
+  use.last_offset = std::max(use.last_offset, scope.offset);
+  return true;
+}
+
+std::vector<ExcuseUse> Findings::excuses() const {
+  std::vector<ExcuseUse> all;
+  for (const auto& [key, use] : uses_) all.push_back(use);
+  return all;
+}
+
 // Adjoining losses with one explanation are one loss, and what was told already is not told again
 // (committed records that a leader lacks are found by R4 at once and by R3 at the end).
 void Findings::explained(ExplainedLoss loss) {

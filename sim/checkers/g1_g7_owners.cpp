@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "engine/base/note_group.hpp"
 #include "sim/checkers/base_checker.hpp"
@@ -49,20 +50,34 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     const GroupPartition& partition;
   };
 
+  // Why this member and `other` may both believe that they own a partition. `since` is the event in
+  // which the other one was told so.
+  static bool excused(const Property& property, const ClusterState& state, const GroupState& group,
+                      const ClusterState::At& at, NodeIndex other, std::uint64_t since,
+                      Findings& findings) {
+    const GroupMember* self = group.member(at.node);
+    const std::optional<Excuse> excuse =
+        state.groups().same_instance(other, at.node)
+            ? Excuse::kReplacedMember
+            : forgotten(state, group, std::min(since, self == nullptr ? since : self->joined));
+    return findings.excuse(property, excuse, scope_of(state, group, at.event));
+  }
+
   void check_assigned(const ClusterState& state, const ClusterState::At& at,
                       const note::PartitionAssigned& n, Findings& findings) const {
     const GroupState& group = *state.groups().find(n.group);
     const GroupPartition& partition = *group.find(n.partition);
-    const auto overlaps = [&](NodeIndex other, Generation member_of) {
-      return other != at.node && member_of == n.generation &&
-             !state.groups().same_instance(other, at.node) && !may_have_forgotten(state, group, 0);
-    };
+    findings.checked(kOneOwner);
+    findings.checked(kGivenUpFirst);
     for (const Owner& owner : partition.owners) {
       const GroupMember* member = group.member(owner.node);
-      if (member == nullptr || !overlaps(owner.node, member->generation)) continue;
+      if (member == nullptr || owner.node == at.node || member->generation != n.generation)
+        continue;
       const bool both_new = owner.assigned_in == n.generation;
+      const Property property = both_new ? kOneOwner : kGivenUpFirst;
+      if (excused(property, state, group, at, owner.node, member->joined, findings)) continue;
       tell(
-          both_new ? kOneOwner : kGivenUpFirst, at, findings,
+          property, at, findings,
           {fmt::format("{} of {} was given to a member while another one of the same generation "
                        "owns it",
                        name_of(n.partition), group.text()),
@@ -77,7 +92,9 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     const auto& released = partition.released;
     // Who has lost it did not have to give it up.
     if (!released || released->cause == note::RevokeCause::kLost) return;
-    if (!overlaps(released->node, released->member_of)) return;
+    if (released->node == at.node || released->member_of != n.generation) return;
+    if (excused(kGivenUpFirst, state, group, at, released->node, released->joined, findings))
+      return;
     tell(kGivenUpFirst, at, findings,
          {fmt::format("{} of {} was given to a member in the generation in which another one had "
                       "to give it up",
@@ -92,20 +109,20 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
                   const note::PartitionAssigned& n, Findings& findings) const {
     const GroupState& group = *state.groups().find(n.group);
     const GroupStates& groups = state.groups();
-    if (!groups.has_newer_protocol(at.node) || may_have_forgotten(state, group, 0)) return;
-    const auto has_left = [&group](const GroupMember* member) {
-      return member != nullptr &&
-             std::find(group.gone.begin(), group.gone.end(), member->id) != group.gone.end();
-    };
-    // An answer that comes late, to a member that was expelled.
-    if (has_left(group.member(at.node))) return;
+    if (!groups.has_newer_protocol(at.node)) return;
+    const GroupMember* self = group.member(at.node);
     const GroupPartition& partition = *group.find(n.partition);
     for (const Owner& owner : partition.owners) {
       const GroupMember* member = group.member(owner.node);
       if (owner.node == at.node || member == nullptr) continue;
       if (!groups.has_newer_protocol(owner.node)) continue;
-      if (state.groups().same_instance(owner.node, at.node)) continue;
-      if (has_left(member)) continue;
+      // An answer may come late to this member, too.
+      if (group.expelled(*member) || (self != nullptr && group.expelled(*self))) {
+        findings.excuse(kOneOwner, Excuse::kExpelledMember,
+                        {at.event, n.partition, {}, group.text()});
+        continue;
+      }
+      if (excused(kOneOwner, state, group, at, owner.node, owner.since, findings)) continue;
       tell(kOneOwner, at, findings,
            {fmt::format("{} of {} was given to a member before its owner gave it up",
                         name_of(n.partition), group.text()),
@@ -126,8 +143,8 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       if (partition.owner(at.node) == nullptr) continue;
       for (const Owner& owner : partition.owners) {
         if (owner.node == at.node || owner.assigned_in != n.generation) continue;
-        if (state.groups().same_instance(owner.node, at.node)) continue;
-        if (may_have_forgotten(state, group, 0)) continue;
+        const std::uint64_t since = std::min(owner.since, partition.owner(at.node)->since);
+        if (excused(kGivenUpFirst, state, group, at, owner.node, since, findings)) continue;
         tell(
             kGivenUpFirst, at, findings,
             {fmt::format("a member of {} came to a generation with {}, which another one got there",
@@ -144,8 +161,12 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
                        const note::OffsetCommitted& n, Findings& findings) const {
     const GroupState& group = *state.groups().find(n.group);
     const GroupState::Completed& now = group.completed;
+    findings.checked(kOneOwner);
     if (n.generation.value() < 0 || n.generation >= now.generation) return;
-    if (may_have_forgotten(state, group, now.event) || !coordinates(state, group, at.node)) return;
+    if (!coordinates(state, group, at.node)) return;
+    if (findings.excuse(kOneOwner, forgotten(state, group, now.event),
+                        scope_of(state, group, at.event)))
+      return;
     tell(kOneOwner, at, findings,
          {fmt::format("a former member of {} committed an offset of {}", group.text(),
                       name_of(n.partition)),

@@ -103,6 +103,7 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
     const GroupState* told = state.groups().find(group_ref(readers.group));
     if (told == nullptr) return;
     const metadata::ImageRef image = server_at(world, node)->image();
+    findings.checked(kWholeAssignment);
     const Duration bound = GroupBounds::of(world, readers.group).rebalance;
     const Instant since =
         std::max({told->completed.time, told->changed, last_placed(state, *image, readers)});

@@ -21,6 +21,7 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
     if (const auto* completed = note.get_if<note::RebalanceCompleted>()) {
+      findings.checked(kRisingGenerations);
       const auto [last, fresh] = completed_.try_emplace(completed->group, Last{at.event});
       // A static member of the newer protocol comes and goes without a new epoch.
       const GroupState* group = state.groups().find(completed->group);
@@ -30,6 +31,7 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
       }
       last->second = {at.event, completed->generation};
     } else if (const auto* joined = note.get_if<note::MemberJoined>()) {
+      findings.checked(kRisingGenerations);
       const auto [last, fresh] = joined_.try_emplace({joined->group, at.node}, Last{at.event});
       if (!fresh && joined->generation < last->second.generation) {
         check(state, at, joined->group, *last, joined->generation, findings);
@@ -52,7 +54,9 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
   void check(const ClusterState& state, const ClusterState::At& at, GroupRef ref, const Entry& last,
              Generation now, Findings& findings) const {
     const GroupState& group = *state.groups().find(ref);
-    if (may_have_forgotten(state, group, last.second.event)) return;
+    if (findings.excuse(property(), forgotten(state, group, last.second.event),
+                        scope_of(state, group, at.event)))
+      return;
     report(findings, at,
            {fmt::format("the generations of {} do not rise", group.text()),
             fmt::format("a generation after {}", last.second.generation.value()),

@@ -2,11 +2,17 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
 
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_group.hpp"
+#include "engine/protocol/messages/offset_commit.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
 
 namespace logarium::checkers {
@@ -17,7 +23,20 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
  public:
   [[nodiscard]] Property property() const override { return kCommitsKept; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::PositionFromCommit, note::OffsetCommitted, note::PositionReset>();
+    return NoteSet::of<note::PositionFromCommit, note::OffsetCommitted, note::OffsetForgotten,
+                       note::PositionReset>();
+  }
+  // Clients of Kafka before 2.1 may name a retention time, or a timestamp, of their own.
+  void on_request(const ClusterState::At&, const Input& input) override {
+    const auto* received = std::get_if<Received>(&input);
+    if (received == nullptr || !protocol::is<protocol::OffsetCommitRequest>(*received->frame.body))
+      return;
+    const auto& request = protocol::as<protocol::OffsetCommitRequest>(*received->frame.body);
+    bool own = request.retention_time_ms != -1;
+    for (const auto& topic : request.topics) {
+      for (const auto& one : topic.partitions) own = own || one.commit_timestamp != -1;
+    }
+    if (own) own_retention_.insert(group_ref(request.group_id));
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
@@ -25,20 +44,61 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
       check_read(state, at, *read, findings);
     } else if (const auto* committed = note.get_if<note::OffsetCommitted>()) {
       check_committed(state, at, *committed, findings);
+    } else if (const auto* gone = note.get_if<note::OffsetForgotten>()) {
+      if (gone->cause == note::ForgetCause::kExpired) expired_.push_back(*gone);
     } else {
       const auto& reset = note.get<note::PositionReset>();
       const GroupState* group = state.groups().group_of(at.node);
       if (group != nullptr && reset.to < reset.from)
-        went_back_[{group->ref, reset.partition}] = reset.to;
+        went_back_[{group->ref, reset.partition}] = {reset.from, reset.to, at.event};
+    }
+  }
+  void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
+            Findings& findings) override {
+    if (server_at(world, at.node) == nullptr) expired_.clear();
+    for (const note::OffsetForgotten& one : std::exchange(expired_, {})) {
+      if (own_retention_.contains(one.group)) continue;
+      check_expired(state, at, one,
+                    config_in_force(world, at.node).broker.offsets_retention_minutes, findings);
     }
   }
 
  private:
+  // An offset is kept while a member reads its partition, and for offsets.retention.minutes after
+  // its commit; in a classic group without members, after the last one has left (KIP-211).
+  void check_expired(const ClusterState& state, const ClusterState::At& at,
+                     const note::OffsetForgotten& n, std::int64_t minutes,
+                     Findings& findings) const {
+    const GroupState& group = *state.groups().find(n.group);
+    const GroupPartition* partition = group.find(n.partition);
+    if (partition == nullptr || !partition->stamp || !coordinates(state, group, at.node)) return;
+    findings.checked(kCommitsKept);
+    WallTime since = std::min(*partition->stamp, group.empty_since.value_or(*partition->stamp));
+    if (group.classic && group.empty_since) since = *group.empty_since;
+    const std::int64_t age_ms = at.clocks.wall.unix_ms() - since.unix_ms();
+    const bool read =
+        group.state == note::GroupState::kStable &&
+        std::any_of(partition->owners.begin(), partition->owners.end(), [&](const Owner& owner) {
+          const GroupMember* member = group.member(owner.node);
+          return member != nullptr && member->generation == group.generation;
+        });
+    if (!read && age_ms / 60'000 >= minutes) return;
+    if (findings.excuse(kCommitsKept, forgotten(state, group, group.completed.event),
+                        scope_of(state, group, at.event)))
+      return;
+    tell(kCommitsKept, at, findings,
+         {fmt::format("an offset of {} in {} expired too soon", group.text(), name_of(n.partition)),
+          fmt::format("an offset that nobody has used for offsets.retention.minutes={}", minutes),
+          read ? "a member reads the partition" : fmt::format("unused for {} ms", age_ms),
+          causes_in(group, *partition)});
+  }
+
   // Whoever asks gets the last commit that was acknowledged, or a later one.
   void check_read(const ClusterState& state, const ClusterState::At& at,
                   const note::PositionFromCommit& n, Findings& findings) const {
     const GroupState& group = *state.groups().find(n.group);
     const GroupPartition& partition = *group.find(n.partition);
+    findings.checked(kCommitsKept);
     const auto& acked = partition.acked;
     if (!acked || n.offset >= acked->offset) return;
     const bool later = std::any_of(partition.written.begin(), partition.written.end(),
@@ -48,8 +108,10 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     // the group itself was forgotten.)
     const Owner* owner = partition.owner(at.node);
     const Generation newest = std::min(acked->generation, group.completed.generation);
-    if (owner != nullptr && owner->assigned_in < newest) return;
-    if (may_have_forgotten(state, group, acked->event)) return;
+    const std::optional<Excuse> excuse = owner != nullptr && owner->assigned_in < newest
+                                             ? Excuse::kExpelledMember
+                                             : forgotten(state, group, acked->event);
+    if (findings.excuse(kCommitsKept, excuse, scope_of(state, group, at.event))) return;
     tell(kCommitsKept, at, findings,
          {fmt::format("{} has forgotten an offset of {} that it had stored", group.text(),
                       name_of(n.partition)),
@@ -59,15 +121,23 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
           causes_in(group, partition)});
   }
 
+  static std::optional<Excuse> beyond_end(const PartitionState& records, Offset committed) {
+    if (records.deleted) return Excuse::kDeletedTopic;
+    if (records.misled()) return Excuse::kCorruptHeader;
+    if (records.rewritten(Offset(committed.value() - 1))) return Excuse::kLostRecords;
+    return std::nullopt;
+  }
+
   void check_committed(const ClusterState& state, const ClusterState::At& at,
                        const note::OffsetCommitted& n, Findings& findings) {
     // Administrators commit what they like.
     if (n.generation.value() < 0) return;
     const GroupState& group = *state.groups().find(n.group);
     const PartitionState* records = state.find(n.partition);
-    const bool beyond = records != nullptr && !records->deleted && !records->misread &&
-                        records->cuts.empty() && n.offset > records->ghost_end;
-    if (beyond) {
+    findings.checked(kCommitsRise);
+    if (records != nullptr && n.offset > records->ghost_end &&
+        !findings.excuse(kCommitsRise, beyond_end(*records, n.offset),
+                         {at.event, n.partition, n.offset, group.text()})) {
       tell(kCommitsRise, at, findings,
            {fmt::format("{} committed an offset of {} beyond its end", group.text(),
                         name_of(n.partition)),
@@ -75,13 +145,22 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
             fmt::format("{}", n.offset.value()), causes_in(group, *group.find(n.partition))});
     }
     const auto& acked = group.find(n.partition)->acked;
-    if (!acked || n.offset >= acked->offset) return;
-    // A member may have had to go back, or been sent back.
+    // A member may have had to go back, or been sent back. That is over when the group has stored
+    // a lower offset and has come past the old position again.
     const auto back = went_back_.find({n.group, n.partition});
-    if (back != went_back_.end() && n.offset >= back->second) return;
-    if (may_have_forgotten(state, group, acked->event) || !coordinates(state, group, at.node)) {
-      return;
+    if (back != went_back_.end() && acked) {
+      WentBack& went = back->second;
+      went.stored = went.stored || (acked->event > went.event && acked->offset < went.from);
+      if (went.stored && acked->offset > went.from) {
+        went_back_.erase(back);
+      } else if (n.offset >= went.to) {
+        return;
+      }
     }
+    if (!acked || n.offset >= acked->offset || !coordinates(state, group, at.node)) return;
+    if (findings.excuse(kCommitsRise, forgotten(state, group, acked->event),
+                        scope_of(state, group, at.event)))
+      return;
     tell(kCommitsRise, at, findings,
          {fmt::format("the committed offset of {} in {} went back without a reset", group.text(),
                       name_of(n.partition)),
@@ -91,8 +170,14 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
           causes_in(group, *group.find(n.partition))});
   }
 
-  // To which offset a member last went back.
-  std::map<std::pair<GroupRef, PartitionRef>, Offset> went_back_;
+  struct WentBack {
+    Offset from, to;
+    std::uint64_t event = 0;
+    bool stored = false;
+  };
+  std::map<std::pair<GroupRef, PartitionRef>, WentBack> went_back_;  // the last time
+  std::vector<note::OffsetForgotten> expired_;                       // in this event
+  std::set<GroupRef> own_retention_;
 };
 
 }  // namespace

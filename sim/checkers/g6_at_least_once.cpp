@@ -91,7 +91,8 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
   void check(const ClusterState& state, const Case& c, const Moment& moment,
              Findings& findings) const {
     const PartitionState* records = state.find(c.partition.ref);
-    if (records == nullptr || records->deleted || records->misread) return;
+    if (records == nullptr) return;
+    findings.checked(kAtLeastOnce, c.worked_on.size());
     Offset committed(0);
     if (c.partition.acked) committed = c.partition.acked->offset;
     if (c.partition.last_written) committed = std::max(committed, c.partition.last_written->offset);
@@ -102,25 +103,33 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     }
     std::sort(dealt_with.begin(), dealt_with.end());
     // What lies below the first record that the group read is not its business.
-    Offset reached = std::max(dealt_with.front().from, records->ghost_start);
+    Offset reached = dealt_with.front().from;
+    const auto missed = [&](const Span& span) {
+      return any_missed(state, *records, span, {moment.event, records->ref, {}, c.group.text()},
+                        findings);
+    };
     for (const Span& span : dealt_with) {
       const Offset missed_to = std::min(span.from, committed);
-      if (reached < missed_to && missed(state, *records, {reached, missed_to})) {
+      if (reached < missed_to && missed({reached, missed_to})) {
         tell_missed(c, moment, {reached, missed_to}, *records, findings);
         return;
       }
       reached = std::max(reached, span.to);
     }
-    if (reached < committed && missed(state, *records, {reached, committed})) {
+    if (reached < committed && missed({reached, committed})) {
       tell_missed(c, moment, {reached, committed}, *records, findings);
     }
   }
-  // Whether committed records stand there that no leader took back meanwhile, and no compaction.
-  static bool missed(const ClusterState& state, const PartitionState& records, const Span& span) {
-    for (Offset at = std::max(span.from, records.compacted_below); at < span.to; at += 1) {
+  // Whether committed records stand there that nothing excuses.
+  static bool any_missed(const ClusterState& state, const PartitionState& records, const Span& span,
+                         Scope scope, Findings& findings) {
+    for (Offset at = span.from; at < std::min(span.to, records.ghost_end); at += 1) {
       at = state.transactions().next_visible(records, at);
-      if (at >= span.to) break;
-      if (!records.rewritten(at) && entry_at(records.ghost, at) < records.ghost.size()) return true;
+      if (at >= span.to || entry_at(records.ghost, at) == records.ghost.size()) continue;
+      scope.offset = at;
+      if (findings.excuse(kAtLeastOnce, records.gone(at), scope)) continue;
+      if (!findings.excuse(kAtLeastOnce, state.transactions().damage(records, at), scope))
+        return true;
     }
     return false;
   }

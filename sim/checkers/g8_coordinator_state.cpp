@@ -41,6 +41,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     for (const Coordinated& one : coordinated(state, world)) {
       // Otherwise the coordinator knows what is still on its way to the disk.
       if (!one.replica.settled()) continue;
+      findings.checked(kCoordinatorState);
       const group::Shard successor = read_again(world, one);
       check_offsets(one, successor, moment, findings);
       check_groups(one, successor, moment, findings);

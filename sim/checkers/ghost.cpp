@@ -61,9 +61,12 @@ void ClusterState::cut_ghost(const At& at, PartitionState& state, const ReplicaS
   if (state.agrees(leader, end) && leader.log_end >= state.ghost_end) {
     // An outsider that lacks nothing: its predecessor may not have heard of it, commit on and serve
     // what nobody else has. Truncations will tell how far that went.
-    const bool outsider = state.outsider == leader.leader_epoch;
-    if (outsider && (state.cuts.empty() || state.cuts.back().leader_epoch != state.outsider)) {
+    const LeaderEpoch last_cut =
+        state.cuts.empty() ? LeaderEpoch(-1) : state.cuts.back().leader_epoch;
+    if (last_cut < state.outsider) {
       const Offset at_end = state.ghost_end;
+      Offset reach = at_end;
+      for (const ReplicaState& replica : state.states) reach = std::max(reach, replica.log_end);
       state.cuts.push_back({at_end,
                             at_end,
                             at.event,
@@ -71,7 +74,7 @@ void ClusterState::cut_ghost(const At& at, PartitionState& state, const ReplicaS
                             leader.id,
                             leader.leader_epoch,
                             0,
-                            at_end,
+                            reach,
                             {},
                             at_end});
     }

@@ -22,12 +22,25 @@ const PartitionState* home_of(const ClusterState& state, const GroupState& group
   return state.find({*topic, group::partition_for(group.name, partitions)});
 }
 
-bool may_have_forgotten(const ClusterState& state, const GroupState& group, std::uint64_t event) {
+std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& group,
+                                std::uint64_t event) {
   const PartitionState* home = home_of(state, group);
-  if (home == nullptr) return false;
-  return home->deleted || home->misread ||
-         std::any_of(home->cuts.begin(), home->cuts.end(),
-                     [event](const GhostCut& cut) { return cut.event >= event; });
+  if (home == nullptr) return std::nullopt;
+  if (home->misled()) return Excuse::kCorruptHeader;
+  bool lost = home->deleted;
+  for (const GhostCut& cut : home->cuts) {
+    lost = lost || std::max(cut.event, cut.deposed_until) >= event;
+    // A deposed coordinator goes on until it hears of its successor.
+    for (const ReplicaState& replica : home->states) {
+      lost = lost || (replica.leading && replica.leader_epoch < cut.leader_epoch);
+    }
+  }
+  return lost ? std::optional(Excuse::kLostGroupState) : std::nullopt;
+}
+
+Scope scope_of(const ClusterState& state, const GroupState& group, std::uint64_t event) {
+  const PartitionState* home = home_of(state, group);
+  return {event, home == nullptr ? std::nullopt : std::optional(home->ref), {}, group.text()};
 }
 
 bool coordinates(const ClusterState& state, const GroupState& group, NodeIndex node) {

@@ -3,6 +3,7 @@
 // gone.
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "engine/base/note_client.hpp"
@@ -23,11 +24,13 @@ namespace logarium::checkers {
 // The partition of the offsets topic that keeps the group. Null while that is not known.
 [[nodiscard]] const PartitionState* home_of(const ClusterState& state, const GroupState& group);
 
-// Whether what was committed of the group at `event` or later may be gone since: a leader of its
-// partition took office without committed records, or bits of them flipped. Whether that may be, R3
-// and R4 judge.
-[[nodiscard]] bool may_have_forgotten(const ClusterState& state, const GroupState& group,
-                                      std::uint64_t event);
+// Why what the group stored at `event` or later may be gone since: a leader of its partition took
+// office without committed records, or bits of them flipped. Whether that may be, R3 and R4 judge.
+[[nodiscard]] std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& group,
+                                              std::uint64_t event);
+// The scope of such an excuse.
+[[nodiscard]] Scope scope_of(const ClusterState& state, const GroupState& group,
+                             std::uint64_t event);
 
 // Whether the broker leads the group's partition: another one that believes it does may write what
 // will never be committed. True when that is not known.

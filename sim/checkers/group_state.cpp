@@ -69,6 +69,12 @@ const GroupPartition* GroupState::find(PartitionRef partition) const {
   return at == partitions.end() ? nullptr : &*at;
 }
 
+bool GroupState::expelled(const GroupMember& member) const {
+  return std::any_of(gone.begin(), gone.end(), [&member](const auto& one) {
+    return one.first == member.id && member.generation <= one.second;
+  });
+}
+
 std::string GroupState::text() const {
   return name.empty() ? fmt::format("a group ({:x})", ref.value()) : "group " + name;
 }
@@ -137,6 +143,10 @@ void GroupStates::apply(const At&, const note::GroupCoordinatorLoaded& n) {
 
 void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   GroupState& state = group(n.group);
+  if (n.state == note::GroupState::kStable)
+    state.classic = state.state == note::GroupState::kCompletingRebalance;
+  if (n.state == note::GroupState::kEmpty)
+    state.empty_since = std::min(state.empty_since.value_or(at.clocks.wall), at.clocks.wall);
   state.state = n.state;
   state.generation = n.generation;
   state.changed = at.time;
@@ -158,8 +168,8 @@ void GroupStates::apply(const At& at, const note::RebalanceStarted& n) {
                     n.reason == note::RebalanceReason::kSessionExpired ||
                     n.reason == note::RebalanceReason::kNoSyncInTime ||
                     n.reason == note::RebalanceReason::kNotRevokedInTime;
-  std::vector<MemberRef>& gone = group(n.group).gone;
-  if (left) gone.push_back(n.member);
+  auto& gone = group(n.group).gone;
+  if (left) gone.emplace_back(n.member, n.generation);
   if (gone.size() > kGoneMax) gone.erase(gone.begin());
   remember(group(n.group).rebalances, at,
            fmt::format("a rebalance after generation {}: {}", n.generation.value(), why(n.reason)));
@@ -168,6 +178,7 @@ void GroupStates::apply(const At& at, const note::RebalanceStarted& n) {
 void GroupStates::apply(const At& at, const note::RebalanceCompleted& n) {
   GroupState& state = group(n.group);
   state.completed = {n.generation, at.event, at.time};
+  if (n.members > 0) state.empty_since.reset();
   remember(state.rebalances, at,
            fmt::format("generation {} of the group is stable with {} member{}",
                        n.generation.value(), n.members, n.members == 1 ? "" : "s"));
@@ -175,7 +186,11 @@ void GroupStates::apply(const At& at, const note::RebalanceCompleted& n) {
 
 void GroupStates::apply(const At& at, const note::OffsetCommitted& n) {
   GroupPartition& one = partition(n.group, n.partition);
-  one.last_written = Commit{n.offset, n.generation, at.node, at.event};
+  // A transaction's offsets are stamped when they are sent, and noted when it has committed.
+  constexpr Duration kTransactionMax = seconds(900);
+  const WallTime stamp{at.clocks.wall.ns - (n.generation.value() < 0 ? kTransactionMax.ns : 0)};
+  one.stamp = std::min(one.stamp.value_or(stamp), stamp);
+  one.last_written = Commit{n.offset, n.generation, at.node, at.event, stamp};
   if (one.written.size() == kWrittenMax) one.written.erase(one.written.begin());
   one.written.push_back(*one.last_written);
 }
@@ -195,14 +210,14 @@ void GroupStates::apply(const At& at, const note::OffsetForgotten& n) {
 void GroupStates::apply(const At& at, const note::MemberJoined& n) {
   std::vector<GroupMember>& members = group(n.group).members;
   std::erase_if(members, [&](const GroupMember& member) { return member.node == at.node; });
-  members.push_back({at.node, n.member, n.generation, at.time});
+  members.push_back({at.node, n.member, n.generation, at.event});
   if (belongs(at.node) == nullptr) belongs_.push_back({at.node, n.group, {}, false});
 }
 
 void GroupStates::apply(const At& at, const note::PartitionAssigned& n) {
   GroupPartition& one = partition(n.group, n.partition);
   std::erase_if(one.owners, [&](const Owner& owner) { return owner.node == at.node; });
-  one.owners.push_back({at.node, n.generation, at.time});
+  one.owners.push_back({at.node, n.generation, at.event});
   remember(one.changes, at,
            fmt::format("got the partition in generation {}", n.generation.value()));
 }
@@ -211,7 +226,8 @@ void GroupStates::apply(const At& at, const note::PartitionRevoked& n) {
   GroupPartition& one = partition(n.group, n.partition);
   std::erase_if(one.owners, [&](const Owner& owner) { return owner.node == at.node; });
   const GroupMember* member = group(n.group).member(at.node);
-  one.released = {at.node, member == nullptr ? n.generation : member->generation, n.cause};
+  one.released = {at.node, member == nullptr ? n.generation : member->generation,
+                  member == nullptr ? 0 : member->joined, n.cause};
   const bool lost = n.cause == note::RevokeCause::kLost;
   remember(one.changes, at,
            lost ? "heard that it had lost the partition" : "gave the partition up");
@@ -222,11 +238,15 @@ void GroupStates::apply(const At& at, const note::PartitionRevoked& n) {
 void GroupStates::apply(const At& at, const note::CommitAcked& n) {
   GroupPartition& one = partition(n.group, n.partition);
   if (one.acked && one.acked->generation > n.generation) return;
-  one.acked = Commit{n.offset, n.generation, at.node, at.event};
-  const auto last =
-      std::find_if(one.written.rbegin(), one.written.rend(), [&n](const Commit& written) {
-        return written.offset == n.offset && written.generation == n.generation;
-      });
+  one.acked = Commit{n.offset, n.generation, at.node, at.event, {}};
+  const auto same = [&n](const Commit& written) {
+    return written.offset == n.offset && written.generation == n.generation;
+  };
+  const auto first = std::find_if(one.written.begin(), one.written.end(), same);
+  for (auto later = first; later != one.written.end(); ++later) {
+    one.stamp = later == first ? later->stamp : std::min(*one.stamp, later->stamp);
+  }
+  const auto last = std::find_if(one.written.rbegin(), one.written.rend(), same);
   one.written.erase(one.written.begin(), last.base());
 }
 

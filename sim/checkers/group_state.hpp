@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/base/note.hpp"
@@ -27,9 +28,9 @@ using world::NodeIndex;
 // A process that may read the partition, as far as it knows.
 struct Owner {
   NodeIndex node;
-  Generation assigned_in;  // the partition may have been kept through later generations
-  Instant since;
-  Offset began{-1};  // where the group had committed, as its coordinator told; -1: nothing
+  Generation assigned_in;   // the partition may have been kept through later generations
+  std::uint64_t since = 0;  // event
+  Offset began{-1};         // where the group had committed, as its coordinator told; -1: nothing
   void describe(StateVisitor& v) const;
 };
 
@@ -39,6 +40,7 @@ struct Commit {
   Generation generation;
   NodeIndex node;
   std::uint64_t event = 0;
+  WallTime stamp;  // by that node's clock
 };
 
 struct GroupPartition {
@@ -48,6 +50,7 @@ struct GroupPartition {
   struct Release {
     NodeIndex node;
     Generation member_of;
+    std::uint64_t joined = 0;  // that generation, in this event
     note::RevokeCause cause = note::RevokeCause::kRevoked;
   };
   std::optional<Release> released;
@@ -57,6 +60,8 @@ struct GroupPartition {
   std::vector<Commit> written;
   // The last that a coordinator wrote, acknowledged or not; none after its removal.
   std::optional<Commit> last_written;
+  // The offset that is stored has no earlier commit timestamp.
+  std::optional<WallTime> stamp;
   std::vector<Cause> changes;  // of its owners; the last few
 
   [[nodiscard]] const Owner* owner(NodeIndex node) const;
@@ -68,7 +73,7 @@ struct GroupMember {
   NodeIndex node;
   MemberRef id;
   Generation generation;
-  Instant joined;  // that generation
+  std::uint64_t joined = 0;  // that generation, in this event
   void describe(StateVisitor& v) const;
 };
 
@@ -92,10 +97,16 @@ struct GroupState {
   std::vector<GroupPartition> partitions;
   std::vector<Cause> rebalances;  // the last few
   bool newer = false;             // of the newer protocol (KIP-848), as far as was seen
-  std::vector<MemberRef> gone;    // the last few that left it or were expelled
+  // The last few that left it or were expelled, with the generation that this ended.
+  std::vector<std::pair<MemberRef, Generation>> gone;
+  // Since when it has had no members, by its coordinators' clocks.
+  std::optional<WallTime> empty_since;
+  bool classic = false;  // its last generation was one of the classic protocol
 
   [[nodiscard]] const GroupMember* member(NodeIndex node) const;
   [[nodiscard]] const GroupPartition* find(PartitionRef partition) const;
+  // Whether the group has removed the member, and the member has not joined again.
+  [[nodiscard]] bool expelled(const GroupMember& member) const;
   // "group billing"
   [[nodiscard]] std::string text() const;
   void describe(StateVisitor& v) const;
@@ -106,11 +117,7 @@ class GroupStates {
   static constexpr std::size_t kWrittenMax = 100;  // commits kept per partition
   static constexpr std::size_t kCausesMax = 6;     // of one kind
 
-  struct At {
-    std::uint64_t event = 0;
-    Instant time;
-    NodeIndex node;
-  };
+  using At = EventAt;
   void apply(const At& at, const note::GroupCoordinatorLoaded& n);
   void apply(const At& at, const note::GroupStateChanged& n);
   void apply(const At& at, const note::RebalanceStarted& n);

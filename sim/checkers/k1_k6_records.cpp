@@ -24,12 +24,6 @@ std::string name_of_record(Uid uid) {
                      workload::application_of(uid));
 }
 
-// Whether it is explained that nobody read the offset: its record was removed, or another one of
-// its key has taken its place.
-bool may_be_unread(const PartitionState& partition, Offset offset) {
-  return partition.deleted || offset < partition.ghost_start || offset < partition.compacted_below;
-}
-
 // Jepsen's anomalies of single records (jepsen.tests.kafka): lost-write, unseen,
 // inconsistent-offsets, duplicate, G1a, and damaged values. One observation, six properties.
 class ClientRecords final : public CheckerOf<ClientRecords> {
@@ -40,7 +34,8 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
                Findings&) override {
     const auto& reset = note.get<note::PositionReset>();
     if (reads_on_for_group(state, at.node, reset)) return;
-    if (reset.from < reset.to) leaps_[{at.node, reset.partition}].push_back({reset.from, reset.to});
+    const Offset from = reset.from.value() < 0 ? read_before(state, at.node, reset) : reset.from;
+    if (from < reset.to) leaps_[{at.node, reset.partition}].push_back({from, reset.to});
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -49,6 +44,11 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       const PartitionState* partition = state.find(reads.ref);
       if (partition == nullptr) continue;
       const Case one{state, world, view, reads, *partition, moment, findings};
+      for (const Property& property :
+           {kLostWrite, kConsistentOffsets, kNoDuplicate, kIntactValues}) {
+        findings.checked(property, reads.read.size() + reads.unplaced.size());
+      }
+      if (moment.quiescent && moment.healed_wholly) findings.checked(kSeen, reads.readers.size());
       check_acked(one);
       check_conflicts(one);
       check_duplicates(one);
@@ -58,6 +58,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
            {"a consumer got damaged values", "every value as it was sent",
             fmt::format("{} damaged values", count)});
     }
+    findings.checked(kNoFailedRead, view.failed().size());
     for (const auto& failed : view.failed()) {
       if (!view.was_read(failed.uid)) continue;
       tell(kNoFailedRead, moment_of(moment, failed.node), findings,
@@ -78,16 +79,30 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     Findings& findings;
   };
 
-  // With acks=1 a leader may lose what it acknowledged, and its offset goes to another record.
-  static bool promised(const Case& c, NodeIndex producer) {
-    return c.state.node(producer).acks == std::int16_t{-1};
+  // A consumer without a position passes over nothing that it, or its group, has read past before.
+  static Offset read_before(const ClusterState& state, NodeIndex node,
+                            const note::PositionReset& reset) {
+    const PartitionState& partition = *state.find(reset.partition);
+    const GroupState* group = state.groups().group_of(node);
+    Offset read(-1);
+    for (const Reader& reader : partition.readers) {
+      const bool ours = reader.node == node ||
+                        (group != nullptr && state.groups().group_of(reader.node) == group);
+      if (ours) read = std::max(read, reader.delivered);
+    }
+    for (const GhostCut& cut : partition.cuts) read = std::min(read, cut.anew);
+    return read;
+  }
+  static bool excused(const Case& c, const Property& property, std::optional<Excuse> excuse,
+                      Offset offset) {
+    return c.findings.excuse(property, excuse, {c.moment.event, c.reads.ref, offset});
   }
 
   // Whether a leader wrote the record after the last cut at its offset, and it is still there. One
   // that is older than a cut may come back with a replica that lost its truncation with its power:
   // a consumer that read another there since is not sent back for it (KIP-320 compares the last
   // epoch only).
-  static bool written_anew(const Case& c, const AckedRecord& record) {
+  static bool committed(const Case& c, const AckedRecord& record) {
     const LogEntries& ghost = c.partition.ghost;
     const std::size_t at = entry_at(ghost, record.offset);
     if (at == ghost.size() || ghost[at].sent == kNoContent) return false;
@@ -105,11 +120,16 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     Unseen unseen;
     std::optional<std::vector<Uid>> read_here;  // few need it
     for (const AckedRecord& record : c.reads.unmet) {
-      if (!promised(c, record.producer)) continue;
       // A leader took office without the record, which R3 and R4 judge; or the record came after
       // that, and is judged like any other.
       const bool rewritten = c.partition.rewritten(record.offset);
-      if (rewritten && !written_anew(c, record)) continue;
+      if (!committed(c, record)) {
+        std::optional<Excuse> excuse;
+        if (c.partition.deleted) excuse = Excuse::kDeletedTopic;
+        if (rewritten) excuse = Excuse::kLostRecords;
+        if (c.state.node(record.producer).acks != std::int16_t{-1}) excuse = Excuse::kAcksOne;
+        if (excused(c, kLostWrite, excuse, record.offset)) continue;
+      }
       const Uid there = c.reads.read_at(record.offset);
       if (there != kNoUid && !rewritten) {
         tell(kConsistentOffsets, moment_of(c.moment, record.producer), c.findings,
@@ -122,20 +142,25 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
         if (!read_here) read_here = c.reads.uids();
         if (std::binary_search(read_here->begin(), read_here->end(), record.uid)) continue;
       }
-      if (may_be_unread(c.partition, record.offset) || all_leapt(c, record.offset)) continue;
-      if (withheld(c, record.offset)) continue;
+      // read_committed consumers do not get what is aborted or undecided (T1 and L8 judge that).
+      const TransactionLedger& ledger = c.state.transactions();
+      if (ledger.outcome_at(c.partition, record.offset) != note::TransactionOutcome::kCommitted)
+        continue;
+      if (excused(c, kLostWrite, why_passed_over(c, record.offset), record.offset)) continue;
       // Whoever read what stood here before is beyond it, but goes back before all is at rest
       // (KIP-320).
-      if (there != kNoUid || !check_passed_over(c, record)) unseen.add(record);
+      if (there == kNoUid && check_passed_over(c, record)) continue;
+      if (!excused(c, kSeen, c.partition.gone(record.offset), record.offset)) unseen.add(record);
     }
     check_unseen(c, unseen);
   }
-  // From read_committed consumers: it is aborted, or behind an open transaction (T1 and L8 judge).
-  static bool withheld(const Case& c, Offset offset) {
+  [[nodiscard]] std::optional<Excuse> why_passed_over(const Case& c, Offset offset) const {
+    if (offset < c.partition.compacted_below) return Excuse::kCompacted;
+    if (all_leapt(c, offset)) return Excuse::kPositionReset;
     const TransactionLedger& ledger = c.state.transactions();
-    if (ledger.of(c.partition).batches.empty()) return false;
-    return !c.partition.cuts.empty() || offset >= ledger.stable_end(c.partition) ||
-           ledger.next_visible(c.partition, offset) > offset;
+    if (ledger.of(c.partition).at(offset) == nullptr && ledger.of(c.partition).holes.empty())
+      return std::nullopt;
+    return ledger.damage(c.partition, offset);
   }
   // Whether the consumer's position was reset beyond the offset: by its policy, when what it was to
   // read next had been removed (R16 judges whether that was so). Or that of another member of its
@@ -187,7 +212,9 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
   // reads.
   void check_unseen(const Case& c, const Unseen& unseen) const {
     if (unseen.count == 0 || !c.moment.quiescent || !c.moment.healed_wholly) return;
-    if (explained_unavailability(c.state, c.world, c.partition)) return;
+    if (explained_unavailability(c.state, c.world, c.partition) &&
+        excused(c, kSeen, Excuse::kNoLeader, unseen.first))
+      return;
     for (const ReaderSpan& span : c.reads.readers) {
       const bool runs = c.world.state(span.node) == world::ProcessState::kUp;
       if (!runs || c.world.paused(span.node) || span.first > unseen.last) continue;
@@ -207,7 +234,9 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
 
   void check_conflicts(const Case& c) const {
     for (const ReadConflict& conflict : c.reads.conflicts) {
-      if (c.partition.rewritten(conflict.offset)) continue;
+      if (c.partition.rewritten(conflict.offset) &&
+          excused(c, kConsistentOffsets, Excuse::kLostRecords, conflict.offset))
+        continue;
       tell(kConsistentOffsets, moment_of(c.moment, conflict.reader), c.findings,
            {fmt::format("offset {} of {} was read as two different records",
                         conflict.offset.value(), name_of(c.reads.ref)),
@@ -216,6 +245,17 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     }
   }
 
+  static std::optional<Excuse> why_twice(const Case& c, Offset first, Offset again) {
+    // A leader that no longer held the record cannot know its retry.
+    const auto removal = c.partition.removals.upper_bound(first);
+    const std::size_t retry = entry_at(c.partition.ghost, again);
+    if (removal != c.partition.removals.end() &&
+        (retry == c.partition.ghost.size() || removal->second <= c.partition.ghost[retry].event)) {
+      return Excuse::kRemoved;
+    }
+    const auto excuse = out_of_sequence(c.state, c.partition, first);
+    return excuse ? excuse : out_of_sequence(c.state, c.partition, again);
+  }
   // Where a record of an idempotent producer was read first; others may repeat theirs.
   void check_duplicates(const Case& c) const {
     if (!c.reads.repeats) return;
@@ -227,14 +267,9 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       const Offset offset = c.reads.begin + static_cast<std::int64_t>(i);
       const auto [at, fresh] = first.try_emplace(uid, offset);
       if (fresh) continue;
-      // A leader that never held a removed record cannot know its retry.
-      if (at->second < c.partition.ghost_start) continue;
-      if (out_of_sequence(c.state, c.partition, at->second) ||
-          out_of_sequence(c.state, c.partition, offset)) {
-        continue;
-      }
       const auto producer = c.view.producer_of(uid);
       if (!producer || !c.state.node(*producer).idempotent) continue;
+      if (excused(c, kNoDuplicate, why_twice(c, at->second, offset), offset)) continue;
       tell(kNoDuplicate, moment_of(c.moment, *producer), c.findings,
            {fmt::format("{} of an idempotent producer was read at two offsets of {}",
                         name_of_record(uid), name_of(c.reads.ref)),

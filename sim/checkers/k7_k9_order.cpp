@@ -47,16 +47,25 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     std::uint32_t poll = 0;
     std::size_t jumps_used = 0;
   };
+  struct Reading {
+    const ClusterState& state;
+    NodeIndex node;
+    PartitionRef ref;
+    std::uint64_t event;
+    Findings& findings;
+  };
 
   void check_polls(const ClusterState& state, const workload::History& history, NodeIndex node,
                    const Moment& moment, Findings& findings) const {
+    findings.checked(kNoPollSkip, history.polls().size());
+    findings.checked(kMonotonicPoll, history.polls().size());
     std::vector<Place> places(history.partitions().size());
     for (const workload::PollOp& poll : history.polls()) {
       Place& place = places[poll.partition];
       const PartitionRef ref = history.partitions()[poll.partition];
+      const Reading reading{state, node, ref, moment.event, findings};
       if (place.begun && !poll.anew && poll.from != place.next &&
-          !nothing_between(state, {node, ref}, place.next, poll.from) &&
-          !jumped(state, {node, ref}, poll.from, place)) {
+          !nothing_between(reading, place.next, poll.from) && !jumped(reading, poll.from, place)) {
         tell_jump(ref, place, poll, moment, node, findings);
       }
       place.begun = true;
@@ -64,27 +73,26 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
       place.poll = poll.poll;
     }
   }
-  // Whether nothing between was for this consumer: compaction may have taken it, or it is markers
-  // and aborted records. Which those were before a cut is not known any more.
-  [[nodiscard]] static bool nothing_between(const ClusterState& state,
-                                            const std::pair<NodeIndex, PartitionRef>& key,
-                                            Offset from, Offset to) {
-    const PartitionState* partition = state.find(key.second);
+  // Whether nothing between was for this consumer: it is markers and aborted records, or excused.
+  [[nodiscard]] static bool nothing_between(const Reading& r, Offset from, Offset to) {
+    const PartitionState* partition = r.state.find(r.ref);
     if (partition == nullptr || to <= from) return false;
-    const TransactionLedger& ledger = state.transactions();
-    if (!ledger.whole() && (partition->deleted || !partition->cuts.empty())) return true;
-    return to <=
-           ledger.next_visible(*partition, std::max(from, partition->compacted_below), key.first);
+    const TransactionLedger& ledger = r.state.transactions();
+    if (to <= ledger.next_visible(*partition, from, r.node)) return true;
+    const Offset skipped =
+        ledger.next_visible(*partition, std::max(from, partition->compacted_below), r.node);
+    if (to <= skipped)
+      return r.findings.excuse(kNoPollSkip, Excuse::kCompacted, {r.event, r.ref, from});
+    return ledger.active() && r.findings.excuse(kNoPollSkip, ledger.damage(*partition, skipped),
+                                                {r.event, r.ref, skipped});
   }
   // Uses up the consumer's jumps in order until one leads there.
-  [[nodiscard]] bool jumped(const ClusterState& state,
-                            const std::pair<NodeIndex, PartitionRef>& key, Offset to,
-                            Place& place) const {
-    const auto jumps = jumps_.find(key);
+  [[nodiscard]] bool jumped(const Reading& reading, Offset to, Place& place) const {
+    const auto jumps = jumps_.find({reading.node, reading.ref});
     if (jumps == jumps_.end()) return false;
     for (std::size_t i = place.jumps_used; i < jumps->second.size(); ++i) {
       const Offset jump = jumps->second[i];
-      if (jump != to && !nothing_between(state, key, jump, to)) continue;
+      if (jump != to && !nothing_between(reading, jump, to)) continue;
       place.jumps_used = i + 1;
       return true;
     }
@@ -142,17 +150,17 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
 
   void check_sends(const ClusterState& state, const workload::History& history, NodeIndex node,
                    const Moment& moment, Findings& findings) const {
+    findings.checked(kMonotonicSend, state.node(node).acked);
     std::vector<Sent> sent = out_of_order(history);
     for (std::size_t i = 0; i < sent.size(); ++i) {
       const PartitionRef ref = history.partitions()[i];
       const PartitionState* partition = state.find(ref);
       if (sent[i].empty() || partition == nullptr) continue;
       auto& records = sent[i];
-      if (!partition->cuts.empty() || state.sends().any_sent_anew(ref)) {
-        std::erase_if(records, [&](const auto& record) {
-          return out_of_sequence(state, *partition, record.second);
-        });
-      }
+      std::erase_if(records, [&](const auto& record) {
+        return findings.excuse(kMonotonicSend, out_of_sequence(state, *partition, record.second),
+                               {moment.event, ref, record.second});
+      });
       if (!std::is_sorted(records.begin(), records.end())) {
         std::sort(records.begin(), records.end());
       }

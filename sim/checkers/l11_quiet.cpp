@@ -44,10 +44,16 @@ class QuietTail final : public CheckerOf<QuietTail> {
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
-    if (!moment.healed_since || !moment.healed_wholly || loses_for_ever(world)) return;
+    if (!moment.healed()) return;
+    if (loses_for_ever(world)) {
+      findings.checked(kQuietTail);
+      findings.excuse(kQuietTail, Excuse::kUnreliableNetwork, {moment.event});
+      return;
+    }
     const Duration tail = moment.time - *moment.healed_since;
     const Instant from = moment.time - tail / 3;
     if (from < *moment.healed_since + LivenessBounds::of(world).replication) return;
+    findings.checked(kQuietTail);
     if (!moment.chatter.empty()) {
       report(findings, moment_of(moment, {}),
              {"the healed cluster does not come to rest: nodes with nothing to do keep each other "

@@ -25,8 +25,9 @@ class HealthyUnfenced final : public CheckerOf<HealthyUnfenced> {
                        note::SessionExpired, note::QuorumRoleChanged>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
-               Findings&) override {
+               Findings& findings) override {
     if (const auto* expired = note.get_if<note::SessionExpired>()) {
+      findings.checked(kHealthyUnfenced);
       const auto broker = state.server_index(expired->broker);
       if (!broker || !state.node(*broker).up || !running_.empty()) return;
       if (state.node(*broker).in_controlled_shutdown) return;
@@ -51,9 +52,13 @@ class HealthyUnfenced final : public CheckerOf<HealthyUnfenced> {
     if (expired_.empty()) return;
     const LivenessBounds bounds = LivenessBounds::of(world);
     const std::optional<Duration> way = world.longest_way();
-    if (!way || *way * kWays >= bounds.spare) return;
     for (const Expired& one : expired_) {
       if (one.quiet <= bounds.session) continue;
+      if (!way || *way * kWays >= bounds.spare) {
+        findings.excuse(kHealthyUnfenced, Excuse::kUnreliableNetwork,
+                        {one.at.event, {}, {}, name_of(one.broker)});
+        continue;
+      }
       report(findings, one.at,
              {fmt::format("{} was fenced although it ran and nothing had happened to the cluster",
                           name_of(one.broker)),

@@ -34,6 +34,7 @@ class QuorumLeaderKnown final : public CheckerOf<QuorumLeaderKnown> {
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
+    if (moment.healed()) findings.checked(kQuorumLeaderKnown);
     if (!unclear_since_) return;
     const LivenessBounds bounds = LivenessBounds::of(world);
     if (!overdue(moment, *unclear_since_, bounds.quorum)) return;
@@ -76,6 +77,7 @@ class PartitionLeaderKnown final : public CheckerOf<PartitionLeaderKnown> {
     const LivenessBounds bounds = LivenessBounds::of(world);
     for (const PartitionState& partition : state.partitions()) {
       if (partition.deleted || partition.replicas.empty()) continue;
+      if (moment.healed()) findings.checked(kPartitionLeaderKnown);
       if (!partition.leader) {
         check_candidates(state, world, partition, moment, bounds.leadership, findings);
         continue;

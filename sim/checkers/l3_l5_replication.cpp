@@ -23,7 +23,13 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
       if (leader == nullptr || !partition.legitimate(*leader)) continue;  // L2 judges that
       for (const NodeId id : partition.replicas) {
         const ReplicaState* replica = partition.replica(id);
-        if (replica != nullptr && kept_out_by_rot(world, partition, *leader, *replica)) continue;
+        if (moment.healed()) findings.checked(kReplicasCatchUp);
+        if (replica != nullptr && !partition.in(partition.isr, id) &&
+            kept_out_by_rot(world, partition, *leader, *replica)) {
+          findings.excuse(kReplicasCatchUp, Excuse::kBitRot,
+                          {moment.event, partition.ref, {}, name_of(id)});
+          continue;
+        }
         check_in_sync(state, partition, id, moment, bound, findings);
       }
       check_committed(partition, *leader, moment, bound, findings);
@@ -71,6 +77,7 @@ class IsrChangeResolves final : public CheckerOf<IsrChangeResolves> {
     for (const PartitionState& partition : state.partitions()) {
       for (const ReplicaState& replica : partition.states) {
         if (!replica.leading) continue;
+        if (moment.healed()) findings.checked(kIsrChangeResolves);
         if (!isr_change_in_flight(world, partition.ref, replica.node)) continue;
         const Instant since = std::max(replica.isr_changed, state.node(replica.node).started);
         if (!overdue(moment, since, bound)) continue;

@@ -1,5 +1,10 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "engine/base/note_host.hpp"
 #include "engine/client/client_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
@@ -12,12 +17,29 @@ namespace {
 
 constexpr Duration kSlack = seconds(1);
 
-// Property L4. The producer's own timers promise this, so it holds during faults of others too;
-// a producer whose own process was paused, slowed or given a wrong clock is not judged.
+// Property L4. The producer's own timers promise this, so it holds during faults of others too.
+// When its own process is paused or slowed, the time counts from the end of that fault.
 class SendsEnd final : public CheckerOf<SendsEnd> {
  public:
   [[nodiscard]] Property property() const override { return kSendsEnd; }
-  void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::FaultBegan, note::FaultEnded>();
+  }
+  // Sends are timed by the clock of the producer's timers, so a wrong clock changes nothing.
+  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    if (const auto* began = note.get_if<note::FaultBegan>()) {
+      const bool clock = static_cast<world::FaultKind>(began->kind) == world::FaultKind::kClock;
+      if (disturbs(began->kind) && !clock)
+        stalls_[at.node].push_back({began->kind, at.clocks.monotonic});
+      return;
+    }
+    for (Stall& stall : stalls_[at.node]) {
+      if (stall.kind == note.get<note::FaultEnded>().kind)
+        stall.to = std::min(stall.to, at.clocks.monotonic);
+    }
+  }
+  void at_end(const ClusterState&, const world::World& world, const Moment& moment,
               Findings& findings) override {
     for (std::uint32_t i = 0; i < world.size(); ++i) {
       const NodeIndex node(i);
@@ -25,29 +47,44 @@ class SendsEnd final : public CheckerOf<SendsEnd> {
       const workload::History* history = application ? application->history() : nullptr;
       const auto* client = dynamic_cast<const client::ClientNode*>(world.node(node));
       if (history == nullptr || history->begun() == 0 || client == nullptr) continue;
-      if (state.node(node).disturbed || client->setup() == nullptr) continue;
+      if (client->setup() == nullptr) continue;
       const ProducerConfig* config = client->setup()->producer_config();
       if (config == nullptr) continue;
       // A record waits at most max.block.ms for metadata and memory before its delivery begins.
       const Duration bound =
           milliseconds(config->delivery_timeout_ms + config->max_block_ms) + kSlack;
-      check(*history, world.clock(node).monotonic, bound, moment_of(moment, node), findings);
+      check(*history, world, bound, moment_of(moment, node), findings);
     }
   }
 
  private:
-  void check(const workload::History& history, Instant now, Duration bound,
-             const ClusterState::At& at, Findings& findings) const {
+  struct Stall {
+    std::int32_t kind = 0;
+    Instant from, to = kNever;
+  };
+
+  void check(const workload::History& history, const world::World& world, Duration bound,
+             const ClusterState::At& at, Findings& findings) {
     std::uint64_t late = 0;
     Duration longest;
-    const auto look = [&](Duration took) {
-      longest = std::max(longest, took);
-      if (took > bound) ++late;
+    const auto look = [&](Instant sent, Instant ended) {
+      if (ended - sent <= bound) return;
+      Instant from = sent;
+      for (const Stall& stall : stalls_[at.node]) {
+        if (stall.from - from <= bound) from = std::max(from, std::min(stall.to, ended));
+      }
+      if (ended - from <= bound) {
+        findings.excuse(kSendsEnd, Excuse::kPausedProcess, {at.event, {}, {}, world.name(at.node)});
+        return;
+      }
+      longest = std::max(longest, ended - sent);
+      ++late;
     };
-    for (const workload::SendOp& send : history.sends()) look(send.ended - send.sent);
+    findings.checked(kSendsEnd, history.begun());
+    for (const workload::SendOp& send : history.sends()) look(send.sent, send.ended);
     for (std::size_t i = 0; i < history.open().size(); ++i) {
       const workload::History::OpenSend& open = history.open()[i];
-      if (!open.ended) look(now - open.sent);
+      if (!open.ended) look(open.sent, world.clock(at.node).monotonic);
     }
     if (late == 0) return;
     report(findings, at,
@@ -56,6 +93,8 @@ class SendsEnd final : public CheckerOf<SendsEnd> {
                         to_string(bound)),
             fmt::format("the longest took {}", to_string(longest))});
   }
+
+  std::map<NodeIndex, std::vector<Stall>> stalls_;  // by the node's monotonic clock, in order
 };
 
 }  // namespace

@@ -43,7 +43,15 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const ConsumerConfig* config = config_of(world, members.front());
       if (group.name.empty() && config != nullptr) group.name = config->group_id;
       const PartitionState* home = home_of(state, group);
-      if (home != nullptr && explained_unavailability(state, world, *home)) continue;
+      if (!moment.healed()) continue;
+      findings.checked(kGroupsSettle);
+      findings.checked(kLagDrains, group.partitions.size());
+      if (home != nullptr && explained_unavailability(state, world, *home)) {
+        for (const Property& property : {kGroupsSettle, kLagDrains}) {
+          findings.excuse(property, Excuse::kNoLeader, {moment.event, home->ref, {}, group.text()});
+        }
+        continue;
+      }
       const Case c{state,
                    world,
                    group,
@@ -143,16 +151,21 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
   void check_lag(const Case& c) const {
     for (const GroupPartition& partition : c.group.partitions) {
       const PartitionState* records = c.state.find(partition.ref);
-      if (records == nullptr || records->deleted || records->misread) continue;
+      if (records == nullptr || records->deleted) continue;
       const Offset next = read_to(c, partition, *records);
       const TransactionLedger& ledger = c.state.transactions();
       if (ledger.next_visible(*records, next) >= ledger.stable_end(*records)) continue;
-      if (explained_unavailability(c.state, c.world, *records)) continue;
       const auto last = delivered_.find({c.group.ref, partition.ref});
       const Instant since =
           std::max({last == delivered_.end() ? Instant{0} : last->second, records->changed,
                     last_written(*records), c.coordinated_since});
       if (!overdue(c.moment, since, c.bounds.progress)) continue;
+      std::optional<Excuse> excuse;
+      if (records->misled()) excuse = Excuse::kCorruptHeader;
+      if (explained_unavailability(c.state, c.world, *records)) excuse = Excuse::kNoLeader;
+      if (c.findings.excuse(kLagDrains, excuse,
+                            {c.moment.event, partition.ref, next, c.group.text()}))
+        continue;
       tell(kLagDrains, moment_of(c.moment, c.members.front()), c.findings,
            {fmt::format("{} does not read {} to its end", c.group.text(), name_of(partition.ref)),
             fmt::format("all records below {}", records->ghost_end.value()),

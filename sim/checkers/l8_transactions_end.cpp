@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
@@ -21,13 +22,9 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
     const TransactionLedger& ledger = state.transactions();
-    if (!ledger.active() || !ledger.whole()) return;
-    // Whoever waits for a partition without a leader is judged by L2.
-    for (const PartitionState& partition : state.partitions()) {
-      if (!ledger.of(partition).batches.empty() && leader_of(world, partition) == nullptr) return;
-    }
+    if (!ledger.active()) return;
     const CoordinatorLog log = coordinator_log(state);
-    const Scene scene{world, LivenessBounds::of(world), moment, findings};
+    const Scene scene{state, world, LivenessBounds::of(world), moment, findings};
     std::map<ProducerId, const Id*> owners;
     for (const Id& id : log) {
       for (const StoredTransaction& record : id.second)
@@ -36,7 +33,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     for (const PartitionState& partition : state.partitions()) {
       for (const auto& [producer, index] : ledger.of(partition).open) {
         const auto owner = owners.find(producer);
-        if (owner != owners.end())
+        if (owner != owners.end() && !partition.deleted)
           check(scene, partition, ledger.of(partition).brackets[index], *owner->second);
       }
     }
@@ -46,6 +43,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
  private:
   using Id = CoordinatorLog::value_type;
   struct Scene {
+    const ClusterState& state;
     const world::World& world;
     LivenessBounds bounds;
     const Moment& moment;
@@ -59,6 +57,29 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     const bool at_work = leader != nullptr && partition.legitimate(*leader) &&
                          partition.ghost_end >= partition.office_end;
     return at_work ? server_at(world, leader->node) : nullptr;
+  }
+  // Whoever waits for a partition without a leader is judged by L2.
+  static bool waits_for_leader(const Scene& scene, const StoredTransaction& last,
+                               const PartitionState* holder) {
+    const auto& all = scene.state.partitions();
+    return std::any_of(all.begin(), all.end(), [&](const PartitionState& one) {
+      const bool needed =
+          &one == last.home || &one == holder ||
+          last.transaction.partitions.contains({one.promise.name, one.ref.partition});
+      return needed && !one.deleted && leader_of(scene.world, one) == nullptr;
+    });
+  }
+  // `holder` has the open transaction's records from `first` on; null when that is not the
+  // question.
+  static bool excused(const Scene& scene, const Property& property, const Id& id,
+                      const PartitionState* holder, Offset first) {
+    std::optional<Excuse> excuse = forgotten(scene.state, id.first, scene.moment.event);
+    if (!excuse && holder != nullptr) excuse = scene.state.transactions().damage(*holder, first);
+    if (!excuse && waits_for_leader(scene, id.second.back(), holder)) excuse = Excuse::kNoLeader;
+    if (holder == nullptr)
+      return scene.findings.excuse(property, excuse, {scene.moment.event, {}, {}, id.first});
+    return scene.findings.excuse(property, excuse,
+                                 {scene.moment.event, holder->ref, first, id.first});
   }
   static Duration bound_of(const Scene& scene, const StoredTransaction& last) {
     return milliseconds(last.transaction.timeout_ms) + scene.bounds.transaction;
@@ -74,7 +95,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
         topic == nullptr ||
         (last.transaction.producer.id == bracket.producer &&
          last.transaction.partitions.contains({topic->name, partition.ref.partition}));
-    if (!known) {
+    if (!known && !excused(scene, kWithinTransaction, id, &partition, bracket.first)) {
       tell(kWithinTransaction, bracket.began, scene.findings,
            {fmt::format("a transaction of \"{}\" hangs in {} from offset {}: read_committed "
                         "consumers get no further",
@@ -86,6 +107,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     }
     const Duration bound = bound_of(scene, last);
     if (!overdue(scene.moment, bracket.began.time, bound)) return;
+    if (excused(scene, kTransactionsEnd, id, &partition, bracket.first)) return;
     report(scene.findings, moment_of(scene.moment, bracket.began.node),
            {fmt::format("the last stable offset of {} stays at {}, for a transaction of \"{}\"",
                         name_of(partition.ref), bracket.first.value(), id.first),
@@ -95,7 +117,9 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
   void check(const Scene& scene, const Id& id) const {
     const StoredTransaction& last = id.second.back();
     const Duration bound = bound_of(scene, last);
+    if (scene.moment.healed()) scene.findings.checked(kTransactionsEnd);
     if (!last.transaction.open() || !overdue(scene.moment, last.at.time, bound)) return;
+    if (excused(scene, kTransactionsEnd, id, nullptr, {})) return;
     report(scene.findings, moment_of(scene.moment, last.at.node),
            {fmt::format("the transaction of \"{}\" stays in the state {}", id.first,
                         txn::state_name(last.transaction.state)),

@@ -30,6 +30,7 @@ class NothingParked final : public CheckerOf<NothingParked> {
       if (server == nullptr) continue;
       const replica::Manager* manager = server->replicas();
       if (manager == nullptr) continue;
+      if (moment.healed()) findings.checked(kNothingParked);
       check_overdue(world, *manager, node, moment, findings);
       if (!moment.quiescent || !moment.healed_wholly) continue;
       if (manager->waiting_produces() == 0) continue;
@@ -79,6 +80,7 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
     const metadata::ImageRef image = newest_image(world);
     for (const PartitionState& partition : state.partitions()) {
       if (partition.ref == kMetadataPartition) continue;
+      if (moment.healed()) findings.checked(kAdminWorkEnds);
       if (partition.deleted) {
         check_deleted(state, partition, moment, bounds.leadership, findings);
       } else if (image != nullptr) {

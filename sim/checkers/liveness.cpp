@@ -64,6 +64,16 @@ const server::ServerNode* server_at(const world::World& world, NodeIndex node) {
   return dynamic_cast<const server::ServerNode*>(world.node(node));
 }
 
+ServerConfig config_in_force(const world::World& world, NodeIndex node) {
+  constexpr auto kBroker = metadata::ResourceType::kBroker;
+  const server::ServerNode& server = *server_at(world, node);
+  const metadata::ImageRef image = server.image();
+  if (image == nullptr) return server.setup()->config;
+  return effective_server_config(
+      server.setup()->config, image->config(kBroker, ""),
+      image->config(kBroker, std::to_string(world.node_id(node).value())));
+}
+
 bool isr_change_in_flight(const world::World& world, PartitionRef ref, NodeIndex node) {
   const replica::Partition* found = partition_at(world, ref, node);
   const replica::Leader* leader = found == nullptr ? nullptr : found->leader();
@@ -85,14 +95,14 @@ bool serves_rot(const world::World& world, PartitionRef ref, NodeIndex node) {
 
 bool kept_out_by_rot(const world::World& world, const PartitionState& partition,
                      const ReplicaState& leader, const ReplicaState& follower) {
-  const bool invented = partition.misread && !follower.entries.empty() &&
+  const bool invented = partition.misled() && !follower.entries.empty() &&
                         follower.entries.back().leader_epoch > partition.leader_epoch;
   return invented ||
          (follower.log_end < leader.log_end && serves_rot(world, partition.ref, leader.node));
 }
 
 std::optional<Duration> lasted(const Moment& moment, Instant since) {
-  if (!moment.healed_since || !moment.healed_wholly) return std::nullopt;
+  if (!moment.healed()) return std::nullopt;
   return moment.time - std::max(since, *moment.healed_since);
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "engine/config/broker_config.hpp"
+#include "engine/config/dynamic_config.hpp"
 #include "sim/checkers/base_checker.hpp"
 
 namespace logarium::replica {
@@ -51,6 +52,9 @@ struct LivenessBounds {
 // The running server process at `node`; null for clients, processes that are down
 // and nodes that the world does not have.
 [[nodiscard]] const server::ServerNode* server_at(const world::World& world, NodeIndex node);
+
+// The server's configs, with the dynamic ones of its metadata. REQUIRES: a server runs there.
+[[nodiscard]] ServerConfig config_in_force(const world::World& world, NodeIndex node);
 
 // Whether `node` leads the partition and waits for the answer to a change of its ISR. (A shrink
 // does not show in the notes: the maximal ISR stays the committed one.)

@@ -65,7 +65,7 @@ LossJudgement judge(const PartitionState& partition, const GhostCut& cut) {
                    cut.to.value() - 1)});
   const std::int64_t promised = partition.least_min_isr();
   stopped.insert(hit.begin(), hit.end());
-  if (partition.misread && partition.misread->cause.event <= cut.event) {
+  if (partition.misled() && partition.misread->cause.event <= cut.event) {
     judgement.explained = true;
     judgement.reason = partition.misread->what();
   } else if (unclean && partition.promise.unclean_leader_election) {

@@ -161,6 +161,30 @@ bool PartitionState::rewritten(Offset offset) const {
                      [offset](const GhostCut& cut) { return cut.covers(offset); });
 }
 
+std::optional<Excuse> PartitionState::gone(Offset offset) const {
+  if (offset < ghost_start) return Excuse::kRemoved;
+  if (offset < compacted_below) return Excuse::kCompacted;
+  if (deleted) return Excuse::kDeletedTopic;
+  return std::nullopt;
+}
+
+void PartitionState::steps_down(const ReplicaState& replica, std::uint64_t event) {
+  for (GhostCut& cut : cuts) {
+    if (replica.leading && replica.leader_epoch < cut.leader_epoch) cut.deposed_until = event;
+  }
+}
+
+bool NodeState::rot_in(const PartitionState& partition) const {
+  const std::string name =
+      partition.ref == kMetadataPartition ? std::string(kMetadataTopic) : partition.promise.name;
+  if (!rotten || rot.empty() || name.empty()) return rotten;
+  const std::string folder = fmt::format("/{}-{}/", name, partition.ref.partition.value());
+  return std::any_of(rot.begin(), rot.end(), [&folder](const world::Disk::Rot& one) {
+    const bool shared = one.path.ends_with("offset-checkpoint");
+    return shared || ("/" + one.path).find(folder) != std::string::npos;
+  });
+}
+
 std::optional<ReplicaSet> PartitionState::placed_now(ReplicaSet set, PartitionEpoch epoch) const {
   if (epoch > partition_epoch) return std::nullopt;
   const auto gap = untold.upper_bound(epoch);

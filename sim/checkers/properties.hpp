@@ -63,10 +63,10 @@ inline constexpr Property kIdempotence{
 inline constexpr Property kJustifiedOutOfRange{
     "R16", "OFFSET_OUT_OF_RANGE has a cause",
     "A position is refused or reset only when it lies outside the log."};
-inline constexpr Property kRetention{"R17", "retention deletes committed records only",
-                                     "A segment that retention deletes lies below the high "
-                                     "watermark. A topic whose own configs keep "
-                                     "records for ever loses none by their age."};
+inline constexpr Property kRetention{
+    "R17", "retention deletes committed records only",
+    "Retention deletes a segment only below the high watermark, and only when the topic's configs "
+    "allow it. Otherwise a log start moves only for a DeleteRecords request."};
 inline constexpr Property kCompaction{
     "R18", "compaction keeps the last value of each key",
     "A compacted log says the same of each key as before, and tombstones stay for "
@@ -128,7 +128,7 @@ inline constexpr Property kRisingGenerations{
 inline constexpr Property kCommitsKept{
     "G4", "committed offsets are kept",
     "A member that asks where to read on gets the newest offset that was acknowledged, whichever "
-    "broker coordinates the group."};
+    "broker coordinates the group. No offset expires before offsets.retention.minutes."};
 inline constexpr Property kCommitsRise{
     "G5", "committed offsets do not go back",
     "A group's committed offset falls only when a member's position was reset, and never lies "

@@ -25,6 +25,7 @@ class OneQuorumLeader final : public CheckerOf<OneQuorumLeader> {
       epochs_.erase(at.node);
       return;
     }
+    findings.checked(kOneQuorumLeader);
     const NodeId id = state.node(at.node).id;
     QuorumEpoch& last = epochs_.try_emplace(at.node, role->epoch).first->second;
     if (role->epoch < last) {
@@ -60,6 +61,7 @@ class OneVote final : public CheckerOf<OneVote> {
       votes_.erase(at.node);
       return;
     }
+    findings.checked(kOneVote);
     const auto [first, fresh] = votes_[at.node].try_emplace(vote->epoch, vote->candidate);
     if (fresh || first->second == vote->candidate) return;
     report(findings, at,

@@ -28,6 +28,7 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
           truncated->cause == note::TruncateCause::kRecovery) {
         return;
       }
+      findings.checked(kQuorumLogKept);
       const ReplicaState* replica = state.metadata_log()->replica(state.node(at.node).id);
       if (replica == nullptr || truncated->to >= replica->agreed) return;
       report(
@@ -39,6 +40,7 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
     }
     const auto& role = note.get<note::QuorumRoleChanged>();
     if (role.role != note::QuorumRole::kLeader) return;
+    findings.checked(kQuorumLogKept);
     const Incarnation now = state.node(at.node).incarnation;
     const auto [led, fresh] = led_.try_emplace({at.node, role.epoch}, now);
     if (fresh || led->second == now) return;
@@ -92,6 +94,7 @@ class QuorumDurability final : public CheckerOf<QuorumDurability> {
  private:
   void check_majority(const ClusterState& state, const PartitionState& log,
                       const ClusterState::At& at, Offset committed, Findings& findings) const {
+    findings.checked(kQuorumDurability);
     std::size_t voters = 0;
     std::size_t stable = 0;
     for (const NodeState& node : state.nodes()) {

@@ -24,6 +24,7 @@ class EqualImages final : public CheckerOf<EqualImages> {
       last_.erase(at.node);
       return;
     }
+    findings.checked(kEqualImages);
     const NodeId id = state.node(at.node).id;
     Offset& last = last_.try_emplace(at.node, applied->next).first->second;
     if (applied->next < last) {

@@ -48,6 +48,7 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
   void check(const ClusterState& state, const PartitionState& partition,
              const ReplicaState& replica, const ClusterState::At& at, Findings& findings) const {
     if (!partition.current(replica) || !partition.in(partition.isr, replica.id)) return;
+    findings.checked(kCommittedPrefix);
     if (partition.agrees(replica, partition.ghost_end)) return;
     report(findings, at,
            {fmt::format("{} holds other records in {} than were committed", name_of(replica.id),

@@ -23,9 +23,13 @@ class ValidHighWatermark final : public CheckerOf<ValidHighWatermark> {
     const PartitionState& partition = *state.find(moved.partition);
     const ReplicaState* leader = partition.replica(state.node(at.node).id);
     if (leader == nullptr || !partition.legitimate(*leader)) return;
+    findings.checked(kValidHighWatermark);
     // A leader may know a change of its ISR, or of the assignment, before the controller tells of
     // it; who may be elected now is not known then.
-    if (leader->partition_epoch > partition.partition_epoch) return;
+    if (leader->partition_epoch > partition.partition_epoch) {
+      findings.excuse(kValidHighWatermark, Excuse::kUnreportedChange, {at.event, partition.ref});
+      return;
+    }
     for (const ReplicaState& replica : partition.states) {
       const bool candidate =
           partition.in(partition.isr, replica.id) || partition.in(partition.elr, replica.id);

@@ -37,9 +37,17 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
               Findings& findings) override {
     for (std::size_t i = 0; i < acked_.size(); ++i) {
       const PartitionState& partition = state.partitions()[i];
-      if (partition.deleted || !partition.leader) continue;
-      const ReplicaState* leader = partition.replica(*partition.leader);
-      if (leader == nullptr || !partition.legitimate(*leader)) continue;
+      findings.checked(kNoAcknowledgedLoss, acked_[i].size());
+      const ReplicaState* leader =
+          partition.leader ? partition.replica(*partition.leader) : nullptr;
+      if (partition.deleted || leader == nullptr || !partition.legitimate(*leader)) {
+        for (const Acked& batch : acked_[i]) {
+          findings.excuse(kNoAcknowledgedLoss,
+                          partition.deleted ? Excuse::kDeletedTopic : Excuse::kNoLeader,
+                          {batch.event, partition.ref, batch.base});
+        }
+        continue;
+      }
       const LogEntries& log = leader->entries;
       std::size_t next = 0;  // acknowledgements come nearly in the order of the log
       for (const Acked& batch : acked_[i]) {
@@ -61,20 +69,27 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     const SentBatch* sent = state.sends().find(partition, batch.content);
     return sent != nullptr && sent->base == batch.base && sent->written_in >= cut.leader_epoch;
   }
+  static bool removed(const PartitionState& partition, const ReplicaState& leader,
+                      const Acked& batch) {
+    const Offset next = batch.base + batch.records;
+    if (next <= leader.log_start && leader.log_start <= partition.ghost_start) return true;
+    // Removed once, and back in a log whose older files lost their removal: nobody told of them.
+    const bool untold = leader.entries.empty() || next <= leader.entries.front().base;
+    if (untold && next <= partition.ghost_start) return true;
+    return std::any_of(partition.cuts.begin(), partition.cuts.end(), [&](const GhostCut& cut) {
+      return cut.concerns_removed(next, batch.event);
+    });
+  }
   // The leader's log does not hold the batch where it was acknowledged.
   void judge_missing(const ClusterState& state, const PartitionState& partition,
                      const ReplicaState& leader, const Acked& batch, const Moment& moment,
                      Findings& findings) const {
+    if (removed(partition, leader, batch)) {
+      findings.excuse(kNoAcknowledgedLoss, Excuse::kRemoved,
+                      {batch.event, partition.ref, batch.base});
+      return;
+    }
     const Offset next = batch.base + batch.records;
-    if (next <= leader.log_start && leader.log_start <= partition.ghost_start) return;
-    // Removed once, and back in a log whose older files lost their removal: nobody told of them.
-    const bool untold = leader.entries.empty() || next <= leader.entries.front().base;
-    if (untold && next <= partition.ghost_start) return;
-    const auto& cuts = partition.cuts;
-    const bool removed = std::any_of(cuts.begin(), cuts.end(), [&](const GhostCut& cut) {
-      return cut.concerns_removed(next, batch.event);
-    });
-    if (removed) return;
     ExplainedLoss loss{partition.ref, batch.base, next, moment.event,
                        moment.time,   {},         {},   batch.acks == 1};
     if (batch.acks == 1) {
@@ -86,7 +101,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
       return;
     }
     LossJudgement judgement{false, "no fault explains it", {}};
-    for (const GhostCut& cut : cuts) {
+    for (const GhostCut& cut : partition.cuts) {
       // A cut after the acknowledgement took all from there on, known to be committed or not.
       const bool beyond = batch.base >= cut.to && cut.event <= batch.event;
       if (beyond || next <= cut.from || written_after(state, partition.ref, batch, cut)) continue;

@@ -23,6 +23,7 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
     const auto* became = note.get_if<note::BecameLeader>();
     const PartitionState& partition = *state.find(
         became != nullptr ? became->partition : note.get<note::PartitionCommitted>().partition);
+    if (became != nullptr) findings.checked(kLeaderCompleteness);
     if (partition.cuts.empty() || partition.cuts.back().event != at.event) return;
     const GhostCut& cut = partition.cuts.back();
     if (cut.from == cut.to) return;

@@ -36,6 +36,7 @@ class CandidateCompleteness final : public CheckerOf<CandidateCompleteness> {
     if (from_outside) outsiders_[committed.partition] = committed.leader;
     if (in_office(partition, committed.leader)) outsiders_.erase(committed.partition);
     if (from_outside) return;
+    findings.checked(kCandidateCompleteness);
     const auto outsider = outsiders_.find(committed.partition);
     for (const ReplicaState& replica : partition.states) {
       const bool candidate =
@@ -46,8 +47,12 @@ class CandidateCompleteness final : public CheckerOf<CandidateCompleteness> {
       // it takes office (R4).
       if (replica.leader_epoch.value() < 0 || replica.log_end >= partition.ghost_end) continue;
       if (replica.leading) continue;
-      if (outsider != outsiders_.end() && outsider->second == replica.id) continue;
-      if (judge(partition, cut_by(partition, replica, at)).explained) continue;
+      if ((outsider != outsiders_.end() && outsider->second == replica.id) ||
+          judge(partition, cut_by(partition, replica, at)).explained) {
+        findings.excuse(kCandidateCompleteness, Excuse::kLostRecords,
+                        {at.event, partition.ref, replica.log_end, name_of(replica.id)});
+        continue;
+      }
       report(findings, at,
              {fmt::format("{} may be elected leader of {} but lacks committed records",
                           name_of(replica.id), name_of(partition.ref)),

@@ -20,6 +20,7 @@ class OneLeaderPerEpoch final : public CheckerOf<OneLeaderPerEpoch> {
                Findings& findings) override {
     const auto& appended = note.get<note::Appended>();
     if (appended.partition == kMetadataPartition) return;
+    findings.checked(kOneLeaderPerEpoch);
     const NodeId id = state.node(at.node).id;
     const PartitionState& partition = *state.find(appended.partition);
     if (last_.size() <= partition.index) last_.resize(partition.index + 1);

@@ -21,6 +21,7 @@ class LogMatching final : public CheckerOf<LogMatching> {
     const PartitionState& partition = *state.find(appended.partition);
     const ReplicaState* own = partition.replica(state.node(at.node).id);
     if (own == nullptr || own->entries.empty()) return;
+    findings.checked(kLogMatching);
     const LogEntry& entry = own->entries.back();
     for (const ReplicaState& other : partition.states) {
       if (other.id == own->id) continue;

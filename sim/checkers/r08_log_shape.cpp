@@ -18,6 +18,7 @@ class LogShape final : public CheckerOf<LogShape> {
     const PartitionState& partition = *state.find(appended.partition);
     const ReplicaState* replica = partition.replica(state.node(at.node).id);
     if (replica == nullptr) return;
+    findings.checked(kLogShape);
     const std::size_t count = replica->entries.size();
     if (appended.base >= appended.next) tell(findings, at, appended, "an empty or negative batch");
     if (count >= 2) {

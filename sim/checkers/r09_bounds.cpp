@@ -40,6 +40,7 @@ class Bounds final : public CheckerOf<Bounds> {
     const PartitionState& partition = *state.find(ref);
     const ReplicaState* replica = partition.replica(state.node(at.node).id);
     if (replica == nullptr || !replica->open) return;
+    findings.checked(kBounds);
     const bool ordered = replica->log_start <= replica->log_end &&
                          replica->high_watermark <= replica->log_end &&
                          replica->synced_end <= replica->log_end;
@@ -57,10 +58,10 @@ class Bounds final : public CheckerOf<Bounds> {
       });
       return;
     }
-    if (opened->high_watermark <= opened->log_start || misnamed(partition, at.node)) return;
+    if (opened->high_watermark <= opened->log_start) return;
     const Checkpointed one{ref, replica->id, opened->high_watermark, at};
     if (opened->high_watermark > highest) {
-      if (excused(at.node)) {
+      if (excused(state, one, findings)) {
         highest = opened->high_watermark;  // which the replica acts by, and checkpoints again
         return;
       }
@@ -85,9 +86,12 @@ class Bounds final : public CheckerOf<Bounds> {
     if (!moment.quiescent) return;
     for (const Checkpointed& one : early_) {
       const PartitionState& partition = *state.find(one.ref);
-      if (partition.deleted || excused(one.at.node)) continue;
+      const Scope scope{one.at.event, one.ref, one.high_watermark};
+      if (partition.deleted && findings.excuse(kBounds, Excuse::kDeletedTopic, scope)) continue;
       // It was reached, and a cut took what stood below it.
-      if (partition.rewritten(Offset(one.high_watermark.value() - 1))) continue;
+      const bool lost = partition.rewritten(Offset(one.high_watermark.value() - 1));
+      if (lost && findings.excuse(kBounds, Excuse::kLostRecords, scope)) continue;
+      if (excused(state, one, findings)) continue;
       tell(one, fmt::format("at most {}, committed at the end", partition.ghost_end.value()),
            findings);
     }
@@ -119,16 +123,17 @@ class Bounds final : public CheckerOf<Bounds> {
   }
 
   // Neither partition.metadata, which holds the topic's id, nor the checkpoints have a checksum. A
-  // flipped bit makes one replica that of a topic that there never was, ...
-  [[nodiscard]] bool misnamed(const PartitionState& partition, NodeIndex node) const {
-    return partition.replicas.empty() && rot_.contains(node);
-  }
-  // ... or changes one number, of one replica.
-  bool excused(NodeIndex node) {
-    const auto rot = rot_.find(node);
-    if (rot == rot_.end() || rot->second.excuses == 0) return false;
-    --rot->second.excuses;
-    return true;
+  // flipped bit makes one replica that of a topic that there never was, or changes one number.
+  bool excused(const ClusterState& state, const Checkpointed& one, Findings& findings) {
+    const PartitionState& partition = *state.find(one.ref);
+    if (!rot_.contains(one.at.node) || !state.node(one.at.node).rot_in(partition)) return false;
+    if (!partition.replicas.empty()) {
+      int& left = rot_[one.at.node].excuses;
+      if (left == 0) return false;
+      --left;
+    }
+    return findings.excuse(kBounds, Excuse::kBitRot,
+                           {one.at.event, one.ref, one.high_watermark, name_of(one.replica)});
   }
 
   // Of a replica, ever.

@@ -25,6 +25,7 @@ class MonotonicHighWatermark final : public CheckerOf<MonotonicHighWatermark> {
     const std::size_t index = state.find(moved.partition)->index;
     if (last_.size() <= index) last_.resize(index + 1);
     Last& last = last_[index];
+    findings.checked(kMonotonicHighWatermark);
     const bool same = last.node == at.node && last.leader_epoch == moved.leader_epoch &&
                       last.incarnation == state.node(at.node).incarnation;
     if (same && moved.high_watermark < last.high_watermark) {

@@ -39,6 +39,7 @@ class Membership final : public CheckerOf<Membership> {
     // One event may bring a change of a partition, the end of its topic, and then what would have
     // changed it again.
     if (partition.deleted) return;
+    findings.checked(kMembership);
     const auto wrong = [&](const char* expected, std::string seen) {
       report(
           findings, at,

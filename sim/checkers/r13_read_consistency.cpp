@@ -31,13 +31,13 @@ class ReadConsistency final : public CheckerOf<ReadConsistency> {
     if (const auto* read = note.get_if<note::Delivered>()) {
       const PartitionState* partition = state.find(read->partition);
       if (partition == nullptr) return;
-      if (read->next > told_of(*partition) && !any_rotten(state)) {
+      findings.checked(kReadConsistency);
+      if (read->next > told_of(*partition) && !moved_by_rot(state, *partition, *read)) {
         tell_uncommitted(*partition, *read, at, findings);
         return;
       }
       const Read one{*read, at};
-      const bool judged = judge(state, *partition, one, findings);
-      if (!judged && !partition->deleted) early_[read->partition].push_back(one);
+      if (!judge(state, *partition, one, findings)) early_[read->partition].push_back(one);
       return;
     }
     if (const auto* opened = note.get_if<note::ReplicaOpened>()) {
@@ -60,10 +60,13 @@ class ReadConsistency final : public CheckerOf<ReadConsistency> {
               Findings& findings) override {
     for (const auto& [ref, reads] : early_) {
       const PartitionState& partition = *state.find(ref);
-      if (partition.deleted) continue;
       // A cut may have come since, after which nothing was committed any more.
       for (const Read& read : reads) {
-        if (!judge(state, partition, read, findings)) {
+        if (judge(state, partition, read, findings)) continue;
+        if (partition.deleted) {
+          findings.excuse(kReadConsistency, Excuse::kDeletedTopic,
+                          {read.at.event, ref, read.note.base});
+        } else {
           tell(state, partition, read, nullptr, findings);
         }
       }
@@ -82,15 +85,20 @@ class ReadConsistency final : public CheckerOf<ReadConsistency> {
              Findings& findings) const {
     const Offset base = read.note.base;
     if (holds(partition.ghost, read.note)) return true;
+    const auto excused = [&](Excuse excuse) {
+      return findings.excuse(kReadConsistency, excuse, {read.at.event, partition.ref, base});
+    };
     for (const GhostCut& cut : partition.cuts) {
-      if (holds(cut.lost, read.note)) return true;
       // Beyond what was known to be committed when the cut took all from there on.
-      if (cut.event > read.at.event && base >= cut.to) return true;
+      const bool beyond = cut.event > read.at.event && base >= cut.to;
+      const bool of_deposed = partition.replaced_from_outside(read.note.leader_epoch) &&
+                              read.note.leader_epoch < cut.leader_epoch && cut.covers(base);
+      if (holds(cut.lost, read.note) || beyond || of_deposed) return excused(Excuse::kLostRecords);
     }
-    if (partition.replaced_from_outside(read.note.leader_epoch)) return true;
     const std::size_t i = entry_at(partition.ghost, base);
-    if (i == partition.ghost.size()) return base < partition.ghost_start;  // removed meanwhile
-    if (read.note.next <= partition.compacted_below) return true;  // R18 judges what is left
+    if (i == partition.ghost.size())
+      return base < partition.ghost_start && excused(Excuse::kRemoved);
+    if (read.note.next <= partition.compacted_below) return excused(Excuse::kCompacted);
     tell(state, partition, read, &partition.ghost[i], findings);
     return true;
   }
@@ -129,9 +137,14 @@ class ReadConsistency final : public CheckerOf<ReadConsistency> {
   }
   // No checksum reaches a batch's base offset: flipped bits may have moved it. What is behind that
   // is known when the run is over (Misread).
-  static bool any_rotten(const ClusterState& state) {
-    return std::any_of(state.nodes().begin(), state.nodes().end(),
-                       [](const NodeState& node) { return node.rotten; });
+  static bool moved_by_rot(const ClusterState& state, const PartitionState& partition,
+                           const note::Delivered& read) {
+    bool rot = false;
+    for (const ReplicaState& replica : partition.states) {
+      if (holds(replica.entries, read)) return false;
+      rot = rot || state.node(replica.node).rot_in(partition);
+    }
+    return rot;
   }
   // The highest high watermark that any replica of the partition has told.
   Offset& told_of(const PartitionState& partition) {

@@ -57,8 +57,8 @@ class ProducerChecker : public CheckerOf<Self> {
       if (entry.sent == kNoContent) return;
       const SentBatch& batch = sends.at(entry.sent);
       if (!batch.idempotent) return;
-      const bool anew = sends.sent_anew(partition.ref, batch);
-      static_cast<Self&>(*this).judge({partition, entry, batch, anew, at, findings});
+      findings.checked(static_cast<Self&>(*this).property());
+      static_cast<Self&>(*this).judge({partition, entry, batch, sends, at, findings});
     });
   }
 
@@ -67,9 +67,19 @@ class ProducerChecker : public CheckerOf<Self> {
     const PartitionState& partition;
     const LogEntry& entry;
     const SentBatch& batch;
-    bool anew;  // was on its way when a leader had forgotten the producer
+    const Sends& sends;
     const ClusterState::At& at;
     Findings& findings;
+
+    // `earlier` is where the batch stands with which this one conflicts. A leader that never held
+    // a removed batch cannot know of it.
+    [[nodiscard]] bool excused(const Property& property, Offset earlier) const {
+      if (earlier < partition.ghost_start) return excused(property, Excuse::kRemoved);
+      return sends.sent_anew(partition.ref, batch) && excused(property, Excuse::kSentAgain);
+    }
+    [[nodiscard]] bool excused(const Property& property, Excuse excuse) const {
+      return findings.excuse(property, excuse, {at.event, partition.ref, entry.base});
+    }
   };
 
  private:
@@ -81,8 +91,8 @@ class ProducerOrder final : public ProducerChecker<ProducerOrder> {
   [[nodiscard]] Property property() const override { return kProducerOrder; }
   void judge(const Case& c) {
     Last& last = last_of(c.partition, c.batch.producer);
-    const bool removed = last.base < c.partition.ghost_start;
-    if (c.batch.order < last.order && !removed && !c.anew && !concerned_by_cut(c)) {
+    if (c.batch.order < last.order && !c.excused(kProducerOrder, last.base) &&
+        !(concerned_by_cut(c) && c.excused(kProducerOrder, Excuse::kLostRecords))) {
       report(c.findings, c.at,
              {fmt::format("batches of one idempotent producer stand in {} in another order than "
                           "they were sent",
@@ -135,8 +145,8 @@ class Idempotence final : public ProducerChecker<Idempotence> {
     const bool gone = std::any_of(
         c.partition.cuts.begin(), c.partition.cuts.end(),
         [&](const GhostCut& cut) { return cut.event > before.event && cut.anew <= before.base; });
-    // Or removed: a leader that never held it cannot know its retry.
-    if (gone || c.anew || before.base < c.partition.ghost_start) return;
+    if (gone && c.excused(kIdempotence, Excuse::kLostRecords)) return;
+    if (c.excused(kIdempotence, before.base)) return;
     report(c.findings, c.at,
            {fmt::format("a batch of an idempotent producer was committed twice in {}",
                         name_of(c.partition.ref)),

@@ -18,6 +18,7 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
     if (const auto* answer = note.get_if<note::OutOfRange>()) {
+      findings.checked(kJustifiedOutOfRange);
       if (answer->asked < answer->log_start || answer->asked > answer->log_end) return;
       // By the epoch of its last record, too, a follower may be out of range; that may have rotted.
       const PartitionState* partition = state.find(answer->partition);
@@ -32,10 +33,14 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
     const auto& reset = note.get<note::PositionReset>();
     if (reset.cause != note::ResetCause::kOutOfRange) return;
     const PartitionState* partition = state.find(reset.partition);
-    if (partition == nullptr || partition->deleted) return;
+    if (partition == nullptr) return;
+    findings.checked(kJustifiedOutOfRange);
     if (reset.from < partition->ghost_start || reset.from > partition->ghost_end) return;
+    const Scope scope{at.event, reset.partition, reset.from};
+    if (partition->deleted && findings.excuse(property(), Excuse::kDeletedTopic, scope)) return;
     // A cut took the last record that the consumer had read, and new ones have come since.
-    if (partition->rewritten(Offset(reset.from.value() - 1))) return;
+    const bool lost = partition->rewritten(Offset(reset.from.value() - 1));
+    if (lost && findings.excuse(property(), Excuse::kLostRecords, scope)) return;
     report(findings, at,
            {fmt::format("a consumer of {} lost its position although its records were there",
                         name_of(reset.partition)),

@@ -141,7 +141,12 @@ class Compaction final : public CheckerOf<Compaction> {
       KeptRecords& into = base < one.next ? before : later;
       sound = read_records(files, file_path(directory, base, log::kLogSuffix), into) && sound;
     }
-    if (!sound) return;  // a rotten disk; recovery will cut it
+    findings.checked(kCompaction);
+    if (!sound) {  // recovery will cut it
+      findings.excuse(kCompaction, Excuse::kBitRot,
+                      {at.event, one.partition, one.base, name_of(state.node(at.node).id)});
+      return;
+    }
     for (KeptRecords* records : {&before, &later, &after})
       drop_aborted(state, one.partition, *records);
     std::map<std::uint64_t, Offset> newest;
@@ -152,7 +157,6 @@ class Compaction final : public CheckerOf<Compaction> {
     }
     remember_deletions(one.partition, before);
     const std::int64_t retention_ms = log.identity().config->delete_retention_ms;
-    const bool clock_is_right = !state.node(at.node).disturbed;
     for (const auto& [offset, record] : after) {
       const auto old = before.find(offset);
       if (old == before.end() || old->second != record) {
@@ -176,13 +180,22 @@ class Compaction final : public CheckerOf<Compaction> {
       deletions_[{one.partition, offset}].gone = true;
       // Clocks go a little wrong.
       const bool old_enough = age.ns / 1'000'000 >= retention_ms - retention_ms / 50;
-      if (old_enough || !clock_is_right) continue;
+      if (old_enough) continue;
+      if (disturbed(state.node(at.node), at.time, retention_ms)) {
+        findings.excuse(kCompaction, Excuse::kPausedProcess, {at.event, one.partition, offset});
+        continue;
+      }
       tell(one, at, findings,
            fmt::format("tombstones that stay for delete.retention.ms = {}", retention_ms),
            fmt::format("the one at offset {} is gone {} after the first compaction that met it",
                        offset.value(), to_string(age)));
       return;
     }
+  }
+  // Whether a fault may have shortened the wait of a tombstone that goes now.
+  static bool disturbed(const NodeState& node, Instant now, std::int64_t retention_ms) {
+    return node.disturbances > 0 ||
+           (node.disturbed_until && (now - *node.disturbed_until).whole_ms() / 2 <= retention_ms);
   }
   void tell(const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings,
             std::string expected, std::string seen) const {
@@ -229,7 +242,7 @@ class Compaction final : public CheckerOf<Compaction> {
     }
     drop_aborted(state, ref, records);
     for (const auto& [offset, record] : records) {
-      if (!record.key || offset < log->log_start() || gone_.contains({ref, *record.key})) continue;
+      if (!record.key || offset < log->log_start()) continue;
       if (record.value) {
         out[*record.key] = {offset, *record.value};
       } else {
@@ -237,6 +250,10 @@ class Compaction final : public CheckerOf<Compaction> {
       }
     }
     return true;
+  }
+  [[nodiscard]] Values without_deleted(Values values, PartitionRef ref) const {
+    std::erase_if(values, [&](const auto& one) { return gone_.contains({ref, one.first}); });
+    return values;
   }
   void compare_replicas(const ClusterState& state, const world::World& world,
                         const PartitionState& partition, const Moment& moment,
@@ -248,9 +265,17 @@ class Compaction final : public CheckerOf<Compaction> {
     for (const ReplicaState& replica : partition.states) {
       const bool same_log = replica.open && replica.log_end == leader->log_end &&
                             replica.log_start == leader->log_start;
-      if (replica.id == leader->id || !same_log || state.node(replica.node).rotten) continue;
+      if (replica.id == leader->id || !same_log) continue;
       Values own;
-      if (!read_values(state, world, replica, partition.ref, own) || own == of_leader) continue;
+      if (!read_values(state, world, replica, partition.ref, own)) continue;
+      findings.checked(kCompaction);
+      const Scope scope{moment.event, partition.ref, {}, name_of(replica.id)};
+      if (own == of_leader) continue;
+      const bool rot = state.node(replica.node).rot_in(partition);
+      if (rot && findings.excuse(kCompaction, Excuse::kBitRot, scope)) continue;
+      const bool missed =
+          without_deleted(own, partition.ref) == without_deleted(of_leader, partition.ref);
+      if (missed && findings.excuse(kCompaction, Excuse::kCompacted, scope)) continue;
       report(findings, moment_of(moment, replica.node),
              {fmt::format("the compacted logs of {} say different things on {} and {}",
                           name_of(partition.ref), name_of(leader->id), name_of(replica.id)),

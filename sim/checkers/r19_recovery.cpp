@@ -87,6 +87,7 @@ class Recovery final : public CheckerOf<Recovery> {
     if (found == node->second.end()) return;
     const Promise promise = found->second;
     node->second.erase(found);
+    findings.checked(kRecovery);
     const Offset least = promise.power_lost ? promise.synced : promise.written;
     // An empty log may come back without its place: nobody syncs a file that holds no records.
     if (promise.start >= least) return;
@@ -96,12 +97,14 @@ class Recovery final : public CheckerOf<Recovery> {
     const bool whole = opened.log_end >= least || (metadata && opened.log_start >= least);
     if (whole && !later) return;
     // Recovery cuts a log at a batch whose CRC is wrong. A flipped bit is in one log.
-    const auto flipped = flipped_.find(at.node);
-    if (flipped != flipped_.end() && flipped->second > 0) {
-      --flipped->second;
+    const PartitionState& partition = *state.find(opened.partition);
+    if (flipped_[at.node] > 0 && state.node(at.node).rot_in(partition)) {
+      --flipped_[at.node];
+      findings.excuse(
+          kRecovery, Excuse::kBitRot,
+          {at.event, opened.partition, opened.log_end, name_of(state.node(at.node).id)});
       return;
     }
-    const PartitionState& partition = *state.find(opened.partition);
     report(findings, at,
            {fmt::format("{} came back without records of {} that its disk had kept",
                         name_of(state.node(at.node).id), name_of(opened.partition)),

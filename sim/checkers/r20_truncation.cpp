@@ -18,6 +18,7 @@ class TruncationBelowCommitted final : public CheckerOf<TruncationBelowCommitted
     const auto& truncated = note.get<note::Truncated>();
     if (truncated.partition == kMetadataPartition || truncated.to >= truncated.from) return;
     if (truncated.cause == note::TruncateCause::kRecovery) return;  // R19 judges recovery
+    findings.checked(kTruncation);
     const PartitionState& partition = *state.find(truncated.partition);
     const ReplicaState* replica = partition.replica(state.node(at.node).id);
     if (replica == nullptr || truncated.to >= partition.ghost_end) return;

@@ -32,6 +32,7 @@ class TrueEnds final : public CheckerOf<TrueEnds> {
     const ReplicaState* replica =
         partition == nullptr ? nullptr : partition->replica(state.node(at.node).id);
     if (replica == nullptr) return;
+    findings.checked(kTrueEnds);
     const bool latest = told.asked == kLatest;
     const Offset expected = latest ? replica->high_watermark : replica->log_start;
     if (told.offset != expected) {

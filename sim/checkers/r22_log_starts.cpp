@@ -40,6 +40,7 @@ class LogStarts final : public CheckerOf<LogStarts> {
   // A follower moves its high watermark first, then its log start.
   void after_event(const ClusterState& state, const ClusterState::At& at,
                    Findings& findings) override {
+    findings.checked(kLogStarts, told_.size());
     for (const PartitionRef ref : told_) {
       const PartitionState& partition = *state.find(ref);
       const ReplicaState* follower = partition.replica(state.node(at.node).id);

@@ -53,10 +53,6 @@ ContentNumber Sends::appended(std::uint64_t event, const note::Appended& note) {
   return number;
 }
 
-void Sends::opened(NodeIndex node, const note::ReplicaOpened& note) {
-  loaded_[{node, note.partition}] = note.log_end > Offset(0);
-}
-
 void Sends::answered(NodeIndex node, std::uint64_t event, const note::ProduceAnswered& note,
                      const LogEntries* log) {
   const auto code = static_cast<protocol::ErrorCode>(note.error);
@@ -65,26 +61,28 @@ void Sends::answered(NodeIndex node, std::uint64_t event, const note::ProduceAns
     return;
   }
   std::vector<Refusal>& refused = refused_[note.partition];
-  if (loaded_[{node, note.partition}]) {
-    refused.push_back({event, std::nullopt});
-    return;
-  }
+  const Offset loaded = loaded_[{node, note.partition}];
   if (log == nullptr) return;
   if (log->empty()) begun_[note.partition].clear();
   std::set<NodeIndex> seen;
   for (std::size_t i = 0; i < log->size(); ++i) {
     const SentBatch* batch = find(note.partition, (*log)[i].content);
-    if (batch == nullptr || !batch->idempotent || !seen.insert(batch->producer).second) continue;
-    if (batch->written_as > Sequence(0)) refused.push_back({event, batch->producer});
+    if (batch == nullptr || !batch->idempotent) continue;
+    const bool first = seen.insert(batch->producer).second;
+    const bool retried = (*log)[i].base < loaded && batch->acked == 0 && batch->failed == 0;
+    if (retried || (first && batch->written_as > Sequence(0)))
+      refused.push_back({event, batch->producer});
   }
 }
 
 // Without the batch that failed there is a gap in the sequences, which a new epoch closes. One that
 // took too long may be in the log; its producer first waits for all that is on its way.
 void Sends::failed(NodeIndex node, std::uint64_t event, const note::BatchFailed& note) {
+  const ContentNumber number = number_of(note.partition, note.content);
+  if (number == kNoContent) return;
+  sent_.at(number).failed = event;
   if (static_cast<protocol::ErrorCode>(note.error) == protocol::ErrorCode::kRequestTimedOut) return;
-  const SentBatch* batch = find(note.partition, note.content);
-  if (batch != nullptr && batch->idempotent) refused_[note.partition].push_back({event, node});
+  if (sent_.at(number).idempotent) refused_[note.partition].push_back({event, node});
 }
 
 bool Sends::sent_anew(PartitionRef partition, const SentBatch& batch) const {
@@ -95,7 +93,8 @@ bool Sends::sent_anew(PartitionRef partition, const SentBatch& batch) const {
       refused.begin(), refused.end(), batch.event,
       [](std::uint64_t event, const Refusal& refusal) { return event < refusal.event; });
   for (; next != refused.end() && batch.in_flight(next->event); ++next) {
-    if (!next->producer || *next->producer == batch.producer) return true;
+    if (batch.failed != 0 && batch.failed < next->event) break;
+    if (next->producer == batch.producer) return true;
   }
   return false;
 }

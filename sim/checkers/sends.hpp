@@ -30,8 +30,9 @@ struct SentBatch {
   // Of the first sending among all of the producer's, from 1. It stays when the batch goes to the
   // next topic of the same name: the producer keeps its order there.
   std::uint64_t order = 0;
-  std::uint64_t event = 0;  // of the first sending to this partition
-  std::uint64_t acked = 0;  // event; 0: not
+  std::uint64_t event = 0;   // of the first sending to this partition
+  std::uint64_t acked = 0;   // event; 0: not
+  std::uint64_t failed = 0;  // the same; its producer sends it no more
   // Where and in which epoch a leader wrote it last; none before it did.
   Offset base{-1};
   LeaderEpoch written_in{-1};
@@ -54,7 +55,10 @@ class Sends {
   void acked(std::uint64_t event, std::uint32_t before, const note::BatchAcked& note);
   // The batch's number; kNoContent when no producer told of it. REQUIRES: as a leader.
   ContentNumber appended(std::uint64_t event, const note::Appended& note);
-  void opened(NodeIndex node, const note::ReplicaOpened& note);
+  // The replica has read its producers from disk, for a log that ends at `end`.
+  void reloaded(NodeIndex node, PartitionRef partition, Offset end) {
+    loaded_[{node, partition}] = end;
+  }
   // `log` is what the answering leader has of the partition; null when it has none. Where records
   // have been removed, a producer's first ones may have been among them.
   void answered(NodeIndex node, std::uint64_t event, const note::ProduceAnswered& note,
@@ -96,12 +100,12 @@ class Sends {
  private:
   struct Refusal {
     std::uint64_t event = 0;
-    std::optional<NodeIndex> producer;  // whom it concerns; empty: every one
+    NodeIndex producer;  // whom it concerns
   };
   ContentMap<SentBatch> sent_;
-  std::vector<std::uint64_t> counts_;                          // by producer: how many it sent
-  std::map<std::pair<NodeIndex, PartitionRef>, bool> loaded_;  // opened with producers from before
-  std::map<PartitionRef, std::vector<Refusal>> refused_;       // in order of their events
+  std::vector<std::uint64_t> counts_;                            // by producer: how many it sent
+  std::map<std::pair<NodeIndex, PartitionRef>, Offset> loaded_;  // see reloaded()
+  std::map<PartitionRef, std::vector<Refusal>> refused_;         // in order of their events
   // Who has written since a leader without any records refused a batch.
   std::map<PartitionRef, std::set<NodeIndex>> begun_;
 };

@@ -1,12 +1,14 @@
 #include "sim/checkers/suite.hpp"
 
-#include <bit>
+#include <algorithm>
+#include <typeinfo>
 #include <utility>
 
-#include "engine/base/ensure.hpp"
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
 #include "engine/client/client_node.hpp"
+#include "engine/client/command.hpp"
 #include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/catalogue.hpp"
@@ -15,15 +17,28 @@ namespace logarium::checkers {
 
 Suite::Suite() : Suite(all_checkers()) {}
 
-Suite::Suite(std::vector<std::unique_ptr<Checker>> checkers) : checkers_(std::move(checkers)) {
-  index_interests();
+Suite::Suite(std::vector<std::unique_ptr<Checker>> checkers)
+    : checkers_(std::move(checkers)), last_called_(checkers_.size()) {
+  auto index = std::make_shared<Interests>();
+  for (std::size_t i = 0; i < checkers_.size(); ++i) {
+    if (checkers_[i]->judges_whole_events()) index->whole_events.push_back(i);
+    if (checkers_[i]->looks_at_nodes()) index->looking.push_back(i);
+    const NoteSet interests = checkers_[i]->interests();
+    const NoteSet of_leaders_only = checkers_[i]->of_leaders_only();
+    for (std::size_t kind = 0; kind < kNoteKindsMax; ++kind) {
+      if (!interests.has(kind)) continue;
+      index->all[kind].push_back(i);
+      if (!of_leaders_only.has(kind)) index->in_followers[kind].push_back(i);
+    }
+  }
+  interests_ = std::move(index);
 }
 
 Suite::Suite(const Suite& other)
     : state_(other.state_),
-      interested_(other.interested_),
-      whole_events_(other.whole_events_),
-      looking_(other.looking_),
+      interests_(other.interests_),
+      last_called_(other.last_called_),
+      results_(other.results_),
       findings_(other.findings_),
       quorum_memory_(other.quorum_memory_),
       promised_at_(other.promised_at_),
@@ -35,22 +50,6 @@ Suite::Suite(const Suite& other)
 Suite& Suite::operator=(const Suite& other) {
   if (this != &other) *this = Suite(other);
   return *this;
-}
-
-void Suite::index_interests() {
-  ENSURE(checkers_.size() <= 64);
-  for (std::size_t i = 0; i < checkers_.size(); ++i) {
-    const std::uint64_t bit = std::uint64_t{1} << i;
-    if (checkers_[i]->judges_whole_events()) whole_events_ |= bit;
-    if (checkers_[i]->looks_at_nodes()) looking_ |= bit;
-    const NoteSet interests = checkers_[i]->interests();
-    const NoteSet of_leaders_only = checkers_[i]->of_leaders_only();
-    for (std::size_t kind = 0; kind < interested_.size(); ++kind) {
-      if (!interests.has(kind)) continue;
-      interested_[kind].all |= bit;
-      if (!of_leaders_only.has(kind)) interested_[kind].in_followers |= bit;
-    }
-  }
 }
 
 void Suite::start(const world::World& world) {
@@ -69,13 +68,8 @@ bool Suite::learn_promise(const world::World& world, world::NodeIndex node, Uuid
   if (found == nullptr) return false;
   const TopicConfig config =
       image->topic_config(server->setup()->config.topic_defaults, found->name);
-  // Defaults may differ from broker to broker.
-  const TopicConfig own =
-      effective_topic_config({}, {}, image->config(metadata::ResourceType::kTopic, found->name));
-  const bool never_expires =
-      own.retention_ms < 0 || own.cleanup_policy.find("delete") == std::string::npos;
-  state_.set_promise(topic, {config.min_insync_replicas, config.retention_ms,
-                             config.unclean_leader_election_enable, never_expires});
+  state_.set_promise(
+      topic, {config.min_insync_replicas, config.unclean_leader_election_enable, found->name});
   return true;
 }
 
@@ -135,39 +129,70 @@ void Suite::hear_of_member(const world::World& world, world::NodeIndex node) {
   }
 }
 
-// In the order in which they stand in the catalogue.
-template <class Act>
-void Suite::each_of(std::uint64_t checkers, Act&& act) {
-  // The bits name checkers that there are: no look at the bounds for each.
-  const std::unique_ptr<Checker>* const all = checkers_.data();
-  for (; checkers != 0; checkers &= checkers - 1) {
-    act(*all[std::countr_zero(checkers)].get());
+// A member that tells its application of a fatal error reads no more, and gives nothing up.
+void Suite::hear_of_fatal_error(const world::EventView& event) {
+  for (const Action& action : event.effects->actions) {
+    const auto* answer = std::get_if<Answer>(&action);
+    const CommandResult* result = answer == nullptr ? nullptr : answer->result.get();
+    if (result == nullptr || typeid(*result) != typeid(client::PollResult)) continue;
+    if (static_cast<const client::PollResult*>(result)->group_error != protocol::ErrorCode::kNone) {
+      state_.member_stopped(event.node);
+    }
+  }
+}
+
+void Suite::hear_of_input(const world::World& world, const world::EventView& event) {
+  if (const auto* received = std::get_if<Received>(event.input)) {
+    const Message& message = *received->frame.body;
+    switch (static_cast<protocol::ApiKey>(message.api_key())) {
+      case protocol::ApiKey::kElectLeaders:
+        if (protocol::is<protocol::ElectLeadersRequest>(message))
+          hear_of_election(world, event.node, message);
+        return;
+      case protocol::ApiKey::kDeleteRecords:
+      case protocol::ApiKey::kOffsetCommit:
+        break;
+      default:
+        return;
+    }
+  } else if (std::get_if<CommandInput>(event.input) == nullptr) {
+    return;
+  }
+  if (state_.node(event.node).kind == world::NodeKind::kClient) return;
+  for (const auto& checker : checkers_) {
+    checker->on_request({event.number, event.time, event.node}, *event.input);
   }
 }
 
 void Suite::on_event(const world::World& world, const world::EventView& event) {
-  const auto* received = std::get_if<Received>(event.input);
-  if (received != nullptr && protocol::is<protocol::ElectLeadersRequest>(*received->frame.body)) {
-    hear_of_election(world, event.node, *received->frame.body);
-  }
-  if (event.effects->notes.empty()) return;
+  hear_of_input(world, event);
+  if (!event.effects->notes.empty()) hear_of_notes(world, event);
+  if (!state_.groups().all().empty()) hear_of_fatal_error(event);
+}
+
+void Suite::hear_of_notes(const world::World& world, const world::EventView& event) {
   constexpr NoteSet kOfPromises = NoteSet::of<note::TopicCreated, note::MetadataApplied>();
-  const ClusterState::At at{event.number, event.time, event.node};
-  std::uint64_t saw = 0;
+  const ClusterState::At at{event.number, event.time, event.node, event.node_now};
   for (const Note& note : event.effects->notes) {
     if (state_.outdated(at, note)) continue;
     if (note.is<note::MemberJoined>()) hear_of_member(world, event.node);
     state_.apply(at, note);
+    if (note.is<note::FaultBegan>()) state_.set_rot(event.node, world.rotten(event.node));
     state_.follow_transactions(world, at, note);
     if (QuorumMemory::kInterests.has(note.index())) {
-      if (auto loss = quorum_memory_.hear(state_, at, note)) findings_.explained(std::move(*loss));
+      if (auto loss = quorum_memory_.hear(state_, at, note)) {
+        findings_.explained(std::move(*loss));
+        for (const Property& property : all_properties()) {
+          findings_.excuse(property, Excuse::kLostQuorum, {at.event});
+        }
+      }
     }
     if (quorum_memory_.lost()) continue;
-    const Interested& interested = interested_[note.index()];
-    const std::uint64_t wanted_by =
-        told_by_follower(note) ? interested.in_followers : interested.all;
-    each_of(wanted_by, [&](Checker& one) { one.on_note(state_, at, note, findings_); });
-    saw |= wanted_by;
+    const auto& wanted_by = told_by_follower(note) ? interests_->in_followers : interests_->all;
+    for (const std::size_t i : wanted_by[note.index()]) {
+      checkers_[i]->on_note(state_, at, note, findings_);
+      last_called_[i] = at.event;
+    }
     if (kOfPromises.has(note.index())) hear_of_promises(world, event.node, note);
   }
   // A topic's partitions are told of after the topic.
@@ -175,8 +200,12 @@ void Suite::on_event(const world::World& world, const world::EventView& event) {
     std::erase_if(promises_due_,
                   [&](Uuid topic) { return learn_promise(world, event.node, topic); });
   }
-  each_of(saw & whole_events_, [&](Checker& one) { one.after_event(state_, at, findings_); });
-  each_of(saw & looking_, [&](Checker& one) { one.look(state_, world, at, findings_); });
+  for (const std::size_t i : interests_->whole_events) {
+    if (last_called_[i] == at.event) checkers_[i]->after_event(state_, at, findings_);
+  }
+  for (const std::size_t i : interests_->looking) {
+    if (last_called_[i] == at.event) checkers_[i]->look(state_, world, at, findings_);
+  }
 }
 
 void Suite::check_fully(const world::World& world, const Moment& moment) {
@@ -185,9 +214,13 @@ void Suite::check_fully(const world::World& world, const Moment& moment) {
 }
 
 void Suite::at_end(const world::World& world, const Moment& moment) {
-  if (quorum_memory_.lost()) return;
   check_fully(world, moment);
-  for (const auto& checker : checkers_) checker->at_end(state_, world, moment, findings_);
+  Judged judged = Judged::kServers;
+  for (const auto& checker : checkers_) {
+    if (!quorum_memory_.lost()) checker->at_end(state_, world, moment, findings_);
+    if (!is_of_servers(checker->property())) judged = Judged::kAll;
+  }
+  results_ = results_of(state_, world, findings_, judged);
 }
 
 }  // namespace logarium::checkers

@@ -9,6 +9,7 @@
 
 #include "engine/metadata/image.hpp"
 #include "sim/checkers/checker.hpp"
+#include "sim/checkers/coverage.hpp"
 #include "sim/checkers/quorum_memory.hpp"
 #include "sim/world/world.hpp"
 
@@ -39,11 +40,13 @@ class Suite {
 
   [[nodiscard]] const ClusterState& state() const { return state_; }
   [[nodiscard]] const Findings& findings() const { return findings_; }
+  // Empty before at_end().
+  [[nodiscard]] const std::vector<PropertyResult>& results() const { return results_; }
 
  private:
-  void index_interests();
-  template <class Act>
-  void each_of(std::uint64_t checkers, Act&& act);
+  void hear_of_input(const world::World& world, const world::EventView& event);
+  void hear_of_fatal_error(const world::EventView& event);
+  void hear_of_notes(const world::World& world, const world::EventView& event);
   void hear_of_promises(const world::World& world, world::NodeIndex node, const Note& note);
   // False when the node does not know the topic (yet).
   void hear_of_election(const world::World& world, world::NodeIndex node, const Message& message);
@@ -53,14 +56,15 @@ class Suite {
 
   ClusterState state_;
   std::vector<std::unique_ptr<Checker>> checkers_;
-  // Bit i stands for checker i.
-  struct Interested {
-    std::uint64_t all = 0;
-    std::uint64_t in_followers = 0;  // also in what followers tell
+  // Places among the checkers, ascending. Copies of a suite share them.
+  struct Interests {
+    using Places = std::vector<std::size_t>;
+    std::array<Places, kNoteKindsMax> all, in_followers;  // by kind of note
+    Places whole_events, looking;
   };
-  std::array<Interested, kNoteKindsMax> interested_{};  // by kind of note
-  std::uint64_t whole_events_ = 0;                      // those that judge whole events
-  std::uint64_t looking_ = 0;                           // those that look at nodes then
+  std::shared_ptr<const Interests> interests_;
+  std::vector<std::uint64_t> last_called_;  // by checker: the event of its last note
+  std::vector<PropertyResult> results_;
   Findings findings_;
   QuorumMemory quorum_memory_;  // once that is lost, no checker is asked any more
   // The newest configs that any server acts by, and up to where they go.

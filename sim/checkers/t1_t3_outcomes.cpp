@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <tuple>
 #include <utility>
 
 #include "engine/base/note_values.hpp"
+#include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/transaction_view.hpp"
 #include "sim/workload/application.hpp"
@@ -24,18 +26,47 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
   [[nodiscard]] Property property() const override { return kOneOutcome; }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
-    if (!state.transactions().active() || !state.transactions().whole()) return;
+    if (!state.transactions().active()) return;
     const std::vector<SeenTransaction> all = seen_transactions(state, world);
-    for (const SeenTransaction& one : all) check_outcome(one, moment, findings);
-    check_brackets(all, findings);
-    check_sums(all, findings);
-    check_audits(world, moment, findings);
+    const Case c{state, world, all, moment, findings};
+    findings.checked(kOneOutcome, all.size());
+    findings.checked(kWithinTransaction, all.size());
+    for (const SeenTransaction& one : all) check_outcome(c, one);
+    check_brackets(c);
+    check_sums(c);
+    check_audits(c);
   }
 
  private:
   using Piece = SeenTransaction::Piece;
+  struct Case {
+    const ClusterState& state;
+    const world::World& world;
+    const std::vector<SeenTransaction>& all;
+    const Moment& moment;
+    Findings& findings;
+  };
 
-  void check_outcome(const SeenTransaction& one, const Moment& moment, Findings& findings) const {
+  static bool excused(const Case& c, const Property& property, const SeenTransaction& one,
+                      std::uint64_t event) {
+    return c.findings.excuse(property, one.damage(c.state, c.world, event), one.scope(event));
+  }
+  // Why the balances of a transactional id may be wrong from `event` on: each follows from those
+  // before it.
+  static std::optional<Excuse> wrong_balances(const Case& c,
+                                              const workload::TransactionHistory& owner,
+                                              std::uint64_t event) {
+    for (const PartitionState& partition : c.state.partitions()) {
+      if (partition.promise.name != owner.accounts()->topic) continue;
+      if (const auto excuse = c.state.transactions().damage_by(partition, event)) return excuse;
+    }
+    return forgotten(c.state, owner.transactional_id(), event);
+  }
+
+  void check_outcome(const Case& c, const SeenTransaction& one) const {
+    const auto wrong = [&](const EventAt& at, Words words) {
+      if (!excused(c, kOneOutcome, one, at.event)) report(c.findings, at, std::move(words));
+    };
     const Piece* committed = one.piece(TransactionOutcome::kCommitted);
     const Piece* aborted = one.piece(TransactionOutcome::kAborted);
     const bool acknowledged = one.op->learned == TransactionOutcome::kCommitted;
@@ -47,36 +78,36 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
     if (committed != nullptr && aborted != nullptr) {
       const Piece* last =
           committed->bracket->ended.event > aborted->bracket->ended.event ? committed : aborted;
-      report(findings, last->bracket->ended,
-             {one.text() + " is torn", "one outcome for all its records",
-              fmt::format("committed in {}, aborted in {}", where(committed), where(aborted)),
-              one.origin()});
+      wrong(last->bracket->ended,
+            {one.text() + " is torn", "one outcome for all its records",
+             fmt::format("committed in {}, aborted in {}", where(committed), where(aborted)),
+             one.origin()});
     } else if (aborted != nullptr && acknowledged) {
-      report(findings, aborted->bracket->ended,
-             {one.text() + " is aborted, and its producer was told that it committed",
-              "a commit marker", "an abort marker in " + where(aborted), one.origin()});
+      wrong(aborted->bracket->ended,
+            {one.text() + " is aborted, and its producer was told that it committed",
+             "a commit marker", "an abort marker in " + where(aborted), one.origin()});
     } else if (committed != nullptr && !wanted) {
-      report(findings, committed->bracket->ended,
-             {one.text() + " is committed, and its producer had aborted it or not ended it",
-              "an abort marker", "a commit marker in " + where(committed), one.origin()});
+      wrong(committed->bracket->ended,
+            {one.text() + " is committed, and its producer had aborted it or not ended it",
+             "an abort marker", "a commit marker in " + where(committed), one.origin()});
     } else if ((committed != nullptr || acknowledged) && stored < one.op->records &&
-               moment.quiescent) {
-      report(findings,
-             committed != nullptr ? committed->bracket->ended : moment_of(moment, one.node),
-             {one.text() + " is committed without all its records",
-              fmt::format("{} records", one.op->records), fmt::format("{} in the logs", stored),
-              one.origin()});
+               c.moment.quiescent) {
+      wrong(committed != nullptr ? committed->bracket->ended : moment_of(c.moment, one.node),
+            {one.text() + " is committed without all its records",
+             fmt::format("{} records", one.op->records), fmt::format("{} in the logs", stored),
+             one.origin()});
     }
   }
 
-  static void check_brackets(const std::vector<SeenTransaction>& all, Findings& findings) {
+  static void check_brackets(const Case& c) {
     std::map<std::pair<PartitionRef, Offset>, const SeenTransaction*> owners;
-    for (const SeenTransaction& one : all) {
+    for (const SeenTransaction& one : c.all) {
       for (const Piece& piece : one.pieces) {
         const SeenTransaction* other =
             std::exchange(owners[{piece.partition->ref, piece.bracket->first}], &one);
         if (other == nullptr || other == &one) continue;
-        tell(kWithinTransaction, piece.stored->committed, findings,
+        if (excused(c, kWithinTransaction, one, piece.stored->committed.event)) continue;
+        tell(kWithinTransaction, piece.stored->committed, c.findings,
              {fmt::format("records of {} became part of another transaction in {}", other->text(),
                           name_of(piece.partition->ref)),
               "a marker between the records of two transactions",
@@ -101,13 +132,14 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
       }
     }
   };
-  static void check_sums(const std::vector<SeenTransaction>& all, Findings& findings) {
+  static void check_sums(const Case& c) {
     std::multimap<std::uint64_t, std::pair<const SeenTransaction*, const Piece*>> in_order;
-    for (const SeenTransaction& one : all) {
+    for (const SeenTransaction& one : c.all) {
       const Piece* piece = one.piece(TransactionOutcome::kCommitted);
       if (piece != nullptr && one.history->accounts())
         in_order.emplace(piece->stored->written, std::pair(&one, piece));
     }
+    c.findings.checked(kReadCommitted, in_order.size());
     std::map<std::string, Books> owners;
     for (const auto& [event, found] : in_order) {
       const SeenTransaction& one = *found.first;
@@ -119,22 +151,31 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
           books.enter(piece.stored->batch, accounts.opening);
       }
       if (books.surplus == 0 || std::exchange(books.told, true)) continue;
-      tell(kReadCommitted, found.second->bracket->ended, findings,
+      const EventAt& ended = found.second->bracket->ended;
+      if (c.findings.excuse(kReadCommitted, wrong_balances(c, *one.history, ended.event),
+                            one.scope(ended.event)) ||
+          excused(c, kReadCommitted, one, ended.event))
+        continue;
+      tell(kReadCommitted, ended, c.findings,
            {"the committed balances do not add up after " + one.text(),
             fmt::format("a sum of {}", accounts.sum()),
             fmt::format("{}", accounts.sum() + books.surplus), one.origin()});
     }
   }
 
-  static void check_audits(const world::World& world, const Moment& moment, Findings& findings) {
+  static void check_audits(const Case& c) {
+    const world::World& world = c.world;
     for (std::uint32_t i = 0; i < world.size(); ++i) {
       const workload::Application* application = world.application(NodeIndex(i));
       const auto* history = application == nullptr ? nullptr : application->transaction_history();
       if (history == nullptr || !history->accounts()) continue;
       for (const workload::Audit& audit : history->audits()) {
         if (audit.sum == history->accounts()->sum()) continue;
+        const Scope scope{c.moment.event, {}, {}, history->transactional_id()};
+        if (c.findings.excuse(kReadCommitted, wrong_balances(c, *history, scope.event), scope))
+          continue;
         tell(
-            kReadCommitted, moment_of(moment, NodeIndex(i)), findings,
+            kReadCommitted, moment_of(c.moment, NodeIndex(i)), c.findings,
             {fmt::format("{} read balances with read_committed that do not add up",
                          world.name(NodeIndex(i))),
              fmt::format("a sum of {}", history->accounts()->sum()), fmt::format("{}", audit.sum)});

@@ -34,17 +34,18 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
       return;
     }
     const TransactionLedger& ledger = state.transactions();
-    if (!ledger.reads_committed(at.node) || !ledger.whole()) return;
+    if (!ledger.reads_committed(at.node)) return;
     const Read read{note.get<note::Delivered>(), at};
     const PartitionState* partition = state.find(read.note.partition);
     if (partition == nullptr) return;
-    check_decided(ledger.of(*partition), read, findings);
+    findings.checked(kReadCommitted);
+    check_decided(ledger, *partition, read, findings);
     if (!judge(state, read, findings)) early_.push_back(read);
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
     const TransactionLedger& ledger = state.transactions();
-    if (!ledger.active() || !ledger.whole()) return;
+    if (!ledger.active()) return;
     for (const Read& read : early_) judge(state, read, findings);
     for (const PartitionState& partition : state.partitions()) {
       if (ledger.of(partition).brackets.empty()) continue;
@@ -53,9 +54,14 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
         const bool level = log != nullptr && log->ready() &&
                            log->pending_end() == partition.ghost_end &&
                            log->high_watermark() == partition.ghost_end;
-        if (!level || state.node(replica.node).rotten) continue;
-        const Case c{ledger,  partition, *log, replica.id, moment_of(moment, replica.node),
-                     findings};
+        if (!level || partition.deleted) continue;
+        const Case c{ledger,
+                     partition,
+                     *log,
+                     replica.id,
+                     moment_of(moment, replica.node),
+                     findings,
+                     state.node(replica.node).rot_in(partition)};
         check_stable_offset(c);
         check_aborted(c);
       }
@@ -74,14 +80,25 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     NodeId replica;
     ClusterState::At at;
     Findings& findings;
+    bool rot = false;
+
+    [[nodiscard]] bool excused(const Property& property, Offset offset) const {
+      const auto excuse = rot ? Excuse::kBitRot : ledger.damage(partition, offset);
+      return findings.excuse(property, excuse, {at.event, partition.ref, offset, name_of(replica)});
+    }
   };
 
   // A marker in any log shows that the coordinator has stored its decision.
-  void check_decided(const PartitionLedger& ledger, const Read& read, Findings& findings) const {
+  void check_decided(const TransactionLedger& all, const PartitionState& partition,
+                     const Read& read, Findings& findings) const {
+    const PartitionLedger& ledger = all.of(partition);
     for (const auto& [producer, index] : ledger.open) {
       const Offset first = ledger.brackets[index].first;
       const auto marker = markers_.find({read.note.partition, producer});
       if (first >= read.note.next || (marker != markers_.end() && marker->second > first)) continue;
+      if (findings.excuse(kReadConsistency, all.damage(partition, first),
+                          {read.at.event, partition.ref, first}))
+        continue;
       tell(kReadConsistency, read.at, findings,
            {fmt::format("a read_committed consumer read offset {} of {}, which was not stable yet",
                         read.note.next.value() - 1, name_of(read.note.partition)),
@@ -95,7 +112,9 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
   bool judge(const ClusterState& state, const Read& read, Findings& findings) const {
     const PartitionState& partition = *state.find(read.note.partition);
     const TransactionOutcome outcome = state.transactions().outcome_at(partition, read.note.base);
-    if (outcome == TransactionOutcome::kAborted) {
+    if (outcome == TransactionOutcome::kAborted &&
+        !findings.excuse(kReadCommitted, state.transactions().damage(partition, read.note.base),
+                         {read.at.event, partition.ref, read.note.base})) {
       report(
           findings, read.at,
           {fmt::format(
@@ -110,6 +129,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     const Offset expected = c.ledger.stable_end(c.partition);
     // A replica that began after an open transaction's records knows nothing of it.
     if (expected == c.log.last_stable_offset() || expected < c.log.log_start()) return;
+    if (c.excused(kBounds, std::min(expected, c.log.last_stable_offset()))) return;
     tell(kBounds, c.at, c.findings,
          {fmt::format("the last stable offset of {} on {} does not fit its transactions",
                       name_of(c.partition.ref), name_of(c.replica)),
@@ -125,6 +145,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
       const bool aborted = bracket.outcome == TransactionOutcome::kAborted;
       if (bracket.first < from || !bracket.marker || indexed.contains(*bracket.marker) == aborted)
         continue;
+      if (c.excused(kRecovery, bracket.first)) continue;
       tell(kRecovery, c.at, c.findings,
            {fmt::format("the index of aborted transactions of {} on {} does not fit its log",
                         name_of(c.partition.ref), name_of(c.replica)),

@@ -28,24 +28,37 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
   }
   void at_end(const ClusterState& state, const world::World&, const Moment&,
               Findings& findings) override {
-    if (!state.transactions().active() || !state.transactions().whole()) return;
-    const Holders holders = check_holders(findings);
-    check_stored(coordinator_log(state), findings);
+    if (!state.transactions().active()) return;
+    const Case c{state, coordinator_log(state), findings};
+    const Holders holders = check_holders(c);
+    check_stored(c);
     for (const PartitionState& partition : state.partitions()) {
-      check_batches(partition, state.transactions().of(partition), holders, findings);
-      check_markers(partition, state.transactions().of(partition), findings);
+      check_batches(c, partition, state.transactions().of(partition), holders);
+      check_markers(c, partition, state.transactions().of(partition));
     }
   }
 
  private:
+  struct Case {
+    const ClusterState& state;
+    CoordinatorLog log;
+    Findings& findings;
+
+    [[nodiscard]] bool excused(const Property& property, ProducerId producer,
+                               const EventAt& at) const {
+      return findings.excuse(property, forgotten(state, log, producer, at.event),
+                             {at.event, {}, {}, fmt::format("producer {}", producer.value())});
+    }
+  };
   // Who got each epoch, and when.
   using Holders = std::map<std::pair<ProducerId, ProducerEpoch>, EventAt>;
 
-  Holders check_holders(Findings& findings) const {
+  Holders check_holders(const Case& c) const {
     Holders holders;
     for (const auto& [got, at] : assigned_) {
       if (holders.try_emplace({got.id, got.epoch}, at).first->second.node == at.node) continue;
-      tell(kRisingEpochs, at, findings,
+      if (c.excused(kRisingEpochs, got.id, at)) continue;
+      tell(kRisingEpochs, at, c.findings,
            {fmt::format("two clients are producer {} in epoch {}", got.id.value(),
                         got.epoch.value()),
             "an id and epoch of its own for each", "the same"});
@@ -53,21 +66,22 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
     return holders;
   }
 
-  static void check_stored(const CoordinatorLog& log, Findings& findings) {
+  static void check_stored(const Case& c) {
     std::set<ProducerId> used;
-    for (const auto& [id, records] : log) {
+    for (const auto& [id, records] : c.log) {
+      c.findings.checked(kRisingEpochs, records.size());
       const txn::Producer* before = nullptr;
       for (const StoredTransaction& record : records) {
         const txn::Producer& now = record.transaction.producer;
         const bool same = before != nullptr && before->id == now.id;
         const int step = same ? now.epoch.value() - before->epoch.value() : 0;
         if (!same && !used.insert(now.id).second) {
-          tell(kRisingEpochs, record.at, findings,
+          tell(kRisingEpochs, record.at, c.findings,
                {fmt::format("\"{}\" got a producer id that was in use before", id), "a new one",
                 fmt::format("{}", now.id.value())});
-        } else if (step < 0 || step > 1) {
+        } else if ((step < 0 || step > 1) && !c.excused(kRisingEpochs, now.id, record.at)) {
           tell(
-              kRisingEpochs, record.at, findings,
+              kRisingEpochs, record.at, c.findings,
               {fmt::format("the producer epoch of \"{}\" {}", id, step < 0 ? "went back" : "leapt"),
                fmt::format("{} or the next one", now.epoch.value() - step),
                fmt::format("{}", now.epoch.value()), causes_in(*record.home)});
@@ -77,12 +91,13 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
     }
   }
 
-  void check_batches(const PartitionState& partition, const PartitionLedger& ledger,
-                     const Holders& holders, Findings& findings) const {
+  void check_batches(const Case& c, const PartitionState& partition, const PartitionLedger& ledger,
+                     const Holders& holders) const {
     std::map<ProducerId, ProducerEpoch> newest;
     for (const LedgerBatch& stored : ledger.batches) {
       const protocol::Batch& batch = stored.batch;
       if (!batch.is_transactional()) continue;
+      c.findings.checked(kZombiesFenced);
       ProducerEpoch known = newest[batch.producer_id] =
           std::max(newest[batch.producer_id], batch.producer_epoch);
       // A partition may not know of the new epoch yet; then the batch is aborted.
@@ -94,7 +109,12 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
           known = next->first.second;
       }
       if (known == batch.producer_epoch) continue;
-      report(findings, stored.committed,
+      const Scope scope{stored.committed.event, partition.ref, batch.base_offset};
+      if (c.findings.excuse(kZombiesFenced,
+                            c.state.transactions().damage(partition, batch.base_offset), scope) ||
+          c.excused(kZombiesFenced, batch.producer_id, stored.committed))
+        continue;
+      report(c.findings, stored.committed,
              {fmt::format("producer {} wrote to {} at offset {} after it was fenced",
                           batch.producer_id.value(), name_of(partition.ref),
                           batch.base_offset.value()),
@@ -103,8 +123,8 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
     }
   }
 
-  static void check_markers(const PartitionState& partition, const PartitionLedger& ledger,
-                            Findings& findings) {
+  static void check_markers(const Case& c, const PartitionState& partition,
+                            const PartitionLedger& ledger) {
     std::map<ProducerId, std::int32_t> newest;
     for (const LedgerBatch& stored : ledger.batches) {
       const auto marker = protocol::marker_of(stored.batch);
@@ -112,7 +132,7 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
       const std::int32_t before =
           std::exchange(newest[stored.batch.producer_id], marker->coordinator_epoch);
       if (before <= marker->coordinator_epoch) continue;
-      tell(kRisingEpochs, stored.committed, findings,
+      tell(kRisingEpochs, stored.committed, c.findings,
            {fmt::format("a deposed coordinator wrote the marker at offset {} of {}",
                         stored.batch.base_offset.value(), name_of(partition.ref)),
             fmt::format("coordinator epoch {} or a later one", before),

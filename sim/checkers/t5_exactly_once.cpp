@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "engine/base/note_group.hpp"
+#include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/transaction_view.hpp"
 #include "sim/workload/application.hpp"
@@ -33,7 +36,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment&,
               Findings& findings) override {
-    if (!state.transactions().active() || !state.transactions().whole()) return;
+    if (!state.transactions().active()) return;
     const std::vector<SeenTransaction> all = seen_transactions(state, world);
     std::map<std::pair<GroupRef, PartitionRef>, Inputs> groups;
     for (const SeenTransaction& one : all) {
@@ -46,7 +49,13 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
       const auto inputs = groups.find({position.group, position.partition});
       if (inputs == groups.end()) continue;
       const auto end = inputs->second.ends.find(position.offset);
+      findings.checked(kExactlyOnce);
       if (end == inputs->second.ends.end() || end->second == nullptr) continue;
+      const Case c{state,          world,   position.group, state.find(position.partition),
+                   inputs->second, findings};
+      if (c.partition != nullptr &&
+          excused(c, Offset(position.offset.value() - 1), position.offset, at.event))
+        continue;
       report(findings, at,
              {fmt::format("a member was told an offset of {} that {} stored and did not commit",
                           name_of(position.partition), end->second->text()),
@@ -55,19 +64,20 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     }
     for (const auto& [key, inputs] : groups) {
       const PartitionState* partition = state.find(key.second);
-      if (partition != nullptr && partition->cuts.empty())
-        check(state, *partition, inputs, findings);
+      if (partition != nullptr) check({state, world, key.first, partition, inputs, findings});
     }
   }
 
  private:
   struct Inputs {
     Offset first{INT64_MAX};  // of any transaction
+    std::vector<std::pair<workload::InputRange, const SeenTransaction*>> all;
     // Of those that committed or may yet, by where their inputs begin.
     std::multimap<Offset, std::pair<Offset, const SeenTransaction*>> kept;
     std::map<Offset, const SeenTransaction*> ends;  // null unless all that end there are aborted
 
     void add(const SeenTransaction& one, const workload::InputRange& range) {
+      all.emplace_back(range, &one);
       first = std::min(first, range.from);
       const bool undecided =
           one.op->asked == workload::TransactionOp::Asked::kCommit &&
@@ -81,20 +91,58 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     }
   };
 
-  void check(const ClusterState& state, const PartitionState& partition, const Inputs& inputs,
-             Findings& findings) const {
-    // What retention or compaction took, nobody had to process.
-    Offset covered = std::max({inputs.first, partition.ghost_start, partition.compacted_below});
+  struct Case {
+    const ClusterState& state;
+    const world::World& world;
+    GroupRef group;
+    const PartitionState* partition;  // of the inputs
+    const Inputs& inputs;
+    Findings& findings;
+  };
+
+  // Whether the logs may not show what became of the inputs [from, next) by `event`.
+  static bool excused(const Case& c, Offset from, Offset next, std::uint64_t event) {
+    std::optional<Excuse> excuse = c.state.transactions().damage(*c.partition, from);
+    if (!excuse) excuse = c.state.transactions().damage(*c.partition, Offset(next.value() - 1));
+    std::uint64_t since = event;
+    for (const auto& [range, one] : c.inputs.all) {
+      if (excuse || range.next < from || range.from >= next) continue;
+      excuse = one->damage(c.state, c.world, event);
+      if (!one->pieces.empty()) since = std::min(since, one->pieces.front().stored->written);
+    }
+    const GroupState* group = c.state.groups().find(c.group);
+    if (group == nullptr) return false;
+    if (const auto lost = forgotten(c.state, *group, since); lost && !excuse) {
+      return c.findings.excuse(kExactlyOnce, lost, scope_of(c.state, *group, event));
+    }
+    return c.findings.excuse(kExactlyOnce, excuse, {event, c.partition->ref, from, group->text()});
+  }
+
+  void check(const Case& c) const {
+    const PartitionState& partition = *c.partition;
+    const TransactionLedger& ledger = c.state.transactions();
+    c.findings.checked(kExactlyOnce, c.inputs.kept.size());
+    Offset covered = c.inputs.first;
     Offset committed(0);
-    for (const auto& [from, rest] : inputs.kept) {
+    for (const auto& [from, rest] : c.inputs.kept) {
       const auto& [next, one] = rest;
-      const Offset missed = state.transactions().next_visible(partition, covered);
+      Offset missed = ledger.next_visible(partition, covered);
       covered = std::max(covered, next);
       const SeenTransaction::Piece* piece = one->piece(TransactionOutcome::kCommitted);
       if (piece == nullptr) continue;
-      if (from < committed || missed < from) {
-        const bool twice = from < committed;
-        report(findings, piece->bracket->ended,
+      const EventAt& ended = piece->bracket->ended;
+      // What retention or compaction took, nobody had to process.
+      const Offset kept_from = std::max(partition.ghost_start, partition.compacted_below);
+      if (missed < std::min(from, kept_from)) {
+        c.findings.excuse(kExactlyOnce, partition.gone(missed),
+                          {ended.event, partition.ref, missed});
+        missed = ledger.next_visible(partition, kept_from);
+      }
+      const bool twice = from < committed;
+      if ((twice || missed < from) &&
+          !excused(c, twice ? from : missed, twice ? std::min(next, committed) : from,
+                   ended.event)) {
+        report(c.findings, ended,
                {fmt::format("{} {} of {}", one->text(),
                             twice ? "committed a second output for records"
                                   : "committed past unprocessed records",
@@ -106,7 +154,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
                 one->origin()});
         return;
       }
-      committed = next;
+      committed = std::max(committed, next);
     }
   }
 

@@ -1,6 +1,7 @@
 #include "sim/checkers/transaction_ledger.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "engine/base/note_client.hpp"
@@ -9,6 +10,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/log/prefix_length.hpp"
 #include "engine/protocol/control.hpp"
+#include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/world/world.hpp"
 
@@ -17,6 +19,8 @@ namespace logarium::checkers {
 using note::TransactionOutcome;
 
 namespace {
+
+constexpr Offset kNoEnd{std::numeric_limits<std::int64_t>::max()};
 
 void enter(PartitionLedger& ledger, LedgerBatch entry) {
   const protocol::Batch& batch = entry.batch;
@@ -33,6 +37,11 @@ void enter(PartitionLedger& ledger, LedgerBatch entry) {
     const auto [open, fresh] = ledger.open.try_emplace(batch.producer_id, ledger.brackets.size());
     if (fresh) ledger.brackets.push_back({batch.producer_id, batch.base_offset, entry.committed});
     entry.bracket = open->second;
+  } else {
+    for (const auto& [id, transaction] : transactions_in(batch)) {
+      ledger.unfinished.erase(id);
+      if (transaction.open()) ledger.unfinished.insert(id);
+    }
   }
   ledger.batches.push_back(std::move(entry));
 }
@@ -58,11 +67,11 @@ void TransactionLedger::take(const ClusterState& state, const world::World& worl
     follow(*state.find(elected->partition), world, at);
   } else if (note.is<note::PositionReset>() || note.is<note::Delivered>()) {
     hear_of_reader(world, at.node);
-  } else if (note.is<note::TopicDeleted>()) {
+  } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     for (const PartitionState& partition : state.partitions()) {
-      if (!partition.deleted || of(partition).batches.empty()) continue;
-      whole_ = false;
-      edit(partition).open.clear();
+      if (partition.ref.topic != deleted->topic) continue;
+      edit(partition).holes.push_back(
+          {partition.ghost_end, kNoEnd, at.event, Excuse::kDeletedTopic});
     }
   }
 }
@@ -93,13 +102,11 @@ void TransactionLedger::follow(const PartitionState& partition, const world::Wor
     if (!batch) {
       // Its replicas are down, and the next note brings it; or it is gone before it was seen here.
       if (entry.next > std::max(partition.compacted_below, partition.ghost_start)) break;
-      whole_ = whole_ && ledger.batches.empty();
+      ledger.holes.push_back({entry.base, Offset(entry.next.value() - 1), entry.event});
     } else if (batch->is_transactional() || of_coordinators(partition.ref)) {
       enter(ledger, {std::move(*batch), at, entry.event});
     }
   }
-  if (partition.deleted) ledger.open.clear();
-  if ((partition.misread || partition.deleted) && !ledger.batches.empty()) whole_ = false;
 }
 
 // What stays is entered once more: a transaction whose marker is gone is open again.
@@ -108,8 +115,7 @@ void TransactionLedger::follow_cuts(const PartitionState& partition) {
   for (; ledger.cuts < partition.cuts.size(); ++ledger.cuts) {
     const Offset anew = partition.cuts[ledger.cuts].anew;
     ledger.read = std::min(ledger.read, entries_below(partition.ghost, anew));
-    if (ledger.batches.empty()) continue;
-    whole_ = false;
+    ledger.unfinished.clear();
     ledger.brackets.clear();
     ledger.open.clear();
     for (const LedgerBatch& entry : std::exchange(ledger.batches, {})) {
@@ -130,6 +136,43 @@ const LedgerBatch* PartitionLedger::at(Offset offset) const {
 const PartitionLedger& TransactionLedger::of(const PartitionState& partition) const {
   static const PartitionLedger kNothing;
   return partition.index < partitions_.size() ? partitions_[partition.index] : kNothing;
+}
+
+std::optional<Excuse> TransactionLedger::damage(const PartitionState& partition,
+                                                Offset offset) const {
+  if (partition.misled()) return Excuse::kCorruptHeader;
+  const PartitionLedger& ledger = of(partition);
+  const LedgerBatch* found = ledger.at(offset);
+  if (found == nullptr || !found->batch.is_transactional() || found->batch.is_control()) {
+    if (partition.rewritten(offset)) return Excuse::kLostRecords;
+    found = nullptr;
+  }
+  const Offset first = found == nullptr ? offset : ledger.brackets[found->bracket].first;
+  const Offset last =
+      found == nullptr ? offset : ledger.brackets[found->bracket].marker.value_or(kNoEnd);
+  for (const GhostCut& cut : partition.cuts) {
+    if (found != nullptr && first <= cut.reach && last >= cut.anew) return Excuse::kLostRecords;
+  }
+  for (const PartitionLedger::Hole& hole : ledger.holes) {
+    if (first <= hole.last && last >= hole.first) return hole.excuse;
+  }
+  // No running replica has the next batch whole.
+  const bool stuck =
+      active() && ledger.read < partition.ghost.size() && last >= partition.ghost[ledger.read].base;
+  return stuck ? std::optional(Excuse::kRemoved) : std::nullopt;
+}
+
+std::optional<Excuse> TransactionLedger::damage_by(const PartitionState& partition,
+                                                   std::uint64_t event) const {
+  if (partition.misled()) return Excuse::kCorruptHeader;
+  for (const GhostCut& cut : partition.cuts) {
+    if ((cut.oldest_write == 0 ? cut.event : cut.oldest_write) <= event)
+      return Excuse::kLostRecords;
+  }
+  for (const PartitionLedger::Hole& hole : of(partition).holes) {
+    if (hole.event <= event) return hole.excuse;
+  }
+  return std::nullopt;
 }
 
 bool TransactionLedger::any_open() const {

@@ -8,12 +8,15 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "engine/base/chunked.hpp"
 #include "engine/base/note.hpp"
 #include "engine/base/note_transaction.hpp"
 #include "engine/protocol/batch.hpp"
+#include "sim/checkers/excuses.hpp"
+#include "sim/checkers/verdict.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::world {
@@ -24,13 +27,6 @@ namespace logarium::checkers {
 
 class ClusterState;
 struct PartitionState;
-
-// An event of a run.
-struct EventAt {
-  std::uint64_t event = 0;
-  Instant time;
-  world::NodeIndex node;
-};
 
 // A producer's batches in one partition, from the first one after a marker to the next marker.
 struct Bracket {
@@ -55,6 +51,14 @@ struct PartitionLedger {
   ChunkedVector<Bracket, 64> brackets;
   std::map<ProducerId, std::size_t> open;  // among the brackets
   std::size_t read = 0, cuts = 0;          // of the ghost, taken in
+  // Offsets, first to last, whose batches the ledger may lack, and since which event.
+  struct Hole {
+    Offset first, last;
+    std::uint64_t event = 0;
+    Excuse excuse = Excuse::kRemoved;
+  };
+  std::vector<Hole> holes;
+  std::set<std::string> unfinished;  // of __transaction_state: ids whose last state is an open one
 
   // Null when no batch of the ledger holds the offset. O(log n).
   [[nodiscard]] const LedgerBatch* at(Offset offset) const;
@@ -71,9 +75,12 @@ class TransactionLedger {
   [[nodiscard]] bool of_coordinators(PartitionRef partition) const {
     return state_topic_ == partition.topic;
   }
-  // False when committed batches of transactions or of their coordinators are gone: no promise
-  // about transactions holds then. Whether they may be gone, R3 and R4 judge.
-  [[nodiscard]] bool whole() const { return whole_; }
+  // Why the ledger may not have what clients saw at the offset, or of the transaction with a record
+  // there. Whether committed records may be gone, R3 and R4 judge.
+  [[nodiscard]] std::optional<Excuse> damage(const PartitionState& partition, Offset offset) const;
+  // The same of any offset, when the damage reaches back to `event`.
+  [[nodiscard]] std::optional<Excuse> damage_by(const PartitionState& partition,
+                                                std::uint64_t event) const;
   [[nodiscard]] const PartitionLedger& of(const PartitionState& partition) const;
   [[nodiscard]] bool any_open() const;
   [[nodiscard]] bool reads_committed(world::NodeIndex reader) const {
@@ -101,7 +108,6 @@ class TransactionLedger {
   std::optional<Uuid> state_topic_;
   std::vector<PartitionLedger> partitions_;  // by PartitionState::index
   std::set<world::NodeIndex> readers_, committed_readers_;
-  bool whole_ = true;
 };
 
 }  // namespace logarium::checkers

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sim/checkers/coordinator_log.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/record_value.hpp"
 #include "sim/world/world.hpp"
@@ -33,6 +34,26 @@ const SeenTransaction::Piece* SeenTransaction::piece(note::TransactionOutcome ou
 
 std::string SeenTransaction::text() const {
   return fmt::format("transaction {} of \"{}\"", ordinal, history->transactional_id());
+}
+
+std::optional<Excuse> SeenTransaction::damage(const ClusterState& state, const world::World& world,
+                                              std::uint64_t event) const {
+  const TransactionLedger& ledger = state.transactions();
+  for (const Piece& one : pieces) {
+    if (const auto excuse = ledger.damage(*one.partition, one.stored->batch.base_offset))
+      return excuse;
+  }
+  // Records that were acknowledged, and are no pieces any more.
+  const workload::History& sent = *world.application(node)->history();
+  for (const workload::SendOp& send : sent.sends()) {
+    if (send.uid < op->first_uid || send.uid >= op->first_uid + op->records) continue;
+    if (!send.offset || send.partition == workload::SendOp::kNoPartition) continue;
+    const PartitionState* partition = state.find(sent.partitions()[send.partition]);
+    if (partition == nullptr) continue;
+    if (partition->rewritten(*send.offset)) return Excuse::kLostRecords;
+    if (const auto excuse = ledger.damage(*partition, *send.offset)) return excuse;
+  }
+  return forgotten(state, history->transactional_id(), event);
 }
 
 Origin SeenTransaction::origin() const {

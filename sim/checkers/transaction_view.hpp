@@ -2,6 +2,7 @@
 // The transactions that applications made, each with what the logs hold of it. Built at the end of
 // a run, O(history); it points into the run.
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,12 @@ struct SeenTransaction {
   [[nodiscard]] const Piece* piece(note::TransactionOutcome outcome) const;
   // "transaction 17 of \"bank\"".
   [[nodiscard]] std::string text() const;
+  // Why the logs may not show, by `event`, what became of it.
+  [[nodiscard]] std::optional<Excuse> damage(const ClusterState& state, const world::World& world,
+                                             std::uint64_t event) const;
+  [[nodiscard]] Scope scope(std::uint64_t event) const {
+    return {event, {}, {}, history->transactional_id()};
+  }
   // Its batches and their markers, oldest first.
   [[nodiscard]] Origin origin() const;
 };

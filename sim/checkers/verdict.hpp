@@ -3,6 +3,7 @@
 // explain. Both carry a chain of causes. Plain data; reports print it.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,6 +22,33 @@ struct Property {
   std::string_view id;
   std::string_view name;
   std::string_view meaning;
+};
+
+// An event of a run.
+struct EventAt {
+  std::uint64_t event = 0;
+  Instant time;
+  world::NodeIndex node;
+  Now clocks = {};  // the node's own
+};
+
+// How often a property was checked, and how many checks each excuse set aside, by its name.
+struct Tally {
+  std::uint64_t checked = 0;
+  std::map<std::string, std::uint64_t> excuses;
+
+  [[nodiscard]] std::uint64_t excused() const {
+    std::uint64_t sum = 0;
+    for (const auto& [name, count] : excuses) sum += count;
+    return sum;
+  }
+};
+
+struct PropertyResult {
+  std::string_view id;
+  Tally tally;
+  bool violated = false;
+  std::string not_judged;  // why a safety property that applied has no answer; else empty
 };
 
 // One step of an explanation: what happened, where and when.

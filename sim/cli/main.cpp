@@ -174,6 +174,10 @@ void add_documents(CLI::App& app, Verbs& verbs) {
   properties.add_option("--jobs", verbs.properties.jobs, "Worker processes; 0: one per processor")
       ->check(CLI::Range(0, 1024))
       ->needs(&prove);
+  properties
+      .add_flag("--excuses", verbs.properties.excuses,
+                "List the reasons for which a property may be excused")
+      ->excludes(&prove);
   add_json(properties, verbs.properties.format);
   properties.callback([&verbs] {
     verbs.chosen = [&verbs] { return logarium::cli::properties(verbs.properties); };

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "engine/base/json_string.hpp"
+#include "sim/checkers/excuses.hpp"
 #include "sim/checkers/suite.hpp"
 #include "sim/cli/verbs.hpp"
 #include "sim/command/output.hpp"
@@ -33,6 +34,25 @@ ExitCode list(Format format) {
                          wrapped(property.meaning, 96, 5));
     }
   }
+  return print(out) ? ExitCode::kAsExpected : ExitCode::kOwnFailure;
+}
+
+ExitCode list_excuses(Format format) {
+  std::string out;
+  for (const checkers::ExcuseRow& row : checkers::all_excuses()) {
+    if (format == Format::kJson) {
+      out += fmt::format(
+          "{}\n  {{ \"name\": {}, \"properties\": {}, \"reason\": {}, \"scope\": {}, "
+          "\"scenario\": {} }}",
+          out.empty() ? "[" : ",", json_quoted(row.name), json_quoted(row.properties),
+          json_quoted(row.reason), json_quoted(row.scope), json_quoted(row.scenario));
+    } else {
+      const std::string text = fmt::format("{} Scope: {} Properties: {}. Scenario: {}", row.reason,
+                                           row.scope, row.properties, row.scenario);
+      out += fmt::format("{}\n     {}\n", row.name, wrapped(text, 96, 5));
+    }
+  }
+  if (format == Format::kJson) out += "\n]\n";
   return print(out) ? ExitCode::kAsExpected : ExitCode::kOwnFailure;
 }
 
@@ -99,6 +119,7 @@ ExitCode prove(const PropertiesVerb& verb) {
 }  // namespace
 
 ExitCode properties(const PropertiesVerb& verb) {
+  if (verb.excuses) return list_excuses(verb.format);
   return verb.prove ? prove(verb) : list(verb.format);
 }
 

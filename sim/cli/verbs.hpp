@@ -106,7 +106,8 @@ struct ConfigsVerb {
 [[nodiscard]] ExitCode configs(const ConfigsVerb& verb);
 
 struct PropertiesVerb {
-  bool prove = false;  // run each property's scenario with its rules off and on
+  bool prove = false;    // run each property's scenario with its rules off and on
+  bool excuses = false;  // list the excuses, not the properties
   std::string folder = "scenarios/properties";  // where the scenarios are
   std::vector<std::string> ids;                 // to prove these only; empty: all
   std::uint32_t jobs = 0;                       // worker processes; 0: one per processor

@@ -124,6 +124,7 @@ SeedResult run_seed(const scenario::Model& model, std::uint64_t seed) {
   result.loss_behind = loss_behind(outcome);
   result.signature = signature_of(outcome);
   result.counts = outcome.counts;
+  for (const auto& one : outcome.properties) result.properties[std::string(one.id)] = one.tally;
   return result;
 }
 

@@ -13,6 +13,13 @@ LineJson violated_json(const std::vector<Violated>& violated) {
   return out;
 }
 
+LineJson properties_json(const std::map<std::string, checkers::Tally>& properties) {
+  LineJson out = LineJson::object();
+  for (const auto& [id, tally] : properties)
+    out[id] = {{"checked", tally.checked}, {"excuses", tally.excuses}};
+  return out;
+}
+
 // Reads values of an object by name and remembers whether each was there with the right type.
 class LineReader {
  public:
@@ -43,13 +50,25 @@ class LineReader {
       out.push_back({one[0].get<std::string>(), one[1].get<std::uint64_t>()});
     }
   }
-  void take(const char* name, std::map<std::string, std::int64_t>& out) {
+  template <class Number>
+  void take(const char* name, std::map<std::string, Number>& out) {
     const LineJson* value = find(name, LineJson::value_t::object);
     if (value == nullptr) return;
     for (const auto& [key, count] : value->items()) {
       ok_ = ok_ && count.is_number_integer();
       if (!ok_) return;
-      out[key] = count.get<std::int64_t>();
+      out[key] = count.template get<Number>();
+    }
+  }
+  // Lines of earlier versions have none.
+  void take(const char* name, std::map<std::string, checkers::Tally>& out) {
+    const LineJson* value = json_.contains(name) ? find(name, LineJson::value_t::object) : nullptr;
+    if (value == nullptr) return;
+    for (const auto& [id, tally] : value->items()) {
+      LineReader inner(tally);
+      inner.take("checked", out[id].checked);
+      inner.take("excuses", out[id].excuses);
+      ok_ = ok_ && inner.ok();
     }
   }
   [[nodiscard]] bool ok() const { return ok_; }
@@ -79,7 +98,8 @@ std::string to_line(const SeedResult& result) {
                       {"reason", result.reason},
                       {"loss", result.loss_behind},
                       {"signature", result.signature},
-                      {"counts", result.counts}};
+                      {"counts", result.counts},
+                      {"properties", properties_json(result.properties)}};
   return json.dump(-1, ' ', true, LineJson::error_handler_t::replace) + "\n";
 }
 
@@ -101,6 +121,7 @@ std::optional<SeedResult> from_line(std::string_view line) {
   reader.take("loss", result.loss_behind);
   reader.take("signature", result.signature);
   reader.take("counts", result.counts);
+  reader.take("properties", result.properties);
   if (!reader.ok()) return std::nullopt;
   result.simulated_ns = static_cast<std::int64_t>(simulated);
   return result;

@@ -43,6 +43,7 @@ struct SeedResult {
   std::string loss_behind;  // how the accused node lost its records (signature.hpp)
   std::string signature;    // both without particulars, so that like failures have like ones
   std::map<std::string, std::int64_t> counts;
+  std::map<std::string, checkers::Tally> properties;  // by id
   // Acknowledged records.
   [[nodiscard]] std::int64_t lost() const {
     const auto found = counts.find("lost");

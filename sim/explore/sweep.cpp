@@ -177,6 +177,10 @@ void SweepResult::add(const SeedResult& one) {
     const auto [at, added] = least.emplace(name, count);
     if (!added) at->second = std::min(at->second, count);
   }
+  for (const auto& [id, tally] : one.properties) {
+    properties[id].checked += tally.checked;
+    for (const auto& [name, count] : tally.excuses) properties[id].excuses[name] += count;
+  }
   if (one.as_expected) {
     ++as_expected;
   } else if (one.failed()) {

@@ -59,8 +59,9 @@ struct SweepResult {
   std::uint64_t seeds = 0, pass = 0, fail = 0, inconclusive = 0, as_expected = 0;
   std::uint64_t events = 0;
   std::int64_t simulated_ns = 0;
-  std::map<std::string, std::int64_t> totals;     // of counts, over all seeds
-  std::map<std::string, std::int64_t> least;      // of counts, of any seed
+  std::map<std::string, std::int64_t> totals;         // of counts, over all seeds
+  std::map<std::string, std::int64_t> least;          // of counts, of any seed
+  std::map<std::string, checkers::Tally> properties;  // by id, over all seeds
   std::vector<SeedResult> failures;               // neither as expected nor inconclusive, by seed
   std::vector<SeedResult> unclear;                // inconclusive, not as expected, by seed
   std::vector<std::uint64_t> losses;              // as expected although records were lost

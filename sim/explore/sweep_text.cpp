@@ -151,7 +151,12 @@ std::string to_json(const SweepResult& result, double wall_s) {
             {"inconclusive_seeds", Json::array()},
             {"seeds_with_explained_losses", result.losses},
             {"totals", result.totals},
-            {"least", result.least}};
+            {"least", result.least},
+            {"properties", Json::object()}};
+  for (const auto& [id, tally] : result.properties) {
+    json["properties"][id] = {
+        {"checked", tally.checked}, {"excused", tally.excused()}, {"excuses", tally.excuses}};
+  }
   for (const SweepGroup& group : groups_of(result)) {
     json["groups"].push_back(group_json(group, small_of(result, group)));
   }

@@ -231,14 +231,6 @@ void add_remarks(Outcome& outcome, const Run& run) {
           name_of_fault(model.faults[i]), to_string(cut->left), to_string(cut->needed)));
     }
   }
-  for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
-    if (!partition.misread) continue;
-    outcome.remarks.push_back(with_topic_names(
-        fmt::format("what the replicas of {} hold is not judged from event {} on: {}",
-                    checkers::name_of(partition.ref), partition.misread->cause.event,
-                    partition.misread->what()),
-        outcome.topic_names));
-  }
   if (spared > 0) {
     outcome.remarks.push_back(fmt::format(
         "{} faults were left out, since they would lose more than the budget allows", spared));
@@ -363,6 +355,20 @@ void add_refusals(Outcome& outcome) {
   }
 }
 
+// "not judged: R1, R7: switched off for orders-0 (corrupt-header)", a line for each reason.
+std::vector<std::string> not_judged(const Outcome& outcome) {
+  std::map<std::string, std::vector<std::string_view>> ids;
+  for (const checkers::PropertyResult& result : outcome.properties) {
+    if (!result.not_judged.empty()) ids[result.not_judged].push_back(result.id);
+  }
+  std::vector<std::string> lines;
+  for (const auto& [reason, list] : ids) {
+    lines.push_back(fmt::format("not judged: {}: {}", fmt::join(list, ", "),
+                                with_topic_names(reason, outcome.topic_names)));
+  }
+  return lines;
+}
+
 void give_verdict(Outcome& outcome, const Run& run, const SendFates& fates) {
   const Silence silence = silence_of(run);
   outcome.remarks.insert(outcome.remarks.end(), silence.of_some.begin(), silence.of_some.end());
@@ -371,6 +377,7 @@ void give_verdict(Outcome& outcome, const Run& run, const SendFates& fates) {
   const std::vector<std::string> much = too_much(outcome, run);
   const bool lost = fails_for_losses(outcome, run.plan().model) || !outcome.unavailable.empty();
   const std::string unread = not_read_back(outcome, run.plan().model, fates);
+  const std::vector<std::string> unjudged = not_judged(outcome);
   if (outcome.violation_count > 0 || lost) {
     outcome.verdict = Verdict::kFail;
     if (lost && run.plan().model.budget == scenario::BudgetKind::kKeep) {
@@ -382,10 +389,13 @@ void give_verdict(Outcome& outcome, const Run& run, const SendFates& fates) {
   } else if (!unread.empty()) {
     outcome.verdict = Verdict::kFail;
     outcome.reasons.push_back(unread);
-  } else if (!little.empty() || !silence.of_all.empty() || refused_for_good(outcome)) {
+  } else if (!little.empty() || !silence.of_all.empty() || refused_for_good(outcome) ||
+             !unjudged.empty()) {
     outcome.verdict = Verdict::kInconclusive;
   }
   add_refusals(outcome);
+  auto& lines = outcome.verdict == Verdict::kInconclusive ? outcome.reasons : outcome.remarks;
+  lines.insert(lines.end(), unjudged.begin(), unjudged.end());
   // Who is silent may be why there is no rest, so it comes first.
   if (outcome.verdict == Verdict::kInconclusive) {
     outcome.reasons.insert(outcome.reasons.begin(), silence.of_all.begin(), silence.of_all.end());
@@ -437,6 +447,8 @@ Outcome judge(const Run& run, const std::function<void(Outcome&)>& amend) {
   const checkers::Findings& findings = run.suite().findings();
   outcome.violation_count = findings.violation_count();
   outcome.violations = findings.violations();
+  outcome.properties = run.suite().results();
+  outcome.excuses = findings.excuses();
   outcome.explained = findings.explained_losses();
   for (std::uint32_t i = 0; i < run.world().size(); ++i) {
     outcome.node_names.push_back(run.world().name(world::NodeIndex(i)));

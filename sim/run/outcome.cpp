@@ -93,6 +93,34 @@ Json unavailable_json(const Outcome& outcome, const checkers::Unavailability& un
           {"causes", causes_json(outcome, unavailable.causes)}};
 }
 
+std::string_view status_of(const checkers::PropertyResult& result) {
+  if (result.violated) return "violated";
+  if (!result.not_judged.empty()) return "not judged";
+  return result.tally.checked > 0 ? "held" : "did not apply";
+}
+
+Json properties_json(const Outcome& outcome) {
+  Json out = Json::object();
+  for (const checkers::PropertyResult& one : outcome.properties) {
+    out[std::string(one.id)] = {{"status", status_of(one)},
+                                {"checked", one.tally.checked},
+                                {"excused", one.tally.excused()},
+                                {"excuses", one.tally.excuses}};
+  }
+  return out;
+}
+
+Json excuse_json(const Outcome& outcome, const checkers::ExcuseUse& use) {
+  Json out = {{"excuse", checkers::row_of(use.excuse).name},
+              {"id", use.property},
+              {"count", use.count},
+              {"events", {use.first.event, use.last_event}}};
+  if (use.first.partition) out["partition"] = partition_name(outcome, *use.first.partition);
+  if (use.last_offset) out["offsets"] = {use.first.offset->value(), use.last_offset->value()};
+  if (!use.first.subject.empty()) out["subject"] = use.first.subject;
+  return out;
+}
+
 Json rebalance_json(const GroupReport::Rebalance& one) {
   Json reasons = Json::array();
   for (const GroupReport::Reason& reason : one.reasons) {
@@ -404,6 +432,9 @@ std::string to_json(const Outcome& outcome) {
   json["expected"] = outcome.expected;
   json["reasons"] = outcome.reasons;
   json["remarks"] = outcome.remarks;
+  json["properties"] = properties_json(outcome);
+  json["excuses"] = Json::array();
+  for (const auto& use : outcome.excuses) json["excuses"].push_back(excuse_json(outcome, use));
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

@@ -10,6 +10,7 @@
 
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
+#include "sim/checkers/excuses.hpp"
 #include "sim/checkers/unavailability.hpp"
 #include "sim/checkers/verdict.hpp"
 #include "sim/run/availability_report.hpp"
@@ -22,7 +23,7 @@ namespace logarium::run {
 enum class Verdict : std::uint8_t {
   kPass,
   kFail,          // a property was violated, or an ENSURE failed
-  kInconclusive,  // too little happened, or the deadline passed for no fault of the cluster
+  kInconclusive,  // too little happened, the deadline passed, or a property was not judged
 };
 [[nodiscard]] std::string_view to_string(Verdict verdict);
 
@@ -71,6 +72,8 @@ struct Outcome {
   std::vector<GroupReport> groups;  // of consumers
   std::uint64_t violation_count = 0;
   std::vector<checkers::Violation> violations;
+  std::vector<checkers::PropertyResult> properties;  // empty when an ENSURE ended the run
+  std::vector<checkers::ExcuseUse> excuses;
   std::vector<checkers::ExplainedLoss> explained;
   std::vector<checkers::Unavailability> unavailable;  // partitions at the end, explained
   std::vector<Refusal> refused;                       // administrative actions

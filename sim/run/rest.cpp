@@ -247,7 +247,7 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   if (missing_.empty()) missing_ = quorum_missing(driver, state);
   if (missing_.empty()) missing_ = partitions_missing(world, driver, state);
   if (missing_.empty()) missing_ = deletions_missing(driver, state);
-  if (missing_.empty()) missing_ = transactions_missing(world, driver);
+  if (missing_.empty()) missing_ = transactions_missing(world, driver, state);
   if (missing_.empty()) missing_ = reads_missing(world, driver, state);
   const std::string lag = lag_of_groups(world, driver, state);
   if (!lag.empty()) lagging_until_ = world.now();

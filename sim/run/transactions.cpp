@@ -128,7 +128,8 @@ bool makes_transfers(const world::World& world, world::NodeIndex client) {
   return transfers_at(world, client) != nullptr;
 }
 
-std::string transactions_missing(const world::World& world, const scenario::Driver& driver) {
+std::string transactions_missing(const world::World& world, const scenario::Driver& driver,
+                                 const checkers::ClusterState& state) {
   // A quorum that alone was healed may leave a transactional id without its coordinator.
   if (driver.plan().heal == scenario::HealKind::kQuorum) return {};
   for (const world::NodeIndex client : driver.roster().clients) {
@@ -144,6 +145,16 @@ std::string transactions_missing(const world::World& world, const scenario::Driv
     return world.name(broker) +
            " coordinates a transaction that has not ended (one without a producer lasts for its "
            "transaction.timeout.ms)";
+  }
+  // A coordinator that has forgotten a transaction is at rest, too. The logs know better.
+  for (const checkers::PartitionState& partition : state.partitions()) {
+    const checkers::PartitionLedger& ledger = state.transactions().of(partition);
+    if (!ledger.unfinished.empty())
+      return fmt::format("the transaction of \"{}\" has not ended", *ledger.unfinished.begin());
+    if (partition.deleted || ledger.open.empty()) continue;
+    return fmt::format("a transaction is open in {}-{} from offset {}", partition.promise.name,
+                       partition.ref.partition.value(),
+                       state.transactions().stable_end(partition).value());
   }
   return {};
 }

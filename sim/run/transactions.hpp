@@ -16,7 +16,8 @@ class Run;
 
 // Who still works on transactions, in words; empty when nobody does.
 [[nodiscard]] std::string transactions_missing(const world::World& world,
-                                               const scenario::Driver& driver);
+                                               const scenario::Driver& driver,
+                                               const checkers::ClusterState& state);
 
 // Transactions by what their applications learned, and of the inputs that copiers were given those
 // of which read_committed consumers saw no output, or several.

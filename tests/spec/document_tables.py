@@ -194,6 +194,7 @@ def viewer_commands(_):
 
 TABLES = {
     "properties": listed("properties"),
+    "excuses": listed("properties --excuses"),
     "rules": listed("rules"),
     "proofs": proofs,
     "scenario-keys": scenario_keys,

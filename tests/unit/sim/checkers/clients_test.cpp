@@ -1,6 +1,7 @@
 // What clients observe: histories of one producer and one consumer of orders-0.
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include <memory>
 #include <vector>
@@ -365,4 +366,62 @@ TEST_CASE("a refused sequence excuses what was in flight then, and nothing else"
     c.finish();
     CHECK(c.s.count("K9") == 1);
   }
+}
+
+TEST_CASE("K1: what happens to a record later does not excuse that a consumer passed over it") {
+  Clients c;
+  c.send(3);
+  c.poll(0, {0});
+  c.poll(2, {2});
+  c.s.tell(Stream::kConsumer, note::Delivered{kOrders, Offset(2), Offset(3), LeaderEpoch(0), 13});
+  SECTION("retention removes it") {
+    c.s.tell(0, note::LogStartMoved{kOrders, Offset(3), note::StartCause::kRetention});
+  }
+  SECTION("its topic is deleted") { c.s.tell(3, note::TopicDeleted{kOrders.topic}); }
+  SECTION("the consumer starts again at the end") {
+    c.s.tell(Stream::kConsumer,
+             note::PositionReset{kOrders, Offset(-1), Offset(3), note::ResetCause::kNoPosition});
+  }
+  c.finish();
+  CHECK(c.s.count("K1") == 1);
+}
+
+TEST_CASE("K2: a record that was acknowledged with acks=1 and committed is to be read") {
+  Clients c;
+  c.send(3);
+  c.s.ack(2, 13, 1);
+  c.poll(0, {0, 1});
+  c.finish();
+  CHECK(c.s.count("K2") == 1);
+}
+
+TEST_CASE("K4: retention excuses a duplicate only when it came before the retry") {
+  Clients c;
+  c.send(1);
+  const auto retain = [&c] {
+    c.s.tell(0, note::LogStartMoved{kOrders, Offset(1), note::StartCause::kRetention});
+  };
+  const bool before = GENERATE(false, true);
+  if (before) retain();
+  c.s.replicate(11);
+  c.s.raise(0, 2);
+  if (!before) retain();
+  c.poll(0, {0, 0});
+  c.finish();
+  CHECK(c.s.count("K4") == (before ? 0 : 1));
+}
+
+TEST_CASE("K4: a leader's restart excuses no duplicate of a batch that was written after it") {
+  Clients c;
+  c.send(1);
+  c.s.open(0, 1, 1);
+  c.s.become(0, 0, 0);
+  c.s.tell(Stream::kProducer, note::BatchSent{kOrders, 12, 1, 1, Sequence(1)});
+  c.s.replicate(12);
+  c.s.raise(0, 2);
+  const auto error = static_cast<std::int16_t>(protocol::ErrorCode::kOutOfOrderSequenceNumber);
+  c.s.tell(0, note::ProduceAnswered{kOrders, Offset(-1), Offset(-1), error, -1});
+  c.poll(0, {0, 1, 1});
+  c.finish();
+  CHECK(c.s.count("K4") == 1);
 }

@@ -388,3 +388,62 @@ TEST_CASE("members of a group read acknowledged records for each other") {
     CHECK(g.s.count("K1") == 5);
   }
 }
+
+// The group is kept in orders-0 here, whose second leader lacks records.
+TEST_CASE("a coordinator's lost records excuse the owners of that time, and no later ones") {
+  Stream s;
+  begins(s);
+  s.state().introduce_member(NodeIndex(kFirst), "billing", "", false);
+  s.tell(kCoordinator, note::GroupCoordinatorLoaded{kOrders, LeaderEpoch(0), 0, 0});
+  joins(s, kFirst, 1);
+  gets(s, kFirst, 1);
+  s.truncate(1, 50);
+  s.commit(2, 1, 1, 2, note::ElectionKind::kUnclean);
+  s.become(1, 1, 1);
+  joins(s, kSecond, 1);
+  gets(s, kSecond, 1);
+  CHECK(s.count("G1") + s.count("G7") == 0);
+  gives_up(s, kFirst, 1, note::RevokeCause::kLost);
+  joins(s, kFirst, 2);
+  joins(s, kSecond, 2);
+  SECTION("a partition is handed on too soon") {
+    gets(s, kFirst, 2);
+    CHECK(s.count("G7") == 1);
+  }
+  SECTION("a generation gives it to both") {
+    gets(s, kSecond, 2);
+    gets(s, kFirst, 2);
+    CHECK(s.count("G1") == 1);
+  }
+}
+
+TEST_CASE("G1: an expelled member of a KIP-848 group is excused until it has joined again") {
+  Stream s;
+  begins(s);
+  for (const std::uint32_t node : {kFirst, kSecond}) {
+    s.state().introduce_member(NodeIndex(node), "billing", "", true);
+  }
+  joins(s, kFirst, 1);
+  gets(s, kFirst, 1);
+  s.tell(kCoordinator,
+         note::RebalanceStarted{kBilling, Generation(1), note::RebalanceReason::kSessionExpired,
+                                MemberRef(kFirst)});
+  joins(s, kSecond, 2);
+  gets(s, kSecond, 2);
+  CHECK(s.count("G1") == 0);
+  gives_up(s, kFirst, 1, note::RevokeCause::kLost);
+  joins(s, kFirst, 3);
+  gets(s, kFirst, 3);
+  CHECK(s.count("G1") == 1);
+}
+
+TEST_CASE("G5: a reset excuses lower commits until the group has come past the old position") {
+  Stream s;
+  handed_on(s);
+  s.tell(kSecond, note::PositionReset{kOrders, Offset(70), Offset(60), note::ResetCause::kSeek});
+  commits(s, kSecond, 65, 2);
+  commits(s, kSecond, 90, 2);
+  CHECK(s.count("G5") == 0);
+  commits(s, kSecond, 80, 2);
+  CHECK(s.count("G5") == 1);
+}

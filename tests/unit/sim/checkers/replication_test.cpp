@@ -19,15 +19,6 @@ void some_records(Stream& s) {
   s.raise(0, 2);
 }
 
-// A broker may still go by the first of two promises.
-void expire_after_promises(Stream& s, std::initializer_list<bool> never_expires) {
-  some_records(s);
-  for (const bool never : never_expires) {
-    s.state().set_promise(kOrders.topic, {.min_insync_replicas = 2, .never_expires = never});
-  }
-  s.tell(0, note::SegmentDeleted{kOrders, Offset(0), Offset(2), note::DeleteCause::kTime, {}});
-}
-
 // Broker 2 leads cleanly from leader epoch 1 on.
 void fail_over(Stream& s) {
   s.commit(2, 1, 1);
@@ -223,13 +214,6 @@ const PropertyCase kReplicationCases[] = {
        some_records(s);
        s.tell(0, note::SegmentDeleted{kOrders, Offset(0), Offset(3), note::DeleteCause::kTime, {}});
      }},
-    {"R17", "retention deletes of a topic that has always kept its records",
-     [](Stream& s) {
-       expire_after_promises(s, {false, true});
-     },
-     [](Stream& s) {
-       expire_after_promises(s, {true, true});
-     }},
     {"R19", "a crash takes records that the page cache held",
      [](Stream& s) { crash_and_return(s, note::EndCause::kPowerLoss, 1); },
      [](Stream& s) { crash_and_return(s, note::EndCause::kCrash, 1); }},
@@ -310,4 +294,22 @@ TEST_CASE("R5: a leader from outside the ISR is judged when it takes office, not
   s.truncate(1, 1);
   s.commit(1, 6, 7, 3, note::ElectionKind::kKeep);
   CHECK(s.count("R5") == 1);
+}
+
+TEST_CASE("R13: an unclean election excuses reads of what the deposed leader wrote, no others") {
+  Stream s;
+  some_records(s);
+  s.state().ask_unclean(s.state().find(kOrders)->index);
+  s.commit(2, 1, 1, 2, note::ElectionKind::kUnclean);
+  s.become_one(1, 1, 1, 1);
+  s.append(0, 14, 0, note::Role::kLeader);
+  s.raise(0, 4);
+  const auto read = [&s](std::int64_t base, std::uint64_t content) {
+    s.tell(Stream::kConsumer,
+           note::Delivered{kOrders, Offset(base), Offset(base + 1), LeaderEpoch(0), content});
+    s.end();
+    return s.count("R13");
+  };
+  CHECK(read(3, 14) == 0);
+  CHECK(read(0, 99) == 1);
 }

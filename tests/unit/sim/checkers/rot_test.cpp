@@ -103,3 +103,34 @@ TEST_CASE("R16: a follower whose last leader epoch has rotted is out of range at
   s.tell(0, note::OutOfRange{kOrders, Offset(1), Offset(0), Offset(1), LeaderEpoch(0)});
   CHECK(s.count("R16") == (rotten ? 0 : 1));
 }
+
+TEST_CASE("a corrupt header excuses nothing once its replica is wiped, unless that has led") {
+  Stream s;
+  restart_with_a_record(s, true, note::EndCause::kCrash);
+  s.tell(2, note::BatchRecovered{kOrders, Offset(0), Offset(1), LeaderEpoch(512), 11});
+  s.open(2, 1, 1);
+  const bool led = GENERATE(false, true);
+  if (led) s.become_one(2, 2, 1, 1);
+  s.tell(2, note::DiskWiped{100});
+  s.tell(Stream::kConsumer, note::Delivered{kOrders, Offset(0), Offset(1), LeaderEpoch(0), 99});
+  CHECK(s.count("R13") == (led ? 0 : 1));
+}
+
+TEST_CASE("R13: a flipped bit does not excuse the read of an uncommitted record") {
+  Stream s;
+  s.lead_orders();
+  s.replicate(11);
+  s.tell(2, note::FaultBegan{0, static_cast<std::int32_t>(world::FaultKind::kBitRot)});
+  s.tell(Stream::kConsumer, note::Delivered{kOrders, Offset(0), Offset(1), LeaderEpoch(0), 11});
+  CHECK(s.count("R13") == 1);
+}
+
+TEST_CASE("R19: a flipped bit excuses lost records of its own partition only") {
+  const bool own = GENERATE(false, true);
+  Stream s;
+  restart_with_a_record(s, true, note::EndCause::kCrash);
+  s.state().set_promise(kOrders.topic, {.name = "orders"});
+  s.state().set_rot(NodeIndex(2), {{own ? "logs/orders-0/0.log" : "logs/other-0/0.log", 70}});
+  s.open(2, 0, 0);
+  CHECK(s.count("R19") == (own ? 0 : 1));
+}

@@ -1,0 +1,70 @@
+// How ClusterState finds and adds its nodes, partitions and replicas.
+#include <algorithm>
+#include <utility>
+
+#include "sim/checkers/cluster_state.hpp"
+
+namespace logarium::checkers {
+
+void ClusterState::add_node(NodeIndex node, NodeId id, world::NodeKind kind) {
+  if (nodes_.size() <= node.value()) nodes_.resize(node.value() + 1);
+  NodeState& state = nodes_[node.value()];
+  state.id = id;
+  state.kind = kind;
+  if (kind != world::NodeKind::kClient) servers_[id] = node;
+}
+
+const PartitionState* ClusterState::search(PartitionRef ref) const {
+  const std::size_t* at = index_.find(ref);
+  return at == nullptr ? nullptr : &partitions_[*at];
+}
+
+std::optional<NodeIndex> ClusterState::server_index(NodeId id) const {
+  const auto at = servers_.find(id);
+  return at == servers_.end() ? std::nullopt : std::optional(at->second);
+}
+
+const NodeState* ClusterState::server(NodeId id) const {
+  const auto index = server_index(id);
+  return index ? &nodes_[index->value()] : nullptr;
+}
+
+PartitionState& ClusterState::partition(PartitionRef ref) {
+  if (last_ref_ == ref) return partitions_[last_partition_];
+  const auto [at, fresh] = index_.get(ref);
+  if (fresh) {
+    at = partitions_.size();
+    const auto sibling =
+        std::find_if(partitions_.begin(), partitions_.end(),
+                     [&](const PartitionState& state) { return state.ref.topic == ref.topic; });
+    const TopicPromise promise = sibling == partitions_.end() ? TopicPromise{} : sibling->promise;
+    partitions_.emplace_back();
+    partitions_.back().ref = ref;
+    partitions_.back().promise = promise;
+    partitions_.back().index = at;
+  }
+  last_ref_ = ref;
+  last_partition_ = at;
+  return partitions_[at];
+}
+
+ReplicaState& ClusterState::replica(const At& at, PartitionState& state) {
+  const NodeId id = nodes_[at.node.value()].id;
+  if (ReplicaState* found = state.replica(id)) return *found;
+  ReplicaState fresh;
+  fresh.node = at.node;
+  fresh.id = id;
+  state.states.push_back(std::move(fresh));
+  return state.states.back();
+}
+
+void ClusterState::set_promise(Uuid topic, const TopicPromise& promise) {
+  for (PartitionState& state : partitions_) {
+    if (state.ref.topic != topic) continue;
+    const std::int64_t least = state.promise.least_min_insync_replicas;
+    state.promise = promise;
+    state.promise.least_min_insync_replicas = std::min(least, promise.min_insync_replicas);
+  }
+}
+
+}  // namespace logarium::checkers

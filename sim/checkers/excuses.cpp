@@ -1,0 +1,98 @@
+#include "sim/checkers/excuses.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "engine/base/ensure.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+constexpr std::array kExcuses = {
+    ExcuseRow{Excuse::kLostRecords, "lost-records",
+              "R5 R9 R13 R14 R15 R16 R19 G5 G6 T1 T2 T3 T4 T5 L8 K1 K3 K4 K7 K9",
+              "A new leader lacks records that its predecessor wrote. R3 and R4 judge that loss.",
+              "The offsets that the old leader wrote, and the transactions with records there.",
+              "scenarios/loss/unclean-election.json"},
+    ExcuseRow{Excuse::kAcksOne, "acks-one", "K1",
+              "A record that was acknowledged with acks=1 was never committed. R3 reports it.",
+              "That record.", "scenarios/loss/acks-one.json"},
+    ExcuseRow{Excuse::kRemoved, "removed-records",
+              "R3 R9 R13 R14 R15 R19 G6 T1 T2 T3 T4 T5 L8 K1 K2 K4 K7",
+              "Retention or DeleteRecords removed the record. R17 judges the removal.",
+              "Offsets below the log start.", "scenarios/excuses/removed-records.json"},
+    ExcuseRow{Excuse::kCompacted, "compacted-records", "R13 R18 G6 T5 K1 K2 K7",
+              "Compaction may have removed the record. R18 judges what is left.",
+              "Offsets that a cleaner has passed.", "scenarios/loss/missed-deletion.json"},
+    ExcuseRow{Excuse::kDeletedTopic, "deleted-topic",
+              "R3 R9 R13 R16 R19 G5 G6 T1 T2 T3 T4 T5 K1 K2 K7", "The topic was deleted.",
+              "Its partitions, and the transactions that were open there.",
+              "scenarios/regression/topic-recreated.json"},
+    ExcuseRow{Excuse::kPositionReset, "position-reset", "K1",
+              "Every reader was moved past the record by auto.offset.reset or a seek.",
+              "The offsets between the old and the new position.",
+              "scenarios/regression/inputs-passed-over.json"},
+    ExcuseRow{Excuse::kSentAgain, "sent-in-new-epoch", "R14 R15 K4 K9",
+              "A leader did not know the producer's sequence, so the producer sent its batches "
+              "again in a new epoch (KIP-360).",
+              "That producer's batches in flight to the partition.",
+              "scenarios/excuses/sent-in-new-epoch.json"},
+    ExcuseRow{Excuse::kExpelledMember, "expelled-member", "G1 G4",
+              "A member does not know yet that its group has removed it.",
+              "That member, until it rejoins.", "scenarios/excuses/expelled-member.json"},
+    ExcuseRow{Excuse::kReplacedMember, "replaced-static-member", "G1 G7",
+              "Another process has taken over a group.instance.id (KIP-345).",
+              "The two processes, until the cluster has converged.",
+              "scenarios/excuses/same-instance-id.json"},
+    ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G3 G4 G5 G7 T5",
+              "The group's partition of __consumer_offsets lost records. R4 judges that loss.",
+              "Assignments and commits of that group from before the loss.",
+              "scenarios/excuses/lost-group-state.json"},
+    ExcuseRow{Excuse::kPausedProcess, "paused-process", "R18 L4",
+              "The process that keeps a deadline was paused or slowed, or its clock was wrong.",
+              "That process, until the timeout has passed again after the fault.",
+              "scenarios/excuses/paused-process.json"},
+    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 L3",
+              "A bit flipped in a file of the replica.",
+              "That replica. R9 and R19 excuse one difference for each bit.",
+              "scenarios/excuses/bit-rot.json"},
+    ExcuseRow{Excuse::kNoLeader, "no-leader", "R3 T3 L6 L7 L8 K2",
+              "A partition has no leader at the end. L2 and the verdict report that.",
+              "That partition, and the groups and transactions that wait for it.",
+              "scenarios/excuses/no-leader.json"},
+    ExcuseRow{Excuse::kUnreportedChange, "unreported-change", "R2 R12 C3",
+              "The controller has not reported a change of the partition yet, or reports several "
+              "as one.",
+              "That partition, for one event.", "scenarios/chaos/chaos.json"},
+    ExcuseRow{Excuse::kUnreliableNetwork, "unreliable-network", "L11 L12",
+              "The network itself loses messages, or is too slow for a broker's session.",
+              "These two liveness properties.", "scenarios/excuses/unreliable-network.json"},
+    ExcuseRow{Excuse::kCorruptHeader, "corrupt-header",
+              "R1 R5 R7 R9 R13 R14 R15 R16 R19 G1 G3 G4 G5 G6 G7 T1 T2 T3 T4 T5 L7 L8 K1 K2 K3 K4 "
+              "K7 K9",
+              "A bit flipped where no checksum covers it, and log recovery accepted the batch.",
+              "That partition, until the replica is wiped. It does not end if the replica led or "
+              "served a consumer before.",
+              "scenarios/excuses/corrupt-header.json", true},
+    ExcuseRow{Excuse::kLostTransactionState, "lost-transaction-state", "T1 T2 T3 T4 T5 T6 L8",
+              "A partition of __transaction_state lost records. R4 judges that loss.",
+              "Its transactional ids, from the first lost record on. It does not end.",
+              "scenarios/excuses/lost-transaction-state.json", true},
+    ExcuseRow{Excuse::kLostQuorum, "lost-quorum", "all",
+              "The metadata quorum lost committed records with the disks of its voters.",
+              "The whole cluster, from then on. It does not end.",
+              "scenarios/loss/forgotten-quorum.json", true},
+};
+
+}  // namespace
+
+std::span<const ExcuseRow> all_excuses() { return kExcuses; }
+
+const ExcuseRow& row_of(Excuse excuse) {
+  const auto row = std::find_if(kExcuses.begin(), kExcuses.end(),
+                                [excuse](const ExcuseRow& one) { return one.excuse == excuse; });
+  ENSURE(row != kExcuses.end());
+  return *row;
+}
+
+}  // namespace logarium::checkers
