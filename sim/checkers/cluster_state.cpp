@@ -354,7 +354,7 @@ struct ClusterState::Folder {
         partition.placed_now(partition.isr, partition.partition_epoch).value_or(partition.isr);
     for (ReplicaState& replica : partition.states) {
       const bool joins = partition.in(n.isr, replica.id) && !partition.in(before, replica.id);
-      if (joins) replica.joined_isr = at.event;
+      if (joins) joined_isr(partition, replica);
     }
     const PartitionEpoch expected(partition.partition_epoch.value() + 1);
     if (n.partition_epoch > expected) {
@@ -378,6 +378,16 @@ struct ClusterState::Folder {
     partition.office = n.leader_epoch;
     partition.office_end = replica->log_end;
     self.take_office(at, partition, *replica);
+  }
+  // A misread ends here, not with the wipe: the replica's last fetch may outlive its disk.
+  void joined_isr(PartitionState& partition, ReplicaState& replica) const {
+    replica.joined_isr = at.event;
+    if (!partition.misled()) return;
+    for (const LossEvent& loss : partition.losses) {
+      const bool wiped = loss.kind == LossEvent::Kind::kWipe && loss.replica == replica.id;
+      if (wiped && loss.cause.event > partition.misread->cause.event)
+        return partition.replica_removed(replica.id, at.event);
+    }
   }
   // The controller did not know yet that the disk is another.
   void placed_on_emptied(PartitionState& partition) const {
@@ -506,7 +516,6 @@ struct ClusterState::Folder {
     for (PartitionState& partition : self.partitions_) {
       ReplicaState* replica = partition.replica(node().id);
       if (replica == nullptr) continue;
-      partition.replica_removed(replica->id, at.event);
       replica->entries.truncate(0);
       replica->returned.clear();
       replica->removed_below = replica->dropped_below = Offset(0);

@@ -43,7 +43,7 @@ constexpr std::array kExcuses = {
     ExcuseRow{Excuse::kReplacedMember, "replaced-static-member", "G1 G7",
               "Another process has taken over a group.instance.id (KIP-345).",
               "The two processes, until the cluster has converged.",
-              "scenarios/excuses/same-instance-id.json"},
+              "scenarios/excuses/replaced-static-member.json"},
     ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G3 G4 G5 G7 T5",
               "The group's partition of __consumer_offsets lost records. R4 judges that loss.",
               "Assignments and commits of that group from before the loss.",
@@ -71,8 +71,8 @@ constexpr std::array kExcuses = {
               "R1 R5 R7 R9 R13 R14 R15 R16 R19 G1 G3 G4 G5 G6 G7 T1 T2 T3 T4 T5 L7 L8 K1 K2 K3 K4 "
               "K7 K9",
               "A bit flipped where no checksum covers it, and log recovery accepted the batch.",
-              "That partition, until the replica is wiped. It does not end if the replica led or "
-              "served a consumer before.",
+              "That partition, until the replica is wiped and in sync again. It does not end if "
+              "the replica led or served a consumer before.",
               "scenarios/excuses/corrupt-header.json", true},
     ExcuseRow{Excuse::kLostTransactionState, "lost-transaction-state", "T1 T2 T3 T4 T5 T6 L8",
               "A partition of __transaction_state lost records. R4 judges that loss.",

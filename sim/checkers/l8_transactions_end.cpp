@@ -33,8 +33,13 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     for (const PartitionState& partition : state.partitions()) {
       for (const auto& [producer, index] : ledger.of(partition).open) {
         const auto owner = owners.find(producer);
-        if (owner != owners.end() && !partition.deleted)
-          check(scene, partition, ledger.of(partition).brackets[index], *owner->second);
+        const Bracket& bracket = ledger.of(partition).brackets[index];
+        if (partition.deleted) break;
+        if (owner == owners.end()) {
+          check_unknown(scene, partition, bracket);
+        } else {
+          check(scene, partition, bracket, *owner->second);
+        }
       }
     }
     for (const Id& id : log) check(scene, id);
@@ -113,6 +118,19 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
                         name_of(partition.ref), bracket.first.value(), id.first),
             fmt::format("{}, the high watermark", partition.ghost_end.value()),
             lasted_text(scene.moment, bracket.began.time, bound), steps_before(id, last.at)});
+  }
+  // No coordinator has stored the producer id.
+  static void check_unknown(const Scene& scene, const PartitionState& partition,
+                            const Bracket& bracket) {
+    const Scope scope{scene.moment.event, partition.ref, bracket.first};
+    if (!scene.moment.healed() ||
+        scene.findings.excuse(kWithinTransaction, forgotten(scene.state, "", scope.event), scope))
+      return;
+    tell(kWithinTransaction, bracket.began, scene.findings,
+         {fmt::format("a transaction of producer {} hangs in {} from offset {}",
+                      bracket.producer.value(), name_of(partition.ref), bracket.first.value()),
+          "a coordinator that knows of it, and ends it",
+          "no coordinator has stored this producer id"});
   }
   void check(const Scene& scene, const Id& id) const {
     const StoredTransaction& last = id.second.back();

@@ -96,18 +96,25 @@ class Retention final : public CheckerOf<Retention> {
     return server == nullptr || server->image() == nullptr ? nullptr
                                                            : server->image()->topic(topic);
   }
-  // The segment's file is still there when its deletion is noted.
+  // The segment's file is still there when its deletion is noted, unless a compacted one is yet to
+  // take its place.
   static std::int64_t newest_ms(const world::FileSystem& files, const log::Log& log,
                                 const note::SegmentDeleted& deleted) {
     std::int64_t newest = deleted.largest_timestamp.unix_ms();
-    const auto inode =
-        files.find(log::file_path(log.identity().directory, deleted.base, log::kLogSuffix));
+    const std::string& directory = log.identity().directory;
+    if (files.find(log::file_path(directory, deleted.base, log::kCleanedSuffix)) !=
+            world::FileSystem::kNone ||
+        files.find(log::swap_path(directory, {deleted.base, deleted.next})) !=
+            world::FileSystem::kNone) {
+      return newest;
+    }
+    const auto inode = files.find(log::file_path(directory, deleted.base, log::kLogSuffix));
     if (inode == world::FileSystem::kNone) return newest;
     const world::File& file = files.file(inode);
     for (const protocol::Batch& batch :
          protocol::split_batches(file.read(0, file.size()), protocol::Tail::kDropPartial)) {
       const bool newer = batch.base_offset < deleted.next && batch.max_timestamp > newest;
-      if (newer && batch.crc_matches()) newest = batch.max_timestamp;
+      if (newer && batch.record_count > 0 && batch.crc_matches()) newest = batch.max_timestamp;
     }
     return newest;
   }

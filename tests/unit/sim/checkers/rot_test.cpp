@@ -104,7 +104,7 @@ TEST_CASE("R16: a follower whose last leader epoch has rotted is out of range at
   CHECK(s.count("R16") == (rotten ? 0 : 1));
 }
 
-TEST_CASE("a corrupt header excuses nothing once its replica is wiped, unless that has led") {
+TEST_CASE("a corrupt header excuses nothing once its replica is repaired, unless that has led") {
   Stream s;
   restart_with_a_record(s, true, note::EndCause::kCrash);
   s.tell(2, note::BatchRecovered{kOrders, Offset(0), Offset(1), LeaderEpoch(512), 11});
@@ -112,6 +112,8 @@ TEST_CASE("a corrupt header excuses nothing once its replica is wiped, unless th
   const bool led = GENERATE(false, true);
   if (led) s.become_one(2, 2, 1, 1);
   s.tell(2, note::DiskWiped{100});
+  s.commit(1, 0, 1, 3);
+  s.commit(1, 0, 2, 7);
   s.tell(Stream::kConsumer, note::Delivered{kOrders, Offset(0), Offset(1), LeaderEpoch(0), 99});
   CHECK(s.count("R13") == (led ? 0 : 1));
 }
