@@ -10,7 +10,7 @@ Bytes::Bytes(std::vector<std::byte> storage) {
   if (storage.empty()) return;
   auto owner = std::make_shared<const std::vector<std::byte>>(std::move(storage));
   data_ = owner->data();
-  size_ = owner->size();
+  size_ = storage_size_ = owner->size();
   owner_ = std::move(owner);
 }
 
@@ -18,7 +18,7 @@ Bytes::Bytes(std::shared_ptr<const std::byte[]> storage, std::size_t size) {
   if (size == 0) return;
   ENSURE(storage != nullptr);
   data_ = storage.get();
-  size_ = size;
+  size_ = storage_size_ = size;
   owner_ = std::move(storage);
 }
 
@@ -34,6 +34,7 @@ Bytes Bytes::slice(std::size_t from, std::size_t length) const {
   part.owner_ = owner_;
   part.data_ = data_ + from;
   part.size_ = length;
+  part.storage_size_ = storage_size_;
   return part;
 }
 

@@ -37,12 +37,20 @@ class Bytes {
   [[nodiscard]] ByteView view() const { return {data_, size_}; }
   // Shares the storage. REQUIRES: from + length <= size().
   [[nodiscard]] Bytes slice(std::size_t from, std::size_t length) const;
+  // The same bytes for an owner that keeps them: a copy if they are less than half of their
+  // storage, so that a small slice does not keep a large buffer alive.
+  [[nodiscard]] Bytes compact() const { return is_compact() ? *this : copy_of(view()); }
+  [[nodiscard]] bool is_compact() const { return storage_size_ <= 2 * size_ + kSlack; }
   friend bool operator==(const Bytes& a, const Bytes& b);
 
  private:
+  // Room for the headers of a frame. A copy would save no more than its allocation costs.
+  static constexpr std::size_t kSlack = 256;
+
   std::shared_ptr<const void> owner_;
   const std::byte* data_ = nullptr;
   std::size_t size_ = 0;
+  std::size_t storage_size_ = 0;  // of all that owner_ keeps alive
 };
 
 // What a write puts into a file: a head of at most 64 bytes held by value (a batch header) and a

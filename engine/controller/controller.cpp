@@ -89,6 +89,7 @@ void Controller::activate(rpc::Port& port, QuorumEpoch epoch, const metadata::Im
 void Controller::tell(rpc::Port& port, const metadata::Image& image, const metadata::Delta& delta) {
   std::vector<Note> notes;
   for (const auto& change : delta.partitions) {
+    if (!change.after) active_->placed.erase(change.key);
     if (!change.after || !active_->placed.insert(change.key).second) continue;
     const bool as_before = change.before && change.before->replicas == change.after->replicas;
     if (as_before) note_assignment(change.key, *change.after, notes);

@@ -16,6 +16,20 @@ namespace {
 // Longer delays of flush.ms mean "never".
 constexpr std::int64_t kFlushMsMax = INT64_MAX / 4'000'000;
 
+// Whether the tail may keep the batch, and with it a much larger frame, for long. A batch that is
+// larger than the tail leaves it once it is replicated, and only few large ones wait for that.
+bool pins_memory(const protocol::Batch& batch, const Config& config) {
+  constexpr std::int64_t kLargeBatchBytes = 256 * 1024;
+  return !batch.payload().is_compact() && static_cast<std::int64_t>(batch.size_bytes()) <=
+                                              std::max(config.tail_bytes, kLargeBatchBytes);
+}
+
+// KIP-354: the active segment is never compacted, so it must end within the lag.
+std::int64_t roll_ms(const Config& config) {
+  return config.compacted ? std::min(config.segment_ms, config.max_compaction_lag_ms)
+                          : config.segment_ms;
+}
+
 }  // namespace
 
 // ---- appending ----------------------------------------------------------------------------------
@@ -55,6 +69,7 @@ std::optional<Appended> Log::append_as_follower(StepContext& ctx, const protocol
 }
 
 Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role role) {
+  if (pins_memory(batch, *identity_.config)) return append(ctx, batch.compact(), role);
   if (must_roll(ctx, batch)) {
     finish_active(ctx);
     const Offset base = std::max(pending_end_, batch.last_offset() - INT32_MAX);
@@ -157,7 +172,7 @@ bool Log::must_roll(StepContext& ctx, const protocol::Batch& batch) const {
   const bool stamped = active.first_timestamp_ms && *active.first_timestamp_ms >= 0;
   const std::int64_t from = stamped ? *active.first_timestamp_ms : active.created.unix_ms();
   const std::int64_t to = stamped ? batch.max_timestamp : ctx.wall().unix_ms();
-  return to > from && to - from > config.segment_ms - active.roll_jitter_ms;
+  return to > from && to - from > roll_ms(config) - active.roll_jitter_ms;
 }
 
 void Log::add_segment(StepContext& ctx, Offset base) {

@@ -45,14 +45,16 @@ std::optional<Log::Dirt> Log::dirt(WallTime now) const {
         segment.max_timestamp_ms > now_ms - config.min_compaction_lag_ms) {
       break;
     }
-    const std::int64_t begun = segment.first_timestamp_ms.value_or(segment.created.unix_ms());
-    dirt.due = dirt.due || (begun > 0 && now_ms - begun > config.max_compaction_lag_ms);
     dirty += segment.size;
     dirt.to = segments_[i + 1].base;
   }
   if (dirt.to <= dirt.from) return std::nullopt;
   dirt.millionths = share(dirty, dirty + clean);
-  dirt.due = dirt.due || dirt.millionths > config.min_dirty_millionths;
+  dirt.due = dirt.millionths > config.min_dirty_millionths;
+  for (std::size_t i = first; !dirt.due && i + 1 < segments_.size(); ++i) {
+    const std::int64_t begun = segments_[i].first_timestamp_ms.value_or(0);
+    dirt.due = begun > 0 && now_ms - begun > config.max_compaction_lag_ms;
+  }
   return dirt;
 }
 

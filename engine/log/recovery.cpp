@@ -157,17 +157,15 @@ void Recovery::load_segments(StepContext& ctx, const Identity& identity,
     };
     load(ctx, identity, {PartKind::kLog, number, {}}, path(kLogSuffix));
     segment.file = parts_.back().file;
-    if (i + 1 == log_.segments.size()) {
-      // The header of the first batch, for the age of the active segment.
-      FileOp head;
-      head.kind = FileOpKind::kRead;
-      head.cookie = cookie(identity, static_cast<std::uint32_t>(parts_.size()));
-      head.file = segment.file;
-      head.length = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
-      ctx.issue(std::move(head));
-      parts_.push_back({PartKind::kHead, number, segment.file});
-      ++outstanding_;
-    }
+    // The header of the first batch gives the segment's age, for rolling and for compaction.
+    FileOp head;
+    head.kind = FileOpKind::kRead;
+    head.cookie = cookie(identity, static_cast<std::uint32_t>(parts_.size()));
+    head.file = segment.file;
+    head.length = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
+    ctx.issue(std::move(head));
+    parts_.push_back({PartKind::kHead, number, segment.file});
+    ++outstanding_;
     const auto listed_file = [&](std::string_view suffix) {
       return contains(names, path(suffix).substr(identity.directory.size() + 1));
     };

@@ -113,6 +113,12 @@ void Batch::restamp_max_timestamp(std::int64_t unix_ms) {
   crc = computed_crc();
 }
 
+Batch Batch::compact() const {
+  Batch same = *this;
+  same.payload_ = payload_.compact();
+  return same;
+}
+
 std::uint32_t Batch::computed_crc() const {
   const auto head = encoded_header();
   return crc32c_extend(crc32c(ByteView(head).subspan(kAttributesAt)), payload_.view());

@@ -107,6 +107,9 @@ class Batch : public BatchHeader {
   // The newest timestamp of the records, where the producer had told another; a new CRC.
   void restamp_max_timestamp(std::int64_t unix_ms);
 
+  // The same batch with Bytes::compact() of its payload.
+  [[nodiscard]] Batch compact() const;
+
   // CRC-32C over attributes to the last record. O(payload).
   [[nodiscard]] std::uint32_t computed_crc() const;
   [[nodiscard]] bool crc_matches() const { return crc == computed_crc(); }

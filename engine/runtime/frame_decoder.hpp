@@ -3,7 +3,7 @@
 // does not, so the decoder remembers for each connection that the node opened which requests wait
 // for an answer. One per incarnation, fed with everything that is sent and received.
 //
-// Decoded byte fields and record batches are slices of the received bytes.
+// Decoded record batches are slices of the received bytes.
 //
 // What it does not do: cut a stream into frames (the host does), answer, close.
 

@@ -156,7 +156,9 @@ class Decoder {
   }
   void leaf(Bytes& value) { blob(value, in_.blob_length(flexible_, false).value_or(0)); }
   void leaf(Records& value) { blob(value, in_.blob_length(flexible_, false).value_or(0)); }
-  void blob(Bytes& value, std::size_t length) { value = in_.slice(length); }
+  // A field such as a member's subscription may outlive its frame, or the chunk of a log that it
+  // was read from, by weeks. Batches stay slices: the log compacts those that it keeps.
+  void blob(Bytes& value, std::size_t length) { value = in_.slice(length).compact(); }
   void blob(Records& value, std::size_t length) { value = split_batches(in_.slice(length), tail_); }
 
   static constexpr std::uint32_t kTagMax = 0x7fff;

@@ -174,3 +174,12 @@ TEST_CASE("an empty note can be made of each kind, and of no other number") {
   CHECK(to_string(Note()) == to_string(empty_note(0)));
   CHECK_THROWS_AS(empty_note(note_kinds()), EnsureFailure);
 }
+
+TEST_CASE("compact() copies a small slice of a large buffer and shares anything else") {
+  const Bytes buffer = Bytes::copy_of("0123456789" + std::string(100'000, 'x'));
+  const Bytes small = buffer.slice(0, 60'000).slice(2, 3);
+  CHECK(text_of(small.compact().view()) == "234");
+  CHECK(small.compact().view().data() != small.view().data());
+  CHECK(small.compact().is_compact());
+  CHECK(buffer.slice(0, 60'000).compact().view().data() == buffer.view().data());
+}

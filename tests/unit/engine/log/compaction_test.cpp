@@ -301,3 +301,20 @@ TEST_CASE("what is not committed, too young or active is not compacted") {
   CHECK(dirt->to == host->segments().active().base);
   CHECK(dirt->millionths == 1'000'000);
 }
+
+TEST_CASE("max.compaction.lag.ms counts from a segment's first batch, also after a restart") {
+  log::Config config = compacted();
+  config.min_dirty_millionths = 1'000'000;
+  config.max_compaction_lag_ms = 10'000;
+  LogHost host(config);
+  host.create();
+  for (int i = 0; i < 3; ++i) put(host, {{"a", std::string(300, '.')}});
+  host.step([&](StepContext& ctx) {
+    host->set_high_watermark(ctx, {host->log_end(), LeaderEpoch(0)});
+  });
+  host.pass(milliseconds(10'000));
+  host.close_and_restart();
+  CHECK_FALSE(host->dirt(host.now().wall).value().due);
+  host.pass(milliseconds(1));
+  CHECK(host->dirt(host.now().wall).value().due);
+}

@@ -2,7 +2,10 @@
 #include "engine/base/note_replica.hpp"
 #include "engine/config/rules.hpp"
 
+#include <algorithm>
 #include <catch2/catch_test_macros.hpp>
+#include <memory>
+#include <vector>
 
 #include "engine/base/state_visitor.hpp"
 #include "tests/support/disk/log_host.hpp"
@@ -342,4 +345,41 @@ TEST_CASE("an idle log is small and a copy of a log goes on identically") {
   CHECK(state_hash(copy) == state_hash(host.log()));
   append_many(host, 1);
   CHECK(state_hash(copy) != state_hash(host.log()));
+}
+
+TEST_CASE("a small batch in the tail does not keep its frame alive") {
+  constexpr std::size_t kFrameBytes = 500'000;
+  std::vector<std::byte> encoded;
+  make_batch().encode(encoded);
+  const std::shared_ptr<std::byte[]> frame(new std::byte[kFrameBytes]{});
+  std::ranges::copy(encoded, frame.get());
+  const auto received = [&] {
+    const Bytes records = Bytes(frame, kFrameBytes).slice(0, encoded.size());
+    return protocol::split_batches(records, protocol::Tail::kKeepPartial).at(0);
+  };
+  LogHost host;
+  host.create();
+  SECTION("on a leader") { host.append(received()); }
+  SECTION("on a follower") {
+    host.step([&](StepContext& ctx) { return host->append_as_follower(ctx, received()); });
+  }
+  host.settle();
+  CHECK(frame.use_count() == 1);
+  REQUIRE(host->tail().entries().size() == 1);
+  CHECK(host->tail().entries()[0].batch.payload() == make_batch().payload());
+}
+
+TEST_CASE("only a compacted log rolls after max.compaction.lag.ms") {
+  for (const bool compacted : {true, false}) {
+    log::Config config;
+    config.compacted = compacted;
+    config.max_compaction_lag_ms = 1000;
+    LogHost host(config);
+    host.create();
+    host.append(make_batch({1, 20, 5000}));
+    host.append(make_batch({1, 20, 6000}));
+    CHECK(host->segments().size() == 1);
+    host.append(make_batch({1, 20, 6001}));
+    CHECK(host->segments().size() == (compacted ? 2U : 1U));
+  }
 }

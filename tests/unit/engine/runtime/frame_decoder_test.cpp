@@ -6,6 +6,7 @@
 #include "engine/protocol/framing.hpp"
 #include "engine/protocol/messages/metadata.hpp"
 #include "engine/protocol/messages/produce.hpp"
+#include "engine/protocol/messages/sync_group.hpp"
 
 namespace logarium::runtime {
 namespace {
@@ -115,6 +116,20 @@ TEST_CASE("the records of a decoded request are slices of the received bytes") {
   const ByteView payload = records->at(0).payload().view();
   CHECK(payload.data() > received.view().data());
   CHECK(payload.data() + payload.size() <= received.view().data() + received.size());
+}
+
+TEST_CASE("a small byte field does not keep its frame alive") {
+  auto body = std::make_shared<protocol::SyncGroupRequest>();
+  body->assignments.resize(2);
+  body->assignments[0].assignment = Bytes::copy_of("small");
+  body->assignments[1].assignment = Bytes::copy_of(std::string(100'000, 'x'));
+  std::vector<std::byte> bytes;
+  protocol::encode_request({body, 1, 3, nullptr}, bytes);
+  const Result<Frame> frame = FrameDecoder().decode(kAccepted, without_length(std::move(bytes)));
+  REQUIRE(frame.ok());
+  const auto& decoded = dynamic_cast<const protocol::SyncGroupRequest&>(*frame.value().body);
+  CHECK(text_of(decoded.assignments.at(0).assignment.view()) == "small");
+  CHECK(decoded.assignments.at(0).assignment.is_compact());
 }
 
 }  // namespace logarium::runtime
