@@ -34,7 +34,9 @@ struct Refusal {
   std::vector<Record> records;
   std::string message;  // set with `records`
 };
-inline constexpr std::size_t kRecordErrorsMax = 5;
+// The limit for one batch and for one response. It is above what an uncompressed request of 1 MiB
+// can hold; a compressed one can hold millions of records.
+inline constexpr std::size_t kRecordErrorsMax = 200'000;
 
 // Checks a producer's batch, its records one by one included, and makes it what is to be appended:
 // in the codec of compression.type, with the max timestamp of its records. Empty: append `batch`.

@@ -109,7 +109,7 @@ ErrorCode Produces::append_to(Env& env, Partition& partition, Operation& operati
   const auto wrong =
       log::admit(batch, *partition.topic().log, env.port.step.wall(), env.setup.rules);
   if (wrong) {
-    tell(*wrong, answered);
+    tell(*wrong, operation, answered);
     return wrong->error;
   }
   const log::SequenceCheck sequence = partition.log().check_producer(batch);
@@ -131,8 +131,10 @@ ErrorCode Produces::append_to(Env& env, Partition& partition, Operation& operati
 }
 
 // KIP-467: which records are to blame.
-void Produces::tell(const log::Refusal& refusal, Answered& answered) {
+void Produces::tell(const log::Refusal& refusal, Operation& operation, Answered& answered) {
   for (const auto& record : refusal.records) {
+    if (operation.record_errors == log::kRecordErrorsMax) break;
+    ++operation.record_errors;
     answered.record_errors.push_back({record.index, record.message});
   }
   if (!refusal.message.empty()) answered.error_message = refusal.message;
@@ -241,6 +243,7 @@ void Produces::on_removed(Env& env, Slot slot) {
   if (slot >= queues_.size()) return;
   fail_all(env, queues_[slot].written, ErrorCode::kUnknownTopicOrPartition);
   fail_all(env, queues_[slot].committed, ErrorCode::kUnknownTopicOrPartition);
+  queues_[slot] = {};  // the slot is never used again
 }
 
 void Produces::release(Env& env, Ring<Wait>& queue, Offset reached, const Partition& partition) {

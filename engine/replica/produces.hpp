@@ -66,6 +66,7 @@ class Produces {
     std::optional<std::pair<ProducerId, ProducerEpoch>> writer;  // of all its transactional batches
     std::vector<Part> parts;
     std::size_t remaining = 0;
+    std::size_t record_errors = 0;  // in all of `response`
     TimerHandle deadline;
     Instant until{0};  // the request's own timeout
     [[nodiscard]] bool writes_markers() const;
@@ -95,7 +96,7 @@ class Produces {
   static protocol::ErrorCode append_to(Env& env, Partition& partition, Operation& operation,
                                        Part& part, const protocol::Records& records);
   using Answered = protocol::ProduceResponse::PartitionProduceResponse;
-  static void tell(const log::Refusal& refusal, Answered& answered);
+  static void tell(const log::Refusal& refusal, Operation& operation, Answered& answered);
   static void end(Env& env, Operation& operation, Part& part, protocol::ErrorCode error);
   static bool satisfied(const Setup& setup, const Partition& partition, const Operation& operation,
                         const Part& part);

@@ -206,6 +206,21 @@ TEST_CASE("a compacted topic takes no record without a key") {
   CHECK(answer.record_errors[1].batch_index == 1);
 }
 
+TEST_CASE("a refused batch names all its bad records, up to a limit for the response") {
+  ProduceLab lab(Properties{{"cleanup.policy", "compact"}});
+  const Batch batch = batch_of(std::vector<std::string>(120'000), {.codec = Codec::kZstd});
+  const auto request = produce("orders", {batch});
+  auto& partitions = request->topic_data[0].partition_data;
+  partitions.push_back({.index = 0, .records = protocol::Records{batch}});
+  const auto answer = lab.client->call<ProduceResponse>(request, 11);
+  REQUIRE(answer != nullptr);
+  const auto& refused = answer->responses.at(0).partition_responses;
+  REQUIRE(refused.at(0).record_errors.size() == 120'000);
+  CHECK(refused.at(0).record_errors.back().batch_index == 119'999);
+  CHECK(refused.at(1).error_code == ErrorCode::kInvalidRecord);
+  CHECK(refused.at(1).record_errors.size() == 80'000);
+}
+
 TEST_CASE("zstd needs Produce 7, and Fetch 10 where the topic is in zstd") {
   ProduceLab lab(Properties{{"compression.type", "zstd"}});
   const Batch packed = batch_of({"a"}, {.codec = Codec::kZstd});
