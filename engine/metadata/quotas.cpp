@@ -35,6 +35,8 @@ std::optional<Quota> quota_for(const Quotas& quotas, std::string_view client_id,
   const Part client{Part::Kind::kNamed, std::string(client_id)};
   for (const Part* of_user : {&user, &by_default, &absent}) {
     for (const Part* of_client : {&client, &by_default, &absent}) {
+      // As in Kafka, an empty client id matches no client id, not even the default one.
+      if (of_client->present() && client_id.empty()) continue;
       const auto* values = quotas.find({.user = *of_user, .client_id = *of_client});
       if (values == nullptr || (!of_user->present() && !of_client->present())) continue;
       for (const auto& [name, value] : **values) {

@@ -125,6 +125,9 @@ TEST_CASE("the most specific of eight levels gives a client its quota") {
     REQUIRE(quota.has_value());
     CHECK(quota->thousandths == level * 1000);
     CHECK(quota->group == (level == 3 || level == 6 ? QuotaGroup() : QuotaGroup("a")));
+    // Only the levels without a client id apply to an empty one.
+    const std::int64_t without_id = level <= 3 ? 3000 : level <= 6 ? 6000 : 0;
+    CHECK(quota_for(image->quotas(), "", key).value_or(Quota{}).thousandths == without_id);
   }
   CHECK(quota_for(image->quotas(), "b", key)->thousandths == 2000);
   CHECK_FALSE(quota_for(image->quotas(), "a", kConsumerByteRate).has_value());
