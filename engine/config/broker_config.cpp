@@ -112,8 +112,9 @@ void serving_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "connections.max.idle.ms", c.connections_max_idle_ms, kMinusOneOrMore,
         "Silence after which a live server closes a connection; -1 for never.");
   field(v, "logarium.kafka.ranges.enable", c.logarium_kafka_ranges_enable,
+        Words{"true|false|except-segment-bytes"},
         "Whether configs in requests and in a server's file must be within Kafka's ranges, where "
-        "those here are wider. `serve` begins with true.");
+        "those here are wider. `serve` begins with except-segment-bytes.");
   field(v, "log.flush.offset.checkpoint.interval.ms", c.log_flush_offset_checkpoint_interval_ms,
         kPositive, "Time between writes of the recovery points to disk.");
   field(v, "log.flush.start.offset.checkpoint.interval.ms",
@@ -307,10 +308,10 @@ Result<ServerConfig> parse_server_config(const Properties& given, ServerConfig s
   }
   Properties properties = given;
   if (const Result<> converted = convert_units(properties); !converted) return converted.error();
-  // The only word of a server that Kafka reads in any case.
-  if (const auto policy = properties.find("group.consumer.migration.policy");
-      policy != properties.end()) {
-    policy->second = lower_case(policy->second);
+  // Kafka reads this policy in any case, as it does true and false.
+  for (const char* name : {"group.consumer.migration.policy", "logarium.kafka.ranges.enable"}) {
+    const auto word = properties.find(name);
+    if (word != properties.end()) word->second = lower_case(word->second);
   }
   PropertyReader reader(properties, NameKind::kServer);
   start.broker.fields(reader);

@@ -62,8 +62,8 @@ struct BrokerConfig {
   std::int64_t queued_max_requests = 500;
   std::int64_t socket_request_max_bytes = 100 * 1024 * 1024;
   std::int64_t connections_max_idle_ms = 10LL * 60 * 1000;
-  // Off in a simulation, where scenarios have small segments; `serve` switches it on.
-  bool logarium_kafka_ranges_enable = false;
+  // true | false | except-segment-bytes, which is the default of `serve`.
+  std::string logarium_kafka_ranges_enable = "false";
   // consumer groups
   std::int64_t group_min_session_timeout_ms = 6000;
   std::int64_t group_max_session_timeout_ms = 1'800'000;

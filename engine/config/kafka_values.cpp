@@ -104,8 +104,12 @@ std::string value_as_read(ConfigType type, std::string_view value) {
   return std::string(text);
 }
 
-Result<> check_kafka_ranges(std::span<const KafkaConfig> table, const Properties& given) {
+Result<> check_kafka_ranges(std::string_view enable, std::span<const KafkaConfig> table,
+                            const Properties& given) {
+  if (enable == "false") return Ok{};
   for (const auto& [name, value] : given) {
+    const bool segment_bytes = name == "segment.bytes" || name == "log.segment.bytes";
+    if (segment_bytes && enable == kExceptSegmentBytes) continue;
     const KafkaConfig* config = find_in(table, name);
     if (config == nullptr) continue;
     const Result<> checked = check_kafka_value(*config, value);

@@ -2,6 +2,7 @@
 // Values as Kafka's tables (kafka_names.hpp) judge them. Those of configs that no struct here has a
 // member for are kept as text, and told by DescribeConfigs.
 
+#include <cstdint>
 #include <span>
 #include <string_view>
 
@@ -18,9 +19,16 @@ namespace logarium {
 // have the type stays as it is.
 [[nodiscard]] std::string value_as_read(ConfigType type, std::string_view value);
 
-// For logarium.kafka.ranges.enable: whether Kafka takes the values too. Error: the first that it
-// refuses, and how to get it taken. REQUIRES: their structs have taken them.
-[[nodiscard]] Result<> check_kafka_ranges(std::span<const KafkaConfig> table,
+// The default of logarium.kafka.ranges.enable in `serve`: Kafka's ranges, but segment.bytes and
+// log.segment.bytes may be smaller than kKafkaSegmentBytesMin, as in Kafka 3.9.
+inline constexpr std::string_view kExceptSegmentBytes = "except-segment-bytes";
+inline constexpr std::int64_t kKafkaSegmentBytesMin = 1024 * 1024;
+
+// Whether Kafka takes the values too, as far as `enable`, the value of
+// logarium.kafka.ranges.enable, asks for that. Error: the first that it refuses, and how to get it
+// taken. REQUIRES: their structs have taken them.
+[[nodiscard]] Result<> check_kafka_ranges(std::string_view enable,
+                                          std::span<const KafkaConfig> table,
                                           const Properties& given);
 
 // Checks the entries that have no effect by this table, and tells the reader that their names are

@@ -206,13 +206,13 @@ Refusal check_values(const View& view, const ConfigResource& resource, const Pro
 
 // What was stored earlier may be outside Kafka's ranges, and stays.
 Refusal check_ranges(const View& view, const ConfigResource& resource, Properties target) {
-  if (!view.config.broker.logarium_kafka_ranges_enable) return {};
   const Properties& stored = view.image.config(resource.type, resource.name);
   std::erase_if(target, [&stored](const auto& entry) {
     const auto at = stored.find(entry.first);
     return at != stored.end() && at->second == entry.second;
   });
-  const Result<> checked = check_kafka_ranges(table_of(resource.type), target);
+  const Result<> checked = check_kafka_ranges(view.config.broker.logarium_kafka_ranges_enable,
+                                              table_of(resource.type), target);
   if (checked) return {};
   const bool of_broker = resource.type == ResourceType::kBroker;
   return {of_broker ? ErrorCode::kInvalidRequest : ErrorCode::kInvalidConfig,

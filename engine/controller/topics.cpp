@@ -108,8 +108,9 @@ class Creation {
     const Result<TopicConfig> config = parse_topic_config(view_.topic_config(""), own);
     if (!config) return {ErrorCode::kInvalidConfig, config.error().message};
     // Brokers ask for internal topics with the values of their own configs.
-    if (!view_.config.broker.logarium_kafka_ranges_enable || metadata::is_internal(name)) return {};
-    const Result<> checked = check_kafka_ranges(kafka_topic_configs(), own);
+    if (metadata::is_internal(name)) return {};
+    const Result<> checked = check_kafka_ranges(view_.config.broker.logarium_kafka_ranges_enable,
+                                                kafka_topic_configs(), own);
     return checked ? Refusal{} : Refusal{ErrorCode::kInvalidConfig, checked.error().message};
   }
 

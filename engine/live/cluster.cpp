@@ -22,6 +22,7 @@ namespace logarium::live {
 namespace {
 
 constexpr std::chrono::seconds kTidyPeriod{1};
+constexpr std::chrono::milliseconds kStopTick{100};
 
 Uuid draw_uuid() { return {draw_seed(), draw_seed()}; }
 
@@ -251,12 +252,8 @@ void Cluster::start() {
   running_ = members_.size();
   tidy();
   for (Member& member : members_) {
+    tell_small_segments(small_segments_line(member.plan.config.topic_defaults));
     member.host->start();
-    if (member.host->ended()) continue;
-    for (std::size_t i = 0; i < member.listeners.size(); ++i) {
-      if (!member.advertised[i].serves.controller) continue;
-      member.host->serve(*member.listeners[i], static_cast<std::uint16_t>(i));
-    }
   }
 }
 
@@ -297,6 +294,7 @@ void Cluster::tell_stranger(Member& member) {
 // Memory of a load that is over is not kept.
 void Cluster::tidy() {
   give_back_unneeded();
+  log_.sum_up();
   for (Member& member : members_) tell_stranger(member);
   tidy_timer_.arm(std::chrono::steady_clock::now() + kTidyPeriod, [this] { tidy(); });
 }
@@ -307,12 +305,16 @@ bool Cluster::unfenced(const Member& member) {
   return lifecycle != nullptr && lifecycle->state() == note::BrokerState::kRunning;
 }
 
-void Cluster::admit_clients() {
+// Until a node can answer at a listener, connections wait in its queue.
+void Cluster::admit_connections() {
   for (Member& member : members_) {
-    if (member.admits_clients || !unfenced(member)) continue;
-    member.admits_clients = true;
+    if (member.host->ended()) continue;
+    const bool quorum = !member.admits_quorum && server_of(*member.host).quorum() != nullptr;
+    const bool clients = !member.admits_clients && unfenced(member);
+    member.admits_quorum |= quorum;
+    member.admits_clients |= clients;
     for (std::size_t i = 0; i < member.listeners.size(); ++i) {
-      if (member.advertised[i].serves.controller) continue;
+      if (!(member.advertised[i].serves.controller ? quorum : clients)) continue;
       member.host->serve(*member.listeners[i], static_cast<std::uint16_t>(i));
     }
   }
@@ -338,6 +340,7 @@ void Cluster::check_ready() {
                                [this](const Member& member) { return serves(member); });
   if (!all) return;
   ready_ = true;
+  tell_leaderless();
   callbacks_.on_ready();
 }
 
@@ -350,6 +353,42 @@ void Cluster::on_step(const NodeHost& node, const Input& input, const std::vecto
   }
 }
 
+// Brokers that stop, or replace a killed incarnation, are fenced and leave partitions without a
+// leader. That is no trouble while this process itself starts or stops.
+NoteLine Cluster::line_for(const Note& note, const NameSources& names) {
+  if (ready_ && !stopping_) return line_of(note, names);
+  const auto* partition = note.get_if<note::PartitionCommitted>();
+  if (partition != nullptr && partition->election == note::ElectionKind::kNoLeader) {
+    leaderless_.insert(partition->partition);
+    return {};
+  }
+  NoteLine line = line_of(note, names);
+  if (const auto* fenced = note.get_if<note::BrokerFenced>()) {
+    const bool ours = std::ranges::find(brokers_, fenced->broker, &Address::id) != brokers_.end();
+    if (ours) line.level = Level::kInfo;
+  }
+  return line;
+}
+
+// Warns of the partitions that lost their leaders during the start and have not got new ones.
+void Cluster::tell_leaderless() {
+  const auto position = [](const Member& member) {
+    const metadata::ImageRef image = server_of(*member.host).image();
+    return image ? image->position().next : Offset(-1);
+  };
+  const NodeHost& newest = *std::ranges::max_element(members_, {}, position)->host;
+  const metadata::ImageRef image = server_of(newest).image();
+  for (const PartitionRef ref : std::exchange(leaderless_, {})) {
+    const metadata::Partition* partition = image ? image->partition(ref) : nullptr;
+    if (partition == nullptr || partition->leader) continue;
+    note::PartitionCommitted lost;
+    lost.partition = ref;
+    lost.election = note::ElectionKind::kNoLeader;
+    const NoteLine line = line_of(Note(lost), {.image = image.get()});
+    log_.line(line.level, newest.name(), line.text);
+  }
+}
+
 void Cluster::on_notes(NodeHost& node, std::span<const Note> notes) {
   bool progress = false;
   const auto image = server_of(node).image();
@@ -357,12 +396,12 @@ void Cluster::on_notes(NodeHost& node, std::span<const Note> notes) {
   for (const Note& note : notes) {
     progress |= note.is<note::BrokerStateChanged>() || note.is<note::MetadataApplied>() ||
                 note.is<note::QuorumRoleChanged>();
-    const NoteLine line = line_of(note, names);
+    const NoteLine line = line_for(note, names);
     if (!line.text.empty()) log_.line(line.level, node.name(), line.text);
   }
   if (!progress) return;
   tell_settings(node);
-  admit_clients();
+  admit_connections();
   check_ready();
 }
 
@@ -373,12 +412,22 @@ void Cluster::tell_settings(NodeHost& node) {
   for (Member& member : members_) {
     if (member.host.get() != &node) continue;
     const metadata::ImageRef before = std::exchange(member.settings_told, image);
-    if (!before || !image || server.controller() == nullptr || !server.controller()->active())
-      return;
+    if (!image || server.controller() == nullptr || !server.controller()->active()) return;
+    const metadata::ImageRef checked = std::exchange(segments_checked_, image);
+    if (!small_segments_told_ && !(checked && checked->configs().same_object(image->configs()))) {
+      tell_small_segments(small_segments_line(*image));
+    }
+    if (!before) return;
     for (const NoteLine& line : setting_lines(*before, *image)) {
       log_.line(line.level, node.name(), line.text);
     }
   }
+}
+
+// Once per process: a test suite may create thousands of such topics.
+void Cluster::tell_small_segments(const std::string& line) {
+  if (line.empty() || std::exchange(small_segments_told_, true)) return;
+  log_.line(Level::kInfo, "-", line);
 }
 
 void Cluster::on_answer(NodeHost&, const Answer&) {}
@@ -387,13 +436,48 @@ void Cluster::on_answer(NodeHost&, const Answer&) {}
 
 void Cluster::stop() {
   stopping_ = true;
-  stop_timer_.arm(std::chrono::steady_clock::now() + plan_.stop_patience, [this] {
-    clean_ = false;
-    drop_the_rest(Level::kWarning, fmt::format("the controller did not let it go within {} ms",
-                                               plan_.stop_patience.count()));
-    check_over();
-  });
+  stop_deadline_ = std::chrono::steady_clock::now() + plan_.stop_patience;
   stop_next();
+  watch_stop();
+}
+
+// A controller in this process shares its disk with the logs, and its grant waits behind them. So
+// the patience runs only while all disks are idle.
+void Cluster::watch_stop() {
+  const auto now = std::chrono::steady_clock::now();
+  if (std::ranges::any_of(members_, [](const Member& one) { return one.host->waits_for_disk(); })) {
+    stop_deadline_ += kStopTick;
+  } else if (now >= stop_deadline_) {
+    for (Member& member : members_) give_up_on_controller(member);
+  }
+  stop_timer_.arm(now + kStopTick, [this] { watch_stop(); });
+}
+
+bool Cluster::awaits_grant(const Member& member) {
+  const server::BrokerLifecycle* lifecycle = server_of(*member.host).lifecycle();
+  return !member.released && lifecycle != nullptr &&
+         lifecycle->state() == note::BrokerState::kPendingControlledShutdown;
+}
+
+void Cluster::release(Member& member, Level level, const std::string& why) {
+  if (!awaits_grant(member)) return;
+  member.released = true;
+  log_.line(level, member.host->name(), "no controlled shutdown: " + why);
+  member.host->request_shutdown();
+}
+
+void Cluster::give_up_on_controller(Member& member) {
+  if (awaits_grant(member)) clean_ = false;
+  release(member, Level::kWarning,
+          fmt::format("the controller did not grant it within {} ms", plan_.stop_patience.count()));
+}
+
+std::string Cluster::stop_waits_for() const {
+  const auto any = [this](auto holds) { return std::ranges::any_of(members_, holds); };
+  if (!any(awaits_grant)) return "the logs are being written to disk and closed";
+  return any([](const Member& member) { return member.host->waits_for_disk(); })
+             ? "the controlled shutdown is waiting for writes to disk"
+             : "the controller has not granted every broker's controlled shutdown";
 }
 
 // Brokers need their controllers for a stop in good order, so nodes that are nothing else go last.
@@ -410,6 +494,10 @@ void Cluster::stop_next() {
 }
 
 void Cluster::on_exit(NodeHost& node, const Exit& exit) {
+  Member& ended = *std::ranges::find(members_, &node, [](const Member& m) { return m.host.get(); });
+  // A node has a time limit of its own, which may have come first.
+  if (exit.clean) give_up_on_controller(ended);
+  ended.released = true;
   if (exit.clean) {
     log_.line(Level::kInfo, node.name(), "stopped");
   } else {
@@ -423,7 +511,10 @@ void Cluster::on_exit(NodeHost& node, const Exit& exit) {
     if (!ready_ && !stopping_) stop();
     if (stopping_) stop_next();
     if (running_ > 0 && (stopping_ || !clean_) && quorum_is_lost()) {
-      drop_the_rest(Level::kInfo, "the controllers have stopped before it");
+      if (!stopping_) stop();
+      for (Member& member : members_) {
+        release(member, Level::kInfo, "the controllers have stopped already");
+      }
     }
     check_over();
   });
@@ -446,15 +537,6 @@ bool Cluster::quorum_is_lost() const {
   }
   const bool ours = plan_.voters.empty() || plan_.voters.size() == voters;
   return ours && up * 2 <= voters;
-}
-
-void Cluster::drop_the_rest(Level level, const std::string& why) {
-  for (Member& member : members_) {
-    if (member.host->ended()) continue;
-    log_.line(level, member.host->name(), "ended: " + why);
-    member.host->drop();
-    --running_;
-  }
 }
 
 }  // namespace logarium::live

@@ -6,11 +6,12 @@
 // Clients that come before a broker is unfenced wait in its sockets' queues, as with Kafka: it does
 // not know yet which topics there are, and would say that there are none.
 //
-// A stop is a controlled shutdown of every node. When those left in this process can have no quorum
-// any more (all its voters are or were here), nobody can let them go: they end as they stand, and
-// their logs are recovered at the next start. So do those that were not let go in time
-// (ClusterPlan::stop_patience).
+// A stop is a controlled shutdown of every node, and closing logs has no time limit. A broker
+// closes its logs without the controller's grant when that does not come in time
+// (ClusterPlan::stop_patience), or cannot come any more: all voters are or were in this process,
+// and no majority of them is left.
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -36,6 +37,21 @@ class ServerNode;
 }
 
 namespace logarium::live {
+
+// A note as a line for people; empty for those that are not worth one.
+struct NoteLine {
+  Level level = Level::kInfo;
+  std::string text;
+};
+// Where names come from: the state of the node that noted it, after the step. Null: the node has
+// none yet. Topics are told by their ids then, transactions by their producers, and groups not at
+// all.
+struct NameSources {
+  const metadata::Image* image = nullptr;
+  const group::Coordinator* groups = nullptr;
+  const txn::Coordinator* transactions = nullptr;
+};
+[[nodiscard]] NoteLine line_of(const Note& note, const NameSources& names);
 
 class Cluster final : public NodeWatcher {
  public:
@@ -65,6 +81,8 @@ class Cluster final : public NodeWatcher {
   [[nodiscard]] const std::vector<Address>& brokers() const { return brokers_; }
   [[nodiscard]] const std::string& cluster_id() const { return cluster_id_; }
   [[nodiscard]] bool stopping() const { return stopping_; }
+  // What a stop is waiting for, as a clause.
+  [[nodiscard]] std::string stop_waits_for() const;
 
   struct Metered {
     NodeId id;
@@ -84,8 +102,10 @@ class Cluster final : public NodeWatcher {
     std::unique_ptr<NodeMeters> meters;        // null: no metrics are served
     std::unique_ptr<NodeHost> host;
     metadata::ImageRef settings_told;  // the image up to which the log has told of settings
+    bool admits_quorum = false;        // its controller's listeners are served
     bool admits_clients = false;       // its brokers' listeners are served
     bool asked_to_stop = false;
+    bool released = false;            // it was told to stop without the controller's grant
     std::set<std::string> strangers;  // of whom the log tells already
     int awaits_stranger = 5;          // seconds, for its own request, which tells its cluster
   };
@@ -103,13 +123,19 @@ class Cluster final : public NodeWatcher {
                                    const metadata::ImageRef& empty);
   [[nodiscard]] bool serves(const Member& member) const;
   [[nodiscard]] static bool unfenced(const Member& member);
-  void admit_clients();
+  void admit_connections();
+  [[nodiscard]] NoteLine line_for(const Note& note, const NameSources& names);
+  void tell_leaderless();
   void check_ready();
   void tell_stranger(Member& member);
   void tell_settings(NodeHost& node);
+  void tell_small_segments(const std::string& line);
   void stop_next();
+  void watch_stop();
+  [[nodiscard]] static bool awaits_grant(const Member& member);
+  void release(Member& member, Level level, const std::string& why);
+  void give_up_on_controller(Member& member);
   [[nodiscard]] bool quorum_is_lost() const;
-  void drop_the_rest(Level level, const std::string& why);
   void check_over();
   void tidy();
 
@@ -125,24 +151,13 @@ class Cluster final : public NodeWatcher {
   bool stopping_ = false;
   bool clean_ = true;
   bool ended_ = false;
+  bool small_segments_told_ = false;
+  metadata::ImageRef segments_checked_;  // the last image that was searched for small segments
+  std::set<PartitionRef> leaderless_;    // lost their leaders during the start
+  std::chrono::steady_clock::time_point stop_deadline_;
   LoopTimer stop_timer_;
   LoopTimer tidy_timer_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
-
-// A note as a line for people; empty for those that are not worth one.
-struct NoteLine {
-  Level level = Level::kInfo;
-  std::string text;
-};
-// Where names come from: the state of the node that noted it, after the step. Null: the node has
-// none yet. Topics are told by their ids then, transactions by their producers, and groups not at
-// all.
-struct NameSources {
-  const metadata::Image* image = nullptr;
-  const group::Coordinator* groups = nullptr;
-  const txn::Coordinator* transactions = nullptr;
-};
-[[nodiscard]] NoteLine line_of(const Note& note, const NameSources& names);
 
 }  // namespace logarium::live

@@ -6,6 +6,7 @@
 #include <array>
 #include <chrono>
 #include <ctime>
+#include <utility>
 
 namespace logarium::live {
 namespace {
@@ -47,19 +48,17 @@ void LogLines::line(Level level, std::string_view node, std::string_view text) {
 }
 
 void LogLines::limited(Level level, std::string_view node, std::string_view text) {
+  sum_up();
+  if (++in_second_.at(static_cast<std::size_t>(level)) <= kPerSecond) line(level, node, text);
+}
+
+void LogLines::sum_up() {
   const std::int64_t second = now_ms() / 1000;
-  if (second != second_) {
-    if (left_out_ > 0) {
-      line(Level::kWarning, node, fmt::format("{} more such lines were left out", left_out_));
-    }
-    second_ = second;
-    in_second_ = 0;
-    left_out_ = 0;
-  }
-  if (++in_second_ > kPerSecond) {
-    ++left_out_;
-  } else {
-    line(level, node, text);
+  if (std::exchange(second_, second) == second) return;
+  for (const Level level : {Level::kInfo, Level::kWarning, Level::kError}) {
+    const std::int64_t count = std::exchange(in_second_.at(static_cast<std::size_t>(level)), 0);
+    if (count <= kPerSecond) continue;
+    line(level, "-", fmt::format("{} more such lines were left out", count - kPerSecond));
   }
 }
 

@@ -187,11 +187,6 @@ void NodeHost::recording_failed(const Error& error) {
 // The process of the node is over: what it still had to send was flushed, all else is let go.
 void NodeHost::end() {
   const Exit exit = *std::exchange(exit_, std::nullopt);
-  drop();
-  watcher_.on_exit(*this, exit);
-}
-
-void NodeHost::drop() {
   ended_ = true;
   timer_.cancel();
   idle_timer_.cancel();
@@ -210,6 +205,7 @@ void NodeHost::drop() {
     closed_.clear();
     disk_.reset();
   });
+  watcher_.on_exit(*this, exit);
 }
 
 }  // namespace logarium::live

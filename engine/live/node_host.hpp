@@ -89,14 +89,14 @@ class NodeHost final : public runtime::Host, public Connection::Owner {
   // Connections to this listener, the node's number `number`, are the node's from now on. After
   // start().
   void serve(Listener& listener, std::uint16_t number);
-  // Controlled shutdown; on_exit() follows.
+  // Controlled shutdown; on_exit() follows. A server that is asked again stops waiting for the
+  // controller.
   void request_shutdown();
   void command(CommandId id, CommandRef command);
-  // Ends the node as it stands, as a kill would; on_exit() is not called.
-  void drop();
 
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] bool ended() const { return ended_; }
+  [[nodiscard]] bool waits_for_disk() const { return disk_ && disk_->pending() > 0; }
   [[nodiscard]] const Node& node() const { return runner_->node(); }
   [[nodiscard]] std::size_t connections() const { return connections_.size(); }
 

@@ -152,7 +152,10 @@ struct Wording {
     return {};
   }
   NoteLine operator()(const note::BrokerFenced& n) const {
-    return {Level::kWarning, fmt::format("fenced broker {}", n.broker.value())};
+    const metadata::Broker* broker = image == nullptr ? nullptr : image->broker(n.broker);
+    const bool asked_for_it = broker != nullptr && broker->in_controlled_shutdown;
+    return {asked_for_it ? Level::kInfo : Level::kWarning,
+            fmt::format("fenced broker {}", n.broker.value())};
   }
   NoteLine operator()(const note::BrokerUnfenced& n) const {
     return {Level::kInfo, fmt::format("unfenced broker {}", n.broker.value())};

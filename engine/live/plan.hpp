@@ -57,8 +57,9 @@ struct ClusterPlan {
   std::string cluster_id;
   Durability durability = Durability::kDevice;
   FirstSequence first_sequence = FirstSequence::kAny;
-  // How long a stop waits for the controller to let brokers go; then they end as by kill -9.
-  // Kafka's BrokerServer.shutdown waits as long.
+  // How long a stop waits for the controller to let brokers go; then they close their logs
+  // anyway. Kafka's BrokerServer.shutdown waits as long. Time in which a disk is busy does not
+  // count.
   std::chrono::milliseconds stop_patience = std::chrono::minutes(5);
   // Where the inputs of every node are recorded; empty: nowhere.
   std::string record;

@@ -14,7 +14,7 @@ Result<ClusterPlan> plan_quick_cluster(const QuickCluster& options) {
   ServerConfig start;
   start.broker.controller_quorum_append_linger_ms = 0;
   start.broker.logarium_log_directory.clear();
-  start.broker.logarium_kafka_ranges_enable = true;
+  start.broker.logarium_kafka_ranges_enable = kExceptSegmentBytes;
   start.broker.logarium_quorum_first_election_ms = 100;
   start.broker.logarium_lifecycle_retry_backoff_ms = 1;
   start.broker.logarium_registration_replace_silent = true;
@@ -28,6 +28,13 @@ Result<ClusterPlan> plan_quick_cluster(const QuickCluster& options) {
       std::min<std::int64_t>(start.broker.transaction_state_log_min_isr, options.brokers);
   const auto config = parse_server_config(options.config, start);
   if (!config) return config.error();
+  // Any other config behind --set may use this program's wider ranges.
+  if (const auto segment = options.config.find("log.segment.bytes");
+      segment != options.config.end()) {
+    const Result<> checked = check_kafka_ranges(config.value().broker.logarium_kafka_ranges_enable,
+                                                kafka_server_configs(), {*segment});
+    if (!checked) return checked.error();
+  }
   if (options.port != 0 && options.port + options.brokers - 1 > 0xffff) {
     return Error{"ports from " + std::to_string(options.port) + " on do not suffice for " +
                  std::to_string(options.brokers) + " brokers"};

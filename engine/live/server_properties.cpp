@@ -438,11 +438,14 @@ void Reader::read_config(const PropertyLine& entry, Properties& properties) {
   properties[entry.name] = entry.value;
 }
 
-// What is typed behind --set is meant for this program, and may use its wider ranges.
+// What is typed behind --set is meant for this program, and may use its wider ranges. Small
+// segments are refused there too, since that happens only on request.
 void Reader::check_ranges(const Properties& properties) {
   for (const auto& property : properties) {
-    if (find(property.first)->line == kFromCommandLine) continue;
-    const Result<> checked = check_kafka_ranges(kafka_server_configs(), {property});
+    if (find(property.first)->line == kFromCommandLine && property.first != "log.segment.bytes")
+      continue;
+    const Result<> checked = check_kafka_ranges(node_.config.broker.logarium_kafka_ranges_enable,
+                                                kafka_server_configs(), {property});
     if (!checked) wrong(property.first, checked.error().message);
   }
 }
@@ -459,13 +462,13 @@ void Reader::read_configs() {
   node_.other_configs = other_server_configs(in_file);
   ServerConfig start;
   start.broker.logarium_log_directory.clear();
-  start.broker.logarium_kafka_ranges_enable = true;
+  start.broker.logarium_kafka_ranges_enable = kExceptSegmentBytes;
   start.broker.logarium_quorum_first_election_ms = 100;
   start.broker.logarium_log_tail_unreplicated_bytes = kTailUnreplicatedBytes;
   const auto parsed = parse_server_config(properties, start);
   if (parsed) {
     node_.config = parsed.value();
-    if (node_.config.broker.logarium_kafka_ranges_enable) check_ranges(properties);
+    check_ranges(properties);
   } else {
     // Each is right by itself: what does not fit together are the times of a broker's session.
     const bool session = find("broker.session.timeout.ms") != nullptr;

@@ -4,6 +4,8 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/config/kafka_names.hpp"
+#include "engine/config/kafka_values.hpp"
+#include "engine/config/value_text.hpp"
 
 namespace logarium::live {
 namespace {
@@ -85,7 +87,31 @@ void add_config_lines(const metadata::Image& before, const metadata::Image& afte
                   after.config(metadata::ResourceType::kBroker, broker), tell);
 }
 
+std::string segment_size_line(const std::string& config, std::int64_t bytes) {
+  if (bytes >= kKafkaSegmentBytesMin) return {};
+  return fmt::format("{} is {}: accepted here, but Kafka 4 refuses less than {}", config, bytes,
+                     kKafkaSegmentBytesMin);
+}
+
 }  // namespace
+
+std::string small_segments_line(const TopicConfig& defaults) {
+  return segment_size_line("log.segment.bytes", defaults.segment_bytes);
+}
+
+std::string small_segments_line(const metadata::Image& image) {
+  for (const auto& [resource, configs] : image.configs()) {
+    const bool topic = resource.type == metadata::ResourceType::kTopic;
+    const auto found = configs->find(topic ? "segment.bytes" : "log.segment.bytes");
+    // Internal topics have their sizes from configs that Kafka allows to be small.
+    if (found == configs->end() || (topic && metadata::is_internal(resource.name))) continue;
+    std::string line = segment_size_line(
+        topic ? "segment.bytes of topic " + printable(resource.name) : found->first,
+        whole_number(without_blanks(found->second)).value_or(kKafkaSegmentBytesMin));
+    if (!line.empty()) return line;
+  }
+  return {};
+}
 
 std::vector<NoteLine> setting_lines(const metadata::Image& before, const metadata::Image& after) {
   std::vector<NoteLine> out;

@@ -158,9 +158,7 @@ void Process::handler_timer_fired(rpc::Port& port, Cookie cookie) {
 void Process::own_timer_fired(rpc::Port& port, Timer timer) {
   switch (timer) {
     case Timer::kShutdownTimeout:
-      if (stopping_ == Stopping::kBroker) {
-        on_lifecycle(port, BrokerLifecycle::Event::kShutdownGranted);
-      }
+      close_logs(port);
       return;
     case Timer::kExit:
       exit(port, {});
@@ -467,8 +465,7 @@ void Process::on_lifecycle(rpc::Port& port, BrokerLifecycle::Event event) {
       publish(port);
       return;
     case BrokerLifecycle::Event::kShutdownGranted:
-      stopping_ = Stopping::kLogs;
-      replicas_->close(port);
+      close_logs(port);
       return;
     case BrokerLifecycle::Event::kGivenUp:
       exit(port, {.clean = false, .reason = "no controller registered this broker in time"});
@@ -477,7 +474,10 @@ void Process::on_lifecycle(rpc::Port& port, BrokerLifecycle::Event event) {
 }
 
 void Process::shutdown_requested(rpc::Port& port) {
-  if (stopping_ != Stopping::kNo) return;
+  if (stopping_ != Stopping::kNo) {
+    close_logs(port);
+    return;
+  }
   if (!quorum_) {
     exit(port, {});
     return;
@@ -490,6 +490,13 @@ void Process::shutdown_requested(rpc::Port& port) {
   port.step.arm(kControlledShutdownMax,
                 {Machine::kProcess, static_cast<std::uint8_t>(Timer::kShutdownTimeout), 0, 0});
   lifecycle_->request_shutdown(port);
+}
+
+// The wait for the controller is over, whether it has granted the shutdown or not.
+void Process::close_logs(rpc::Port& port) {
+  if (stopping_ != Stopping::kBroker) return;
+  stopping_ = Stopping::kLogs;
+  replicas_->close(port);
 }
 
 void Process::stop_quorum(rpc::Port& port) {

@@ -112,6 +112,7 @@ class Process {
   [[nodiscard]] bool knows_own_registration() const;
   void leader_changed(rpc::Port& port, std::optional<NodeId> leader);
   // stopping
+  void close_logs(rpc::Port& port);
   void stop_quorum(rpc::Port& port);
   void exit(rpc::Port& port, Exit exit);
 

@@ -5,6 +5,7 @@
 //
 // Start: identity file -> quorum, and on brokers the logs -> registration -> metadata -> serving.
 // Stop:  controlled shutdown of the broker -> logs closed -> quorum leadership handed over -> Exit.
+//        A second ShutdownRequested ends the wait for the controller; the logs are still closed.
 
 #include <memory>
 #include <optional>

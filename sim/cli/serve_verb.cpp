@@ -5,6 +5,7 @@
 #include <chrono>
 #include <csignal>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <sstream>
@@ -69,8 +70,10 @@ class Serving {
       return refused->code;
     }
     cluster_->start();
-    say_later(
-        "not ready yet: waiting for a quorum leader, or for the controller to unfence a broker");
+    say_later([] {
+      return "not ready yet: waiting for a quorum leader, or for the controller to unfence a "
+             "broker";
+    });
     loop_.run();
     if (view_) view_->end();
     metrics_.reset();
@@ -172,9 +175,9 @@ class Serving {
   }
 
   // A line for whoever wonders why nothing happens.
-  void say_later(const char* text) {
+  void say_later(const std::function<std::string()>& text) {
     patience_.arm(std::chrono::steady_clock::now() + kPatience,
-                  [this, text] { log_.line(live::Level::kInfo, "-", text); });
+                  [this, text] { log_.line(live::Level::kInfo, "-", text()); });
   }
 
   void on_ready() {
@@ -212,7 +215,7 @@ class Serving {
       return;
     }
     log_.line(live::Level::kInfo, "-", "stopping; a second signal ends at once");
-    say_later("still stopping: the controller has not let every broker go");
+    say_later([this] { return "still stopping: " + cluster_->stop_waits_for(); });
     cluster_->stop();
   }
 

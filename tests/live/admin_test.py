@@ -87,25 +87,46 @@ def features_keep_their_levels() -> None:
 
 
 def values_outside_kafkas_ranges_are_refused_unless_switched_off() -> None:
-    for strict in (True, False):
-        switch = () if strict else ('--set', 'logarium.kafka.ranges.enable=false')
+    """Small segments are refused only where the check is switched on explicitly."""
+    for enable in ('true', None, 'false'):
+        switch = ('--set', f'logarium.kafka.ranges.enable={enable}') if enable else ()
+        strict = enable == 'true'
         with Server('--brokers', '1', '--port', '0', *switch).await_ready() as server:
             port, at = server.ports()[0], server.ready['bootstrap']
             said = logarium(at, 'topics', 'create', 'small', '--config', 'segment.bytes=100',
                             code=int(strict))
             check(('internal.segment.bytes may be smaller' in said) == strict, said)
             logarium(at, 'topics', 'create', 'orders', '--config', 'internal.segment.bytes=100')
-            for kind, resource, name, value, error in (
-                    (TOPIC, 'orders', 'segment.bytes', '1048575', INVALID_CONFIG),
-                    (TOPIC, 'orders', 'max.message.bytes', '2147483648', INVALID_CONFIG),
-                    (BROKER, '', 'log.segment.bytes', '1000', INVALID_REQUEST)):
+            for kind, resource, name, value, error, refused in (
+                    (TOPIC, 'orders', 'segment.bytes', '1048575', INVALID_CONFIG, strict),
+                    (TOPIC, 'orders', 'segment.bytes', '13', INVALID_CONFIG, True),
+                    (TOPIC, 'orders', 'max.message.bytes', '2147483648', INVALID_CONFIG,
+                     enable != 'false'),
+                    (BROKER, '', 'log.segment.bytes', '1000', INVALID_REQUEST, strict)):
                 errors = set_config(port, kind, resource, name, value)
-                check(errors == ({error} if strict else set()), f'{name}: {errors}')
+                check(errors == ({error} if refused else set()), f'{enable}, {name}: {errors}')
             check(not set_config(port, TOPIC, 'orders', 'segment.bytes', '1048576'), 'the least')
             for _ in range(3):
                 logarium(at, 'produce', 'orders', text='a\n')
             segments = list(pathlib.Path(server.ready['data']).glob('node-1/orders-0/*.log'))
             check(len(segments) == 3, f'{segments}')
+
+
+def small_segments_get_one_line_in_the_log() -> None:
+    def check_line(server: Server, words: str) -> None:
+        check(server.stop() == 0, 'exit code')
+        lines = [line for line in server.log_text().splitlines() if 'Kafka 4 refuses' in line]
+        check(len(lines) == 1 and words in lines[0], f'{words}: {lines}')
+
+    with Server('--port', '0', '--set', 'log.segment.bytes=1000').await_ready() as server:
+        check_line(server, 'log.segment.bytes is 1000')
+    with tempfile.TemporaryDirectory() as data:
+        for new_topics in (('a', 'b'), ()):
+            with Server('--port', '0', '--data', data).await_ready() as server:
+                for topic in new_topics:
+                    logarium(server.ready['bootstrap'], 'topics', 'create', topic,
+                             '--config', 'segment.bytes=100')
+                check_line(server, 'segment.bytes of topic a is 100')
 
 
 def resources_are_listed_by_type() -> None:
@@ -243,6 +264,7 @@ if __name__ == '__main__':
                    a_replica_is_in_the_one_log_directory_or_cannot_move,
                    acls_are_refused_as_without_an_authorizer, features_keep_their_levels,
                    values_outside_kafkas_ranges_are_refused_unless_switched_off,
+                   small_segments_get_one_line_in_the_log,
                    alter_configs_replaces_through_every_broker,
                    dynamic_configs_of_one_broker_take_effect_there,
                    a_running_broker_forgets_producers_as_it_is_told,

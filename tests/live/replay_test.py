@@ -59,7 +59,6 @@ class Cluster:
                 "default.replication.factor=3",
                 "min.insync.replicas=2",
                 "log.segment.bytes=300000",
-                "logarium.kafka.ranges.enable=false",
                 "broker.heartbeat.interval.ms=200",
                 "broker.session.timeout.ms=1500",
                 ""]))

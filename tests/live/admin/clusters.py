@@ -80,7 +80,8 @@ class Cluster:
 
 def logarium_cluster(folder):
     program = str(pathlib.Path(PROGRAM).absolute())
-    return Cluster(folder, lambda file: [program, 'serve', '--config', file])
+    as_kafka_4 = ('--set', 'logarium.kafka.ranges.enable=true')
+    return Cluster(folder, lambda file: [program, 'serve', '--config', file, *as_kafka_4])
 
 
 def kafka_cluster(folder, jars):

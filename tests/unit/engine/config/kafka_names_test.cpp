@@ -248,8 +248,9 @@ TEST_CASE("internal.segment.bytes goes over segment.bytes, and may be small") {
   const Properties own{{"internal.segment.bytes", "200"}, {"segment.bytes", "2000000"}};
   CHECK(parse_topic_config({}, own).value().segment_bytes == 200);
   CHECK(effective_topic_config({}, {}, own).segment_bytes == 200);
-  CHECK(check_kafka_ranges(kafka_topic_configs(), own).ok());
-  CHECK_FALSE(check_kafka_ranges(kafka_topic_configs(), {{"segment.bytes", "1048575"}}).ok());
+  CHECK(check_kafka_ranges("true", kafka_topic_configs(), own).ok());
+  CHECK_FALSE(
+      check_kafka_ranges("true", kafka_topic_configs(), {{"segment.bytes", "1048575"}}).ok());
   CHECK_FALSE(parse_topic_config({}, {{"internal.segment.bytes", "13"}}).ok());
 }
 

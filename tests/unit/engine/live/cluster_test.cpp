@@ -2,7 +2,23 @@
 
 #include "engine/live/cluster.hpp"
 
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <atomic>
 #include <catch2/catch_test_macros.hpp>
+#include <filesystem>
+#include <thread>
+
+namespace {
+std::atomic<int> sync_delay_ms{0};
+}  // namespace
+
+// A slow disk: this takes the place of the C library's function in the test program.
+extern "C" int fdatasync(int fd) {
+  std::this_thread::sleep_for(std::chrono::milliseconds(sync_delay_ms.load()));
+  return static_cast<int>(::syscall(SYS_fdatasync, fd));
+}
 
 namespace logarium::live {
 namespace {
@@ -65,6 +81,28 @@ TEST_CASE("a broker whose controller is gone stops after its patience, and not b
   CHECK(two.ended);
   CHECK_FALSE(two.ended_clean);
   CHECK(took >= std::chrono::milliseconds(300));
+  CHECK(std::filesystem::exists(folder.value().path() + "/node-2/.kafka_cleanshutdown"));
+}
+
+TEST_CASE("a stop is clean however long the disk takes") {
+  auto folder = TemporaryDirectory::make();
+  REQUIRE(folder.ok());
+  Loop loop;
+  LogLines log;
+  Result<ClusterPlan> plan =
+      plan_quick_cluster({.brokers = 1, .port = 0, .data = folder.value().path()});
+  REQUIRE(plan.ok());
+  plan.value().stop_patience = std::chrono::milliseconds(1500);
+  Running one(loop, log, std::move(plan).value());
+  loop.run();
+  loop.restart();
+  // The stop syncs two records of the metadata log and the clean-shutdown marker, at least.
+  sync_delay_ms = 800;
+  one.cluster.stop();
+  loop.run();
+  sync_delay_ms = 0;
+  CHECK(one.ended_clean);
+  CHECK(std::filesystem::exists(folder.value().path() + "/node-1/.kafka_cleanshutdown"));
 }
 
 }  // namespace

@@ -205,11 +205,25 @@ TEST_CASE("logs.dir beside log.dir is no misspelling") {
 }
 
 TEST_CASE("a file keeps to Kafka's ranges, unless it switches that off") {
-  const std::string small = std::string(kCombined) + "log.segment.bytes=1000\n";
+  const std::string small = std::string(kCombined) + "metadata.log.segment.bytes=1000\n";
   const std::string error = error_of(small);
+  CHECK(error.starts_with("server.properties:9: metadata.log.segment.bytes=1000: "));
+  CHECK(error.find("8388608 or more") != std::string::npos);
+  CHECK(File(small + "logarium.kafka.ranges.enable=false\n").plan().ok());
+}
+
+TEST_CASE("a small log.segment.bytes is refused only on request") {
+  const std::string small = std::string(kCombined) + "log.segment.bytes=1000\n";
+  CHECK(File(small).plan().ok());
+  const std::string error = error_of(small + "logarium.kafka.ranges.enable=TRUE\n");
   CHECK(error.starts_with("server.properties:9: log.segment.bytes=1000: "));
   CHECK(error.find("1048576 or more") != std::string::npos);
-  CHECK(File(small + "logarium.kafka.ranges.enable=false\n").plan().ok());
+  const File file{kCombined};
+  Properties set{{"log.segment.bytes", "1000"}};
+  CHECK(plan_quick_cluster({.data = "data", .config = set}).ok());
+  set["logarium.kafka.ranges.enable"] = "true";
+  CHECK_FALSE(plan_quick_cluster({.data = "data", .config = set}).ok());
+  CHECK_FALSE(plan_from_file({.path = file.path(), .overrides = set}).ok());
 }
 
 TEST_CASE("settings of the command line come after the file's") {
