@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "engine/base/printable.hpp"
+#include "engine/config/client_config.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 
@@ -92,6 +93,25 @@ void add_uncounted(const Model& model, std::vector<std::string>& out) {
   }
 }
 
+void add_capped_backoffs(const Model& model, std::vector<std::string>& out) {
+  for (const Client& client : model.clients) {
+    for (const ConfigMap* config : {&client.config, &client.producer_config}) {
+      Properties pauses;
+      for (const auto& [name, value] : *config) {
+        const bool pause = name.find(".backoff.") != std::string::npos ||
+                           name.starts_with("socket.connection.setup.");
+        if (pause) pauses[name] = value.text;
+      }
+      // A value that is still to be drawn does not parse; the run reports it.
+      const Result<AdminConfig> parsed = parse_admin_config(pauses);
+      if (!parsed) continue;
+      for (const std::string& warning : parsed.value().client.warnings()) {
+        out.push_back(fmt::format("{}: {}", printable(client_name(client)), warning));
+      }
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<std::string> notices(const Model& model) {
@@ -101,6 +121,7 @@ std::vector<std::string> notices(const Model& model) {
   add_cuts(model, out);
   add_uncounted(model, out);
   add_quotas_of_nobody(model, out);
+  add_capped_backoffs(model, out);
   return out;
 }
 
