@@ -171,7 +171,8 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     findings.checked(kOneOwner);
     if (n.generation.value() < 0 || n.generation >= now.generation) return;
     // With KIP-848 an older epoch is valid for a partition that has not changed its owner since.
-    if (now.generation > group.classic && !moved_after(*group.find(n.partition), n.generation)) {
+    if (now.generation > group.last_classic &&
+        !moved_after(*group.find(n.partition), n.generation)) {
       return;
     }
     if (!coordinates(state, group, at.node)) return;

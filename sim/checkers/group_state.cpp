@@ -152,7 +152,7 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   state.changed = at.time;
   if (n.state == note::GroupState::kReconciling) state.newer = true;
   if (n.state == note::GroupState::kPreparingRebalance) state.newer = false;
-  if (n.state == note::GroupState::kCompletingRebalance) state.classic = n.generation;
+  if (n.state == note::GroupState::kCompletingRebalance) state.last_classic = n.generation;
   if (n.state != note::GroupState::kDead) {
     state.coordinator = at.node;
     return;
@@ -160,7 +160,7 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   if (state.coordinator == at.node) state.coordinator.reset();
   // The next group of that name begins anew.
   state.completed = {};
-  state.classic = Generation(-1);
+  state.last_classic = Generation(-1);
   for (GroupPartition& one : state.partitions) one.released.reset();
 }
 

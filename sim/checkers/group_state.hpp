@@ -93,7 +93,7 @@ struct GroupState {
     Instant time;
   };
   Completed completed;
-  Generation classic{-1};  // the newest generation that began by the classic protocol
+  Generation last_classic{-1};  // the newest generation that began by the classic protocol
   std::vector<GroupMember> members;
   std::vector<GroupPartition> partitions;
   std::vector<Cause> rebalances;  // the last few
