@@ -107,6 +107,10 @@ void Controller::handle_heartbeat(rpc::Port& port, const rpc::Request& request) 
   if (heard.accepted) {
     active_->sessions.touch(broker, heard.standing, body.current_metadata_offset, port.step.now());
     if (heard.stops) taken.stopping = broker;
+    const bool begins_to_stop = heard.stops && !image().broker(broker)->in_controlled_shutdown;
+    if (begins_to_stop && active_->index.leaderships(broker) == 0) {
+      active_->sessions.could_go(broker, port.step.now());
+    }
   }
   take(port, std::move(heard.decision), taken);
   arm_session_timer(port);

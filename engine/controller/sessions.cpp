@@ -47,6 +47,8 @@ void Sessions::set_standing(NodeId broker, Standing standing) {
   track(broker, session);
 }
 
+void Sessions::could_go(NodeId broker, Instant now) { sessions_.at(broker).could_go_at = now; }
+
 void Sessions::remove(NodeId broker) {
   const auto found = sessions_.find(broker);
   if (found == sessions_.end()) return;
@@ -68,7 +70,8 @@ bool Sessions::heard_of(NodeId broker) const {
 bool Sessions::fenced_and_heard_lately(NodeId broker, Instant now) const {
   if (!heard_of(broker)) return false;
   const Session& session = sessions_.at(broker);
-  return session.standing == Standing::kFenced && session.last_contact + timeout_ > now;
+  return session.standing == Standing::kFenced &&
+         session.could_go_at.value_or(session.last_contact) + timeout_ > now;
 }
 
 std::optional<NodeId> Sessions::stale(Instant now) const {
@@ -106,6 +109,7 @@ void Sessions::Session::describe(StateVisitor& v) const {
   visit(v, "metadata offset", metadata_offset);
   visit(v, "standing", standing);
   visit(v, "shutdown offset", shutdown_offset);
+  visit(v, "could go at", could_go_at);
   visit(v, "heard of", heard_of);
 }
 

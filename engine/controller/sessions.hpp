@@ -32,6 +32,9 @@ class Sessions {
   // The same without a contact: a decision of the controller changed the broker's standing. If it
   // is fenced so, its last contact no longer counts.
   void set_standing(NodeId broker, Standing standing);
+  // The broker begins to shut down and leads nothing. Kafka would let it go now, while here it
+  // waits for the other brokers. Its further heartbeats must not delay its next registration.
+  void could_go(NodeId broker, Instant now);
   void remove(NodeId broker);
 
   // Unfenced (or shutting down) and heard of within the timeout.
@@ -63,6 +66,7 @@ class Sessions {
     std::int64_t metadata_offset = -1;
     Standing standing = Standing::kFenced;
     std::optional<std::int64_t> shutdown_offset;
+    std::optional<Instant> could_go_at;
     bool heard_of = false;
     void describe(StateVisitor& v) const;
   };
