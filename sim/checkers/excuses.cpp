@@ -63,7 +63,7 @@ constexpr std::array kExcuses = {
     ExcuseRow{Excuse::kUnreportedChange, "unreported-change", "R2 R12 C3",
               "The controller has not reported a change of the partition yet, or reports several "
               "as one.",
-              "That partition, for one event.", "scenarios/chaos/chaos.json"},
+              "That partition, for one event.", "scenarios/excuses/unreported-change.json"},
     ExcuseRow{Excuse::kUnreliableNetwork, "unreliable-network", "L11 L12",
               "The network itself loses messages, or is too slow for a broker's session.",
               "These two liveness properties.", "scenarios/excuses/unreliable-network.json"},
