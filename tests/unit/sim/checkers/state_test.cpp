@@ -235,7 +235,7 @@ TEST_CASE("an election that nobody told of may have been an unclean one") {
   for (const bool allowed : {false, true}) {
     Stream s;
     two_lost_on_broker_2(s);
-    s.state().set_promise(kOrders.topic, {2, -1, allowed});
+    s.state().set_promise(kOrders.topic, {2, allowed});
     s.commit(2, 3, 4, 2, note::ElectionKind::kLastKnown);
     s.become_one(1, 1, 3, 4);
     CHECK(judge(orders(s), orders(s).cuts.at(0)).explained == allowed);
