@@ -391,11 +391,19 @@ void Cluster::tell_leaderless() {
 
 void Cluster::on_notes(NodeHost& node, std::span<const Note> notes) {
   bool progress = false;
-  const auto image = server_of(node).image();
+  auto image = server_of(node).image();
+  // A broker has no image before its registration, but its controller may be active already.
+  const controller::Controller* controller = server_of(node).controller();
+  if (!image && controller != nullptr) image = controller->committed_image();
+  // A restarted controller notes every topic as created, with elections that are long over.
+  std::set<Uuid> created;
   const NameSources names{image.get(), server_of(node).groups(), server_of(node).transactions()};
   for (const Note& note : notes) {
     progress |= note.is<note::BrokerStateChanged>() || note.is<note::MetadataApplied>() ||
                 note.is<note::QuorumRoleChanged>();
+    if (const auto* topic = note.get_if<note::TopicCreated>()) created.insert(topic->topic);
+    const auto* partition = note.get_if<note::PartitionCommitted>();
+    if (partition != nullptr && created.contains(partition->partition.topic)) continue;
     const NoteLine line = line_for(note, names);
     if (!line.text.empty()) log_.line(line.level, node.name(), line.text);
   }
