@@ -44,7 +44,7 @@ TEST_CASE("bootstrap servers that are down cost an admin call neither time nor r
 TEST_CASE("each bootstrap server that is down is tried once before the one that is up") {
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     FakeCluster producer(ProducerConfig{}, {}, {"down1", "down2", "b1"}, seed);
-    producer.advance(milliseconds(400));
+    producer.advance(seconds(1));
     CHECK(producer.refused.size() <= 2);
     CHECK(producer.metadata_asked > 0);
     producer.take<protocol::InitProducerIdRequest>();

@@ -15,6 +15,7 @@
 #include "engine/client/command.hpp"
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/messages/api_versions.hpp"
+#include "engine/protocol/messages/fetch.hpp"
 #include "engine/protocol/messages/metadata.hpp"
 #include "engine/protocol/messages/produce.hpp"
 
@@ -182,8 +183,19 @@ struct FakeCluster {
     while (node.next_deadline() <= end) {
       now = std::max(now, node.next_deadline());
       input(Wake{});
+      end_long_polls();
     }
     now = end;
+  }
+  // A fetch that holds up another request is answered without records, as after its wait.
+  void end_long_polls() {
+    for (std::size_t i = 0; i < requests.size(); ++i) {
+      const Request fetch = requests[i];
+      const std::deque<Request>& line = unanswered[fetch.connection];
+      if (!protocol::is<protocol::FetchRequest>(*fetch.frame.body) || line.size() < 2) continue;
+      requests.erase(requests.begin() + static_cast<std::ptrdiff_t>(i));
+      return answer(fetch, std::make_shared<protocol::FetchResponse>());
+    }
   }
 
   CommandId command(CommandRef command) {

@@ -150,6 +150,7 @@ TEST_CASE("NOT_LEADER_OR_FOLLOWER refreshes metadata and goes to the new leader"
   Producing p(Properties{{"linger.ms", "0"}});
   p.give_id();
   p.produce(1);
+  p.advance(seconds(1));  // past the backoff after the first metadata
   const int asked = p.metadata_asked;
   p.topics["t"].partitions[0] = {2, 1};
   p.respond(p.take<ProduceRequest>(), ErrorCode::kNotLeaderOrFollower);
@@ -355,6 +356,7 @@ TEST_CASE("a batch does not wait for a dead broker's connection once the leader 
   p.give_id();
   p.produce(1);
   const auto first = p.take<ProduceRequest>();
+  p.advance(seconds(1));  // past the backoff after the first metadata
   p.unreachable.insert("b1");
   p.topics["t"].partitions[0] = {2, 1};
   p.disconnect(first.connection);
@@ -378,6 +380,7 @@ TEST_CASE("an answer is of the topic that its request named, whatever has that n
   p.produce(2);
   const auto first = p.take<ProduceRequest>();
   const auto second = p.take<ProduceRequest>();
+  p.advance(seconds(1));  // past the backoff after the first metadata
   p.topics["t"].id = Uuid{9, 9};
   p.respond(first, ErrorCode::kNotLeaderOrFollower);
   p.advance(seconds(1));
@@ -397,6 +400,7 @@ TEST_CASE("what a deleted topic did not take goes to the next topic of its name,
   p.respond(p.take<ProduceRequest>(), ErrorCode::kNone, 0);
   p.produce(2);
   p.produce(3);
+  p.advance(seconds(1));  // past the backoff after the first metadata
   p.topics["t"].id = Uuid{9, 9};
   for (int i = 0; i < 2; ++i) p.respond(p.take<ProduceRequest>(), ErrorCode::kUnknownTopicId);
   p.advance(seconds(1));
@@ -451,6 +455,7 @@ TEST_CASE("records given while their topic is gone wait for the partitions of th
     p.command(call);
   };
   produce("a");
+  p.advance(seconds(1));  // past the backoff after the first metadata
   p.topics.erase("t");
   p.respond(p.take<ProduceRequest>(), ErrorCode::kUnknownTopicId);
   p.advance(seconds(1));
