@@ -68,6 +68,9 @@ void Manager::State::take_storage_events(Env& env) {
                                  .replicas = loaded->replicas,
                                  .directory = loaded->directory,
                                  .previous_broker_epoch = loaded->previous_broker_epoch});
+      // A broker that stops again before it has registered has changed no log. Its marker keeps the
+      // former epoch, or the controller would take the stop for unclean and drop it from every ELR.
+      if (!broker_epoch) broker_epoch = loaded->previous_broker_epoch;
       arm_tasks(env);
       if (image != nullptr && !published) {
         apply_first(env);
