@@ -175,9 +175,10 @@ struct ClusterState::Folder {
     const LogEntry entry{n.base, n.next, n.leader_epoch, sent, n.content, 0, at.event};
     if (leads) {
       append(partition, replica, entry);
-      // A leader that has not heard of a cut writes on, and may serve what it writes.
+      // A leader that an outsider has replaced writes on alone, and may serve what it writes.
+      const bool alone = partition.replaced_from_outside(n.leader_epoch);
       for (GhostCut& cut : partition.cuts) {
-        if (n.leader_epoch < cut.leader_epoch) cut.reach = std::max(cut.reach, n.next);
+        if (alone && n.leader_epoch < cut.leader_epoch) cut.reach = std::max(cut.reach, n.next);
       }
     } else {
       append_history(partition, replica, entry, replica.log_end);

@@ -60,6 +60,7 @@ class Bounds final : public CheckerOf<Bounds> {
     }
     if (opened->high_watermark <= opened->log_start) return;
     const Checkpointed one{ref, replica->id, opened->high_watermark, at};
+    if (partition.replicas.empty() && excused(state, one, findings)) return;
     if (opened->high_watermark > highest) {
       if (excused(state, one, findings)) {
         highest = opened->high_watermark;  // which the replica acts by, and checkpoints again

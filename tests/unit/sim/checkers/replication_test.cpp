@@ -254,16 +254,15 @@ TEST_CASE("R13: what is committed later was not committed when it was read") {
   for (const bool rotten : {false, true}) {
     Stream s;
     some_records(s);
-    if (rotten) {  // flipped bits may have moved the batch
+    if (rotten) {  // the batch is where its leader wrote it, so that is no excuse
       s.tell(0, note::FaultBegan{0, static_cast<std::int32_t>(world::FaultKind::kBitRot)});
     }
-    const std::size_t found = rotten ? 0 : 1;
     s.tell(Stream::kConsumer, third);
-    CHECK(s.count("R13") == found);
+    CHECK(s.count("R13") == 1);
     s.raise(0, 3);
     s.tell(Stream::kConsumer, third);
     s.end();
-    CHECK(s.count("R13") == found);
+    CHECK(s.count("R13") == 1);
   }
 }
 
