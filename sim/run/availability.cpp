@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/note_client.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
 #include "engine/client/client_node.hpp"
@@ -44,6 +45,17 @@ void Availability::on_event(const Seen& seen, const world::EventView& event) {
     commit_waits_.look(event.node, *application, event.time);
   }
   if (!client.reader) return;
+  // A reader waits for a partition from when it has a position there, not from its first record.
+  for (const Note& note : event.effects->notes) {
+    const auto* reset = note.get_if<note::PositionReset>();
+    if (reset == nullptr) continue;
+    Reads& one = reads_[reset->partition][*client.reader];
+    if (one.last_reader) continue;
+    one.next = reset->to;
+    const PartitionState* partition = seen.state.find(reset->partition);
+    const bool behind = partition != nullptr && one.next < partition->ghost_end;
+    one.waiting = behind ? std::optional(one.waiting.value_or(event.time)) : std::nullopt;
+  }
   if (history->polls().size() > client.polls) read(seen, event.node, *history, client, event.time);
   if (application->group_history() != nullptr) {
     const auto* member = dynamic_cast<const workload::GroupConsumerApplication*>(application);

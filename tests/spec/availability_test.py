@@ -13,10 +13,10 @@ import unittest
 PROGRAM = os.environ.get('LOGARIUM', 'build/dev/bin/logarium')
 PATIENCE_S = 300
 STALL_S = 1.0
-# A record waits in its producer before its batch leaves, which the events do not tell.
+# A wait begins with the first record after an acknowledgement, which the events do not tell.
 WAITS_S = 0.15
-# With adaptive partitioning the first batch of one partition waits longer than that in this run.
-PRODUCER = {'acks': 'all', 'partitioner.adaptive.partitioning.enable': False}
+# Every partition gets a record each 40 ms.
+PRODUCER = {'acks': 'all', 'logarium.partitioner': 'round-robin'}
 
 OUTAGE = {
     'name': 'outage',
@@ -52,26 +52,19 @@ def run(*arguments):
 
 
 def counted(database):
-    """Seconds between two acknowledgements of a partition while a batch was under way."""
+    """Seconds between two acknowledgements of a partition, where they are far apart."""
     with sqlite3.connect(database) as db:
         rows = db.execute(
-            'SELECT topic.name, partition, note.name, time_ns / 1e9, note.text FROM note '
+            'SELECT topic.name, partition, time_ns / 1e9 FROM note '
             'JOIN event ON event.number = note.event JOIN topic ON topic.id = note.topic '
-            "WHERE note.name IN ('batch sent', 'batch acked') ORDER BY event.number, position"
+            "WHERE note.name = 'batch acked' ORDER BY event.number, position"
         ).fetchall()
-    under_way, acked, total = {}, {}, {}
-    for topic, partition, name, time, text in rows:
+    acked, total = {}, {}
+    for topic, partition, time in rows:
         key = (topic, partition)
-        batch = text.partition('content=')[2].split()[0]
-        waiting = under_way.setdefault(key, {})
-        if name == 'batch sent':
-            waiting.setdefault(batch, time)
-            continue
-        begun = min(waiting.values(), default=time)
-        gap = time - max(begun, acked.get(key, 0))
+        gap = time - acked.get(key, time)
         if gap > STALL_S:
             total[key] = total.get(key, 0) + gap
-        waiting.pop(batch, None)
         acked[key] = time
     return total
 

@@ -46,8 +46,9 @@ TEST_CASE("each bootstrap server that is down is tried once before the one that 
     FakeCluster producer(ProducerConfig{}, {}, {"down1", "down2", "b1"}, seed);
     producer.advance(seconds(1));
     CHECK(producer.refused.size() <= 2);
+    producer.answer(producer.take<protocol::InitProducerIdRequest>(),
+                    std::make_shared<protocol::InitProducerIdResponse>());
     CHECK(producer.metadata_asked > 0);
-    producer.take<protocol::InitProducerIdRequest>();
   }
 }
 

@@ -194,7 +194,8 @@ struct FakeCluster {
       const std::deque<Request>& line = unanswered[fetch.connection];
       if (!protocol::is<protocol::FetchRequest>(*fetch.frame.body) || line.size() < 2) continue;
       requests.erase(requests.begin() + static_cast<std::ptrdiff_t>(i));
-      return answer(fetch, std::make_shared<protocol::FetchResponse>());
+      answer(fetch, std::make_shared<protocol::FetchResponse>());
+      return end_long_polls();
     }
   }
 

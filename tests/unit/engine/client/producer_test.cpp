@@ -459,7 +459,7 @@ TEST_CASE("records given while their topic is gone wait for the partitions of th
   p.topics.erase("t");
   p.respond(p.take<ProduceRequest>(), ErrorCode::kUnknownTopicId);
   p.advance(seconds(1));
-  p.requests.clear();
+  p.respond(p.take<ProduceRequest>(), ErrorCode::kInvalidRecord);  // its retry
   // "abc" goes to partition 1 of 2, which the topic did not have before.
   produce("abc");
   p.topics["t"] = {Uuid{9, 9}, {{1, 0}, {2, 0}}};

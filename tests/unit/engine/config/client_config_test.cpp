@@ -45,7 +45,7 @@ TEST_CASE("a misspelt name is refused with the nearest one, a wrong word with th
   const auto word = parse_consumer_config({{"auto.offset.reset", "newest"}});
   REQUIRE_FALSE(word.ok());
   CHECK(word.error().message.find("earliest") != std::string::npos);
-  CHECK_FALSE(parse_admin_config({{"retry.backoff.max.ms", "1"}}).ok());
+  CHECK_FALSE(parse_admin_config({{"retry.backoff.max.ms", "-1"}}).ok());
 }
 
 TEST_CASE("clients take Kafka's other configs, but not what would change whom they talk to") {

@@ -155,7 +155,7 @@ TEST_CASE("one silent producer among others is a remark") {
 TEST_CASE("a run in which nothing was read is inconclusive when there was something to read") {
   const std::string producer = R"json({ "producer": { "topic": "orders", "rate": "50/s" } },)json";
   // Cut off at first, it waits before it tries again; nobody waits for it after `heal: quorum`.
-  const std::string cut = R"json({ "at": "0s", "for": "10s",
+  const std::string cut = R"json({ "at": "0s", "for": "9900ms",
                                "cut": { "from": "client(consumer-1)", "to": "brokers" } })json";
   const std::string late = R"json({ "consumer": { "assign": "orders", "start": "1s",
       "config": { "reconnect.backoff.ms": 60000, "reconnect.backoff.max.ms": 60000 } } })json";

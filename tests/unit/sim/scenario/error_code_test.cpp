@@ -104,9 +104,11 @@ TEST_CASE("no error in answer to any API brings a node down") {
   faults +=
       R"J(,{"every": "3s", "restart": "random(broker)"}, {"every": "2s", "move leader": "t-0"})J";
   faults += R"J(,{"every": "4s", "stop": "controller", "for": "1s"})J";
+  Model model = small(faults);
+  model.cluster.config["logarium.quick.restart.enable"].text = "true";  // back within the quiesce
   for (std::uint64_t seed = 1; seed <= 6; ++seed) {
     CAPTURE(seed);
-    Run run(small(faults), seed);
+    Run run(model, seed);
     run.to_the_end();
     const auto& failure = run.built.world.failure();
     CHECK((failure ? failure->text : "") == "");
