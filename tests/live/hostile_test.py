@@ -222,7 +222,9 @@ def meet_a_crowd(first):
               f'{memory} kB after it, {peak} kB at most, {now} kB after the last')
         if not sanitised():
             check(memory <= before + CROWD * CONNECTION_KB, f'{before} kB, then {memory} kB')
-            check(now <= memory + MEMORY_SLACK_KB, f'{memory} kB, in the end {now} kB')
+            # The server gives unused buffers back within two seconds; a leak would stay.
+            eventually(lambda: memory_kb(server) <= memory + MEMORY_SLACK_KB,
+                       f'memory returns from {now} kB to {memory} kB')
 
         log = server.log_text()
         check('more such lines were left out' in log, 'the log says that it is short')

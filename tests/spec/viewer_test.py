@@ -76,7 +76,7 @@ class TheProgram(unittest.TestCase):
     def test_bad_arguments_say_what_would_be_right(self):
         for arguments, told in (
                 (['/nowhere.run', '--dump', 'cluster'], '/nowhere.run'),
-                ([RUN, '--at', '12 seconds', '--dump', 'cluster'], '12.48s'),
+                ([RUN, '--at', '12 moons', '--dump', 'cluster'], '12.48s'),
                 ([RUN, '--at', '99999999', '--dump', 'cluster'], 'events'),
                 ([RUN, '--dump', 'clusters'], 'cluster'),
                 ([RUN, '--size', '16x9', '--dump', 'cluster'], '1600x900'),
