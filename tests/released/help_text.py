@@ -1,7 +1,7 @@
 """Reads the `--help` of the program: what a command takes, as far as a script can depend on it."""
 
 import re
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 COLUMN = 30  # where descriptions begin, as CLI11 lays them out
 _NUMBER = r'-?[0-9.]+'
@@ -138,8 +138,14 @@ def differences(old, new):
     found = [
         f'the command {name} is gone' for name in old.subcommands if name not in new.subcommands
     ]
+    known = {name for option in old.options for name in option.names}
     for option in old.options:
-        same = [other for other in new.options if option.names & other.names]
+        # No earlier command line has a new option, so excluding one breaks nothing.
+        same = [
+            replace(other, excludes=other.excludes & known)
+            for other in new.options
+            if option.names & other.names
+        ]
         name = max(option.names, key=len)
         found += [f'{name}: {text}' for text in (lost(option, same[0]) if same else ['is gone'])]
     for place, option in enumerate(old.positionals):
@@ -151,7 +157,6 @@ def differences(old, new):
             for text in (lost(option, there) if there else ['is gone'])
             if not text.startswith('its name')
         ]
-    known = {name for option in old.options for name in option.names}
     added = [option for option in new.options if not option.names & known]
     added += new.positionals[len(old.positionals) :]
     found += [

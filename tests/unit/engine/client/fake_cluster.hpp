@@ -193,6 +193,7 @@ struct FakeCluster {
       const Request fetch = requests[i];
       const std::deque<Request>& line = unanswered[fetch.connection];
       if (!protocol::is<protocol::FetchRequest>(*fetch.frame.body) || line.size() < 2) continue;
+      if (line.front().frame.correlation_id != fetch.frame.correlation_id) continue;
       requests.erase(requests.begin() + static_cast<std::ptrdiff_t>(i));
       answer(fetch, std::make_shared<protocol::FetchResponse>());
       return end_long_polls();
