@@ -116,6 +116,8 @@ void Producer::produce_answered(Context& c, const rpc::Reply& reply) {
       }
     } else if (reply.outcome == rpc::Outcome::kUnsupportedVersion) {
       verdict.error = ErrorCode::kUnsupportedVersion;
+    } else if (reply.outcome == rpc::Outcome::kTimedOut) {
+      verdict.error = ErrorCode::kRequestTimedOut;
     } else if (reply.outcome != rpc::Outcome::kAnswered) {
       verdict.error = ErrorCode::kNetworkException;
     }

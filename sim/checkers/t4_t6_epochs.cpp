@@ -91,6 +91,19 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
     }
   }
 
+  // With KIP-890 a commit gives its producer the next epoch before the markers are written. That
+  // fences nobody: a retried request of the transaction may still arrive ahead of its marker.
+  static bool ends_own_transaction(const PartitionLedger& ledger, const LedgerBatch& stored,
+                                   const Holders& holders, const Holders::value_type& next) {
+    const Bracket& bracket = ledger.brackets[stored.bracket];
+    const LedgerBatch* first = ledger.at(bracket.first);
+    const LedgerBatch* marker = bracket.marker ? ledger.at(*bracket.marker) : nullptr;
+    const auto writer = holders.find({stored.batch.producer_id, stored.batch.producer_epoch});
+    return first != nullptr && marker != nullptr && writer != holders.end() &&
+           writer->second.node == next.second.node && first->written < next.second.event &&
+           marker->batch.producer_epoch == next.first.second;
+  }
+
   void check_batches(const Case& c, const PartitionState& partition, const PartitionLedger& ledger,
                      const Holders& holders) const {
     std::map<ProducerId, ProducerEpoch> newest;
@@ -105,7 +118,8 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
           ledger.brackets[stored.bracket].outcome == note::TransactionOutcome::kCommitted) {
         const auto next = holders.upper_bound({batch.producer_id, batch.producer_epoch});
         if (next != holders.end() && next->first.first == batch.producer_id &&
-            next->second.event < stored.written)
+            next->second.event < stored.written &&
+            !ends_own_transaction(ledger, stored, holders, *next))
           known = next->first.second;
       }
       if (known == batch.producer_epoch) continue;

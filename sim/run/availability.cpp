@@ -240,6 +240,8 @@ void Availability::committed(const Seen& seen, PartitionRef ref, Instant now) {
   const PartitionState* partition = seen.state.find(ref);
   if (partition == nullptr || partition->deleted) return;
   for (auto& [reader, one] : found->second) {
+    // After a loss the log ends before the reader's position, and what comes next is new to it.
+    one.next = std::min(one.next, partition->ghost_end);
     if (!one.waiting && one.next < partition->ghost_end) one.waiting = now;
   }
 }

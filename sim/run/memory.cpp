@@ -18,7 +18,8 @@ namespace {
 constexpr std::int64_t kBytesBetweenChecks = std::int64_t{32} << 20;
 constexpr std::int64_t kStepsBetweenChecksMax = 32'768;
 constexpr std::string_view kReduceAnything =
-    "\"duration\", the \"rate\" or \"value size\" of producers, or the number of partitions";
+    "\"duration\", the \"rate\" or \"value size\" of producers, or the number of partitions or "
+    "clients";
 
 MemoryLimit process_limit;
 std::int64_t steps_until_check = 0;
