@@ -54,6 +54,7 @@ void Consumer::learn_topic(Context& c, std::uint32_t slot) {
     session.forgotten.push_back({p.topic_id, p.name.partition});
     --session.partitions;
     p.session.reset();
+    p.in_changed = false;
   }
   note_given_up(c, slot, note::RevokeCause::kLost);
   p.topic_id = topic->id;

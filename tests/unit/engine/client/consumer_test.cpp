@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "engine/base/note_client.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/protocol/messages/fetch.hpp"
@@ -409,6 +411,43 @@ TEST_CASE("a recreated topic has a new id: the old position is given up") {
   const auto fetch = c.take<FetchRequest>();
   CHECK(Consuming::fetch_of(fetch).topics.at(0).topic_id == Uuid{9, 9});
   CHECK(Consuming::asked(fetch).fetch_offset == 0);
+}
+
+TEST_CASE("a partition that waits for the next fetch when its topic is re-created is fetched") {
+  Consuming c(Properties{{"auto.offset.reset", "earliest"}});
+  c.topics["t"].partitions = {{1, 0}, {2, 0}};
+  c.topics["u"] = {Uuid{8, 8}, {{1, 0}}};
+  auto call = std::make_shared<Assign>();
+  for (const TopicPartition& partition :
+       {TopicPartition{"u", PartitionIndex(0)}, TopicPartition{"t", PartitionIndex(0)},
+        TopicPartition{"t", PartitionIndex(1)}}) {
+    call->partitions.push_back({partition, {SeekTarget::Kind::kOffset, 0, std::nullopt}});
+  }
+  c.command(call);
+  const auto first_at = [&c](const std::string& broker) {
+    const auto at = std::ranges::find(c.requests, broker, &FakeCluster::Request::broker);
+    REQUIRE(at != c.requests.end());
+    const FakeCluster::Request found = *at;
+    c.requests.erase(at);
+    return found;
+  };
+  c.respond(first_at("b1"), {});
+  const auto waiting = first_at("b1");  // of a session now
+  auto seek = std::make_shared<Seek>();
+  seek->partition = {"t", PartitionIndex(0)};
+  seek->to = {SeekTarget::Kind::kOffset, 3, std::nullopt};
+  c.command(seek);
+  c.topics["t"].id = Uuid{9, 9};
+  auto refused = Consuming::data(1, {});
+  refused.error_code = ErrorCode::kUnknownTopicId;
+  c.advance(seconds(1));
+  c.respond(first_at("b2"), {refused});
+  c.respond(waiting, {});
+  c.respond_offset(first_at("b1"), 0);
+  c.respond(first_at("b1"), {});
+  const auto next = first_at("b1");
+  REQUIRE(Consuming::fetch_of(next).topics.size() == 1);
+  CHECK(Consuming::fetch_of(next).topics[0].topic_id == Uuid{9, 9});
 }
 
 TEST_CASE("topics without ids, as before Kafka 2.8, are read by name") {
