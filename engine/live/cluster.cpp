@@ -123,9 +123,8 @@ Result<> Cluster::open() {
       }
     }
   }
-  const metadata::ImageRef empty = metadata::Image::empty();
   for (Member& member : members_) {
-    if (Result<> made = make_host(member, voters, empty); !made) return made;
+    if (Result<> made = make_host(member, voters); !made) return made;
   }
   return Ok{};
 }
@@ -190,8 +189,7 @@ Result<> Cluster::choose_cluster_id() {
   return Ok{};
 }
 
-Result<> Cluster::make_host(Member& member, const std::map<NodeId, Endpoint>& voters,
-                            const metadata::ImageRef& empty) {
+Result<> Cluster::make_host(Member& member, const std::map<NodeId, Endpoint>& voters) {
   const NodePlan& plan = member.plan;
   auto setup = std::make_shared<server::ServerSetup>();
   setup->node_id = plan.id;
@@ -213,7 +211,6 @@ Result<> Cluster::make_host(Member& member, const std::map<NodeId, Endpoint>& vo
   if (plan_.first_sequence == FirstSequence::kAny) {
     setup->rules.switch_off(Rule::kBeginAtSequenceZero);
   }
-  setup->empty_image = empty;
   NodeOptions options;
   options.name = fmt::format("node-{}", plan.id.value());
   auto node = std::make_unique<server::ServerNode>();

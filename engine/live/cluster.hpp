@@ -119,8 +119,7 @@ class Cluster final : public NodeWatcher {
   [[nodiscard]] Result<> listen(Member& member, const ListenerPlan& plan);
   [[nodiscard]] Error why_not(Member& member, const ListenerPlan& plan, Error error);
   [[nodiscard]] Result<> choose_cluster_id();
-  [[nodiscard]] Result<> make_host(Member& member, const std::map<NodeId, Endpoint>& voters,
-                                   const metadata::ImageRef& empty);
+  [[nodiscard]] Result<> make_host(Member& member, const std::map<NodeId, Endpoint>& voters);
   [[nodiscard]] bool serves(const Member& member) const;
   [[nodiscard]] static bool unfenced(const Member& member);
   void admit_connections();

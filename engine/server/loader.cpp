@@ -1,5 +1,6 @@
 #include "engine/server/loader.hpp"
 
+#include <memory>
 #include <utility>
 
 #include "engine/base/note_cluster.hpp"
@@ -10,6 +11,10 @@
 namespace logarium::server {
 
 namespace {
+
+metadata::ImageRef or_empty(const metadata::ImageRef& image) {
+  return image ? image : metadata::Image::empty();
+}
 
 // `image` with those topics of `known` besides that it does not hold.
 metadata::ImageRef with_topics_of(const metadata::Image& known, const metadata::ImageRef& image) {
@@ -31,26 +36,27 @@ metadata::ImageRef with_topics_of(const metadata::Image& known, const metadata::
 
 Loader::Loader(metadata::ImageRef empty, const BrokerConfig& config, const Rules& rules)
     : empty_(std::move(empty)),
-      image_(empty_),
+      image_(or_empty(empty_)),
       rules_(rules),
       snapshot_bytes_(config.metadata_log_max_record_bytes_between_snapshots),
-      snapshot_interval_(milliseconds(config.metadata_log_max_snapshot_interval_ms)) {
-  ENSURE(empty_ != nullptr);
-}
+      snapshot_interval_(milliseconds(config.metadata_log_max_snapshot_interval_ms)) {}
 
 Result<> Loader::apply(StepContext& ctx, const protocol::Batch& batch) {
-  auto applied = replay_.apply(image_, batch);
+  // An image keeps its successors alive, so one old reference would keep every later image. A node
+  // that shares none applies the batch to a copy, which ends here.
+  const auto base = empty_ ? image_ : std::make_shared<const metadata::Image>(*image_);
+  auto applied = replay_.apply(base, batch);
   if (!applied) return applied.error();
   single_step_ = published_ == image_;
   last_delta_ = applied.value().delta;
-  image_ = applied.value().next;
+  if (applied.value().next != base) image_ = applied.value().next;
   bytes_since_snapshot_ += static_cast<std::int64_t>(batch.size_bytes());
   if (!first_since_snapshot_) first_since_snapshot_ = ctx.now();
   return Ok{};
 }
 
 Result<> Loader::load(const raft::event::SnapshotLoaded& snapshot) {
-  metadata::ImageRef image = empty_;
+  metadata::ImageRef image = or_empty(empty_);
   replay_ = {};
   for (const protocol::Batch& batch : snapshot.batches) {
     auto applied = replay_.apply(image, batch);
@@ -76,7 +82,7 @@ std::optional<Loader::Publication> Loader::publish(StepContext& ctx, const raft:
     if (!committed || image_->position().next < *committed) return std::nullopt;
   }
   Publication news{image_, last_delta_};
-  if (!single_step_) news.delta = metadata::difference(first ? *empty_ : *published_, *image_);
+  if (!single_step_) news.delta = metadata::difference(*or_empty(published_), *image_);
   published_ = image_;
   ctx.note(
       note::MetadataApplied{image_->position().next, image_->position().epoch, image_->hash()});

@@ -51,8 +51,8 @@ struct ServerSetup final : NodeSetup {
   // The rest of that file, only to be told by DescribeConfigs: other_server_configs().
   Properties other_configs;
   Rules rules;
-  // What metadata starts from. All nodes of a simulated cluster carry the same object, so that a
-  // batch of the metadata log is applied once and its result shared (engine/metadata/image.hpp).
+  // Nodes of a simulated cluster carry the same object and share all images that follow from it
+  // (engine/metadata/image.hpp). Null in a live node, which must not keep old images.
   metadata::ImageRef empty_image;
 };
 

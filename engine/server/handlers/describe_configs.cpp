@@ -46,7 +46,8 @@ Properties process_configs(const ServerSetup& setup) {
 }  // namespace
 
 MessageRef answer_describe_configs(const HandlerContext& context, const rpc::Request& request) {
-  const metadata::Image& image = context.image ? *context.image : *context.setup.empty_image;
+  const metadata::Image nothing;
+  const metadata::Image& image = context.image ? *context.image : nothing;
   return controller::describe_configs(image,
                                       {context.setup.node_id, context.setup.config,
                                        process_configs(context.setup), context.setup.other_configs},

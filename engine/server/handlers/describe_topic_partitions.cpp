@@ -65,7 +65,8 @@ std::set<std::string> wanted(const DescribeTopicPartitionsRequest& request,
 MessageRef answer_describe_topic_partitions(const HandlerContext& context,
                                             const rpc::Request& request) {
   const auto& body = protocol::as<DescribeTopicPartitionsRequest>(request.body);
-  const metadata::Image& image = context.image ? *context.image : *context.setup.empty_image;
+  const metadata::Image nothing;
+  const metadata::Image& image = context.image ? *context.image : nothing;
   const std::set<std::string> names = wanted(body, image);
   if (body.cursor) {
     const bool listed = body.topics.empty() || names.contains(body.cursor->topic_name);
