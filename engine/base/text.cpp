@@ -65,10 +65,12 @@ std::string to_string(Duration d) {
 
 std::string in_seconds(Duration d, int decimals) {
   ENSURE(decimals >= 1 && decimals <= 9);
-  constexpr std::uint64_t kSecond = 1'000'000'000;
-  const std::string rest = fmt::format("{:09}", size_of(d) % kSecond);
-  return fmt::format("{}{}.{}", d.ns < 0 ? "-" : "", size_of(d) / kSecond,
-                     rest.substr(0, static_cast<std::size_t>(decimals)));
+  std::uint64_t parts = 1;
+  for (int i = 0; i < decimals; ++i) parts *= 10;
+  const std::uint64_t step = 1'000'000'000 / parts;
+  const std::uint64_t rounded = (size_of(d) + step / 2) / step;
+  return fmt::format("{}{}.{:0{}}", d.ns < 0 && rounded > 0 ? "-" : "", rounded / parts,
+                     rounded % parts, decimals);
 }
 
 }  // namespace logarium

@@ -8,7 +8,7 @@
 
 namespace logarium {
 
-// "12.480": cut after so many decimals. REQUIRES: `decimals` is from 1 to 9.
+// "12.480": rounded to so many decimals. REQUIRES: `decimals` is from 1 to 9.
 [[nodiscard]] std::string in_seconds(Duration d, int decimals = 3);
 // Since the clock's start.
 [[nodiscard]] inline std::string in_seconds(Instant t, int decimals = 3) {

@@ -332,6 +332,24 @@ std::vector<std::pair<PartitionRef, std::uint64_t>> ClientNode::oldest_records()
   return out;
 }
 
+Blocker ClientNode::write_blocker(std::optional<PartitionRef> partition, Instant now) const {
+  const OneClient& one = state_->writer();
+  const auto* producer = std::get_if<Producer>(&one.machine);
+  return producer ? producer->blocker({one.outbound, one.metadata, now}, partition) : Blocker{};
+}
+
+Blocker ClientNode::read_blocker(std::optional<PartitionRef> partition, Instant now) const {
+  const auto* consumer = std::get_if<Consumer>(&state_->main.machine);
+  if (consumer == nullptr) return {};
+  const Outlook view{state_->main.outbound, state_->main.metadata, now};
+  return partition ? consumer->blocker(view, *partition) : consumer->coordinator_blocker(view);
+}
+
+bool ClientNode::commits_offsets() const {
+  const auto* consumer = state_ ? std::get_if<Consumer>(&state_->main.machine) : nullptr;
+  return consumer != nullptr && consumer->commits_offsets();
+}
+
 std::uint64_t ClientNode::random_fingerprint() const {
   return state_ ? state_->core.random.fingerprint() : 0;
 }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "engine/base/node.hpp"
+#include "engine/client/blocker.hpp"
 #include "engine/config/client_config.hpp"
 #include "engine/config/rule_set.hpp"
 #include "engine/rpc/outbound.hpp"
@@ -64,6 +65,13 @@ class ClientNode : public Node {
   [[nodiscard]] std::vector<SentBatch> in_flight() const;
   // Of each partition for which a producer holds records, the tag of the oldest, sent or not.
   [[nodiscard]] std::vector<std::pair<PartitionRef, std::uint64_t>> oldest_records() const;
+  // What it waits for; `now` is by its own clock. REQUIRES: it has started.
+  // To write to the partition; without one, to go on with its transaction.
+  [[nodiscard]] Blocker write_blocker(std::optional<PartitionRef> partition, Instant now) const;
+  // To read the partition; without one, to join its group or commit offsets.
+  [[nodiscard]] Blocker read_blocker(std::optional<PartitionRef> partition, Instant now) const;
+  // Whether an OffsetCommit waits to be sent or for its response.
+  [[nodiscard]] bool commits_offsets() const;
 
  private:
   struct State;

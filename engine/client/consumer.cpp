@@ -299,6 +299,7 @@ bool Consumer::take_batch(Context& c, Fetched& fetched, PollResult& result) {
     again_later(c, slot, ErrorCode::kCorruptMessage);
     return false;
   }
+  p.last_error = ErrorCode::kNone;
   const Offset from = std::max(*p.position, batch.base_offset);
   Offset next = batch.next_offset();
   if (next <= *p.position) return true;

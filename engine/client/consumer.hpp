@@ -52,6 +52,10 @@ class Consumer {
   void on_metadata(Context& c);
   // Where it reads next, by partition.
   [[nodiscard]] std::vector<std::pair<PartitionRef, Offset>> positions() const;
+  // What it waits for to read the partition; to join its group or commit.
+  [[nodiscard]] Blocker blocker(const Outlook& view, PartitionRef partition) const;
+  [[nodiscard]] Blocker coordinator_blocker(const Outlook& view) const;
+  [[nodiscard]] bool commits_offsets() const { return group_ && group_->commits.pending(); }
   void describe(StateVisitor& v) const;
 
  private:
@@ -97,6 +101,7 @@ class Consumer {
     bool free = false;        // is in free_slots_
     Instant retry_at{0};      // not asked or fetched before
     std::int32_t failures = 0;
+    ErrorCode last_error = ErrorCode::kNone;  // for Blocker alone
     void describe(StateVisitor& v) const;
   };
   // What one fetch brought for one partition.

@@ -224,6 +224,8 @@ void Consumer::partition_answered(Context& c, FetchSession& session,
     return;
   }
   p.failures = 0;
+  // A damaged batch is found later, and again after each fetch.
+  if (p.last_error != ErrorCode::kCorruptMessage) p.last_error = ErrorCode::kNone;
   if (data.preferred_read_replica >= 0) {
     // KIP-392: the leader names a replica in our rack; it holds until metadata.max.age.ms.
     p.preferred = NodeId(data.preferred_read_replica);

@@ -102,6 +102,7 @@ void Consumer::set_position(Context& c, std::uint32_t slot, Offset to,
   }
   p.offset_epoch = epoch;
   p.read_in_poll = 0;
+  p.last_error = ErrorCode::kNone;
   p.failures = 0;
   p.state = State::kFetching;
   p.leader_epoch.reset();
@@ -254,6 +255,7 @@ Consumer::Question Consumer::take_question(std::uint64_t number) {
 void Consumer::again_later(Context& c, std::uint32_t slot, ErrorCode error) {
   Partition& p = partitions_[slot];
   p.retry_at = c.now() + std::max(backoff_.first, milliseconds(1));
+  p.last_error = error;
   unsettle(slot);
   mark(slot);
   if (protocol::is_stale_metadata(error) || error == ErrorCode::kUnknownLeaderEpoch) {

@@ -6,6 +6,13 @@
 
 namespace logarium::client {
 
+// The same for questions, which change nothing.
+struct Outlook {
+  const rpc::Outbound& outbound;
+  const Metadata& metadata;
+  Instant now;
+};
+
 struct Context {
   rpc::Port& port;
   Metadata& metadata;

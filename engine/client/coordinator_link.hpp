@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "engine/client/blocker.hpp"
 #include "engine/client/context.hpp"
 #include "engine/config/client_config.hpp"
 #include "engine/config/rule_set.hpp"
@@ -45,6 +46,7 @@ class CoordinatorLink {
   [[nodiscard]] Instant next_deadline() const;
   // Why no broker ever coordinates this group, told once (e.g. an invalid name).
   [[nodiscard]] protocol::ErrorCode take_error();
+  [[nodiscard]] Blocker blocker(const rpc::Outbound& outbound, Instant now) const;
   [[nodiscard]] const std::string& group() const { return group_; }
   void describe(StateVisitor& v) const;
 

@@ -120,6 +120,7 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
   if (reply.outcome == rpc::Outcome::kAnswered) {
     error = read(c, protocol::as<OffsetCommitResponse>(reply.body));
   }
+  last_error_ = error;
   if (error == ErrorCode::kNone) {
     finish(error);
     return;

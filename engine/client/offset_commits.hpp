@@ -41,6 +41,10 @@ class OffsetCommits {
            Instant deadline);
   // Whether one for this purpose is not done yet.
   [[nodiscard]] bool has(Purpose purpose) const;
+  [[nodiscard]] bool pending() const { return !waiting_.empty(); }
+  // Of the last request.
+  [[nodiscard]] ErrorCode last_error() const { return last_error_; }
+
   // Sends what may leave now, and gives up what has run out of time.
   void run(Context& c, CoordinatorLink& link, const Member& member);
   void on_reply(Context& c, CoordinatorLink& link, Member& member, const rpc::Reply& reply);
@@ -68,6 +72,7 @@ class OffsetCommits {
   std::uint8_t what_;
   Ring<Waiting> waiting_;  // the first may be on its way
   Ring<Done> done_;
+  ErrorCode last_error_ = ErrorCode::kNone;
   std::uint64_t number_ = 0;  // of the last request
 };
 

@@ -19,6 +19,7 @@
 #include "engine/base/ring.hpp"
 #include "engine/base/time.hpp"
 #include "engine/protocol/batch.hpp"
+#include "engine/protocol/error_code.hpp"
 #include "engine/protocol/records.hpp"
 
 namespace logarium {
@@ -70,6 +71,8 @@ struct PartitionQueue {
   Ring<OutBatch> waiting;         // sent ones first; only the last may still be filling
   std::vector<OutBatch> on_wire;  // in the order of sending
   bool listed = false;            // in a lane's ready list, or among the strays
+
+  protocol::ErrorCode last_error = protocol::ErrorCode::kNone;  // for Blocker alone
 
   // Idempotence.
   ProducerIdentity identity;  // that the sequences below belong to

@@ -48,6 +48,8 @@ class Producer {
   // Gives everything up at once.
   void abort(Context& c);
   [[nodiscard]] const std::vector<PartitionQueue>& queues() const { return partitions_; }
+  // What its records for the partition wait for; without one, what its transaction waits for.
+  [[nodiscard]] Blocker blocker(const Outlook& view, std::optional<PartitionRef> partition) const;
   [[nodiscard]] bool idle() const { return outstanding_ == 0 && line_.empty(); }
   // Whether close() has nothing left to do.
   [[nodiscard]] bool closed() const {
@@ -119,6 +121,8 @@ class Producer {
   };
   enum class Admitted : std::uint8_t { kYes, kRefused, kWait };
   enum class AdjustSequences : std::uint8_t { kNo, kYes };
+
+  [[nodiscard]] Blocker blocker(const Outlook& view, const PartitionQueue& queue) const;
 
   // producer.cpp: from calls to batches
   void admit(Context& c);

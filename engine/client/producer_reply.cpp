@@ -127,6 +127,7 @@ void Producer::produce_answered(Context& c, const rpc::Reply& reply) {
 
 void Producer::settle(Context& c, const SentBatch& sent, const Verdict& verdict) {
   PartitionQueue& queue = partitions_[sent.slot];
+  queue.last_error = verdict.error;
   auto taken = queue.take_from_wire(sent.number);
   batches_left_ = true;
   if (protocol::is_stale_metadata(verdict.error)) c.metadata.request_update(c.port);

@@ -56,6 +56,7 @@ class TransactionManager {
   [[nodiscard]] bool failed() const { return state_ == State::kFatal; }
   [[nodiscard]] bool committing() const { return state_ == State::kCommitting; }
   [[nodiscard]] const ProducerIdentity& identity() const { return identity_; }
+  [[nodiscard]] Blocker blocker(const rpc::Outbound& outbound, Instant now) const;
   // The newest version of Produce to use; empty: any.
   [[nodiscard]] std::optional<std::int16_t> produce_version() const;
   void describe(StateVisitor& v) const;
@@ -120,7 +121,8 @@ class TransactionManager {
   CoordinatorLink coordinator_;
   std::optional<CoordinatorLink> group_;  // of the offsets that were sent last
   State state_ = State::kUninitialised;
-  ErrorCode error_ = ErrorCode::kNone;  // of kAbortable and kFatal
+  ErrorCode error_ = ErrorCode::kNone;       // of kAbortable and kFatal
+  ErrorCode last_error_ = ErrorCode::kNone;  // of the last request; for blocker() alone
   ProducerIdentity identity_;
   bool version_2_ = false;  // the coordinator's transaction.version at the last InitProducerId
   bool can_bump_ = false;   // the coordinator knows KIP-360

@@ -175,6 +175,7 @@ void TransactionManager::on_reply(Context& c, const rpc::Reply& reply) {
   if (in_flight_ != reply.cookie.value) return;
   in_flight_.reset();
   const ErrorCode error = error_of(request, reply);
+  last_error_ = error;
   if (error == ErrorCode::kNone) {
     succeeded(c, request, reply);
   } else if (protocol::is_retriable(error)) {

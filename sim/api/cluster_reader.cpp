@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
-#include "sim/run/live_view.hpp"
-#include "sim/run/recorder.hpp"
+#include "sim/record/live_view.hpp"
+#include "sim/record/recorder.hpp"
 
 namespace logarium::api {
 namespace {

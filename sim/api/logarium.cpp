@@ -5,7 +5,8 @@
 #include <stdexcept>
 
 #include "sim/api/cluster_reader.hpp"
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/report/report.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/scenario_file.hpp"
 

@@ -12,7 +12,7 @@
 #include "engine/base/note_list.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/group/coordinator.hpp"
-#include "sim/run/note_word.hpp"
+#include "sim/observers/note_word.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::cli {

@@ -14,6 +14,7 @@
 #include "sim/lab/answers.hpp"
 #include "sim/lab/as_scenario.hpp"
 #include "sim/lab/verdict.hpp"
+#include "sim/report/report.hpp"
 
 namespace logarium::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/command/run_verb.hpp"
-#include "sim/run/junit.hpp"
+#include "sim/report/junit.hpp"
 
 namespace logarium::cli {
 

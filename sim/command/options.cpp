@@ -172,6 +172,8 @@ void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen) {
   add_seed(run, verb.seed, "Seed instead of the scenario's own");
   run.add_option("--record", verb.record, "Write a run file for the viewer");
   run.add_flag("--verify", verb.verify, "Run twice and compare the digests");
+  run.add_flag("--explain", verb.explain,
+               "Test the report's advice: run again with each setting that it names halved");
   run.add_flag("--wire", verb.wire, "Encode and decode every message");
   add_rules_on(run, verb.rules_on);
   add_settings(run, verb.settings);

@@ -14,9 +14,11 @@
 #include "sim/command/chosen_model.hpp"
 #include "sim/command/ci_output.hpp"
 #include "sim/command/output.hpp"
-#include "sim/run/judge.hpp"
+#include "sim/judge/experiments.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/record/recorder.hpp"
+#include "sim/report/report.hpp"
 #include "sim/run/memory.hpp"
-#include "sim/run/recorder.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/scenario/settings.hpp"
@@ -120,9 +122,10 @@ ExitCode run_file(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
   if (verb.format == Format::kText && outcome.verdict == run::Verdict::kFail) {
     run::add_failure_context(outcome, plan, options);
   }
+  if (verb.explain) outcome.experiments = run::try_advice(*model, outcome, options);
   runs.push_back(checked(verb, outcome));
   std::string text = verb.format == Format::kJson ? run::to_json(outcome) : run::to_text(outcome);
-  if (verb.brief && outcome.as_expected) text.erase(text.find('\n') + 1);
+  if (verb.brief && outcome.as_expected && !verb.explain) text.erase(text.find('\n') + 1);
   return print(text) ? exit_code_of(outcome) : ExitCode::kOwnFailure;
 }
 

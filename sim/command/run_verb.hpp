@@ -32,6 +32,7 @@ struct RunVerb {
   std::optional<std::uint64_t> seed;  // empty: the scenario's own
   std::string record;                 // run file to write; empty: none
   bool verify = false;                // run twice and compare digests
+  bool explain = false;               // run again with each setting that the report names
   bool wire = false;                  // serialise every message
   bool rules_on = false;              // whatever the scenario switches off
   bool brief = false;                 // one line when it is as expected

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sim/explore/signature.hpp"
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::explore {

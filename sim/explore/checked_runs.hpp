@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/explore/sweep.hpp"
-#include "sim/run/junit.hpp"
+#include "sim/report/junit.hpp"
 
 namespace logarium::explore {
 

@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "engine/base/note_list.hpp"
-#include "sim/run/note_word.hpp"
+#include "sim/observers/note_word.hpp"
 
 namespace logarium::explore {
 namespace {

@@ -7,8 +7,7 @@
 #include "engine/base/digest.hpp"
 #include "engine/base/ensure.hpp"
 #include "sim/explore/pool.hpp"
-#include "sim/run/count_words.hpp"
-#include "sim/scenario/topic_count.hpp"
+#include "sim/scenario/counts.hpp"
 
 namespace logarium::explore {
 namespace {
@@ -84,14 +83,15 @@ bool Comparison::is_one_scenario() const {
 }
 
 std::vector<std::string_view> Comparison::rows() const {
-  std::vector<std::string_view> out = run::counts_to_compare();
-  std::set<std::string_view> topics;
+  std::vector<std::string_view> out = scenario::counts_to_compare();
+  std::set<std::string> topics;
   std::vector<std::string_view> of_topics;
   for (const auto& [name, spread] : variants.front().counts) {
-    const auto one = scenario::topic_count(name);
-    if (!one) continue;
-    topics.insert(one->topic);
-    if (one->count.starts_with("seconds") || one->count == "lost") of_topics.push_back(name);
+    const auto one = scenario::parse_count_name(name);
+    if (!one || one.value().topic.empty()) continue;
+    topics.insert(one.value().topic);
+    const std::string_view count = one.value().count->name;
+    if (count.starts_with("seconds") || count == "lost") of_topics.push_back(name);
   }
   if (topics.size() > 1) out.insert(out.end(), of_topics.begin(), of_topics.end());
   return out;

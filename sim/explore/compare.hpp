@@ -76,7 +76,7 @@ struct CompareOptions {
 
 // A line for each count and variant: count, scenario, settings, median, least, greatest.
 [[nodiscard]] std::string to_csv(const Comparison& comparison);
-// A page that stands alone, for people who have not seen the scenario: its story, what clients felt
+// A page that stands alone, for people who have not seen the scenario: its story, the client impact
 // in each variant, and below a fold all counts.
 [[nodiscard]] std::string to_html(const Comparison& comparison);
 // The object that `compare --json` prints.

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/explore/compare.hpp"
-#include "sim/run/count_words.hpp"
+#include "sim/scenario/counts.hpp"
 
 namespace logarium::explore {
 namespace {

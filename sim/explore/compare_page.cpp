@@ -6,8 +6,8 @@
 
 #include "sim/explore/compare.hpp"
 #include "sim/explore/compare_findings.hpp"
-#include "sim/run/count_words.hpp"
-#include "sim/run/markup.hpp"
+#include "sim/report/markup.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/settings.hpp"
 
 namespace logarium::explore {
@@ -178,7 +178,7 @@ std::string what_clients_felt(const Comparison& comparison) {
   if (!alike.empty()) tell("Hardly any difference: " + alike + ".");
   for (const std::string& sentence : without_difference(comparison)) tell(sentence);
   if (told.empty()) tell("No difference.");
-  return "<h2>What clients felt</h2>\n<ul>\n" + told + "</ul>\n" + shown;
+  return "<h2>Client impact</h2>\n<ul>\n" + told + "</ul>\n" + shown;
 }
 
 std::string exact_words(std::string_view count, std::int64_t value) {

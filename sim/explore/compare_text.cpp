@@ -8,7 +8,7 @@
 #include "engine/base/printable.hpp"
 #include "sim/explore/compare.hpp"
 #include "sim/explore/compare_findings.hpp"
-#include "sim/run/count_words.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/library.hpp"
 
 namespace logarium::explore {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "sim/run/outcome.hpp"
+#include "sim/judge/outcome.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/trace/run_file.hpp"
 

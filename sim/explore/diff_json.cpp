@@ -4,7 +4,7 @@
 #include "engine/base/digest.hpp"
 #include "engine/protocol/message_tools.hpp"
 #include "sim/explore/diff.hpp"
-#include "sim/run/outcome.hpp"
+#include "sim/judge/outcome.hpp"
 
 namespace logarium::explore {
 namespace {

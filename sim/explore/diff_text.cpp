@@ -11,8 +11,8 @@
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/message_tools.hpp"
 #include "sim/explore/diff.hpp"
-#include "sim/run/count_words.hpp"
-#include "sim/run/outcome.hpp"
+#include "sim/judge/outcome.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/model.hpp"
 
 namespace logarium::explore {
@@ -318,7 +318,7 @@ std::string ending_text(const RunDiff& diff) {
     if (a != b) rows.push_back({std::move(name), std::move(a), std::move(b)});
   };
   rows.push_back({"verdict", diff.a.ending.verdict, diff.b.ending.verdict});
-  for (const std::string_view name : run::counts_to_compare()) {
+  for (const std::string_view name : scenario::counts_to_compare()) {
     const std::string count(name);
     // A run file of an older version has fewer.
     if (!diff.a.ending.counts.contains(count) || !diff.b.ending.counts.contains(count)) continue;

@@ -12,8 +12,8 @@
 #include "engine/protocol/api_key.hpp"
 #include "engine/protocol/message_tools.hpp"
 #include "engine/runtime/event_hash.hpp"
-#include "sim/run/note_word.hpp"
-#include "sim/run/outcome.hpp"
+#include "sim/judge/outcome.hpp"
+#include "sim/observers/note_word.hpp"
 
 namespace logarium::explore {
 namespace {

@@ -12,9 +12,10 @@
 #include "engine/controller/controller.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
-#include "sim/run/judge.hpp"
-#include "sim/run/live_view.hpp"
-#include "sim/run/recorder.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/record/live_view.hpp"
+#include "sim/record/recorder.hpp"
+#include "sim/report/report.hpp"
 
 namespace logarium::explore {
 namespace {

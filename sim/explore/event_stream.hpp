@@ -34,7 +34,7 @@ struct Ending {
   std::uint64_t digest = 0;
   std::uint64_t events = 0;
   std::optional<Instant> ready;  // when the cluster was; empty where it never was or nobody tells
-  std::map<std::string, std::int64_t> counts;  // by the names of scenario::count_names()
+  std::map<std::string, std::int64_t> counts;  // by the names of scenario::all_counts()
   std::vector<std::string> findings;           // violations and explained losses, one line each
 };
 

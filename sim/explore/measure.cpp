@@ -10,8 +10,8 @@
 #include <memory>
 #include <vector>
 
-#include "sim/run/judge.hpp"
-#include "sim/run/recorder.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/record/recorder.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::explore {

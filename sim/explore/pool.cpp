@@ -11,7 +11,7 @@
 
 #include "sim/explore/signature.hpp"
 #include "sim/explore/worker.hpp"
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
 #include "sim/run/memory.hpp"
 #include "sim/scenario/plan.hpp"
 

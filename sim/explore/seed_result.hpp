@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/run/outcome.hpp"
+#include "sim/judge/outcome.hpp"
 #include "sim/scenario/model.hpp"
 
 namespace logarium::explore {

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/run/outcome.hpp"
+#include "sim/judge/outcome.hpp"
 
 namespace logarium::explore {
 

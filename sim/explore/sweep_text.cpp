@@ -6,7 +6,7 @@
 #include "engine/base/digest.hpp"
 #include "sim/explore/sweep.hpp"
 #include "sim/explore/sweep_groups.hpp"
-#include "sim/run/count_words.hpp"
+#include "sim/report/report.hpp"
 #include "sim/scenario/library.hpp"
 
 namespace logarium::explore {

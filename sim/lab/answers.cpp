@@ -11,7 +11,8 @@
 #include "engine/base/text_encoding.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/partition.hpp"
-#include "sim/lab/verdict.hpp"
+#include "sim/lab/fates.hpp"
+#include "sim/report/report.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -174,6 +175,18 @@ Json record_json(PartitionIndex partition, const protocol::RecordView& record, c
   return line;
 }
 
+std::set<std::string> groups_sent(const history::History& history, const StoredRecord& stored) {
+  const history::Range range{stored.epoch, stored.record.offset, stored.record.offset + 1};
+  std::set<std::string> groups;
+  for (const auto& [id, reading] : history.partitions().at(stored.partition.ref).readings) {
+    const std::string& group = history.readers()[id].group;
+    const bool sent =
+        reading.deliveries.at(range).first != history::Deliveries::State::kUndelivered;
+    if (sent && !group.empty()) groups.insert(group);
+  }
+  return groups;
+}
+
 }  // namespace
 
 std::string fault_json(const Lab& lab, const std::string& id) {
@@ -217,7 +230,6 @@ std::string state_json(const Lab& lab) {
 
 std::string records_json(const Lab& lab, const std::string& topic) {
   const Fates fates(lab.run(), lab.ledger(), {topic});
-  std::map<std::pair<std::string_view, PartitionRef>, run::OffsetRanges> sent;
   std::map<std::uint64_t, const char*> hidden;  // by identity: what their transactions are
   std::string out;
   fates.each_stored([&](const StoredRecord& stored) {
@@ -230,11 +242,7 @@ std::string records_json(const Lab& lab, const std::string& topic) {
     const PartitionRef ref = stored.partition.ref;
     Json line = record_json(ref.partition, stored.record, fates.find(stored.identity));
     line["offset"] = stored.record.offset.value();
-    for (const auto& [group, members] : lab.run().driver().roster().foreign_members) {
-      const auto [ranges, fresh] = sent.try_emplace({group, ref});
-      if (fresh) ranges->second = sent_to_group(lab, group, ref);
-      if (ranges->second.contains(stored.record.offset)) line["groups"].push_back(group);
-    }
+    line["groups"] = groups_sent(lab.run().history(), stored);
     out += dumped(line, -1);
   });
   for (const Attempt& attempt : lab.ledger().attempts()) {

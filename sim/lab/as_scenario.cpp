@@ -184,7 +184,7 @@ class Exporter {
 
   void add_producer(const Writes& writes) {
     const Attempt& first = *writes.first;
-    const Instant since = lab_.ledger().write_of(first).since;
+    const Instant since = lab_.feed().waits_since(first);
     scenario::Client& client = add_client(first.client->id, scenario::ClientKind::kProducer, since);
     const std::int64_t records = writes.acked > 0 ? writes.acked : writes.records;
     const std::int64_t took_ms = std::max<std::int64_t>((writes.last - since).whole_ms(), 100);
@@ -205,11 +205,11 @@ class Exporter {
       const std::vector<NodeIndex>& readers) const {
     std::set<std::string> topics;
     Instant since = run_.world().now();
-    for (const auto& [key, read] : lab_.ledger().reads()) {
+    for (const auto& [key, first] : lab_.ledger().reads()) {
       if (std::find(readers.begin(), readers.end(), key.first) == readers.end()) continue;
       const std::string* topic = run_.driver().watch().name_of(key.second.topic);
       if (topic != nullptr && knows_topic(*topic)) topics.insert(*topic);
-      since = std::min(since, read.since);
+      since = std::min(since, first);
     }
     return {{topics.begin(), topics.end()}, since};
   }

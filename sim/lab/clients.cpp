@@ -45,7 +45,6 @@ void Clients::hear(Client& client, NodeIndex broker, const Frame& request) {
   const auto key = static_cast<ApiKey>(body.api_key());
   if (key == ApiKey::kApiVersions) {
     const auto& hello = protocol::as<protocol::ApiVersionsRequest>(body);
-    client.greeted = true;
     if (hello.client_software_name.empty()) return;
     client.software = hello.client_software_name + ' ' + hello.client_software_version;
   } else if (key == ApiKey::kJoinGroup) {

@@ -19,7 +19,6 @@ struct Client {
   std::string id;
   NodeIndex node;
   std::string software;  // "librdkafka 2.0.2", where it told (KIP-511)
-  bool greeted = false;  // with ApiVersions
   std::int64_t connections = 0, requests = 0;
   // The groups that it joined or committed for.
   struct Membership {

@@ -151,7 +151,7 @@ Control::Reply Control::of_faults(Ticket ticket, const HttpRequest& request) {
   for (const auto& [name, value] : request.query) labels.push_back(value);
   if (request.method == "DELETE") lab_.heal(labels);
   std::vector<std::string> ids = lab_.faults().ids();
-  std::erase_if(ids, [&labels](const std::string& id) { return !fits_any(labels, id); });
+  std::erase_if(ids, [&labels](const std::string& id) { return !run::fits_any(labels, id); });
   return HttpResponse{.body = faults_json(lab_, ids)};
 }
 

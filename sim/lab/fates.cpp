@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <unordered_map>
 
@@ -77,13 +78,6 @@ std::string twice_text(const StoredRecord& stored, Place first, const Fate* repe
                      stored.partition.ref.partition.value(), record.offset.value(), why);
 }
 
-// One record in one attempt.
-struct Sending {
-  std::uint64_t identity = 0;
-  std::size_t attempt = 0;
-  auto operator<=>(const Sending&) const = default;
-};
-
 void count_outcome(const Attempt& attempt, Fate& fate) {
   switch (attempt.outcome) {
     case Attempt::Outcome::kAcked:
@@ -102,56 +96,28 @@ void count_outcome(const Attempt& attempt, Fate& fate) {
   }
 }
 
-auto sequence_of(const Attempt& attempt) {
+using Sequence = std::tuple<ProducerId, ProducerEpoch, std::int64_t>;
+
+Sequence sequence_of(const Attempt& attempt, std::uint32_t index) {
   const protocol::Batch& batch = attempt.batch;
-  return std::tuple(batch.producer_id, batch.producer_epoch, batch.base_sequence);
+  return {batch.producer_id, batch.producer_epoch,
+          std::int64_t{batch.base_sequence.value()} + index};
 }
 
-// Of the sendings of one identity, in their order. A record's outcome is that of its last attempt.
-Fate fate_of(std::span<const Sending> sendings, const Ledger& ledger) {
-  Fate fate{.identity = sendings.front().identity};
-  fate.last = &ledger.attempts()[sendings.back().attempt];
-  if (sendings.size() == 1) {
-    count_outcome(*fate.last, fate);
-    return fate;
+// Clients that wrote to one partition over two connections in turn: several producers share the id.
+std::set<NodeIndex> shared_clients(const Ledger& ledger) {
+  std::set<NodeIndex> shared;
+  std::map<std::pair<NodeIndex, PartitionRef>, std::set<Ledger::Line>> used;
+  std::map<std::pair<NodeIndex, PartitionRef>, Ledger::Line> last;
+  for (const Attempt& attempt : ledger.attempts()) {
+    const std::pair key(attempt.client->node, attempt.partition);
+    const bool again = !used[key].insert(attempt.line).second;
+    if (std::exchange(last[key], attempt.line) != attempt.line && again) shared.insert(key.first);
   }
-  // The last attempts of each client's records, by when they may be repeated.
-  using Records = std::multimap<std::pair<NodeIndex, Instant>, const Attempt*>;
-  Records records;
-  std::multimap<decltype(sequence_of(*fate.last)), Records::iterator> sequenced;
-  const auto forget = [&](Records::iterator record) {
-    const auto [first, last] = sequenced.equal_range(sequence_of(*record->second));
-    const auto same =
-        std::find_if(first, last, [&](const auto& one) { return one.second == record; });
-    if (same != last) sequenced.erase(same);
-    records.erase(record);
-  };
-  for (const Sending& sending : sendings) {
-    const Attempt& attempt = ledger.attempts()[sending.attempt];
-    const NodeIndex client = attempt.client->node;
-    const auto twin = sequenced.lower_bound(sequence_of(attempt));
-    const auto earlier = records.lower_bound({client, Instant{0}});
-    if (twin != sequenced.end() && twin->first == sequence_of(attempt)) {
-      if (twin->second->second != &attempt) forget(twin->second);
-    } else if (earlier != records.end() && earlier->first <= std::pair(client, attempt.sent) &&
-               earlier->second != &attempt) {
-      forget(earlier);
-    }
-    const auto record =
-        records.emplace(std::pair(client, ledger.repeatable_from(attempt)), &attempt);
-    if (attempt.batch.has_producer_id()) sequenced.emplace(sequence_of(attempt), record);
-  }
-  for (const auto& [from, attempt] : records) count_outcome(*attempt, fate);
-  return fate;
+  return shared;
 }
 
 }  // namespace
-
-bool fits_any(const std::vector<std::string>& patterns, const std::string& name) {
-  return patterns.empty() ||
-         std::any_of(patterns.begin(), patterns.end(),
-                     [&](const auto& pattern) { return scenario::fits_pattern(pattern, name); });
-}
 
 std::optional<Unique> parse_unique(const std::string& text) {
   constexpr std::string_view kHeader = "header:";
@@ -179,22 +145,150 @@ void Fates::each_sent(const Attempt& attempt,
               });
 }
 
+// Of the sendings of one identity, in their order. A record's outcome is that of its last attempt.
+void Fates::add_records(std::span<const Sending> sendings) {
+  const std::size_t first = records_.size();
+  // Each client's records, by when they may be repeated.
+  using Repeatable = std::multimap<std::pair<NodeIndex, Instant>, std::size_t>;
+  Repeatable repeatable;
+  std::map<Sequence, Repeatable::iterator> sequenced;
+  for (const Sending& sending : sendings) {
+    const Attempt& attempt = attempt_of(sending);
+    const NodeIndex client = attempt.client->node;
+    const Sequence sequence = sequence_of(attempt, sending.index);
+    const auto twin = sequenced.find(sequence);
+    const auto earlier =
+        twin != sequenced.end() ? twin->second : repeatable.lower_bound({client, Instant{0}});
+    const bool repeats =
+        twin != sequenced.end() || (earlier != repeatable.end() && earlier->first.first == client &&
+                                    earlier->first.second <= attempt.sent &&
+                                    records_[earlier->second].last.attempt != sending.attempt);
+    const std::size_t index = repeats ? earlier->second : records_.size();
+    if (repeats) {
+      Record& record = records_[index];
+      const Sequence before = sequence_of(attempt_of(record.last), record.last.index);
+      record.renumbered = record.renumbered || before != sequence;
+      // A transaction that is made again has its own order.
+      if (before != sequence && attempt.batch.is_transactional()) record.first = sending;
+      record.last = sending;
+      sequenced.erase(before);
+      repeatable.erase(earlier);
+    } else {
+      records_.push_back({sending, sending});
+    }
+    if (&sending == &sendings.back()) break;
+    const auto at = repeatable.emplace(std::pair(client, ledger_.repeatable_from(attempt)), index);
+    if (attempt.batch.has_producer_id()) sequenced.insert_or_assign(sequence, at);
+  }
+  Fate& fate = fates_.emplace_back(
+      Fate{.identity = sendings.front().identity, .last = &attempt_of(sendings.back())});
+  for (std::size_t i = first; i < records_.size(); ++i)
+    count_outcome(attempt_of(records_[i].last), fate);
+}
+
 void Fates::gather_sent() {
   std::vector<Sending> all;
-  for (std::size_t i = 0; i < ledger_.attempts().size(); ++i) {
+  for (std::uint32_t i = 0; i < ledger_.attempts().size(); ++i) {
     const Attempt& attempt = ledger_.attempts()[i];
-    if (!fits_any(topics_, *attempt.topic)) continue;
-    each_sent(attempt, [&](const RecordView&, std::uint64_t identity) {
-      all.push_back({identity, i});
-    });
+    if (!run::fits_any(topics_, *attempt.topic)) continue;
+    std::uint32_t index = 0;
+    each_record(attempt.batch, *attempt.topic, attempt.partition.partition,
+                [&](const RecordView&, std::uint64_t stamped, std::uint64_t plain) {
+                  all.push_back({attempt.restamped ? plain : stamped, i, index++, plain});
+                });
   }
   std::sort(all.begin(), all.end());
   for (auto from = all.begin(); from != all.end();) {
     const auto differs = [from](const Sending& one) { return one.identity != from->identity; };
     const auto to = std::find_if(from, all.end(), differs);
-    fates_.push_back(fate_of({from, to}, ledger_));
+    add_records({from, to});
     from = to;
   }
+}
+
+void Fates::add_writes_to(history::History& history) const {
+  using history::Outcome;
+  using history::Promise;
+  const std::set<NodeIndex> shared = shared_clients(ledger_);
+  auto record = records_.begin();
+  for (const Fate& fate : fates_) {
+    std::int32_t failed = fate.failed;
+    for (; record != records_.end() && record->last.identity == fate.identity; ++record) {
+      const Attempt &first = attempt_of(record->first), &last = attempt_of(record->last);
+      const bool idempotent = first.batch.has_producer_id();
+      history::Write write{
+          .identity = fate.identity,
+          .order = std::uint64_t{record->first.attempt} << 32U | record->first.index,
+          .writer = history.add_writer(last.client->node.value(), *last.topic),
+          .stream = static_cast<std::uint32_t>(
+              idempotent ? ~static_cast<std::size_t>(first.batch.producer_id.value())
+              : shared.contains(last.client->node) ? first.line
+                                                   : 0),
+          .outcome = Outcome::kUnknown,
+          .promise = !idempotent          ? Promise::kNone
+                     : record->renumbered ? Promise::kRenumbered
+                                          : Promise::kIdempotent,
+          .doubtful = fate.doubtful()};
+      if (last.outcome == Attempt::Outcome::kAcked) {
+        write.outcome = Outcome::kAcked;
+        write.base = last.base + std::int64_t{record->last.index};
+      } else if (last.outcome == Attempt::Outcome::kUnanswered) {
+        write.outcome = Outcome::kUnanswered;
+      } else if (last.outcome == Attempt::Outcome::kRefused && failed-- > 0) {
+        write.outcome = Outcome::kFailed;
+        write.error = last.error;
+      }
+      ++history.writer(write.writer).sent;
+      const bool placed =
+          history.partitions().contains(last.partition) && write.outcome != Outcome::kFailed;
+      history.ended(placed ? std::optional(last.partition) : std::nullopt, write);
+    }
+  }
+  add_resent(history);
+}
+
+// The same content with a new timestamp, after a record that was stored although its client was not
+// told so: the application may have sent it again.
+void Fates::add_resent(history::History& history) const {
+  std::multimap<std::pair<NodeIndex, std::uint64_t>, Instant> untold;
+  const auto is_stored = [this](const Record& record) {
+    return find(record.last.identity)->stored > 0;
+  };
+  for (const Record& record : records_) {
+    const Attempt& last = attempt_of(record.last);
+    const bool told =
+        last.outcome == Attempt::Outcome::kAcked || last.outcome == Attempt::Outcome::kUnanswered;
+    if (!told && !last.restamped && is_stored(record))
+      untold.insert({{last.client->node, record.last.content}, last.ended});
+  }
+  if (untold.empty()) return;
+  for (const Record& record : records_) {
+    const Attempt& first = attempt_of(record.first);
+    const std::pair key(first.client->node, record.first.content);
+    const auto earlier = untold.lower_bound(key);
+    if (earlier == untold.end() || earlier->first != key || earlier->second > first.sent) continue;
+    if (!is_stored(record)) continue;
+    ++history.writer(history.add_writer(key.first.value(), *first.topic)).resent;
+    untold.erase(earlier);
+  }
+}
+
+bool Fates::split(const checkers::PartitionState& partition, const checkers::LogEntry& entry,
+                  const history::Stored& whole, std::vector<history::Stored>& out) const {
+  std::optional<protocol::Batch> batch =
+      fates_.empty() ? std::nullopt : ledger_.stored(partition, entry);
+  if (!batch) return false;
+  const std::size_t before = out.size();
+  each_record(
+      *std::move(batch), partition.promise.name, partition.ref.partition,
+      [&](const RecordView& record, std::uint64_t stamped, std::uint64_t plain) {
+        const Fate* fate = find(stamped);
+        if (fate == nullptr) fate = find(plain);
+        if (fate == nullptr) return;
+        out.push_back(
+            {{whole.range.epoch, record.offset, record.offset + 1}, fate->identity, whole.kind});
+      });
+  return out.size() > before;
 }
 
 void Fates::count_stored() {
@@ -224,7 +318,7 @@ void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) co
     const std::string* topic = run_.driver().watch().name_of(ref.topic);
     const checkers::PartitionState* partition = state.find(ref);
     if (topic == nullptr || partition == nullptr) continue;
-    if (metadata::is_internal(*topic) || !fits_any(topics_, *topic)) continue;
+    if (metadata::is_internal(*topic) || !run::fits_any(topics_, *topic)) continue;
     for (const checkers::LogEntry& entry : partition->ghost) {
       std::optional<protocol::Batch> batch = ledger_.stored(*partition, entry);
       if (!batch) continue;
@@ -233,7 +327,8 @@ void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) co
                                             note::TransactionOutcome::kCommitted;
       each_record(*std::move(batch), *topic, ref.partition,
                   [&](const RecordView& record, std::uint64_t stamped, std::uint64_t plain) {
-                    take({*topic, *partition, record, find(stamped) ? stamped : plain, visible});
+                    take({*topic, *partition, record, entry.leader_epoch,
+                          find(stamped) ? stamped : plain, visible});
                   });
     }
   }
@@ -241,7 +336,9 @@ void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) co
 
 Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
   Duplicates out;
-  const auto is_doubled = [](const Fate& fate) { return fate.stored > fate.sent(); };
+  const auto is_doubled = [](const Fate& fate) {
+    return fate.stored > fate.sent() && !fate.doubtful();
+  };
   if (!unique && std::none_of(fates_.begin(), fates_.end(), is_doubled)) return out;
   struct Seen {
     Place first;
@@ -261,7 +358,7 @@ Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
     const Place here{stored.partition.ref.partition, stored.record.offset};
     Seen& one = seen.try_emplace(kind, Seen{here}).first->second;
     if (++one.times <= (part ? 1 : repeated->sent())) return;
-    ++out.records;
+    ++out.records[stored.topic];
     if (out.examples.size() < kExamplesMax) {
       out.examples.push_back(twice_text(stored, one.first, repeated));
     }

@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -20,9 +21,6 @@
 #include "sim/lab/ledger.hpp"
 
 namespace logarium::lab {
-
-// Names or patterns such as "t7-*"; none stand for all.
-[[nodiscard]] bool fits_any(const std::vector<std::string>& patterns, const std::string& name);
 
 // What makes an application's record one of its kind.
 struct Unique {
@@ -37,6 +35,7 @@ struct StoredRecord {
   const std::string& topic;
   const checkers::PartitionState& partition;
   const protocol::RecordView& record;
+  LeaderEpoch epoch;
   std::uint64_t identity = 0;
   bool visible = true;  // to a reader with read_committed
 };
@@ -48,6 +47,8 @@ struct Fate {
   std::int32_t stored = 0;
   const Attempt* last = nullptr;
 
+  // A copy too many may be a new record with the same content.
+  [[nodiscard]] bool doubtful() const { return last->restamped && sent() > 1; }
   [[nodiscard]] std::int32_t sent() const { return acked + unknown + failed + unanswered; }
   // "acked", "unknown", "failed" or "acks=0".
   [[nodiscard]] const char* outcome() const;
@@ -70,21 +71,45 @@ class Fates {
       const std::function<void(const protocol::RecordView&, std::uint64_t)>& take);
 
   struct Duplicates {
-    std::int64_t records = 0;
-    std::vector<std::string> examples;       // the first few, in sentences
+    std::map<std::string, std::int64_t> records;  // by topic
+    std::vector<std::string> examples;            // the first few, in sentences
     std::int64_t compared = 0, without = 0;  // records that have, and lack, what is to be unique
   };
   // Of repetitions; with `unique` also of whatever an application has sent twice.
   [[nodiscard]] Duplicates duplicates(const std::optional<Unique>& unique) const;
 
+  // One Write for each record.
+  void add_writes_to(history::History& history) const;
+  // See run::SplitBatch.
+  bool split(const checkers::PartitionState& partition, const checkers::LogEntry& entry,
+             const history::Stored& whole, std::vector<history::Stored>& out) const;
+
  private:
+  // One record in one attempt.
+  struct Sending {
+    std::uint64_t identity = 0;
+    std::uint32_t attempt = 0, index = 0;
+    std::uint64_t content = 0;  // its identity without the timestamp
+    auto operator<=>(const Sending&) const = default;
+  };
+  struct Record {
+    Sending first, last;
+    bool renumbered = false;  // an attempt had another producer id, epoch or sequence
+  };
+
   void gather_sent();
+  void add_records(std::span<const Sending> sendings);
   void count_stored();
+  void add_resent(history::History& history) const;
+  [[nodiscard]] const Attempt& attempt_of(const Sending& sending) const {
+    return ledger_.attempts()[sending.attempt];
+  }
 
   const run::Run& run_;
   const Ledger& ledger_;
   std::vector<std::string> topics_;
   std::vector<Fate> fates_;
+  std::vector<Record> records_;  // by identity
 };
 
 }  // namespace logarium::lab

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "engine/base/printable.hpp"
+#include "sim/judge/refusals.hpp"
 #include "sim/lab/misses.hpp"
-#include "sim/run/refusals.hpp"
 
 namespace logarium::lab {
 namespace {

@@ -85,6 +85,8 @@ void Gateway::on_read(live::Connection&) { parts_.wake(); }
 
 void Gateway::on_broken(live::Connection& connection, const std::string& reason) {
   if (reason.starts_with("it announced")) {
+    const Line& line = lines_.at(connection.id());
+    if (line.client == nullptr && line.uninjected == 0) ++unreadable_;
     parts_.log.limited(live::Level::kWarning, "-",
                        fmt::format("closing the connection of {}: {}", connection.peer(), reason));
   }
@@ -120,7 +122,7 @@ bool Gateway::inject() {
     }
     // A socket that is closed with unread bytes resets its connection.
     if (one.reset) parts_.ledger.unanswered(line.answered_last);
-    close(one.line, !one.reset && line.asked.empty());
+    close(one.line, !one.reset && line.asked.empty() ? End::kOrderly : End::kByClient);
   }
   return !all.empty();
 }
@@ -131,6 +133,7 @@ void Gateway::take_request(ConnectionId id, Line& line, const Bytes& bytes) {
     parts_.log.limited(live::Level::kWarning, parts_.run.world().name(broker_of(line)),
                        fmt::format("closing the connection of {}: {}", line.socket->peer(),
                                    decoded.error().message));
+    if (line.client == nullptr) ++unreadable_;
     return close(id);
   }
   const Frame& request = decoded.value();
@@ -138,10 +141,12 @@ void Gateway::take_request(ConnectionId id, Line& line, const Bytes& bytes) {
     line.client = &parts_.clients.get(request.client_id ? *request.client_id : "");
     ++line.client->connections;
     line.entered = parts_.ledger.open_line();
+    parts_.feed.opened(line.entered, *line.client, broker_of(line));
     dial(id, line);
   }
   parts_.clients.hear(*line.client, broker_of(line), request);
   const Ledger::Entry entry = parts_.ledger.requested(line.entered, *line.client, *request.body);
+  parts_.feed.requested(line.entered, entry, *request.body);
   if (world::has_response(*request.body)) line.asked.push_back({request, entry});
   if (line.connected) {
     relay(line, Send{line.relayed, request});
@@ -161,7 +166,7 @@ void Gateway::relay(const Line& line, Action action) {
 }
 
 // A line that has ended before it was connected stays until what it brought has been sent.
-void Gateway::close(ConnectionId id, bool orderly) {
+void Gateway::close(ConnectionId id, End end) {
   Line& line = lines_.at(id);
   if (line.socket != nullptr) {
     line.socket->abandon();
@@ -172,7 +177,8 @@ void Gateway::close(ConnectionId id, bool orderly) {
     for (const Asked& asked : std::exchange(line.asked, {})) parts_.ledger.unanswered(asked.entry);
     if (line.client != nullptr) {
       --line.client->connections;
-      parts_.ledger.close_line(line.entered, orderly);
+      parts_.ledger.close_line(line.entered, end == End::kOrderly);
+      parts_.feed.closed(line.entered, end != End::kByUs);
     }
   }
   const auto expects_nothing = [](const Frame& one) { return !world::has_response(*one.body); };
@@ -233,6 +239,7 @@ void Gateway::take_response(ConnectionId id, Line& line, const Frame& response) 
   line.asked.pop_front();
   line.answered_last = asked.entry;
   parts_.ledger.answered(*line.client, asked.entry, *response.body);
+  parts_.feed.answered(line.entered, *asked.request.body, *response.body);
   owners_.answered(*line.client, *asked.request.body, *response.body);
   protocol::Gathered gathered;
   protocol::gather_response(response, gathered);

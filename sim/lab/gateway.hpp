@@ -21,6 +21,7 @@
 #include "engine/live/port.hpp"
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/owners.hpp"
+#include "sim/lab/wire_feed.hpp"
 
 namespace logarium::lab {
 
@@ -37,6 +38,7 @@ class Gateway final : public live::Connection::Owner {
     run::Run& run;
     Clients& clients;
     Ledger& ledger;
+    WireFeed& feed;
     std::function<void()> wake;  // there is something to inject
   };
 
@@ -46,6 +48,8 @@ class Gateway final : public live::Connection::Owner {
   [[nodiscard]] const std::vector<Door>& doors() const { return doors_; }
   // When a client last sent anything.
   [[nodiscard]] std::chrono::steady_clock::time_point last_heard() const { return last_heard_; }
+  // Connections that were closed because their first frame was no request.
+  [[nodiscard]] std::int64_t unreadable() const { return unreadable_; }
 
   void on_event(const world::EventView& event);
   // These three between events. inject() says whether there was anything.
@@ -89,7 +93,8 @@ class Gateway final : public live::Connection::Owner {
   void dial(ConnectionId id, Line& line);
   void relay(const Line& line, Action action);
   void take_response(ConnectionId id, Line& line, const Frame& response);
-  void close(ConnectionId id, bool orderly = false);
+  enum class End : std::uint8_t { kByUs, kByClient, kOrderly };
+  void close(ConnectionId id, End end = End::kByUs);
   void close_idle();
   [[nodiscard]] NodeIndex broker_of(const Line& line) const;
 
@@ -102,6 +107,7 @@ class Gateway final : public live::Connection::Owner {
   std::uint64_t next_line_ = 1, next_relayed_ = 2;
   std::vector<Inbound> inbound_;
   std::vector<Input> arrived_;  // at relays
+  std::int64_t unreadable_ = 0;
   bool fault_ended_ = false;
   std::set<ConnectionId> held_;  // lines that are not read for now
   // Let go of, but perhaps in the middle of a call: destroyed in a later turn of the loop.

@@ -12,7 +12,7 @@
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/unavailability.hpp"
-#include "sim/lab/fates.hpp"
+#include "sim/judge/evidence.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -87,7 +87,7 @@ Lab::Lab(live::Loop& loop, live::LogLines& log, const LabOptions& options,
   if (run_.over()) return;
   faults_.emplace(run_, clients_);
   waits_.emplace(run_, *faults_);
-  gateway_.emplace(Gateway::Parts{loop, log, run_, clients_, ledger_, [this] { advance(); }},
+  gateway_.emplace(Gateway::Parts{loop, log, run_, clients_, ledger_, feed_, [this] { advance(); }},
                    std::move(doors));
   run_.add_observer(*this);
 }
@@ -178,7 +178,7 @@ void Lab::heal(const std::vector<std::string>& labels) {
   if (run_.over()) return;
   if (labels.empty()) end_sessions_of_dead_brokers();
   for (const std::string& id : faults_->ids()) {
-    if (fits_any(labels, id)) faults_->withdraw(id);
+    if (run::fits_any(labels, id)) faults_->withdraw(id);
   }
   if (labels.empty()) run_.driver().start_servers(run_.world());
 }
@@ -230,7 +230,8 @@ Lab::LogEnds Lab::log_ends(const std::vector<std::string>& topics) const {
     const checkers::ReplicaState* leader =
         partition.leader ? partition.replica(*partition.leader) : nullptr;
     if (topic == nullptr || leader == nullptr || partition.ref == kMetadataPartition) continue;
-    if (fits_any(topics, *topic)) ends[partition.ref] = {partition.leader_epoch, leader->log_end};
+    if (run::fits_any(topics, *topic))
+      ends[partition.ref] = {partition.leader_epoch, leader->log_end};
   }
   return ends;
 }

@@ -69,6 +69,7 @@ class Lab final : private world::Observer {
   [[nodiscard]] const run::Run& run() const { return run_; }
   [[nodiscard]] const Clients& clients() const { return clients_; }
   [[nodiscard]] const Ledger& ledger() const { return ledger_; }
+  [[nodiscard]] const WireFeed& feed() const { return feed_; }
   [[nodiscard]] const Gateway& gateway() const { return *gateway_; }
   [[nodiscard]] const FaultBook& faults() const { return *faults_; }
   [[nodiscard]] FaultBook& faults() { return *faults_; }
@@ -89,6 +90,7 @@ class Lab final : private world::Observer {
   run::Run run_;
   Clients clients_{run_};
   Ledger ledger_;
+  WireFeed feed_{run_, ledger_};
   std::unique_ptr<Recording> recording_;
   // From ready on:
   std::optional<FaultBook> faults_;

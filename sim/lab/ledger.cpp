@@ -1,12 +1,13 @@
 #include "sim/lab/ledger.hpp"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 
 #include "engine/base/note_client.hpp"
-#include "engine/base/note_group.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/protocol/messages/fetch.hpp"
+#include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "sim/checkers/stored_batch.hpp"
 
@@ -19,6 +20,14 @@ using protocol::ErrorCode;
 constexpr std::int64_t kBatchOverheadBytes = 1500;
 // No client's timeout is shorter.
 constexpr Duration kPromptAnswer = milliseconds(50);
+
+// These keep a record's timestamp when they retry it. Others, such as sarama and kafkajs, do not.
+bool keeps_timestamps(std::string_view software) {
+  constexpr std::array<std::string_view, 4> kKnown = {"apache-kafka-java", "librdkafka",
+                                                      "confluent-kafka", "kgo"};
+  return std::any_of(kKnown.begin(), kKnown.end(),
+                     [software](std::string_view name) { return software.starts_with(name); });
+}
 
 }  // namespace
 
@@ -33,6 +42,10 @@ Uuid Ledger::id_of(const std::string& name, Uuid id) const {
 
 Ledger::Entry Ledger::requested(Line line, const Client& client, const Message& request) {
   Entry entry{attempts_.size(), 0};
+  if (protocol::is<protocol::InitProducerIdRequest>(request)) {
+    const auto& id = protocol::as<protocol::InitProducerIdRequest>(request).transactional_id;
+    if (id) initialised_by_[transaction_ref(*id)] = client.node;
+  }
   if (!protocol::is<protocol::ProduceRequest>(request) || totals_.full) return entry;
   const auto& produce = protocol::as<protocol::ProduceRequest>(request);
   for (const auto& topic : produce.topic_data) {
@@ -51,7 +64,7 @@ Ledger::Entry Ledger::requested(Line line, const Client& client, const Message& 
       attempt.outcome = produce.acks == 0 ? Attempt::Outcome::kUnanswered : Attempt::Outcome::kOpen;
       attempt.sent = run_.world().now();
       attempt.line = line;
-      attempt.restamped = client.greeted && client.software.empty();
+      attempt.restamped = !keeps_timestamps(client.software);
       totals_.bytes += static_cast<std::int64_t>(attempt.batch.size_bytes()) + kBatchOverheadBytes;
       ++entry.count;
     }
@@ -98,7 +111,8 @@ void Ledger::acknowledge(const protocol::ProduceResponse& response, Entry entry)
       if (!stored) continue;
       const Offset base(answer.base_offset);
       attempt.base = base;
-      totals_.told_acked += attempt.batch.record_count;
+      if (attempt.partition.topic == kZeroUuid)
+        attempt.partition.topic = id_of(name, topic.topic_id);
       notes_.emplace_back(note::BatchAcked{attempt.partition, base, attempt.batch.record_count,
                                            attempt.acks, content_as_stored(attempt, base)});
     }
@@ -126,24 +140,8 @@ void Ledger::unanswered(Entry entry) {
 }
 
 void Ledger::end(Attempt& attempt, Attempt::Outcome outcome) {
-  const bool was_open = attempt.outcome == Attempt::Outcome::kOpen;
-  attempt.outcome = outcome;
-  if (!was_open) return;
-  attempt.ended = run_.world().now();
-  if (attempt.partition.topic != kZeroUuid) run_.foreign_write_ended(write_of(attempt));
-}
-
-// While a leader is dead no request shows that records wait; their timestamps do.
-run::Availability::Write Ledger::write_of(const Attempt& attempt) const {
-  const std::int64_t began_ms = run_.world().options().wall_start.unix_ms();
-  const std::int64_t stamped_ms = attempt.batch.base_timestamp;
-  Instant since = attempt.sent;
-  if (stamped_ms >= began_ms && stamped_ms - began_ms < Duration{since.ns}.whole_ms() - 1) {
-    const Instant made{milliseconds(stamped_ms - began_ms + 1).ns};
-    if (made >= *run_.driver().ready_at()) since = made;
-  }
-  const bool acked = attempt.outcome == Attempt::Outcome::kAcked;
-  return {attempt.partition, attempt.batch.record_count, since, acked};
+  if (std::exchange(attempt.outcome, outcome) == Attempt::Outcome::kOpen)
+    attempt.ended = run_.world().now();
 }
 
 Instant Ledger::repeatable_from(const Attempt& attempt) const {
@@ -162,12 +160,9 @@ void Ledger::deliver(const Client& client, const protocol::FetchResponse& respon
       if (!partition.records || partition.records->empty()) continue;
       const PartitionRef ref{id_of(topic.topic, topic.topic_id),
                              PartitionIndex(partition.partition_index)};
-      const auto [read, fresh] = reads_.try_emplace({client.node, ref});
-      if (fresh) read->second.since = run_.world().now();
+      reads_.try_emplace({client.node, ref}, run_.world().now());
       for (const protocol::Batch& batch : *partition.records) {
-        if (!batch.readable()) continue;
-        read->second.offsets.add(batch.base_offset, batch.next_offset());
-        if (batch.is_control()) continue;
+        if (!batch.readable() || batch.is_control()) continue;
         notes_.emplace_back(note::Delivered{ref, batch.base_offset, batch.next_offset(),
                                             batch.partition_leader_epoch, batch.content()});
       }
@@ -178,21 +173,22 @@ void Ledger::deliver(const Client& client, const protocol::FetchResponse& respon
 // A decision may be told again, by a coordinator that takes over.
 void Ledger::count(const note::TransactionChanged& transaction) {
   using State = note::TransactionState;
-  if (transaction.state == State::kOngoing) undecided_.insert(transaction.transaction);
+  const auto producer = initialised_by_.find(transaction.transaction);
+  if (producer == initialised_by_.end()) return;
+  if (transaction.state == State::kOngoing) undecided_.insert(*producer);
   const bool commits =
       transaction.state == State::kPrepareCommit || transaction.state == State::kCompleteCommit;
   const bool aborts =
       transaction.state == State::kPrepareAbort || transaction.state == State::kCompleteAbort;
-  if ((commits || aborts) && undecided_.erase(transaction.transaction) > 0) {
-    ++(commits ? totals_.committed : totals_.aborted);
+  if (!commits && !aborts) return;
+  if (const auto decided = undecided_.extract(transaction.transaction)) {
+    run::Evidence::Transactions& made = totals_.transactions[decided.mapped().value()];
+    ++(commits ? made.committed : made.aborted);
   }
 }
 
 void Ledger::on_note(const Note& note) {
   if (const auto* changed = note.get_if<note::TransactionChanged>()) count(*changed);
-  if (const auto* commit = note.get_if<note::OffsetCommitted>()) {
-    first_commits_.try_emplace({commit->group, commit->partition}, commit->offset);
-  }
   const auto* appended = note.get_if<note::Appended>();
   if (appended == nullptr || appended->role != note::Role::kLeader || attempts_.empty()) return;
   const std::string* topic = run_.driver().watch().name_of(appended->partition.topic);
@@ -213,11 +209,6 @@ std::optional<protocol::Batch> Ledger::stored(const checkers::PartitionState& pa
   if (found != written_.end()) return found->second;
   if (entry.next <= partition.ghost_start) return std::nullopt;
   return checkers::stored_batch(run_.world(), partition, entry);
-}
-
-std::optional<Offset> Ledger::first_commit(GroupRef group, PartitionRef partition) const {
-  const auto found = first_commits_.find({group, partition});
-  return found == first_commits_.end() ? std::nullopt : std::optional(found->second);
 }
 
 }  // namespace logarium::lab

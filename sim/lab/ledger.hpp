@@ -14,8 +14,8 @@
 
 #include "engine/base/note_transaction.hpp"
 #include "engine/protocol/batch.hpp"
+#include "sim/judge/evidence.hpp"
 #include "sim/lab/clients.hpp"
-#include "sim/run/skipped.hpp"
 
 namespace logarium::protocol {
 struct FetchResponse;
@@ -39,9 +39,8 @@ struct Attempt {
   protocol::Batch batch;
   std::int16_t acks = 0, error = 0;
   Outcome outcome = Outcome::kOpen;
-  // Its client has not named its software; kafkajs is such a one, and stamps each attempt anew.
-  bool restamped = false;
-  Offset base{-1};  // where it was acknowledged
+  bool restamped = false;  // its client may give each attempt new timestamps
+  Offset base{-1};         // where it was acknowledged
   Instant sent;
   Instant ended = kNever;  // when the client had its answer, or lost the connection
   std::size_t line = 0;
@@ -55,11 +54,8 @@ class Ledger {
   struct Entry {
     std::size_t first = 0, count = 0;
   };
-  struct Read {
-    Instant since;
-    run::OffsetRanges offsets;
-  };
-  using Reads = std::map<std::pair<NodeIndex, PartitionRef>, Read>;
+  // When a client was first sent records of a partition.
+  using Reads = std::map<std::pair<NodeIndex, PartitionRef>, Instant>;
 
   // Once it holds `bytes_max`, brokers refuse to store more. REQUIRES: the run outlives it.
   Ledger(run::Run& run, std::int64_t bytes_max) : run_(run), bytes_max_(bytes_max) {}
@@ -78,17 +74,14 @@ class Ledger {
   [[nodiscard]] const std::deque<Attempt>& attempts() const { return attempts_; }
   // From when on the same records, sent once more, are a repetition of the attempt.
   [[nodiscard]] Instant repeatable_from(const Attempt& attempt) const;
-  // What the client's application waited for, as availability wants it.
-  [[nodiscard]] run::Availability::Write write_of(const Attempt& attempt) const;
   // Of an entry of the partition's committed log; empty when nobody has it any more.
   [[nodiscard]] std::optional<protocol::Batch> stored(const checkers::PartitionState& partition,
                                                       const checkers::LogEntry& entry) const;
   [[nodiscard]] const Reads& reads() const { return reads_; }
-  [[nodiscard]] std::optional<Offset> first_commit(GroupRef group, PartitionRef partition) const;
 
   struct Totals {
-    std::int64_t told_acked = 0;              // records in notes, repetitions included
-    std::int64_t committed = 0, aborted = 0;  // transactions, as their coordinators decided
+    // As their coordinators decided.
+    std::map<history::ClientId, run::Evidence::Transactions> transactions;
     std::int64_t bytes = 0;
     bool full = false;
   };
@@ -115,8 +108,7 @@ class Ledger {
   // As leaders wrote them; retention and compaction take nothing away here.
   std::map<std::tuple<PartitionRef, Offset, LeaderEpoch>, protocol::Batch> written_;
   Reads reads_;
-  std::map<std::pair<GroupRef, PartitionRef>, Offset> first_commits_;
-  std::set<TransactionRef> undecided_;
+  std::map<TransactionRef, NodeIndex> initialised_by_, undecided_;
   std::vector<Note> notes_;  // to be told
   Totals totals_;
 };

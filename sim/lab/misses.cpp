@@ -9,7 +9,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/config/definition.hpp"
 #include "engine/protocol/api_table.hpp"
-#include "sim/run/refusals.hpp"
+#include "sim/judge/refusals.hpp"
 
 namespace logarium::lab {
 namespace {

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <utility>
 
-#include "sim/run/recorder.hpp"
+#include "sim/record/recorder.hpp"
 
 namespace logarium::lab {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/judge/outcome.hpp"
 #include "sim/lab/clients.hpp"
 #include "sim/replay/input_recorder.hpp"
-#include "sim/run/outcome.hpp"
 #include "sim/run/run.hpp"
 #include "sim/trace/chunk.hpp"
 

@@ -8,7 +8,7 @@
 #include "engine/base/text_encoding.hpp"
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/check_faults.hpp"
-#include "sim/scenario/topic_count.hpp"
+#include "sim/scenario/counts.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -21,29 +21,6 @@ using scenario::json::Value;
 
 constexpr scenario::NumberRule kHeldTime{scenario::Unit::kDuration, 0, seconds(600).ns};
 constexpr std::size_t kConditionsMax = 100;
-
-constexpr std::array<std::string_view, 22> kOfSimulatedClients = {"acked read back",
-                                                                  "acked in deleted topics",
-                                                                  "failed and read",
-                                                                  "never processed",
-                                                                  "missed deletions",
-                                                                  "lag drain time",
-                                                                  "fenced transactions",
-                                                                  "unknown transactions",
-                                                                  "committed transfers",
-                                                                  "aborted transfers",
-                                                                  "inputs lost",
-                                                                  "inputs doubled",
-                                                                  "seconds without commits",
-                                                                  "partition-seconds without owner",
-                                                                  "time without owner",
-                                                                  "partitions moved",
-                                                                  "seconds without reads",
-                                                                  "partition-seconds without reads",
-                                                                  "longest unread",
-                                                                  "median end-to-end latency",
-                                                                  "p99 end-to-end latency",
-                                                                  "longest end-to-end latency"};
 
 std::optional<Refusal> refusal_of(Findings& findings, int status = Refusal::kNotUnderstood) {
   if (findings.problems().empty()) return std::nullopt;
@@ -188,9 +165,8 @@ std::optional<Refusal> check_expected(const scenario::Expect& expect, scenario::
 }  // namespace
 
 bool is_of_simulated_clients(std::string_view count) {
-  if (const auto of_topic = scenario::topic_count(count)) count = of_topic->count;
-  return std::find(kOfSimulatedClients.begin(), kOfSimulatedClients.end(), count) !=
-         kOfSimulatedClients.end();
+  const auto name = scenario::parse_count_name(count);
+  return name && name.value().count->has(scenario::Count::kSimulatedOnly);
 }
 
 std::string only_simulated(const scenario::Action& action, const scenario::Model& model) {

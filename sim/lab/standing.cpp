@@ -7,26 +7,20 @@
 #include "engine/base/note_group.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/metadata/partition.hpp"
-#include "sim/run/skipped.hpp"
+#include "sim/lab/lab.hpp"
 
 namespace logarium::lab {
 namespace {
 
 constexpr std::size_t kToldMax = 5;  // of each kind
 
-void add_silence(const Clients& clients, const Fates& fates, std::vector<std::string>& out) {
-  const auto has_asked = [](const auto& one) { return one.second.requests > 0; };
-  if (std::none_of(clients.all().begin(), clients.all().end(), has_asked)) {
-    out.emplace_back("no client has connected");
-  }
-  std::int64_t acked = 0, in_vain = 0, unstored = 0;
-  for (const Fate& fate : fates.all()) {
-    acked += fate.acked;
-    in_vain += fate.failed + fate.unknown;
-    unstored += std::clamp(fate.acked + fate.unanswered - fate.stored, 0, fate.unanswered);
-  }
-  if (acked == 0 && in_vain > 0) out.emplace_back("NO record was acknowledged");
-  if (unstored > 0) out.push_back(fmt::format("{} sent with acks=0 are not stored", unstored));
+// A client that wants SASL gives up when it has seen which APIs the broker has.
+bool has_only_greeted(const Client& client) {
+  using protocol::ApiKey;
+  return std::all_of(client.last.begin(), client.last.end(), [](const auto& one) {
+    const auto key = static_cast<ApiKey>(one.first.second);
+    return key == ApiKey::kApiVersions || key == ApiKey::kSaslHandshake;
+  });
 }
 
 void add_groups(const run::Run& run, const std::vector<std::string>& topics,
@@ -55,7 +49,7 @@ void add_open_transactions(const run::Run& run, const std::vector<std::string>& 
     const std::string* topic = run.driver().watch().name_of(partition.ref.topic);
     if (topic == nullptr || partition.deleted || metadata::is_internal(*topic)) continue;
     const Offset stable = state.transactions().stable_end(partition);
-    if (stable == partition.ghost_end || !fits_any(topics, *topic) || out.size() >= enough)
+    if (stable == partition.ghost_end || !run::fits_any(topics, *topic) || out.size() >= enough)
       continue;
     out.push_back(fmt::format(
         "a transaction is open in {}-{}: read_committed consumers get nothing from offset {} on",
@@ -72,18 +66,54 @@ std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group
   std::int64_t lag = 0;
   for (const checkers::GroupPartition& one : known->partitions) {
     const std::string* topic = run.driver().watch().name_of(one.ref.topic);
-    if (topic != nullptr && fits_any(topics, *topic)) lag += run::lag_in(run.suite().state(), one);
+    if (topic != nullptr && run::fits_any(topics, *topic))
+      lag += run::lag_in(run.suite().state(), one);
   }
   return lag;
 }
 
-std::vector<std::string> left_undone(const run::Run& run, const Clients& clients,
-                                     const Fates& fates, const std::vector<std::string>& topics) {
-  std::vector<std::string> out;
-  if (run.plan().model.clients.empty()) add_silence(clients, fates, out);
-  add_groups(run, topics, out);
-  add_open_transactions(run, topics, out);
-  return out;
+void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence& evidence) {
+  constexpr std::string_view kPlaintext =
+      "the lab has no SASL or TLS; set security.protocol=PLAINTEXT";
+  std::vector<std::string> stuck;
+  bool any_served = false;
+  for (const auto& [id, client] : lab.clients().all()) {
+    if (client.requests == 0) continue;
+    any_served = any_served || !has_only_greeted(client);
+    if (!has_only_greeted(client) || stuck.size() == kToldMax) continue;
+    stuck.push_back(
+        fmt::format("client {} sent nothing after its handshake: {}", printable(id), kPlaintext));
+  }
+  if (const std::int64_t closed = lab.gateway().unreadable(); closed > 0) {
+    stuck.push_back(
+        fmt::format("{} connections did not speak Kafka's protocol: {}", closed, kPlaintext));
+  }
+  if (!any_served && stuck.empty()) evidence.remarks.emplace_back("no client has connected");
+  std::vector<std::string>& lines = any_served || wanted ? evidence.remarks : evidence.doubts;
+  lines.insert(lines.end(), stuck.begin(), stuck.end());
+
+  std::int64_t written = 0, in_vain = 0, unstored = 0;
+  for (const Fate& fate : fates.all()) {
+    written += fate.acked + std::min(fate.unanswered, fate.stored);
+    in_vain += fate.failed + fate.unknown;
+    unstored += std::clamp(fate.acked + fate.unanswered - fate.stored, 0, fate.unanswered);
+  }
+  if (written == 0 && in_vain + unstored > 0) {
+    (wanted ? evidence.remarks : evidence.doubts).emplace_back("no record was acknowledged");
+  }
+  if (unstored > 0)
+    evidence.remarks.push_back(fmt::format("{} sent with acks=0 are not stored", unstored));
+}
+
+void add_left_undone(const Lab& lab, run::Evidence& evidence) {
+  add_groups(lab.run(), evidence.topics, evidence.remarks);
+  add_open_transactions(lab.run(), evidence.topics, evidence.remarks);
+  for (const std::string& id : lab.feed().reads().ambiguous()) {
+    evidence.remarks.push_back(fmt::format(
+        "several groups read one topic with the client.id \"{}\", so each is credited with the "
+        "others' fetches; give each consumer its own client.id",
+        printable(id)));
+  }
 }
 
 }  // namespace logarium::lab

@@ -1,6 +1,6 @@
 #pragma once
 // Standing: what is left undone when a verdict is asked for. None of it violates a property, but a
-// report that says "pass" must not be silent about it.
+// report must not be silent about it.
 
 #include <cstdint>
 #include <optional>
@@ -12,13 +12,15 @@
 
 namespace logarium::lab {
 
+class Lab;
+
 // Records of these topics beyond what the group has committed. Empty while it has no partition.
 [[nodiscard]] std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group,
                                                  const std::vector<std::string>& topics = {});
 
-// In sentences: groups that lag or rebalance, open transactions, writers that wrote nothing.
-[[nodiscard]] std::vector<std::string> left_undone(const run::Run& run, const Clients& clients,
-                                                   const Fates& fates,
-                                                   const std::vector<std::string>& topics);
+// Clients that never got a record acknowledged, or never got past their first request.
+void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence& evidence);
+// Groups that lag or rebalance, open transactions, and client ids that several groups share.
+void add_left_undone(const Lab& lab, run::Evidence& evidence);
 
 }  // namespace logarium::lab

@@ -8,7 +8,7 @@
 
 #include "sim/lab/misses.hpp"
 #include "sim/lab/standing.hpp"
-#include "sim/run/note_word.hpp"
+#include "sim/observers/note_word.hpp"
 
 namespace logarium::lab {
 

@@ -6,7 +6,7 @@
 
 #include "engine/base/state_visitor.hpp"
 #include "engine/protocol/message_tools.hpp"
-#include "sim/run/recorder.hpp"
+#include "sim/record/recorder.hpp"
 
 namespace logarium::run {
 namespace {

@@ -6,9 +6,10 @@
 
 #include "engine/base/ensure.hpp"
 #include "sim/checkers/catalogue.hpp"
+#include "sim/run/groups.hpp"
 #include "sim/run/memory.hpp"
+#include "sim/run/patience.hpp"
 #include "sim/run/unready.hpp"
-#include "sim/scenario/clients.hpp"
 
 namespace logarium::run {
 
@@ -16,22 +17,14 @@ Run::State::State(scenario::Built built, const scenario::PlanRef& plan, scenario
     : world(std::move(built.world)),
       driver(plan, std::move(built.roster), openness),
       suite(openness == scenario::Openness::kEndless ? checkers::checkers_of_servers()
-                                                     : checkers::all_checkers()) {
+                                                     : checkers::all_checkers()),
+      feed(world, driver),
+      patient(openness == scenario::Openness::kClosed && !has_deadline(plan->model)) {
   suite.start(world);
   // The clients of a run that is open may set quotas themselves.
   if (openness != scenario::Openness::kClosed) hindrances.watch_quotas();
   for (const scenario::Fault& fault : plan->model.faults) {
     if (fault.action.kind == scenario::ActionKind::kSetQuota) hindrances.watch_quotas();
-  }
-  for (const auto& [node, index] : driver.roster().client_of) {
-    const scenario::Client& client = plan->model.clients[index];
-    if (client.kind != scenario::ClientKind::kConsumer && client.group.empty()) continue;
-    const bool committed = scenario::reads_committed(client);
-    if (client.group.empty()) {
-      availability.introduce(node, {world.name(node), std::nullopt, true, committed});
-    } else {
-      availability.introduce(node, {client.group, group_ref(client.group), false, committed});
-    }
   }
   watch();
 }
@@ -43,16 +36,41 @@ Run::State::State(const State& other)
       suite(other.suite),
       hindrances(other.hindrances),
       group_costs(other.group_costs),
-      standstills(other.standstills),
-      troubles(other.troubles),
-      availability(other.availability),
+      feed(other.feed),
+      causes(other.causes),
+      timeline(other.timeline),
+      real(other.real),
       rest(other.rest),
       unrest(other.unrest),
       broken(other.broken),
       started(other.started),
       over(other.over),
-      judged(other.judged) {
+      judged(other.judged),
+      patient(other.patient),
+      events_max(other.events_max) {
   watch();
+}
+
+// A node that broke off in the middle of a step is judged by that alone.
+void Run::State::on_event(const world::EventView& event) {
+  if (event.broken) return;
+  suite.on_event(world, event);
+  const Scene scene{world, suite.state(), driver, group_costs};
+  hindrances.on_event(event);
+  group_costs.on_event(suite.state(), event, [this](GroupRef group, Uuid topic) {
+    return group_reads(world, driver, suite.state(), group, topic);
+  });
+  feed.on_event(scene, event);
+  causes.on_event(scene, event, hindrances.watches_quotas());
+  if (!event.effects->notes.empty()) timeline.on_event(scene, event);
+  if (causes.due(event.time)) look_at_waits();
+}
+
+void Run::State::look_at_waits() {
+  const Scene scene{world, suite.state(), driver, group_costs};
+  feed.look(scene);
+  if (real != nullptr) real->look(feed.history());
+  causes.look(scene, feed, real);
 }
 
 // The checkers see an event first, then the driver, which may plan a fault because of it.
@@ -87,7 +105,8 @@ bool Run::step() {
         state.rest.due(state.world.now())) {
       goes_on = !state.rest.look(state.world, state.driver, state.suite.state());
     }
-    if (!goes_on) finish();
+    if (!goes_on && extend()) goes_on = true;
+    if (!goes_on || (state.events_max != 0 && state.world.events() > state.events_max)) finish();
   } catch (const EnsureFailure& failed) {
     state.broken = failed.what();
     state.over = true;
@@ -110,6 +129,7 @@ bool Run::to_event(std::uint64_t events) {
 void Run::prolong(Duration by) {
   ENSURE(over());
   state_->driver.prolong(by);
+  state_->events_max = 0;
   state_->over = false;
 }
 
@@ -128,23 +148,35 @@ void Run::add_foreign_member(const std::string& group, world::NodeIndex node) {
   state_->driver.add_foreign_member(group, node);
 }
 
-void Run::foreign_write_ended(const Availability::Write& write) {
-  state_->availability.wrote(write, world().now());
-}
-
 void Run::conclude(std::string unrest) {
   State& state = *state_;
   if (std::exchange(state.over, true)) return;
   state.unrest = std::move(unrest);
   state.judged = true;
+  state.look_at_waits();
   state.suite.at_end(
       state.world, {.event = state.world.events(), .time = state.world.now(), .healed_since = {}});
+}
+
+// At the end of its duration a run that has no answer yet gets more time, once.
+bool Run::extend() {
+  State& state = *state_;
+  const bool timed_out = state.driver.stage() == scenario::Stage::kOver &&
+                         state.driver.healed_at() && !state.world.failure() &&
+                         state.world.now() >= *state.driver.deadline();
+  if (!timed_out || !std::exchange(state.patient, false)) return false;
+  if (state.suite.findings().violation_count() > 0) return false;
+  if (RestWatch(state.rest).look(state.world, state.driver, state.suite.state())) return false;
+  state.driver.prolong(patience_of(state.world));
+  state.events_max = events_allowed(state.world.events());
+  return true;
 }
 
 void Run::finish() {
   State& state = *state_;
   state.over = true;
   if (state.world.failure()) return;
+  state.look_at_waits();
   bool at_rest = false;
   if (!state.driver.failure().empty()) {
     state.unrest = state.driver.failure();

@@ -3,7 +3,10 @@
 // phases, the checkers that watch every event, and the look for rest after the heal. A value: a
 // copy continues identically and shares what does not change; the original may be gone.
 //
-//   start -> ready -> chaos -> heal -> quiesce, until all is at rest or the deadline has passed.
+//   start -> ready -> chaos -> heal -> quiesce, until the cluster has converged.
+//
+// A scenario may set a deadline for that. Without one, the run goes on until every timeout of its
+// clients has had its chance (patience.hpp).
 //
 // What it does not do: write (sim/trace), print, measure time.
 
@@ -13,10 +16,11 @@
 #include <string>
 
 #include "sim/checkers/suite.hpp"
-#include "sim/run/availability.hpp"
-#include "sim/run/group_costs.hpp"
-#include "sim/run/groups.hpp"
-#include "sim/run/hindrances.hpp"
+#include "sim/observers/cause_log.hpp"
+#include "sim/observers/client_feed.hpp"
+#include "sim/observers/group_costs.hpp"
+#include "sim/observers/hindrances.hpp"
+#include "sim/observers/timeline.hpp"
 #include "sim/run/rest.hpp"
 #include "sim/scenario/driver.hpp"
 
@@ -52,8 +56,9 @@ class Run {
   // Adds and starts a node that stands for the real client with this client.id.
   world::NodeIndex add_foreign_client(const std::string& client_id, const world::NodeOptions& node);
   void add_foreign_member(const std::string& group, world::NodeIndex node);
-  // Records of a real client that have waited `since` have their answer now, or will get none.
-  void foreign_write_ended(const Availability::Write& write);
+  // Not owned. REQUIRES: it outlives the run and its copies.
+  void watch_real_clients(RealClients& clients) { state_->real = &clients; }
+  [[nodiscard]] ClientFeed& clients() { return state_->feed; }
   // Ends the run as it stands; `unrest`: what keeps it from being at rest, if anything.
   void conclude(std::string unrest);
 
@@ -66,9 +71,10 @@ class Run {
   [[nodiscard]] const scenario::Plan& plan() const { return state_->driver.plan(); }
   [[nodiscard]] const Hindrances& hindrances() const { return state_->hindrances; }
   [[nodiscard]] const GroupCosts& group_costs() const { return state_->group_costs; }
-  [[nodiscard]] const Availability& availability() const { return state_->availability; }
-  // What `availability` is asked with.
-  [[nodiscard]] Availability::Seen seen() const { return state_->seen(); }
+  [[nodiscard]] const ClientFeed& clients() const { return state_->feed; }
+  [[nodiscard]] const history::History& history() const { return state_->feed.history(); }
+  [[nodiscard]] const CauseLog& causes() const { return state_->causes; }
+  [[nodiscard]] const Timeline& timeline() const { return state_->timeline; }
   [[nodiscard]] const RestWatch& rest() const { return state_->rest; }
   // Why the run did not come to rest; empty when it did. Meaningful when over.
   [[nodiscard]] const std::string& unrest() const { return state_->unrest; }
@@ -84,22 +90,8 @@ class Run {
     State(State&&) = delete;
     State& operator=(State&&) = delete;
     ~State() override = default;
-    // A node that broke off in the middle of a step is judged by that alone.
-    void on_event(const world::EventView& event) override {
-      if (event.broken) return;
-      suite.on_event(world, event);
-      hindrances.on_event(event);
-      group_costs.on_event(suite.state(), event, [this](GroupRef group, Uuid topic) {
-        return group_reads(world, driver, suite.state(), group, topic);
-      });
-      standstills.on_event(world, event);
-      troubles.on_event(suite.state(), event);
-      if (hindrances.watches_quotas()) availability.look_for_throttle(event);
-      availability.on_event(seen(), event);
-    }
-    [[nodiscard]] Availability::Seen seen() const {
-      return {world, suite.state(), troubles, group_costs, standstills};
-    }
+    void on_event(const world::EventView& event) override;
+    void look_at_waits();
     void watch();
 
     world::World world;
@@ -107,16 +99,20 @@ class Run {
     checkers::Suite suite;
     Hindrances hindrances;
     GroupCosts group_costs;
-    Standstills standstills;
-    Troubles troubles;
-    Availability availability;
+    ClientFeed feed;
+    CauseLog causes;
+    Timeline timeline;
+    RealClients* real = nullptr;
     RestWatch rest;
     std::string unrest;
     std::optional<std::string> broken;
     bool started = false;
     bool over = false;
     bool judged = false;
+    bool patient = false;          // it may go on beyond the end of its duration
+    std::uint64_t events_max = 0;  // while it does
   };
+  [[nodiscard]] bool extend();
   void finish();
 
   std::unique_ptr<State> state_;

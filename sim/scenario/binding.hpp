@@ -61,8 +61,6 @@ enum class TextKind : std::uint8_t {
 // "R1", ...; "pass", ..., "fail: R1", ...
 [[nodiscard]] std::vector<std::string> property_ids();
 [[nodiscard]] std::vector<std::string> verdicts();
-// Whether a count is one of whole seconds; a file writes it as 15 or "15s".
-[[nodiscard]] bool counts_seconds(std::string_view name);
 
 enum class ConfigKind : std::uint8_t { kServer, kTopic, kProducer, kConsumer };
 

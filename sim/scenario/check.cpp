@@ -10,10 +10,11 @@
 #include "engine/config/client_config.hpp"
 #include "engine/config/definition.hpp"
 #include "sim/scenario/binding.hpp"
+#include "sim/scenario/check_expect.hpp"
 #include "sim/scenario/check_faults.hpp"
 #include "sim/scenario/check_transactions.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/target.hpp"
-#include "sim/scenario/topic_count.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -237,22 +238,6 @@ void check_read_back(const Model& model, Findings& findings) {
                   unit_text(Unit::kDuration, milliseconds(start).ns)));
 }
 
-// Topics that only a fault makes have counts, too.
-void check_topic_counts(const Model& model, const std::map<std::string, std::int64_t>& limits,
-                        std::string_view key, Findings& findings) {
-  std::vector<std::string> topics;
-  for (const Topic& topic : model.topics) topics.push_back(topic.name);
-  for (const Fault& fault : model.faults) topics.push_back(fault.action.topic);
-  for (const auto& [name, limit] : limits) {
-    const std::optional<TopicCount> count = topic_count(name);
-    if (!count || std::find(topics.begin(), topics.end(), count->topic) != topics.end()) continue;
-    const std::string near = nearest_name(std::string(count->topic), topics);
-    findings.add_at(fmt::format("expect.{}.{}", key, name),
-                    fmt::format("there is no topic \"{}\"{}", count->topic,
-                                near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near)));
-  }
-}
-
 void check_happened(const Model& model, const Names& names, Findings& findings) {
   for (std::size_t i = 0; i < model.expect.happened.size(); ++i) {
     const std::string& what = model.expect.happened[i];
@@ -308,9 +293,9 @@ std::optional<CutShort> cut_short(const Model& model, const Fault& fault) {
 void check_expect(const Model& model, Naming naming, Findings& findings) {
   check_read_back(model, findings);
   check_happened(model, Names(model), findings);
+  check_outputs(model, findings);
   if (naming == Naming::kOpen) return;
-  check_topic_counts(model, model.expect.at_least, "at least", findings);
-  check_topic_counts(model, model.expect.at_most, "at most", findings);
+  check_expected_names(model, findings);
 }
 
 void check(const Model& model, Naming naming, Findings& findings) {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "sim/scenario/clients.hpp"
-#include "sim/scenario/topic_count.hpp"
+#include "sim/scenario/counts.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -115,12 +115,13 @@ void check_twins(const Model& model, Findings& findings) {
 void check_counted(const Model& model, const std::map<std::string, std::int64_t>& limits,
                    std::string_view key, Findings& findings) {
   for (const auto& [name, limit] : limits) {
-    if (!name.starts_with("inputs ")) continue;
+    const CountName count = parse_count_name(name).value();
+    if (!count.count->has(Count::kOfCopiers)) continue;
     const std::string here = fmt::format("expect.{}.{}", key, name);
-    const std::optional<TopicCount> of = topic_count(name);
+    const std::string& topic = count.topic;
     bool any = false;
     for (const Client& client : model.clients) {
-      if (client.kind != ClientKind::kCopier || (of && of->topic != client.topic)) continue;
+      if (client.kind != ClientKind::kCopier || (!topic.empty() && topic != client.topic)) continue;
       any = true;
       const std::string missing = uncounted_outputs(model, client);
       if (!missing.empty()) findings.add_at(here, missing);

@@ -254,16 +254,25 @@ enum class ProfileKind : std::uint8_t { kKafka4 };
 // started when chaos had ended, or the run fails.
 enum class ReadBack : std::uint8_t { kAny, kAllAcked };
 
+// Every record of the topics `from` has an output with its key in one of the topics `to`.
+struct Outputs {
+  enum class Times : std::uint8_t { kExactlyOnce, kAtLeastOnce, kAtMostOnce };
+  std::vector<std::string> from, to;
+  Times times = Times::kExactlyOnce;
+  void fields(Visitor& v);
+};
+
 struct Expect {
   // "pass", or "fail: R3": the property's id that must be violated. "explained loss": no
   // property is violated, but records are lost for a reason that a setting and the faults explain;
   // the run's verdict is then "fail" as well. "pass or explained loss": either of the two.
   std::string verdict = "pass";
-  std::map<std::string, std::int64_t> at_least;  // names of count_names()
+  std::map<std::string, std::int64_t> at_least;  // by the names of counts.hpp
   std::map<std::string, std::int64_t> at_most;
   std::vector<std::string> happened;  // note names, or labels of faults
   ReadBack read_back = ReadBack::kAny;
   bool topics_may_be_refused = false;
+  std::vector<Outputs> outputs;
   void fields(Visitor& v);
 };
 
@@ -295,10 +304,6 @@ struct Model {
   void fields(Visitor& v);
 };
 
-// What `expect.at least` may count; a run gives all of them.
-[[nodiscard]] const std::vector<std::string>& count_names();
-// Whether it is a time, counted in ms; a file writes it as "20s".
-[[nodiscard]] bool counts_time(std::string_view name);
 [[nodiscard]] Rules rules_of(const Model& model);
 // The rules that the scenario itself switches off, by name, in order of the table of rules.
 [[nodiscard]] std::vector<std::string> rules_switched_off(const Model& model);

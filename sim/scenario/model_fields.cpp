@@ -352,6 +352,16 @@ void Phase::fields(Visitor& v) {
             []() -> std::shared_ptr<void> { return std::make_shared<Phase>(); }});
 }
 
+void Outputs::fields(Visitor& v) {
+  static constexpr std::array<std::string_view, 3> kTimes = {"exactly once", "at least once",
+                                                             "at most once"};
+  v.texts({"from", "The input topics.", Need::kRequired}, from, TextKind::kName);
+  v.texts({"to", "The output topics, such as a result and a dead-letter topic.", Need::kRequired},
+          to, TextKind::kName);
+  v.word({"times", "How often the key of each input record must occur in them together."},
+         words(times, kTimes));
+}
+
 void Expect::fields(Visitor& v) {
   v.text(
       {"verdict", "pass, explained loss, pass or explained loss, or fail: with a property's id."},
@@ -367,6 +377,7 @@ void Expect::fields(Visitor& v) {
        "Whether the cluster may refuse to create or delete a topic of the clients; otherwise the "
        "run is inconclusive."},
       topics_may_be_refused);
+  v.list({"outputs", "Pipelines in which every input key must have its output."}, bound(outputs));
 }
 
 void Model::fields(Visitor& v) {

@@ -11,6 +11,7 @@
 #include "engine/config/client_config.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/selections.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -54,6 +55,16 @@ void add_cuts(const Model& model, std::vector<std::string>& out) {
     out.push_back(
         action_text(action) +
         ": cuts these nodes from each other; without \"to\" they are cut from all others");
+  }
+}
+
+void add_empty_selections(const Model& model, std::vector<std::string>& out) {
+  for (const Fault& fault : model.faults) {
+    const std::string why = never_matches(model, fault.action);
+    if (why.empty()) continue;
+    std::string notice = fmt::format("{} can never match: {}", action_text(fault.action), why);
+    // A plan has a repeated fault many times.
+    if (std::find(out.begin(), out.end(), notice) == out.end()) out.push_back(std::move(notice));
   }
 }
 
@@ -119,6 +130,7 @@ std::vector<std::string> notices(const Model& model) {
   add_defaults_of_topics(model, out);
   add_min_isr(model, out);
   add_cuts(model, out);
+  add_empty_selections(model, out);
   add_uncounted(model, out);
   add_quotas_of_nobody(model, out);
   add_capped_backoffs(model, out);

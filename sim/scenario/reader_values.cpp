@@ -13,9 +13,9 @@
 #include "engine/protocol/error_code.hpp"
 #include "sim/checkers/suite.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/target.hpp"
-#include "sim/scenario/topic_count.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -144,10 +144,6 @@ std::vector<std::string> verdicts() {
   std::vector<std::string> out = {"pass", "explained loss", "pass or explained loss"};
   for (const std::string& id : property_ids()) out.push_back(std::string(kFail) + id);
   return out;
-}
-
-bool counts_seconds(std::string_view name) {
-  return name.starts_with("seconds ") || name.starts_with("partition-seconds ");
 }
 
 std::string_view text_kind_example(TextKind kind) {
@@ -339,13 +335,10 @@ void Reader::counts(const Field& f, std::map<std::string, std::int64_t>& member)
   const Here here = find(f);
   if (here.value == nullptr || !expect(here, Value::Kind::kObject, "an object")) return;
   for (const json::Member& entry : here.value->members) {
-    const auto& names = count_names();
     const Here inner{&entry.value, here.path + '.' + entry.key, entry.place};
     findings_.remember(inner.path, inner.place);
-    if (!topic_count(entry.key) &&
-        std::find(names.begin(), names.end(), entry.key) == names.end()) {
-      wrong(inner,
-            fmt::format("there is no count \"{}\"{}", entry.key, nearest_hint(entry.key, names)));
+    if (const Result<CountName> name = parse_count_name(entry.key); !name) {
+      wrong(inner, name.error().message);
       continue;
     }
     read_count(inner, entry.key, member[entry.key]);

@@ -10,6 +10,7 @@
 #include "engine/config/rules.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/scenario/binding.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/scenario/writer.hpp"
@@ -251,16 +252,17 @@ Value definitions() {
   Value counts = closed_object();
   const auto time = [] { return reference(unit_name(Unit::kDuration)); };
   const auto whole_seconds = [&time] { return either(reference("count"), time()); };
-  for (const std::string& name : count_names()) {
-    part(counts, "properties")
-        .put(name, counts_time(name)      ? time()
-                   : counts_seconds(name) ? whole_seconds()
-                                          : reference("count"));
+  Value narrowed = Value::object();
+  for (const Count& count : all_counts()) {
+    const Value type = count.unit == Count::kMilliseconds ? time()
+                       : count.unit == Count::kSeconds    ? whole_seconds()
+                                                          : reference("count");
+    part(counts, "properties").put(std::string(count.name), type);
+    if (count.has(Count::kByTopic | Count::kByGroup | Count::kByClient)) {
+      narrowed.put(fmt::format("^{} (in|of group|of client) .", count.name), type);
+    }
   }
-  Value of_topics = Value::object();
-  of_topics.put("^(partition-)?seconds without (writes|reads) in .", whole_seconds());
-  of_topics.put("^(lost|failed and read) in .", reference("count"));
-  counts.put("patternProperties", std::move(of_topics));
+  counts.put("patternProperties", std::move(narrowed));
   out.put("counts", std::move(counts));
   return out;
 }

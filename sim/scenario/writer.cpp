@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::scenario {

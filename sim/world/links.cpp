@@ -61,6 +61,13 @@ bool Links::covers(const LinkFault& fault, std::uint32_t from, std::uint32_t to)
   return fault.ways == Ways::kBoth && contains(fault.from, to) && contains(fault.to, from);
 }
 
+bool Links::cut_between(std::uint32_t a, std::uint32_t b) const {
+  return std::any_of(faults_.begin(), faults_.end(), [a, b](const auto& running) {
+    const LinkFault& fault = running.second.fault;
+    return fault.kind == FaultKind::kCut && (covers(fault, a, b) || covers(fault, b, a));
+  });
+}
+
 void Links::apply_faults(Link& link) {
   link.cut = false;
   link.slowed = false;

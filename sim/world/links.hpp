@@ -39,6 +39,8 @@ class Links {
   // The link from one node to another; made when it is new.
   [[nodiscard]] LinkIndex get(std::uint32_t from, std::uint32_t to);
   [[nodiscard]] bool cut(LinkIndex link) const { return links_[link].cut; }
+  // In either direction.
+  [[nodiscard]] bool cut_between(std::uint32_t a, std::uint32_t b) const;
   // A fault that slows messages runs: delay, reorder or bandwidth.
   [[nodiscard]] bool slowed(LinkIndex link) const { return links_[link].slowed; }
   // One latency without message faults: handshakes and resets.

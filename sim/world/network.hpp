@@ -88,6 +88,8 @@ class Network {
   // Both ends of all connections between two nodes are reset. Returns how many.
   std::uint64_t reset_between(NetworkScope scope, std::uint32_t a, std::uint32_t b);
 
+  // The worst on any connection of `a` to `b`.
+  [[nodiscard]] Obstacle obstacle(std::uint32_t a, std::uint32_t b, Instant now) const;
   // Open or opening connections of one node.
   [[nodiscard]] std::size_t connections(std::uint32_t node) const {
     return ends_[node].by_id.size();

@@ -135,6 +135,15 @@ struct Traffic {
   std::uint64_t messages = 0;
 };
 
+// What holds up messages between two nodes at present, the mildest first.
+enum class Obstacle : std::uint8_t {
+  kNone,
+  kDelay,           // a message is under way and will take long
+  kRetransmission,  // TCP waits for its timer after a loss
+  kDeadConnection,  // nothing will come through it, and an end does not know that
+  kPartition,
+};
+
 // Work that was done, for reports.
 struct Counters {
   std::uint64_t events = 0;

@@ -114,6 +114,14 @@ class World {
     std::string text;  // "the disk of broker-2 has had no rest for 3s"; empty when all is idle
   };
   [[nodiscard]] Behind most_behind() const;
+  [[nodiscard]] Obstacle obstacle(NodeIndex a, NodeIndex b) const {
+    return network_.obstacle(a.value(), b.value(), now_);
+  }
+  // How long the node's disk has worked without a rest.
+  [[nodiscard]] Duration disk_busy_for(NodeIndex node) const {
+    return at(node).disk.busy_for(now_);
+  }
+  [[nodiscard]] bool slowed(NodeIndex node) const { return at(node).slow_factor > 1; }
   // Messages sent so far from one node to another. Entries keep their places; new ones come last.
   [[nodiscard]] std::vector<Traffic> traffic() const { return network_.links().traffic(); }
   // See links.hpp.

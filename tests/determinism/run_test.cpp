@@ -15,8 +15,9 @@
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
-#include "sim/run/judge.hpp"
-#include "sim/run/recorder.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/record/recorder.hpp"
+#include "sim/report/report.hpp"
 #include "tests/determinism/stormy.hpp"
 
 using namespace logarium;

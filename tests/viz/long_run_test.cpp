@@ -7,7 +7,7 @@
 
 #include "engine/base/random.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "sim/run/long_run.hpp"
+#include "sim/record/long_run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/trace/run_file.hpp"
 #include "viz/model/run_index.hpp"

@@ -8,8 +8,8 @@
 #include <iterator>
 #include <stdexcept>
 
-#include "sim/run/judge.hpp"
-#include "sim/run/recorder.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/record/recorder.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::test {

@@ -7,7 +7,7 @@
 
 #include "engine/base/random.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "sim/run/live_view.hpp"
+#include "sim/record/live_view.hpp"
 #include "sim/run/run.hpp"
 #include "sim/trace/database.hpp"
 #include "sim/trace/run_file.hpp"

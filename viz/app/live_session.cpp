@@ -7,8 +7,8 @@
 #include <thread>
 #include <utility>
 
-#include "sim/run/growing_run.hpp"
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/record/growing_run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::viz {

@@ -15,7 +15,7 @@
 #include "engine/base/ids.hpp"
 #include "engine/base/note_values.hpp"
 #include "engine/base/time.hpp"
-#include "sim/run/rebalances.hpp"
+#include "sim/observers/rebalances.hpp"
 #include "sim/trace/summary.hpp"
 #include "viz/model/labels.hpp"
 

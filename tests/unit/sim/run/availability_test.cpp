@@ -1,14 +1,14 @@
 // What clients feel of an outage: for how long nothing could be written or read, and why.
 
-#include "sim/run/availability_report.hpp"
+#include "sim/judge/impact.hpp"
 
 #include <algorithm>
 #include <catch2/catch_test_macros.hpp>
 #include <memory>
 #include <string>
 
-#include "sim/run/judge.hpp"
-#include "sim/run/latencies.hpp"
+#include "sim/history/latencies.hpp"
+#include "sim/judge/judge.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;

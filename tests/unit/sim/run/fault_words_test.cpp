@@ -4,7 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/report/report.hpp"
 #include "sim/run/skipped.hpp"
 #include "sim/scenario/scenario_file.hpp"
 

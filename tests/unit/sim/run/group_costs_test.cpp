@@ -1,6 +1,6 @@
 // What a run with consumer groups tells of each rebalance.
 
-#include "sim/run/group_costs.hpp"
+#include "sim/observers/group_costs.hpp"
 #include "engine/base/note_group.hpp"
 
 #include <algorithm>
@@ -8,7 +8,8 @@
 #include <memory>
 #include <string>
 
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/report/report.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;

@@ -1,11 +1,11 @@
-#include "sim/run/growing_run.hpp"
+#include "sim/record/growing_run.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <memory>
 
 #include "engine/base/state_visitor.hpp"
-#include "sim/run/judge.hpp"
-#include "sim/run/live_view.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/record/live_view.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/trace/cursor.hpp"
 

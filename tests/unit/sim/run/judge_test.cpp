@@ -1,4 +1,4 @@
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "sim/report/report.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;

@@ -1,9 +1,9 @@
-#include "sim/run/more_time.hpp"
+#include "sim/judge/more_time.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <optional>
 
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;

@@ -1,7 +1,8 @@
-#include "sim/run/outcome.hpp"
+#include "sim/judge/outcome.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "sim/report/report.hpp"
 #include "sim/run/count_words.hpp"
 #include "sim/scenario/model.hpp"
 #include "sim/world/types.hpp"

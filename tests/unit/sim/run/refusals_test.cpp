@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;

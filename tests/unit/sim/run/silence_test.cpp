@@ -1,8 +1,8 @@
-#include "sim/run/silence.hpp"
+#include "sim/judge/silence.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/run/judge.hpp"
+#include "sim/judge/judge.hpp"
 #include "sim/scenario/library.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/scenario/settings.hpp"

@@ -11,8 +11,8 @@
 #include <stdexcept>
 #include <string>
 
-#include "sim/run/judge.hpp"
-#include "sim/run/recorder.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/record/recorder.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "viz/app/stage.hpp"
 #include "viz/app/viewer.hpp"

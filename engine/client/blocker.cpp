@@ -1,0 +1,125 @@
+// What each client machine is waiting for.
+#include "engine/client/blocker.hpp"
+
+#include <algorithm>
+
+#include "engine/client/consumer.hpp"
+#include "engine/client/producer.hpp"
+
+namespace logarium::client {
+
+Blocker Blocker::on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now) {
+  Blocker out{.node = peer.node};
+  if (outbound.status(peer) == rpc::Outbound::Status::kConnecting) {
+    out.kind = Kind::kConnection;
+  } else if (!outbound.ready(peer, now)) {
+    out.kind = Kind::kReconnectBackoff;
+  } else if (outbound.in_flight(peer) > 0) {
+    out.kind = Kind::kResponse;
+  }
+  return out;
+}
+
+Blocker CoordinatorLink::blocker(const rpc::Outbound& outbound, Instant now) const {
+  const rpc::Lane lane = of_consumer() ? rpc::Lane::kGroup : rpc::Lane::kMain;
+  Blocker out =
+      node_ ? Blocker::on(outbound, {*node_, lane}, now) : Blocker{.kind = Blocker::Kind::kLookup};
+  out.role = use_ == Use::kTransaction ? Blocker::Role::kTransactionCoordinator
+                                       : Blocker::Role::kGroupCoordinator;
+  return out;
+}
+
+Blocker TransactionManager::blocker(const rpc::Outbound& outbound, Instant now) const {
+  const bool sends_offsets = offsets_ && group_added_ && group_;
+  Blocker out = (sends_offsets ? *group_ : coordinator_).blocker(outbound, now);
+  if (out.kind == Blocker::Kind::kNothing && retry_at_ > now) {
+    out.kind = Blocker::Kind::kRetryBackoff;
+  }
+  out.error = error_ == ErrorCode::kNone ? last_error_ : error_;
+  return out;
+}
+
+Blocker Producer::blocker(const Outlook& view, const PartitionQueue& queue) const {
+  std::optional<NodeId> node;
+  for (const SentRequest& request : requests_) {
+    const bool carries =
+        std::any_of(request.batches.begin(), request.batches.end(),
+                    [&](const auto& one) { return &partitions_[one.slot] == &queue; });
+    if (carries && !node) node = request.node;
+  }
+  const auto slot = static_cast<std::uint32_t>(&queue - partitions_.data());
+  if (!node && transactions_ && !transactions_->may_send(slot)) {
+    return transactions_->blocker(view.outbound, view.now);
+  }
+  if (!node && !may_send()) return {.kind = Blocker::Kind::kProducerId};
+  const PartitionInfo* info = view.metadata.find(queue.topic, queue.partition);
+  const bool sent = node.has_value();
+  if (!sent && info != nullptr) node = info->leader;
+  Blocker out = node ? Blocker::on(view.outbound, {*node}, view.now)
+                     : Blocker{.kind = Blocker::Kind::kMetadata};
+  out.error = queue.last_error;
+  if (const TopicInfo* topic = view.metadata.find(queue.topic)) {
+    out.partition = PartitionRef{topic->id, queue.partition};
+  }
+  if (node && !sent && !queue.waiting.empty() && queue.waiting.front().retry_at > view.now) {
+    out.kind = Blocker::Kind::kRetryBackoff;
+  } else if (out.kind == Blocker::Kind::kNothing && !queue.waiting.empty()) {
+    out.kind = Blocker::Kind::kLinger;
+  }
+  const auto oldest = std::find_if(requests_.begin(), requests_.end(),
+                                   [&](const SentRequest& one) { return one.node == node; });
+  if (oldest == requests_.end()) return out;
+  for (const SentBatch& batch : oldest->batches) {
+    out.ahead.push_back({batch.topic, partitions_[batch.slot].partition});
+  }
+  return out;
+}
+
+Blocker Producer::blocker(const Outlook& view, std::optional<PartitionRef> partition) const {
+  const TopicInfo* topic = partition ? view.metadata.find(partition->topic) : nullptr;
+  const PartitionQueue* own = nullptr;
+  for (const PartitionQueue& queue : partitions_) {
+    if (topic == nullptr || queue.partition != partition->partition) continue;
+    if (queue.topic == topic->name) own = &queue;
+  }
+  if (own != nullptr && (!own->waiting.empty() || !own->on_wire.empty()))
+    return blocker(view, *own);
+  // Its records may wait for buffer.memory, or its transaction for the batches of any partition.
+  if (!expiry_.empty() && (!partition || !line_.empty())) {
+    return blocker(view, partitions_[expiry_.front().slot]);
+  }
+  if (!line_.empty()) return {.kind = Blocker::Kind::kMetadata};
+  if (own != nullptr) return blocker(view, *own);
+  return transactions_ ? transactions_->blocker(view.outbound, view.now) : Blocker{};
+}
+
+Blocker Consumer::coordinator_blocker(const Outlook& view) const {
+  if (!group_) return {};
+  Blocker out = group_->link.blocker(view.outbound, view.now);
+  out.error = group_->commits.last_error();
+  return out;
+}
+
+Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
+  const std::optional<std::uint32_t> slot = find(partition);
+  if (!slot && !group_) return {.kind = Blocker::Kind::kMetadata};
+  if (!slot || holds_back()) return {.kind = Blocker::Kind::kAssignment};
+  const Partition& p = partitions_[*slot];
+  const PartitionInfo* info = view.metadata.find(p.name.topic, p.name.partition);
+  Blocker out{.kind = Blocker::Kind::kMetadata};
+  if (p.state == State::kReset && p.reset.kind == SeekTarget::Kind::kCommitted) {
+    out = coordinator_blocker(view);
+  } else if (p.session) {
+    out = Blocker::on(view.outbound, {*p.session}, view.now);
+  } else if (info != nullptr && info->leader) {
+    out = Blocker::on(view.outbound, {*info->leader}, view.now);
+  }
+  out.error = p.last_error;
+  if (!fetched_.empty() && out.kind == Blocker::Kind::kNothing) out.kind = Blocker::Kind::kPoll;
+  if (p.retry_at > view.now && out.kind == Blocker::Kind::kNothing) {
+    out.kind = Blocker::Kind::kRetryBackoff;
+  }
+  return out;
+}
+
+}  // namespace logarium::client

@@ -1,0 +1,43 @@
+#pragma once
+// Blocker: what a client is waiting for at this moment, as far as it knows. Reports ask for it when
+// a client makes no progress; asking changes nothing.
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "engine/base/ids.hpp"
+#include "engine/protocol/error_code.hpp"
+#include "engine/rpc/outbound.hpp"
+
+namespace logarium::client {
+
+struct Blocker {
+  enum class Kind : std::uint8_t {
+    kNothing,
+    kMetadata,          // it knows no leader
+    kProducerId,        // of an idempotent producer
+    kLookup,            // it knows no coordinator
+    kReconnectBackoff,  // before it connects to `node` again
+    kConnection,        // to `node`, including the ApiVersions exchange
+    kResponse,          // from `node`
+    kRetryBackoff,      // after `error`
+    kLinger,
+    kPoll,        // the records are fetched, and the application has not asked for them
+    kAssignment,  // the consumer does not have the partition, or is giving it up
+  };
+  enum class Role : std::uint8_t { kLeader, kGroupCoordinator, kTransactionCoordinator };
+
+  Kind kind = Kind::kNothing;
+  Role role = Role::kLeader;  // of the broker that it needs
+  std::optional<NodeId> node = {};
+  protocol::ErrorCode error = protocol::ErrorCode::kNone;  // the last one since its last success
+  std::optional<PartitionRef> partition = {};  // of the batch that a producer waits with
+  // The partitions of the oldest Produce request to `node`; later requests queue behind it.
+  std::vector<PartitionRef> ahead = {};
+
+  // The state of a connection: kNothing when it is up and idle.
+  [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);
+};
+
+}  // namespace logarium::client

@@ -1,0 +1,296 @@
+#include "sim/history/accounting.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <numeric>
+#include <set>
+#include <tuple>
+#include <utility>
+
+namespace logarium::history {
+namespace {
+
+std::int64_t size_of(const Stored& stored) { return stored.range.next - stored.range.from; }
+
+// Sets the Writes of one partition beside its log.
+class Matcher {
+ public:
+  Matcher(PartitionRef ref, const Partition& partition, const Log& log, Accounts& out)
+      : ref_(ref), partition_(partition), log_(log), out_(out), owners_(log.stored.size()) {
+    std::vector<const Write*> unplaced;
+    for (const Write& write : partition.writes) {
+      if (write.outcome == Outcome::kAcked) acked += write.records;
+      if (!place_at_offset(write)) unplaced.push_back(&write);
+    }
+    if (!unplaced.empty()) place_by_identity(std::move(unplaced));
+    find_copies();
+    find_reordered();
+    gather_runs();
+  }
+
+  // The partition's records for its readers: those that share a fate stand together.
+  std::vector<Stored> runs;
+  std::int64_t acked = 0, unacked = 0, lost = 0;
+  std::int64_t deleted = 0;  // before they were committed
+
+ private:
+  // The entry that holds the offset, or the first after it.
+  [[nodiscard]] std::size_t entry_from(Offset offset) const {
+    if (guess_ < log_.stored.size() && log_.stored[guess_].range.from == offset) return guess_;
+    const auto at =
+        std::partition_point(log_.stored.begin(), log_.stored.end(),
+                             [offset](const Stored& one) { return one.range.next <= offset; });
+    return static_cast<std::size_t>(at - log_.stored.begin());
+  }
+
+  void own(std::size_t entry, const Write& write) {
+    // A second acknowledgement of the same record.
+    if (owners_[entry] != nullptr) acked -= write.records;
+    owners_[entry] = &write;
+    if (partition_.deleted && write.outcome == Outcome::kAcked) {
+      out_.writers[write.writer].deleted += write.records;
+    }
+  }
+
+  bool place_at_offset(const Write& write) {
+    if (write.outcome != Outcome::kAcked || write.base < Offset(0)) return false;
+    const std::size_t entry = entry_from(write.base);
+    if (entry == log_.stored.size() || log_.stored[entry].identity != write.identity) return false;
+    own(entry, write);
+    guess_ = entry + 1;
+    return true;
+  }
+
+  void place_by_identity(std::vector<const Write*> writes) {
+    std::multimap<std::uint64_t, std::size_t> free;
+    for (std::size_t i = 0; i < owners_.size(); ++i) {
+      if (owners_[i] == nullptr) free.emplace(log_.stored[i].identity, i);
+    }
+    std::map<std::uint64_t, const Stored*> dropped;
+    for (const Stored& one : log_.dropped) dropped[one.identity] = &one;
+    std::stable_partition(writes.begin(), writes.end(),
+                          [](const Write* write) { return write->outcome == Outcome::kAcked; });
+    for (const Write* write : writes) {
+      const auto entry = free.lower_bound(write->identity);
+      if (entry != free.end() && entry->first == write->identity) {
+        own(entry->second, *write);
+        free.erase(entry);
+      } else if (write->outcome == Outcome::kAcked) {
+        const auto before = dropped.find(write->identity);
+        missing(*write, before == dropped.end() ? nullptr : before->second);
+      }
+    }
+  }
+
+  // An acknowledged write that the log does not hold.
+  void missing(const Write& write, const Stored* before) {
+    const std::size_t entry = entry_from(write.base);
+    const bool replaced = entry < log_.stored.size() && log_.stored[entry].range.from <= write.base;
+    const bool truncated = before != nullptr && before->kind == Stored::Kind::kTruncated;
+    if (partition_.deleted && !truncated) {
+      deleted += write.records;
+      out_.writers[write.writer].deleted += write.records;
+    } else if (before != nullptr && !truncated) {
+      runs.push_back(*before);
+    } else if (!truncated && !replaced && write.base < log_.start) {
+      runs.push_back({{LeaderEpoch(-1), write.base, write.base + std::int64_t{write.records}}});
+    } else {
+      lost += write.records;
+      out_.writers[write.writer].lost += write.records;
+      note(Anomaly::Kind::kLost, write, write.base, write.base);
+    }
+  }
+
+  void note(Anomaly::Kind kind, const Write& write, Offset offset, Offset other) {
+    if (!noted_.emplace(kind, write.writer, write.promise).second) return;
+    out_.anomalies.push_back({kind, ref_, write.writer, write.promise, offset, other});
+  }
+
+  [[nodiscard]] bool counts(std::size_t entry) const {
+    return log_.stored[entry].kind != Stored::Kind::kAborted;
+  }
+
+  // An entry that no Write owns is a further copy if another one has its identity.
+  void find_copies() {
+    std::map<std::uint64_t, std::vector<std::size_t>> alike;
+    for (std::size_t i = 0; i < owners_.size(); ++i) {
+      if (owners_[i] == nullptr && counts(i)) alike[log_.stored[i].identity];
+    }
+    for (std::size_t i = 0; i < owners_.size() && !alike.empty(); ++i) {
+      const auto found = alike.find(log_.stored[i].identity);
+      if (found != alike.end() && counts(i)) found->second.push_back(i);
+    }
+    for (const auto& [identity, entries] : alike) count_copies(entries);
+  }
+
+  void count_copies(const std::vector<std::size_t>& entries) {
+    const Stored& first = log_.stored[entries.front()];
+    std::vector<std::size_t> owned;
+    std::copy_if(entries.begin(), entries.end(), std::back_inserter(owned),
+                 [this](std::size_t entry) { return owners_[entry] != nullptr; });
+    const auto copies =
+        static_cast<std::int64_t>(entries.size() - std::max<std::size_t>(owned.size(), 1));
+    if (copies == 0 || (owned.empty() && !first.writer)) return;
+    const Write write = owned.empty() ? Write{.writer = *first.writer} : *owners_[owned.front()];
+    WriterAccount& account = out_.writers[write.writer];
+    (write.doubtful ? account.possibly_stored_twice : account.stored_twice) +=
+        copies * size_of(first);
+    if (!write.doubtful) {
+      note(Anomaly::Kind::kStoredTwice, write, log_.stored[entries[1]].range.from,
+           first.range.from);
+    }
+    // The first copy decides about the order.
+    if (owned.size() == 1) std::swap(owners_[entries.front()], owners_[owned.front()]);
+  }
+
+  void find_reordered() {
+    struct Newest {
+      std::uint64_t order = 0;
+      Offset offset;
+    };
+    std::map<std::pair<WriterId, std::uint32_t>, Newest> streams;
+    for (std::size_t i = 0; i < owners_.size(); ++i) {
+      const Write* write = owners_[i];
+      if (write == nullptr || !counts(i)) continue;
+      Newest& newest = streams[{write->writer, write->stream}];
+      if (write->order >= newest.order) {
+        newest = {write->order, log_.stored[i].range.from};
+      } else if (!write->doubtful) {
+        out_.writers[write->writer].reordered += write->records;
+        note(Anomaly::Kind::kReordered, *write, log_.stored[i].range.from, newest.offset);
+      }
+    }
+  }
+
+  void gather_runs() {
+    for (std::size_t i = 0; i < owners_.size(); ++i) {
+      const Stored& one = log_.stored[i];
+      if (owners_[i] == nullptr || owners_[i]->outcome != Outcome::kAcked) unacked += size_of(one);
+      const bool follows = !runs.empty() && runs.back().range.next == one.range.from &&
+                           runs.back().range.epoch == one.range.epoch &&
+                           runs.back().kind == one.kind;
+      if (follows) {
+        runs.back().range.next = one.range.next;
+      } else {
+        runs.push_back(one);
+      }
+    }
+  }
+
+  PartitionRef ref_;
+  const Partition& partition_;
+  const Log& log_;
+  Accounts& out_;
+  std::vector<const Write*> owners_;  // by entry of the log
+  std::size_t guess_ = 0;
+  std::set<std::tuple<Anomaly::Kind, WriterId, Promise>> noted_;
+};
+
+// Finds the fate of each record of one partition for one reader.
+class FateFinder {
+ public:
+  FateFinder(PartitionRef ref, const Partition& partition, const Log& log, const Reading& reading,
+             ReaderAccount& out)
+      : ref_(ref), partition_(partition), log_(log), reading_(reading), out_(out) {}
+
+  void add(const Stored& run, const Reader& reader) {
+    const bool aborted = run.kind == Stored::Kind::kAborted;
+    for (Range rest = run.range; rest.from < rest.next;) {
+      auto [state, end] = reading_.deliveries.at(rest);
+      std::int64_t* fate = &out_.delivered;
+      if (aborted && (reader.read_committed || state != Deliveries::State::kDelivered)) {
+        fate = &out_.aborted;
+      } else if (state == Deliveries::State::kUndelivered) {
+        fate = &undelivered(rest.from, end);
+      } else if (state == Deliveries::State::kAbandoned) {
+        fate = below(rest.from, reading_.reached, end) ? &out_.never_processed : &out_.pending;
+      }
+      *fate += end - rest.from;
+      rest.from = end;
+    }
+  }
+
+ private:
+  // Whether `offset` lies below `limit`. If so, `end` goes no further than that.
+  static bool below(Offset offset, Offset limit, Offset& end) {
+    if (offset < limit) end = std::min(end, limit);
+    return offset < limit;
+  }
+
+  std::int64_t& skipped(Skip why, Offset offset) {
+    if (why == Skip::kNewStart) return out_.before_start;
+    if (!out_.first_skip) out_.first_skip = {ref_, offset};
+    return out_.skipped_by[static_cast<std::size_t>(why)];
+  }
+
+  // The column of the record at `offset`; `end` is lowered to where another may apply.
+  std::int64_t& undelivered(Offset offset, Offset& end) {
+    if (below(offset, reading_.start.value_or(log_.start), end)) return out_.before_start;
+    if (!below(offset, reading_.reached, end)) {
+      if (partition_.deleted) return out_.deleted;
+      const bool overtaken = reading_.wanted && below(offset, log_.start, end);
+      return overtaken ? skipped(Skip::kOutOfRange, offset) : out_.pending;
+    }
+    // The newest jump counts: a reader may have gone back since an older one.
+    for (auto jump = reading_.jumps.rbegin(); jump != reading_.jumps.rend(); ++jump) {
+      if (!below(offset, jump->from, end) && below(offset, jump->to, end)) {
+        // A commit passes what compaction removed before it was read.
+        const bool gap =
+            jump->why == Skip::kCommittedEarly && below(offset, log_.compacted_below, end);
+        return gap ? out_.compacted : skipped(jump->why, offset);
+      }
+    }
+    if (below(offset, log_.compacted_below, end)) return out_.compacted;
+    return skipped(partition_.truncated ? Skip::kTruncation : Skip::kUnknown, offset);
+  }
+
+  PartitionRef ref_;
+  const Partition& partition_;
+  const Log& log_;
+  const Reading& reading_;
+  ReaderAccount& out_;
+};
+
+}  // namespace
+
+std::int64_t ReaderAccount::skipped() const {
+  return std::accumulate(skipped_by.begin(), skipped_by.end(), std::int64_t{0});
+}
+
+std::int64_t ReaderAccount::fates() const {
+  return delivered + never_processed + pending + before_start + aborted + compacted + deleted +
+         lost + skipped();
+}
+
+Accounts account(const History& history, const ReadBack& read_back) {
+  Accounts out;
+  for (const Writer& writer : history.writers()) {
+    out.writers.push_back({.possibly_stored_twice = writer.resent});
+  }
+  std::map<std::pair<ReaderId, std::string>, ReaderAccount> readers;
+  for (const auto& [ref, partition] : history.partitions()) {
+    const std::optional<Log> found = read_back(ref);
+    if (!found) continue;
+    const Log& log = *found;
+    const Matcher matched(ref, partition, log, out);
+    for (const auto& [reader, reading] : partition.readings) {
+      ReaderAccount& one = readers[{reader, partition.topic}];
+      one.reader = reader;
+      one.topic = partition.topic;
+      one.acked += matched.acked;
+      one.unacked += matched.unacked;
+      one.lost += matched.lost;
+      one.deleted += matched.deleted;
+      one.repeats.after_change += reading.deliveries.repeats().after_change;
+      one.repeats.without_change += reading.deliveries.repeats().without_change;
+      one.repeats.doubtful += reading.deliveries.repeats().doubtful;
+      FateFinder finder(ref, partition, log, reading, one);
+      for (const Stored& run : matched.runs) finder.add(run, history.readers()[reader]);
+    }
+  }
+  for (auto& [key, one] : readers) out.readers.push_back(std::move(one));
+  return out;
+}
+
+}  // namespace logarium::history

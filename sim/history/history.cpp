@@ -1,0 +1,241 @@
+#include "sim/history/history.hpp"
+
+#include <algorithm>
+
+#include "engine/protocol/batch.hpp"
+#include "engine/protocol/records.hpp"
+
+namespace logarium::history {
+namespace {
+
+void end_wait(Reading& reading, Instant now) {
+  const std::optional<Instant> since = std::exchange(reading.waiting, std::nullopt);
+  if (!since) return;
+  reading.longest_wait = std::max(reading.longest_wait, now - *since);
+  if (now - *since > kStall) reading.stalls.push_back({*since, now});
+}
+
+void begin_wait(const Partition& partition, Reading& reading, Instant now) {
+  if (reading.wanted && !reading.waiting && reading.next < partition.end) reading.waiting = now;
+}
+
+void move_to(Reading& reading, Offset to, Skip why) {
+  if (reading.start && to > reading.reached) reading.jumps.push_back({reading.reached, to, why});
+  reading.start = std::min(reading.start.value_or(to), to);
+  reading.reached = to;
+}
+
+}  // namespace
+
+// ---- partitions ---------------------------------------------------------------------------------
+
+void History::created(PartitionRef ref, const std::string& topic) {
+  Partition& partition = partitions_[ref];
+  partition.topic = topic;
+  topics_[topic].push_back(ref);
+  std::set<ReaderId> readers;
+  if (const auto named = assignments_.find({topic, ref.partition}); named != assignments_.end()) {
+    readers = named->second;
+  }
+  for (const auto& [reader, topics] : subscriptions_) {
+    if (topics.contains(topic)) readers.insert(reader);
+  }
+  for (const ReaderId reader : readers) {
+    Reading& reading = partition.readings[reader];
+    reading.wanted = true;
+    reading.start = Offset(0);
+  }
+}
+
+void History::deleted(PartitionRef ref) {
+  Partition& partition = partitions_[ref];
+  partition.deleted = true;
+  std::erase(topics_[partition.topic], ref);
+  for (auto& [reader, reading] : partition.readings) unassigned(reader, ref);
+}
+
+void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
+  Partition& partition = partitions_[ref];
+  if (end == partition.end) return;
+  partition.truncated = partition.truncated || end < partition.end;
+  partition.end = end;
+  for (auto& [reader, reading] : partition.readings) {
+    reading.appended = true;
+    // After a loss the log ends before the reader's position, and what comes next is new to it.
+    reading.next = std::min(reading.next, end);
+    if (reading.next == end) reading.waiting.reset();
+    begin_wait(partition, reading, now);
+  }
+}
+
+// ---- producers ----------------------------------------------------------------------------------
+
+WriterId History::add_writer(ClientId client, const std::string& topic) {
+  const auto [known, fresh] =
+      writer_ids_.try_emplace({client, topic}, static_cast<WriterId>(writers_.size()));
+  if (fresh) writers_.push_back({client, topic});
+  return known->second;
+}
+
+void History::ended(std::optional<PartitionRef> ref, const Write& write) {
+  Writer& of = writers_[write.writer];
+  switch (write.outcome) {
+    case Outcome::kAcked:
+      of.acked += write.records;
+      break;
+    case Outcome::kFailed:
+      of.failed += write.records;
+      break;
+    case Outcome::kUnknown:
+      of.unknown += write.records;
+      break;
+    case Outcome::kUnanswered:
+      of.unanswered += write.records;
+      break;
+  }
+  if (write.error != 0) of.errors[write.error] += write.records;
+  if (ref && write.identity != 0) partitions_[*ref].writes.push_back(write);
+}
+
+void History::acknowledged(WriterId writer, PartitionRef ref, Instant since, Instant now) {
+  Partition& partition = partitions_[ref];
+  partition.waiters[writer].succeeded(since, now);
+  if (now - partition.acked > kStall) partition.silences.push_back({partition.acked, now});
+  partition.acked = now;
+}
+
+void History::writer_stopped(WriterId writer) {
+  writers_[writer].unknown += writers_[writer].pending();
+  for (auto& [ref, partition] : partitions_) {
+    const auto waiter = partition.waiters.find(writer);
+    if (waiter != partition.waiters.end()) waiter->second.stop();
+  }
+}
+
+// ---- consumers ----------------------------------------------------------------------------------
+
+ReaderId History::add_reader(Reader reader) {
+  readers_.push_back(std::move(reader));
+  return static_cast<ReaderId>(readers_.size() - 1);
+}
+
+void History::subscribed(ReaderId reader, const std::set<std::string>& topics, Instant now) {
+  const std::set<std::string> before = std::exchange(subscriptions_[reader], topics);
+  for (const std::string& topic : before) {
+    if (topics.contains(topic)) continue;
+    for (const PartitionRef ref : partitions_of(topic)) unassigned(reader, ref);
+  }
+  for (const std::string& topic : topics) {
+    if (before.contains(topic)) continue;
+    for (const PartitionRef ref : partitions_of(topic)) assigned(reader, ref, now);
+  }
+}
+
+void History::assigned(ReaderId reader, PartitionRef ref, Instant now) {
+  Partition& partition = partitions_[ref];
+  Reading& reading = partition.readings[reader];
+  reading.wanted = !partition.deleted;
+  begin_wait(partition, reading, now);
+}
+
+void History::assigned(ReaderId reader, const TopicPartition& partition, Instant now) {
+  if (!assignments_[partition].insert(reader).second) return;
+  for (const PartitionRef ref : partitions_of(partition.topic)) {
+    if (ref.partition == partition.partition) assigned(reader, ref, now);
+  }
+}
+
+void History::unassigned(ReaderId reader, PartitionRef ref) {
+  Reading& reading = partitions_[ref].readings[reader];
+  reading.wanted = false;
+  reading.waiting.reset();
+}
+
+void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now) {
+  Partition& partition = partitions_[ref];
+  Reading& reading = partition.readings[reader];
+  move_to(reading, to, why);
+  const bool first = !std::exchange(reading.positioned, true);
+  reading.next = std::max(reading.next, std::min(to, partition.end));
+  if (reading.next < partition.end) return begin_wait(partition, reading, now);
+  // A reader that begins at the end has not waited for the records that were there before it.
+  if (first && !reading.appended) reading.waiting.reset();
+  end_wait(reading, now);
+}
+
+void History::delivered(const Delivery& delivery, PartitionRef ref, const Range& range,
+                        Instant now) {
+  Partition& partition = partitions_[ref];
+  Reading& reading = partition.readings[delivery.reader];
+  const std::uint32_t changes = partition.leader_changes + readers_[delivery.reader].rebalances;
+  reading.deliveries.add(range, {delivery.source, changes}, delivery.identity);
+  if (delivery.consumed) reading.consumed[delivery.client] += range.next - range.from;
+  reading.start = std::min(reading.start.value_or(range.from), range.from);
+  reading.reached = std::max(reading.reached, range.next);
+  reading.next = std::max(reading.next, range.next);
+  end_wait(reading, now);
+  begin_wait(partition, reading, now);
+}
+
+void History::abandoned(ReaderId reader, PartitionRef ref, const Range& range) {
+  partitions_[ref].readings[reader].deliveries.abandon(range);
+}
+
+void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
+  Partition& partition = partitions_[ref];
+  Reading& reading = partition.readings[reader];
+  reading.next = std::max(reading.next, next);
+  if (reading.next >= partition.end) reading.waiting.reset();
+}
+
+void History::committed(ReaderId reader, PartitionRef ref, Offset offset) {
+  Reading& reading = partitions_[ref].readings[reader];
+  reading.committed = true;
+  if (!reading.start || offset > reading.reached) move_to(reading, offset, Skip::kCommittedEarly);
+}
+
+// ---- questions ----------------------------------------------------------------------------------
+
+const std::vector<PartitionRef>& History::partitions_of(const std::string& topic) const {
+  static const std::vector<PartitionRef> none;
+  const auto found = topics_.find(topic);
+  return found == topics_.end() ? none : found->second;
+}
+
+const Reading* History::reading(ReaderId reader, PartitionRef ref) const {
+  const auto partition = partitions_.find(ref);
+  if (partition == partitions_.end()) return nullptr;
+  const auto found = partition->second.readings.find(reader);
+  return found == partition->second.readings.end() ? nullptr : &found->second;
+}
+
+void append_ranges(const protocol::Batch& batch, Offset from, Offset next,
+                   std::vector<Range>& out) {
+  const LeaderEpoch epoch = batch.partition_leader_epoch;
+  if (batch.record_count > batch.last_offset_delta) return out.push_back({epoch, from, next});
+  protocol::RecordReader reader(batch);
+  for (protocol::RecordView record; reader.next(record);) {
+    if (record.offset < from || record.offset >= next) continue;
+    out.push_back({epoch, record.offset, record.offset + 1});
+  }
+}
+
+// A silence counts unless another producer was acknowledged while this one was stuck already.
+std::vector<Period> without_any_ack(const Partition& partition, const std::vector<Period>& waits,
+                                    Instant now) {
+  std::vector<Period> out;
+  for (const Period& wait : waits) {
+    const auto add = [&](const Period& silence) {
+      const Period both{std::max(silence.from, wait.from), std::min(silence.to, wait.to),
+                        wait.open && silence.to >= wait.to};
+      if (silence.from <= wait.from + kStall && both.length() > kStall) out.push_back(both);
+    };
+    auto silence = std::partition_point(partition.silences.begin(), partition.silences.end(),
+                                        [&wait](const Period& one) { return one.to <= wait.from; });
+    for (; silence != partition.silences.end() && silence->from < wait.to; ++silence) add(*silence);
+    add({partition.acked, now});
+  }
+  return out;
+}
+
+}  // namespace logarium::history

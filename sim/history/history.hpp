@@ -1,0 +1,211 @@
+#pragma once
+// History: what the clients of a run did, in the same terms whether they are simulated or were seen
+// on the wire. Accounting (accounting.hpp) and all waits read nothing else. It never looks inside a
+// server: of a partition it knows the name, the committed end and when its leader changed.
+//
+// Operations are folded as they come. Only one Write per batch is kept, for the final read-back.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "engine/base/chunked.hpp"
+#include "engine/base/ids.hpp"
+#include "sim/history/deliveries.hpp"
+#include "sim/history/latencies.hpp"
+#include "sim/history/waiter.hpp"
+
+namespace logarium::protocol {
+class Batch;
+}
+
+namespace logarium::history {
+
+using ClientId = std::uint32_t;
+using WriterId = std::uint32_t;
+using ReaderId = std::uint32_t;
+
+enum class Outcome : std::uint8_t {
+  kAcked,
+  kFailed,      // certainly not stored
+  kUnknown,     // may be stored
+  kUnanswered,  // acks=0
+};
+
+// What a real producer has promised about order and duplicates. The checkers judge simulated ones.
+enum class Promise : std::uint8_t {
+  kNone,
+  kIdempotent,
+  kRenumbered,  // idempotent, but a leader made it start its sequences anew (KIP-360)
+};
+
+// Records that a producer sent together and that ended together.
+struct Write {
+  std::uint64_t identity = 0;  // as the read-back has it (Stored); 0: never sent
+  std::uint64_t order = 0;     // grows within a stream
+  Offset base{-1};             // where it was acknowledged, if the broker said so
+  std::int32_t records = 1;
+  WriterId writer = 0;
+  std::uint32_t stream = 0;  // tells apart producers that share a client
+  std::int16_t error = 0;    // that the application was given
+  Outcome outcome = Outcome::kAcked;
+  Promise promise = Promise::kNone;
+  bool doubtful = false;  // a second copy may be another record that looks alike
+};
+
+// One client's records for one topic.
+struct Writer {
+  ClientId client = 0;
+  std::string topic;
+  std::int64_t sent = 0;  // handed to the producer
+  std::int64_t acked = 0, failed = 0, unknown = 0, unanswered = 0;
+  std::int64_t resent =
+      0;  // its application may have sent them again, so that they are stored twice
+  std::map<std::int16_t, std::int64_t> errors = {};
+  std::int16_t last_error = 0;  // 0 after a success
+  Latencies latency = {};       // from sending to the acknowledgement
+
+  [[nodiscard]] std::int64_t pending() const {
+    return sent - acked - failed - unknown - unanswered;
+  }
+};
+
+// A consumer with its own assignment, or the members of a group together.
+struct Reader {
+  std::string name;
+  std::string group;   // that it commits for; empty: none
+  bool joins = false;  // its clients are the group's members
+  bool read_committed = false;
+  std::vector<ClientId> clients = {};
+  std::uint32_t rebalances = 0;
+};
+
+// Why a reader's position passed records that it was not given.
+enum class Skip : std::uint8_t {
+  kNoCommittedOffset,  // and auto.offset.reset=latest
+  kOutOfRange,
+  kOffsetsExpired,
+  kCommittedEarly,
+  kSeek,
+  kTruncation,  // the log was truncated below the position, and the reader did not notice
+  kUnknown,
+  kNewStart,  // no skip: another consumer with the same client.id began there
+};
+inline constexpr std::size_t kSkipReasons = 7;
+
+// One reader in one partition.
+struct Reading {
+  struct Jump {
+    Offset from, to;
+    Skip why = Skip::kUnknown;
+  };
+  bool wanted = false;
+  bool positioned = false, committed = false;
+  bool appended = false;        // since it was wanted
+  std::optional<Offset> start;  // records below are not the reader's
+  Offset reached;               // its position or committed offset
+  std::vector<Jump> jumps;
+  Deliveries deliveries;
+  std::map<ClientId, std::int64_t> consumed;
+
+  Offset next;                     // the first record that it may wait for
+  std::optional<Instant> waiting;  // since when that is committed
+  std::vector<Period> stalls;
+  Duration longest_wait;
+};
+
+struct Partition {
+  std::string topic;  // empty until it is named
+  Offset end;         // of what is committed
+  bool deleted = false, truncated = false;
+  std::uint32_t leader_changes = 0;
+  ChunkedVector<Write> writes;
+  std::map<WriterId, Waiter> waiters;
+  Instant acked{0};              // last, to any producer
+  std::vector<Period> silences;  // between two acknowledgements, longer than kStall
+  std::map<ReaderId, Reading> readings;
+  Latencies end_to_end;  // from sending to the first delivery to anybody
+};
+
+class History {
+ public:
+  // ---- partitions -------------------------------------------------------------------------------
+  // A reader that had subscribed before the partition existed should get all of its records.
+  void created(PartitionRef ref, const std::string& topic);
+  void deleted(PartitionRef ref);
+  void leader_changed(PartitionRef ref) { ++partitions_[ref].leader_changes; }
+  void committed_up_to(PartitionRef ref, Offset end, Instant now);
+
+  // ---- producers --------------------------------------------------------------------------------
+  // The same one when it exists.
+  [[nodiscard]] WriterId add_writer(ClientId client, const std::string& topic);
+  [[nodiscard]] Writer& writer(WriterId id) { return writers_[id]; }
+  // Without a partition the records never had one.
+  void ended(std::optional<PartitionRef> ref, const Write& write);
+  // For how long work for the partition has waited.
+  [[nodiscard]] Waiter& waiter(WriterId writer, PartitionRef ref) {
+    return partitions_[ref].waiters[writer];
+  }
+  void acknowledged(WriterId writer, PartitionRef ref, Instant since, Instant now);
+  // Its process has ended: nobody will hear of its pending records.
+  void writer_stopped(WriterId writer);
+
+  // ---- consumers --------------------------------------------------------------------------------
+  [[nodiscard]] ReaderId add_reader(Reader reader);
+  [[nodiscard]] Reader& reader(ReaderId id) { return readers_[id]; }
+  // It wants these topics from now on, and no others.
+  void subscribed(ReaderId reader, const std::set<std::string>& topics, Instant now);
+  void assigned(ReaderId reader, PartitionRef ref, Instant now);
+  // The same by name, also for a topic that is created later.
+  void assigned(ReaderId reader, const TopicPartition& partition, Instant now);
+  void unassigned(ReaderId reader, PartitionRef ref);
+  // `why` is the reason if it passes records.
+  void positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now);
+  struct Delivery {
+    ReaderId reader = 0;
+    ClientId client = 0;
+    std::uint32_t source = 0;
+    Deliveries::Identity identity = Deliveries::Identity::kSure;
+    bool consumed = true;  // false: it is counted for another reader that it may belong to
+  };
+  void delivered(const Delivery& delivery, PartitionRef ref, const Range& range, Instant now);
+  void abandoned(ReaderId reader, PartitionRef ref, const Range& range);
+  // The records below `next` are markers, or aborted ones that the reader is not to get.
+  void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
+  void committed(ReaderId reader, PartitionRef ref, Offset offset);
+  [[nodiscard]] Waiter& commit_waiter(ClientId client) { return commit_waiters_[client]; }
+  [[nodiscard]] Latencies& end_to_end(PartitionRef ref) { return partitions_[ref].end_to_end; }
+
+  // ---- questions --------------------------------------------------------------------------------
+  [[nodiscard]] const std::vector<Writer>& writers() const { return writers_; }
+  [[nodiscard]] const std::vector<Reader>& readers() const { return readers_; }
+  [[nodiscard]] const std::map<PartitionRef, Partition>& partitions() const { return partitions_; }
+  [[nodiscard]] const std::map<ClientId, Waiter>& commit_waiters() const { return commit_waiters_; }
+  // Those that are not deleted.
+  [[nodiscard]] const std::vector<PartitionRef>& partitions_of(const std::string& topic) const;
+  // Null when the reader has had nothing to do with the partition.
+  [[nodiscard]] const Reading* reading(ReaderId reader, PartitionRef ref) const;
+
+ private:
+  std::vector<Writer> writers_;
+  std::map<std::pair<ClientId, std::string>, WriterId> writer_ids_;
+  std::vector<Reader> readers_;
+  std::map<ReaderId, std::set<std::string>> subscriptions_;
+  std::map<TopicPartition, std::set<ReaderId>> assignments_;
+  std::map<PartitionRef, Partition> partitions_;
+  std::map<std::string, std::vector<PartitionRef>> topics_;
+  std::map<ClientId, Waiter> commit_waiters_;
+};
+
+// The records of a batch within [from, next): one range, or several where compaction left gaps.
+void append_ranges(const protocol::Batch& batch, Offset from, Offset next, std::vector<Range>& out);
+
+// When the producer with these waits could not write and nobody else did either.
+[[nodiscard]] std::vector<Period> without_any_ack(const Partition& partition,
+                                                  const std::vector<Period>& waits, Instant now);
+
+}  // namespace logarium::history

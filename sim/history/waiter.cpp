@@ -1,0 +1,64 @@
+#include "sim/history/waiter.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace logarium::history {
+
+void Waiter::waits(Instant since, Instant now) {
+  since = std::max(since, succeeded_);
+  if (pending_ && since > pending_->to + kStall) end_pending();
+  pending_ = Period{pending_ ? std::min(pending_->from, since) : since, now};
+}
+
+void Waiter::failed(Instant since, Instant now) {
+  waits(since, now);
+  failing_ = Period{failing_ ? std::min(failing_->from, pending_->from) : pending_->from, now};
+  pending_.reset();
+}
+
+void Waiter::succeeded(Instant since, Instant now) {
+  waits(since, now);
+  stop();
+  succeeded_ = now;
+}
+
+// After a pause without work, nothing shows that the failures before it still applied.
+void Waiter::end_pending() {
+  if (pending_ && failing_ && pending_->from <= failing_->to + kStall) {
+    pending_->from = std::min(pending_->from, failing_->from);
+    failing_.reset();
+  }
+  for (std::optional<Period>* period : {&failing_, &pending_}) {
+    if (*period && (*period)->length() > kStall) over_.push_back(**period);
+    period->reset();
+  }
+}
+
+void Waiter::stop() { end_pending(); }
+
+std::vector<Period> Waiter::periods(Instant now) const {
+  Waiter whole = *this;
+  whole.stop();
+  if (pending_ && pending_->to == now && !whole.over_.empty() && whole.over_.back().to == now) {
+    whole.over_.back().open = true;
+  }
+  return joined(std::move(whole.over_));
+}
+
+std::vector<Period> joined(std::vector<Period> periods) {
+  std::stable_sort(periods.begin(), periods.end(),
+                   [](const Period& a, const Period& b) { return a.from < b.from; });
+  std::vector<Period> out;
+  for (const Period& period : periods) {
+    if (out.empty() || out.back().to < period.from) {
+      out.push_back(period);
+    } else {
+      out.back().to = std::max(out.back().to, period.to);
+      out.back().open = out.back().open || period.open;
+    }
+  }
+  return out;
+}
+
+}  // namespace logarium::history

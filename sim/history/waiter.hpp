@@ -1,0 +1,50 @@
+#pragma once
+// Waiter: the periods in which one party had work and made no progress. A failure does not end a
+// wait; only a success does.
+
+#include <optional>
+#include <vector>
+
+#include "engine/base/time.hpp"
+
+namespace logarium::history {
+
+// Shorter waits are not reported.
+inline constexpr Duration kStall = seconds(1);
+
+struct Period {
+  Instant from, to;
+  bool open = false;  // it went on when the run ended
+
+  [[nodiscard]] Duration length() const { return to - from; }
+};
+
+class Waiter {
+ public:
+  // Work that has waited from `since` until `now` still waits, has failed, or has succeeded.
+  void waits(Instant since, Instant now);
+  void failed(Instant since, Instant now);
+  void succeeded(Instant since, Instant now);
+  // The party is gone. What it waited for counts until it was last seen to wait.
+  void stop();
+
+  // Whether work has waited or failed later than `time`, and none has succeeded since.
+  [[nodiscard]] bool waited_after(Instant time) const {
+    return (pending_ && pending_->to > time) || (failing_ && failing_->to > time);
+  }
+  // In order, each longer than kStall.
+  [[nodiscard]] std::vector<Period> periods(Instant now) const;
+
+ private:
+  void end_pending();
+
+  Instant succeeded_{0};
+  std::optional<Period> failing_;  // from the first to the last failure since then
+  std::optional<Period> pending_;
+  std::vector<Period> over_;
+};
+
+// Sorts them and joins those that touch or overlap.
+[[nodiscard]] std::vector<Period> joined(std::vector<Period> periods);
+
+}  // namespace logarium::history

@@ -1,0 +1,430 @@
+#include "sim/judge/counts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_set.hpp"
+#include "engine/config/definition.hpp"
+#include "engine/metadata/partition.hpp"
+#include "sim/checkers/group_judgement.hpp"
+#include "sim/scenario/clients.hpp"
+#include "sim/workload/transaction_history.hpp"
+
+namespace logarium::run {
+namespace {
+
+using scenario::Count;
+
+std::int64_t signed_count(std::uint64_t n) { return static_cast<std::int64_t>(n); }
+
+// Rounded up: 0 means that there was none.
+std::int64_t whole_seconds(Duration time) {
+  constexpr std::int64_t kSecond = seconds(1).ns;
+  return time.ns / kSecond + (time.ns % kSecond > 0 ? 1 : 0);
+}
+
+void add_latency(Counter::Counts& out, std::string_view kind, const history::Latencies& all) {
+  const Impact::Latency latency = Impact::Latency::of(all);
+  out[fmt::format("median {} latency", kind)] = latency.p50.whole_ms();
+  out[fmt::format("p99 {} latency", kind)] = latency.p99.whole_ms();
+  out[fmt::format("longest {} latency", kind)] = latency.max.whole_ms();
+}
+
+struct WaitSum {
+  Duration worst, all;
+  void add(Duration one) { worst = std::max(worst, one), all = all + one; }
+};
+
+}  // namespace
+
+Counter::Counter(const Run& run, const Evidence& evidence, const Outcome& outcome,
+                 const ValuesRead& values)
+    : run_(run), evidence_(evidence), outcome_(outcome), values_(values) {}
+
+bool Counter::has_topic(const Filter& filter, const std::string& topic) const {
+  return (filter.topic.empty() || filter.topic == topic) && evidence_.covers(topic);
+}
+
+// By its own name, or by that of its entry in the scenario.
+bool Counter::has_client(const Filter& filter, history::ClientId client) const {
+  if (filter.client.empty() || client_name(run_, client) == filter.client) return true;
+  const auto entry = run_.driver().roster().client_of.find(NodeIndex(client));
+  return entry != run_.driver().roster().client_of.end() &&
+         scenario::client_name(run_.plan().model.clients[entry->second]) == filter.client;
+}
+
+bool Counter::has_reader(const Filter& filter, const history::Reader& reader) const {
+  if (!filter.group.empty()) return reader.group == filter.group;
+  return filter.client.empty() ||
+         std::any_of(reader.clients.begin(), reader.clients.end(),
+                     [&](history::ClientId one) { return has_client(filter, one); });
+}
+
+// Whether the filter's group or client writes or reads the topic.
+bool Counter::touches(const Filter& filter, const std::string& topic) const {
+  const Records& records = outcome_.records;
+  return (filter.group.empty() && filter.client.empty()) ||
+         std::any_of(records.producers.begin(), records.producers.end(),
+                     [&](const auto& one) {
+                       return one.sent.topic == topic && filter.group.empty() &&
+                              has_client(filter, one.sent.client);
+                     }) ||
+         std::any_of(records.consumers.begin(), records.consumers.end(), [&](const auto& one) {
+           return one.account.topic == topic && has_reader(filter, one.reader);
+         });
+}
+
+std::string Counter::topic_of(Uuid id) const {
+  const std::string* name = run_.driver().watch().name_of(id);
+  return name != nullptr                  ? *name
+         : id == kMetadataPartition.topic ? std::string(kMetadataTopic)
+                                          : "";
+}
+
+void Counter::add_writes(const Filter& filter, Counts& out) const {
+  history::Latencies latencies;
+  for (const Records::Producer& one : outcome_.records.producers) {
+    if (!has_topic(filter, one.sent.topic) || !has_client(filter, one.sent.client)) continue;
+    out["acked"] += one.sent.acked;
+    out["sent with acks=0"] += one.sent.unanswered;
+    out["unknown"] += one.sent.unknown;
+    for (const auto& [error, records] : one.sent.errors) out["failed"] += records;
+    out["lost"] += one.stored.lost;
+    out["acked in deleted topics"] += one.stored.deleted;
+    out["stored twice"] += one.stored.stored_twice;
+    out["possibly stored twice"] += one.stored.possibly_stored_twice;
+    out["reordered"] += one.stored.reordered;
+    latencies.add(one.sent.latency);
+  }
+  add_latency(out, "write", latencies);
+}
+
+// Coordinators and controllers acknowledge records, too, which no client's history has.
+void Counter::add_losses(const Filter& filter, Counts& out) const {
+  const checkers::Findings& findings = run_.suite().findings();
+  const auto add = [&](Uuid id, std::int64_t records) {
+    const std::string topic = topic_of(id);
+    const bool internal = metadata::is_internal(topic) || id == kMetadataPartition.topic;
+    if (internal && !evidence_.lab && filter.client.empty() && has_topic(filter, topic))
+      out["lost"] += records;
+  };
+  for (const auto& [topic, records] : findings.lost_records()) add(topic, records);
+  for (const checkers::ExplainedLoss& loss : outcome_.explained) {
+    add(loss.partition.topic, loss.next - loss.base);
+    if (has_topic(filter, topic_of(loss.partition.topic)))
+      out["explained losses"] += loss.next - loss.base;
+  }
+  // Beyond kExplainedMax ranges only their records are known.
+  if (!filter.narrowed() &&
+      findings.explained_losses().size() >= checkers::Findings::kExplainedMax) {
+    out["explained losses"] = signed_count(findings.explained_records());
+  }
+}
+
+void Counter::add_reads(const Filter& filter, Counts& out) const {
+  for (const Records::Consumer& one : outcome_.records.consumers) {
+    if (!has_topic(filter, one.account.topic) || !has_reader(filter, one.reader)) continue;
+    const history::Deliveries::Repeats& repeats = one.account.repeats;
+    out["skipped"] += one.account.skipped();
+    out["undelivered"] += one.account.pending;
+    out["never processed"] += one.account.never_processed;
+    out["delivered twice"] += repeats.after_change + repeats.without_change;
+    out["delivered twice without a rebalance"] += repeats.without_change;
+    out["possibly delivered twice"] += repeats.doubtful;
+  }
+}
+
+void Counter::add_values(const Filter& filter, Counts& out) const {
+  for (const ValuesRead::Sent& one : values_.sent) {
+    if (!has_topic(filter, one.topic) || !has_client(filter, one.client)) continue;
+    out["acked read back"] += one.read_back;
+    out["failed and read"] += one.failed_and_read;
+  }
+  for (const ValuesRead::Repeated& one : values_.repeated) {
+    const bool wanted =
+        has_topic(filter, one.topic) && has_reader(filter, run_.history().readers()[one.reader]);
+    if (wanted) out["duplicates"] += one.records;
+  }
+  for (const auto& [topic, records] : evidence_.duplicates) {
+    if (has_topic(filter, topic) && touches(filter, topic)) out["duplicates"] += records;
+  }
+  for (const Copied& one : outcome_.copied) {
+    if (!has_topic(filter, one.topic) || (!filter.group.empty() && filter.group != one.group))
+      continue;
+    out["inputs lost"] += one.lost;
+    out["inputs doubled"] += one.doubled;
+    out["inputs pending"] += one.pending;
+  }
+}
+
+void Counter::add_waits(const Filter& filter, Counts& out) const {
+  const Impact& impact = outcome_.impact;
+  WaitSum writes, acks, reads, commits, offsets;
+  for (const Impact::Wait& wait : impact.unwritable) {
+    if (filter.client.empty() && has_topic(filter, wait.topic)) writes.add(wait.total);
+  }
+  for (const Impact::Wait& wait : impact.unacknowledged) {
+    if (!has_topic(filter, wait.topic) || !has_client(filter, wait.id)) continue;
+    acks.add(wait.total);
+    if (!filter.client.empty()) writes.add(wait.total);
+  }
+  for (const Impact::Wait& wait : impact.unreadable) {
+    if (has_topic(filter, wait.topic) && has_reader(filter, run_.history().readers()[wait.id]))
+      reads.add(wait.total);
+  }
+  for (const Impact::Wait& wait : impact.uncommitted) {
+    if (has_client(filter, wait.id)) commits.add(wait.total);
+  }
+  for (const Impact::Wait& wait : impact.offset_commits) {
+    const std::size_t entry = run_.driver().roster().client_of.at(NodeIndex(wait.id));
+    const bool in_group =
+        filter.group.empty() || run_.plan().model.clients[entry].group == filter.group;
+    if (in_group && has_client(filter, wait.id)) offsets.add(wait.total);
+  }
+  out["seconds without writes"] = whole_seconds(writes.worst);
+  out["partition-seconds without writes"] = whole_seconds(writes.all);
+  out["seconds without acks"] = whole_seconds(acks.worst);
+  out["seconds without reads"] = whole_seconds(reads.worst);
+  out["partition-seconds without reads"] = whole_seconds(reads.all);
+  out["seconds without commits"] = whole_seconds(commits.worst);
+  out["seconds without offset commits"] = whole_seconds(offsets.worst);
+}
+
+// Internal topics are left out: 50 partitions of one follow every broker.
+void Counter::add_partitions(const Filter& filter, Counts& out) const {
+  history::Latencies end_to_end;
+  Duration unread;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    if (!has_topic(filter, partition.topic)) continue;
+    end_to_end.add(partition.end_to_end);
+    for (const auto& [id, reading] : partition.readings) {
+      if (!has_reader(filter, run_.history().readers()[id])) continue;
+      unread = std::max(unread, reading.longest_wait);
+      for (const auto& [client, records] : reading.consumed) {
+        if (has_client(filter, client)) out["consumed"] += records;
+      }
+    }
+  }
+  for (const Impact::Wait& wait : outcome_.impact.unreadable) {
+    const Impact::Stretch& last = wait.stretches.back();
+    const bool wanted =
+        has_topic(filter, wait.topic) && has_reader(filter, run_.history().readers()[wait.id]);
+    if (wanted && last.open) unread = std::max(unread, last.to - last.from);
+  }
+  out["longest unread"] = (filter.narrowed() ? unread : outcome_.impact.longest_unread).whole_ms();
+  add_latency(out, "end-to-end", end_to_end);
+  for (const checkers::PartitionState& partition : run_.suite().state().partitions()) {
+    const std::string& topic = partition.promise.name;
+    if (filter.topic.empty() ? metadata::is_internal(topic) : filter.topic != topic) continue;
+    out["leader changes"] += partition.leader_changes;
+    out["isr changes"] += partition.isr_changes;
+  }
+}
+
+void Counter::add_groups(const Filter& filter, Counts& out) const {
+  const checkers::ClusterState& state = run_.suite().state();
+  const Instant now = run_.world().now();
+  const auto wanted = [&filter](GroupRef ref) {
+    return filter.group.empty() || group_ref(filter.group) == ref;
+  };
+  Duration partition_time, any_time, longest;
+  for (const auto& [ref, group] : run_.group_costs().groups()) {
+    if (!wanted(ref)) continue;
+    partition_time = partition_time + group.partition_time_at(now);
+    any_time = any_time + group.any_time_at(now);
+    out["partitions moved"] += group.moved();
+    out["greatest lag"] =
+        std::max(out["greatest lag"], GroupCosts::greatest_lag(group, state).records);
+    for (const Rebalance& one : group.rebalances.all()) {
+      out["rebalances"] += one.end == Rebalance::End::kStable ? 1 : 0;
+      longest =
+          std::max(longest, (one.end == Rebalance::End::kGoesOn ? now : one.ended) - one.began);
+    }
+  }
+  out["longest rebalance"] = longest.whole_ms();
+  out["partition-seconds without owner"] = whole_seconds(partition_time);
+  out["time without owner"] = any_time.whole_ms();
+  std::set<PartitionRef> homes;
+  for (const checkers::GroupState& group : state.groups().all()) {
+    if (!wanted(group.ref)) continue;
+    for (const checkers::GroupPartition& one : group.partitions) {
+      if (has_topic(filter, topic_of(one.ref.topic))) out["lag"] += lag_in(state, one);
+    }
+    const checkers::PartitionState* home = checkers::home_of(state, group);
+    if (home != nullptr && homes.insert(home->ref).second)
+      out["coordinator changes"] += home->leader_changes;
+  }
+}
+
+void Counter::add_transactions(const Filter& filter, Counts& out) const {
+  // In the order of note::TransactionOutcome.
+  constexpr std::array<std::string_view, 4> kOutcomes = {"aborted", "committed", "fenced",
+                                                         "unknown"};
+  std::array<std::int64_t, kOutcomes.size()> all{}, transfers{};
+  for (const NodeIndex client : run_.driver().roster().clients) {
+    const auto* made = run_.world().application(client)->transaction_history();
+    if (made == nullptr || !has_client(filter, client.value())) continue;
+    for (const workload::TransactionOp& op : made->ended()) {
+      ++all[static_cast<std::size_t>(op.learned)];
+      if (op.amount > 0) ++transfers[static_cast<std::size_t>(op.learned)];
+    }
+  }
+  for (std::size_t i = 0; i < kOutcomes.size(); ++i) {
+    out[fmt::format("{} transactions", kOutcomes[i])] = all[i];
+    const bool decided = i <= static_cast<std::size_t>(note::TransactionOutcome::kCommitted);
+    if (decided) out[fmt::format("{} transfers", kOutcomes[i])] = transfers[i];
+  }
+  for (const auto& [client, made] : evidence_.transactions) {
+    if (!has_client(filter, client)) continue;
+    out["committed transactions"] += made.committed;
+    out["aborted transactions"] += made.aborted;
+  }
+}
+
+// What is counted for the whole cluster.
+void Counter::add_cluster(Counts& out) const {
+  const checkers::Counts& seen = run_.suite().state().counts();
+  const world::World& world = run_.world();
+  const scenario::Driver& driver = run_.driver();
+  const std::uint64_t controllers = driver.notes_seen(note_index<note::ControllerActive>());
+  const std::optional<Instant> healed = driver.healed_at();
+  // These include applications that read only to restore their state, and coordinators that were
+  // replaced without knowing it.
+  if (evidence_.topics.empty()) out["consumed"] = signed_count(seen.consumed);
+  out["rebalances"] = signed_count(driver.notes_seen(note_index<note::RebalanceCompleted>()));
+  out["longest rebalance"] = driver.longest_rebalance(world.now()).whole_ms();
+  out["lag drain time"] =
+      healed ? (std::max(*healed, run_.rest().lagging_until()) - *healed).whole_ms() : 0;
+  out["faults"] = signed_count(driver.faults_applied());
+  out["elections"] = signed_count(seen.elections);
+  out["unclean elections"] = signed_count(seen.unclean_elections);
+  out["controller changes"] = controllers == 0 ? 0 : signed_count(controllers - 1);
+  out["missed deletions"] = run_.suite().findings().missed_deletions();
+  out["truncations"] = signed_count(seen.truncations);
+  out["records truncated"] = signed_count(seen.records_truncated);
+  out["bytes lost"] = world.fault_counts().bytes_lost;
+  out["votes refused"] = signed_count(seen.votes_refused);
+  out["throttled responses"] = signed_count(run_.hindrances().throttled());
+  out["messages"] = signed_count(world.counters().messages);
+  out["events"] = signed_count(world.events());
+  for (const auto& [kind, effects] : fault_effects_of(run_)) out[kind] = signed_count(effects);
+}
+
+Counter::Counts Counter::within(const Filter& filter) const {
+  Counts out;
+  add_writes(filter, out);
+  add_losses(filter, out);
+  add_reads(filter, out);
+  add_values(filter, out);
+  add_waits(filter, out);
+  add_partitions(filter, out);
+  add_groups(filter, out);
+  add_transactions(filter, out);
+  return out;
+}
+
+Counter::Counts Counter::all() const {
+  Counts out = within({});
+  add_cluster(out);
+  for (const auto& [name, value] : out) ENSURE(scenario::find_count(name) != nullptr);
+  const bool simulated = !evidence_.lab || !run_.plan().model.clients.empty();
+  std::set<std::string> topics;
+  for (const auto& [id, name] : outcome_.topic_names) {
+    const bool own =
+        id != kMetadataPartition.topic && (evidence_.lab || !metadata::is_internal(name));
+    if (own) topics.insert(topic_of(id));
+  }
+  for (const scenario::Topic& topic : run_.plan().model.topics) topics.insert(topic.name);
+  for (const scenario::Fault& fault : run_.plan().model.faults) topics.insert(fault.action.topic);
+  topics.erase("");
+  for (const std::string& topic : topics) {
+    Counts own;
+    const Filter filter{nullptr, topic, {}, {}};
+    add_writes(filter, own);
+    add_losses(filter, own);
+    add_values(filter, own);
+    add_waits(filter, own);
+    for (const Count& count : scenario::all_counts()) {
+      if (!count.has(Count::kEachTopic) || (!simulated && count.has(Count::kSimulatedOnly)))
+        continue;
+      // Inputs are counted for the topics that copiers write to.
+      if (count.has(Count::kOfCopiers) && !own.contains(std::string(count.name))) continue;
+      out[fmt::format("{} in {}", count.name, topic)] = own[std::string(count.name)];
+    }
+  }
+  for (const Count& count : scenario::all_counts()) {
+    out.try_emplace(std::string(count.name), 0);
+    if (!simulated && count.has(Count::kSimulatedOnly)) out.erase(std::string(count.name));
+  }
+  const scenario::Expect& expect = run_.plan().model.expect;
+  for (const auto* limits : {&expect.at_least, &expect.at_most}) {
+    for (const auto& [name, limit] : *limits) {
+      const Filter filter = scenario::parse_count_name(name).value();
+      if (!out.contains(name)) out[name] = within(filter)[std::string(filter.count->name)];
+    }
+  }
+  // Without bytes on the wire only what a limited bandwidth asked for was measured.
+  if (run_.world().options().wire != nullptr) {
+    out["message bytes"] = signed_count(run_.world().counters().message_bytes);
+  }
+  return out;
+}
+
+std::int64_t Counter::margin_of(const scenario::CountName& name) const {
+  if (!evidence_.real_clients) return 0;
+  Counts counts = within(name);
+  if (!name.count->doubtful.empty()) return counts[std::string(name.count->doubtful)];
+  if (name.count != scenario::find_count("duplicates")) return 0;
+  // What an application sends again is no duplicate of this kind, unless `unique` says so.
+  std::int64_t margin = 0;
+  for (const Records::Producer& one : outcome_.records.producers) {
+    if (has_topic(name, one.sent.topic) && touches(name, one.sent.topic)) {
+      margin += one.stored.possibly_stored_twice - one.sent.resent;
+    }
+  }
+  return margin;
+}
+
+std::string Counter::unknown_in(const scenario::CountName& name) const {
+  const auto missing = [](std::string_view kind, const std::string& wanted,
+                          const std::vector<std::string>& known) {
+    if (wanted.empty() || std::count(known.begin(), known.end(), wanted) > 0) return std::string();
+    const std::string near = nearest_name(wanted, known);
+    return fmt::format("there has been no {} \"{}\"{}", kind, wanted,
+                       near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near));
+  };
+  std::vector<std::string> topics, groups, clients;
+  for (const auto& [id, topic] : outcome_.topic_names) topics.push_back(topic);
+  for (const checkers::GroupState& group : run_.suite().state().groups().all())
+    groups.push_back(group.name);
+  for (const auto& [id, node] : run_.driver().roster().foreign) clients.push_back(id);
+  for (const auto& [node, entry] : run_.driver().roster().client_of) {
+    clients.push_back(run_.world().name(node));
+    clients.push_back(scenario::client_name(run_.plan().model.clients[entry]));
+  }
+  for (const std::string& why :
+       {missing("topic", name.topic, topics), missing("group", name.group, groups),
+        missing("client", name.client, clients)}) {
+    if (!why.empty()) return why;
+  }
+  return {};
+}
+
+std::map<std::string, std::uint64_t> fault_effects_of(const Run& run) {
+  std::map<std::string, std::uint64_t> out;
+  for (std::size_t i = 0; i < world::kFaultKinds; ++i) {
+    const auto kind = static_cast<world::FaultKind>(i);
+    const std::uint64_t effects = run.world().fault_counts().of(kind);
+    if (effects > 0) out.emplace(world::fault_name(kind), effects);
+  }
+  return out;
+}
+
+}  // namespace logarium::run

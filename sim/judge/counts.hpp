@@ -1,0 +1,58 @@
+#pragma once
+// The values of the counts in scenario/counts.hpp: effects, not attempts.
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "sim/judge/evidence.hpp"
+#include "sim/judge/outcome.hpp"
+#include "sim/judge/values_read.hpp"
+#include "sim/scenario/counts.hpp"
+
+namespace logarium::run {
+
+class Counter {
+ public:
+  using Counts = std::map<std::string, std::int64_t>;
+
+  // REQUIRES: all four outlive it, and the outcome has its records, impact and explained losses.
+  Counter(const Run& run, const Evidence& evidence, const Outcome& outcome,
+          const ValuesRead& values);
+
+  // Every count, some also for each topic, and each that the scenario's `expect` names. In wire
+  // mode also "message bytes".
+  [[nodiscard]] Counts all() const;
+  // By how much the count may be higher, because the wire leaves records in doubt.
+  [[nodiscard]] std::int64_t margin_of(const scenario::CountName& name) const;
+  // What the name narrows its count to that the run has never had, in a sentence; else empty.
+  [[nodiscard]] std::string unknown_in(const scenario::CountName& name) const;
+
+ private:
+  using Filter = scenario::CountName;
+  [[nodiscard]] Counts within(const Filter& filter) const;
+  [[nodiscard]] bool has_topic(const Filter& filter, const std::string& topic) const;
+  [[nodiscard]] bool has_client(const Filter& filter, history::ClientId client) const;
+  [[nodiscard]] bool has_reader(const Filter& filter, const history::Reader& reader) const;
+  [[nodiscard]] bool touches(const Filter& filter, const std::string& topic) const;
+  [[nodiscard]] std::string topic_of(Uuid id) const;
+  void add_writes(const Filter& filter, Counts& out) const;
+  void add_losses(const Filter& filter, Counts& out) const;
+  void add_reads(const Filter& filter, Counts& out) const;
+  void add_values(const Filter& filter, Counts& out) const;
+  void add_waits(const Filter& filter, Counts& out) const;
+  void add_partitions(const Filter& filter, Counts& out) const;
+  void add_groups(const Filter& filter, Counts& out) const;
+  void add_transactions(const Filter& filter, Counts& out) const;
+  void add_cluster(Counts& out) const;
+
+  const Run& run_;
+  const Evidence& evidence_;
+  const Outcome& outcome_;
+  const ValuesRead& values_;
+};
+
+// By kind of fault, those above 0.
+[[nodiscard]] std::map<std::string, std::uint64_t> fault_effects_of(const Run& run);
+
+}  // namespace logarium::run

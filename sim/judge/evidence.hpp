@@ -1,0 +1,40 @@
+#pragma once
+// Evidence: what a lab gives the judge besides the run and its history. It is input to the verdict;
+// nobody changes an outcome afterwards.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/protocol/batch.hpp"
+#include "sim/observers/read_back.hpp"
+
+namespace logarium::run {
+
+struct Evidence {
+  bool lab = false;
+  bool real_clients = false;        // some have sent requests
+  std::vector<std::string> topics;  // names or patterns: only their records count; none: all
+  SplitBatch split;
+  // A committed batch, also when retention or compaction has removed it. Null: read from a log.
+  std::function<std::optional<protocol::Batch>(const checkers::PartitionState&,
+                                               const checkers::LogEntry&)>
+      batch;
+  std::map<std::string, std::int64_t> duplicates;  // in the log, by topic
+  struct Transactions {
+    std::int64_t committed = 0, aborted = 0;
+  };
+  std::map<history::ClientId, Transactions> transactions;
+  std::vector<std::string> doubts;  // each makes the run inconclusive
+  std::vector<std::string> remarks;
+
+  [[nodiscard]] bool covers(const std::string& topic) const;
+};
+
+// Names or patterns such as "t7-*"; none stand for all.
+[[nodiscard]] bool fits_any(const std::vector<std::string>& patterns, const std::string& name);
+
+}  // namespace logarium::run

@@ -1,0 +1,108 @@
+#include "sim/judge/experiments.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "sim/judge/evidence.hpp"
+#include "sim/scenario/settings.hpp"
+
+namespace logarium::run {
+namespace {
+
+struct WaitList {
+  std::vector<Impact::Wait> Impact::*waits;
+  std::string_view subject;
+};
+constexpr std::array<WaitList, 5> kWaitLists = {
+    {{&Impact::unwritable, "writes to {partition}"},
+     {&Impact::unreadable, "reads of {partition} by {who}"},
+     {&Impact::uncommitted, "transactions of {who}"},
+     {&Impact::unacknowledged, "writes of {who} to {partition}"},
+     {&Impact::offset_commits, "offset commits of {who}"}}};
+
+// The wait in which a setting had its greatest part.
+struct Claim {
+  const WaitList* list = nullptr;
+  const Impact::Wait* wait = nullptr;
+  const Impact::Reason* reason = nullptr;
+};
+
+std::vector<std::string> settings_for(const Advice& advice, std::int64_t value) {
+  constexpr std::array<std::string_view, 3> kScopes = {"broker", "topic", "client"};
+  std::vector<std::string> out = {fmt::format("{}:{}={}",
+                                              kScopes[static_cast<std::size_t>(advice.scope)],
+                                              advice.setting, value_text(advice, value))};
+  if (!advice.bound.empty() && value < advice.value)
+    out.push_back(fmt::format("broker:{}={}", advice.bound, value));
+  return out;
+}
+
+Experiment experiment(const scenario::Model& model, std::uint64_t seed, const RunOptions& options,
+                      const Claim& claim, std::int64_t value) {
+  const Impact::Wait& wait = *claim.wait;
+  const Advice& advice = claim.reason->cause.advice;
+  Experiment out;
+  out.setting = advice.setting;
+  out.from = value_text(advice, advice.value);
+  out.to = value_text(advice, value);
+  out.settings = settings_for(advice, value);
+  out.subject =
+      fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", wait.who),
+                  fmt::arg("partition", fmt::format("{}-{}", wait.topic, wait.partition)));
+  out.before = wait.total;
+  const Result<scenario::Model> changed =
+      scenario::with_settings(model, out.settings, scenario::SameValue::kFine);
+  if (!changed) {
+    out.problem = changed.error().message;
+    return out;
+  }
+  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(changed.value(), seed)),
+          options);
+  run.to_end();
+  const Impact impact = impact_of(run, {});
+  for (const Impact::Wait& same : impact.*claim.list->waits) {
+    if (same.topic == wait.topic && same.partition == wait.partition && same.who == wait.who)
+      out.after = same.total;
+  }
+  // Any change moves some random choices, and with them a backoff or two.
+  const Duration noise = std::min(milliseconds(500), claim.reason->lasted / 4);
+  out.effect = out.after - out.before > noise || out.before - out.after > noise;
+  return out;
+}
+
+}  // namespace
+
+std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& outcome,
+                                   const RunOptions& options) {
+  std::map<std::string_view, Claim> claims;
+  for (const WaitList& list : kWaitLists) {
+    for (const Impact::Wait& wait : outcome.impact.*list.waits) {
+      if (list.waits == &Impact::unacknowledged && !wait.stuck()) continue;
+      for (const Impact::Reason& reason : wait.reasons) {
+        if (reason.cause.advice.setting.empty()) continue;
+        Claim& claim = claims[reason.cause.advice.setting];
+        if (claim.reason == nullptr || reason.lasted > claim.reason->lasted)
+          claim = {&list, &wait, &reason};
+      }
+    }
+  }
+  std::vector<Experiment> out;
+  for (const auto& [setting, claim] : claims) {
+    const Advice& advice = claim.reason->cause.advice;
+    out.push_back(experiment(model, outcome.seed, options, claim, advice.other));
+    // A timeout that cannot be made short enough may still make the wait longer.
+    if (out.back().effect || !setting.ends_with(".ms") || advice.other > advice.value) continue;
+    if (Experiment longer = experiment(model, outcome.seed, options, claim, 2 * advice.value);
+        longer.effect) {
+      out.push_back(std::move(longer));
+    }
+  }
+  return out;
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,89 @@
+#include "sim/judge/happenings.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+namespace logarium::run {
+namespace {
+
+std::string partitions_in(const Timeline::Entry& entry, const Outcome& outcome) {
+  constexpr std::size_t kTopicsShown = 2;
+  std::map<std::string, std::vector<std::int32_t>> topics;
+  for (const PartitionRef ref : entry.partitions)
+    topics[topic_name(outcome, ref.topic)].push_back(ref.partition.value());
+  if (topics.size() > kTopicsShown) {
+    return fmt::format("{} partitions of {} topics", entry.partitions.size(), topics.size());
+  }
+  std::vector<std::string> parts;
+  for (const auto& [topic, numbers] : topics) parts.push_back(partitions_text(topic, numbers));
+  return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+std::string text_of(const Timeline::Entry& entry, const Run& run, const Outcome& outcome) {
+  using Kind = Timeline::Entry::Kind;
+  const std::string node = entry.node ? run.world().name(*entry.node) : "";
+  const std::string partitions = partitions_in(entry, outcome);
+  switch (entry.kind) {
+    case Kind::kFenced:
+      return node + (entry.silent ? " is fenced after broker.session.timeout.ms" : " is fenced");
+    case Kind::kUnfenced:
+      return node + " is unfenced";
+    case Kind::kController:
+      return node + " becomes the active controller";
+    case Kind::kLeads:
+      return fmt::format("{} leads {}", node, partitions);
+    case Kind::kLeadsUnclean:
+      return fmt::format("{} leads {} after an unclean election", node, partitions);
+    case Kind::kLeaderless:
+      return "no leader for " + partitions;
+    case Kind::kLeftIsr:
+      return fmt::format("{} leaves the ISR of {}", node, partitions);
+    case Kind::kJoinedIsr:
+      return fmt::format("{} joins the ISR of {}", node, partitions);
+  }
+  return {};
+}
+
+// "crash leader(orders-0): broker-3"
+std::string text_of(const scenario::Realised& fired, const Run& run) {
+  constexpr std::size_t kNodesShown = 4;
+  const scenario::Action& action = run.plan().model.faults[fired.fault].action;
+  const std::vector<NodeIndex>& nodes = !action.target.empty() ? fired.nodes
+                                        : !action.from.empty() ? fired.from
+                                                               : fired.to;
+  std::string out = action_text(action);
+  for (std::size_t i = 0; i < nodes.size() && nodes.size() <= kNodesShown; ++i) {
+    out += (i == 0 ? ": " : ", ") + run.world().name(nodes[i]);
+  }
+  return out;
+}
+
+}  // namespace
+
+std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
+  std::vector<Happening> out;
+  if (!outcome.ready) return out;
+  const auto& faults = run.driver().realised();
+  for (std::size_t i = 0; i < faults.size() && i < Timeline::kEntriesMax; ++i) {
+    const Instant at = *outcome.ready + faults[i].at;
+    const std::string text = text_of(faults[i], run);
+    out.push_back({at, text, Happening::Kind::kFault});
+    if (faults[i].lasted)
+      out.push_back({at + *faults[i].lasted, "end of " + text, Happening::Kind::kFault});
+  }
+  for (const Timeline::Entry& entry : run.timeline().entries())
+    out.push_back({entry.at, text_of(entry, run, outcome)});
+  const std::optional<Instant> healed = run.driver().healed_at();
+  if (healed && !faults.empty())
+    out.push_back({*healed, "all faults end, and producers stop", Happening::Kind::kHeal});
+  std::stable_sort(out.begin(), out.end(),
+                   [](const auto& a, const auto& b) { return a.at < b.at; });
+  if (out.size() > Timeline::kEntriesMax) out.resize(Timeline::kEntriesMax);
+  return out;
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,65 @@
+#include "sim/judge/idle_faults.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace logarium::run {
+namespace {
+
+// A deadline, or messages by more than their API and their ends.
+bool names_what_it_hits(const scenario::Action& action) {
+  if (!selects_messages(action.kind)) return action.kind == scenario::ActionKind::kExpire;
+  return !action.topic.empty() || !action.partition.empty() || !action.group.empty() ||
+         !action.versions.empty() || action.nth.value() > 1;
+}
+
+bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
+  const std::vector<scenario::Fault>& all = run.plan().model.faults;
+  for (std::size_t i = 0; i < all.size() && !fault.after.empty(); ++i) {
+    if (all[i].label == fault.after && run.driver().outcomes()[i].applied == 0) return true;
+  }
+  return false;
+}
+
+std::uint64_t hits_of(const Run& run, std::size_t fault) {
+  return run.driver().outcomes()[fault].applied == 0
+             ? 0
+             : run.driver().progress(run.world(), fault).tally.hits;
+}
+
+}  // namespace
+
+std::string name_of(const scenario::Fault& fault) {
+  return fault.label.empty() ? action_text(fault.action) : fault.label;
+}
+
+std::vector<IdleFault> idle_faults_of(const Run& run) {
+  using Kind = IdleFault::Kind;
+  const scenario::Model& model = run.plan().model;
+  // A plan has a repeated fault many times. It has had an effect when it had one once.
+  std::set<std::string> effective;
+  for (std::size_t i = 0; i < model.faults.size(); ++i) {
+    if (hits_of(run, i) > 0) effective.insert(name_of(model.faults[i]));
+  }
+  std::vector<IdleFault> out;
+  for (std::size_t i = 0; i < model.faults.size(); ++i) {
+    const scenario::Fault& fault = model.faults[i];
+    const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];
+    if (outcome.over_budget > 0 || hits_of(run, i) > 0) continue;
+    if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
+    const IdleFault idle{name_of(fault),
+                         outcome.applied > 0 ? Kind::kHitNothing
+                         : outcome.fired > 0 ? Kind::kNoTarget
+                                             : Kind::kNeverFired,
+                         model.strict && !fault.optional};
+    if (idle.kind == Kind::kHitNothing && !names_what_it_hits(fault.action) &&
+        effective.contains(idle.name))
+      continue;
+    if (std::find(out.begin(), out.end(), idle) == out.end()) out.push_back(idle);
+  }
+  return out;
+}
+
+}  // namespace logarium::run

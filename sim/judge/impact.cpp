@@ -1,0 +1,292 @@
+#include "sim/judge/impact.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "engine/metadata/partition.hpp"
+#include "sim/judge/evidence.hpp"
+#include "sim/run/run.hpp"
+
+namespace logarium::run {
+namespace {
+
+using history::kStall;
+using history::Period;
+using Phase = CauseLog::Phase;
+using Party = CauseLog::Party;
+using PartyKind = Party::Kind;
+
+// Equal apart from the advice and, unless they are the point, the last error and broker.
+bool same_cause(const Cause& a, const Cause& b) {
+  return a.why == b.why && a.node == b.node && a.via == b.via && a.step == b.step &&
+         (a.error == b.error || a.why == Why::kRetryBackoff);
+}
+
+// Sums the phases of one stretch by their causes. Of each cause the last advice counts.
+std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
+  std::vector<Impact::Reason> out;
+  Duration hiding;  // how long the causes after the present one lasted that end at their own time
+  for (auto phase = phases.rbegin(); phase != phases.rend(); ++phase) {
+    auto known = std::find_if(out.begin(), out.end(),
+                              [&](const auto& one) { return same_cause(one.cause, phase->cause); });
+    if (known == out.end()) {
+      known = out.insert(out.end(), Impact::Reason{});
+      known->cause = phase->cause;
+      if (hiding > kStall) known->cause.advice = {};
+    }
+    known->lasted = known->lasted + (phase->to - phase->from);
+    if (row_of(phase->cause.why).time == WhyRow::Time::kHides)
+      hiding = hiding + (phase->to - phase->from);
+  }
+  for (Impact::Reason& reason : out) {
+    if (reason.lasted * 2 < kStall) reason.cause.advice = {};
+  }
+  std::reverse(out.begin(), out.end());
+  return out;
+}
+
+void sort_longest_first(std::vector<Impact::Reason>& reasons) {
+  std::stable_sort(reasons.begin(), reasons.end(),
+                   [](const auto& a, const auto& b) { return a.lasted > b.lasted; });
+}
+
+class ImpactFinder {
+ public:
+  ImpactFinder(const Run& run, const Evidence& evidence)
+      : run_(run),
+        evidence_(evidence),
+        topics_(run.driver().watch().names()),
+        now_(run.world().now()) {}
+
+  Impact find() {
+    const history::History& history = run_.history();
+    history::Latencies writes, end_to_end;
+    for (const auto& [ref, partition] : history.partitions()) {
+      if (!evidence_.covers(partition.topic)) continue;
+      add_writes(ref, partition);
+      for (const auto& [reader, reading] : partition.readings) add_reads(ref, reader, reading);
+      end_to_end.add(partition.end_to_end);
+    }
+    for (const history::Writer& writer : history.writers()) {
+      if (evidence_.covers(writer.topic)) writes.add(writer.latency);
+    }
+    add_commits();
+    for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
+                       &out_.offset_commits}) {
+      std::stable_sort(list->begin(), list->end(),
+                       [](const auto& a, const auto& b) { return a.total > b.total; });
+    }
+    out_.writes = Impact::Latency::of(writes);
+    out_.end_to_end = Impact::Latency::of(end_to_end);
+    return std::move(out_);
+  }
+
+ private:
+  [[nodiscard]] std::string topic_of(PartitionRef ref) const {
+    const auto topic = topics_.find(ref.topic);
+    return topic == topics_.end() ? logarium::to_string(ref.topic) : topic->second;
+  }
+
+  [[nodiscard]] Impact::Wait wait_in(PartitionRef ref, std::string who, std::uint32_t id) const {
+    Impact::Wait wait;
+    wait.topic = topic_of(ref);
+    wait.partition = ref.partition.value();
+    wait.who = std::move(who);
+    wait.id = id;
+    return wait;
+  }
+
+  [[nodiscard]] std::string why_of(const Cause& cause, PartyKind kind) const {
+    using Step = Cause::Step;
+    if (kind == PartyKind::kReader && cause.step == Step::kCommit) return "waits for its commit";
+    if (cause.why == Why::kRefused) return std::string(protocol::name_of(cause.error));
+    const bool coordinates = cause.step != Step::kRecords || kind == PartyKind::kOffsetCommit;
+    if (cause.why == Why::kPartitioned && coordinates) return "coordinator not reached";
+    const std::string name(row_of(cause.why).name);
+    if (!cause.via) return name;
+    if (const std::string topic = topic_of(*cause.via); metadata::is_internal(topic))
+      return topic + ": " + name;
+    return kind == PartyKind::kTransaction ? "one of its partitions: " + name : name;
+  }
+
+  void describe(Impact::Reason& reason, PartyKind kind) const {
+    const Cause& cause = reason.cause;
+    reason.why = why_of(cause, kind);
+    if (cause.node) reason.node = client_name(run_, cause.node->value());
+    if (cause.via)
+      reason.via = fmt::format("{}-{}", topic_of(*cause.via), cause.via->partition.value());
+    const bool of_clients = cause.why == Why::kOpenTransaction || cause.why == Why::kPendingOffsets;
+    const std::string node = cause.node ? reason.node : of_clients ? "a producer" : "a broker";
+    reason.text = fmt::format(fmt::runtime(row_of(cause.why).sentence), fmt::arg("node", node),
+                              fmt::arg("error", protocol::name_of(cause.error)));
+    const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;
+    if (cause.via)
+      reason.text =
+          fmt::format("{}{}: {}", queued ? "queued behind " : "", reason.via, reason.text);
+    if (kind == PartyKind::kTransaction || cause.step == Cause::Step::kRecords) return;
+    reason.text = (cause.step == Cause::Step::kJoin     ? "group coordinator: "
+                   : cause.step == Cause::Step::kCommit ? "offset commit: "
+                                                        : "producer: ") +
+                  reason.text;
+  }
+
+  // REQUIRES: there are phases, and they follow each other without a gap.
+  void add_stretch(Impact::Wait& wait, const std::vector<Phase>& phases, PartyKind kind,
+                   bool open) const {
+    std::vector<Impact::Reason> reasons = summed(phases);
+    sort_longest_first(reasons);
+    wait.stretches.push_back(
+        {phases.front().from, phases.back().to, why_of(reasons.front().cause, kind), open});
+    wait.total = wait.total + (phases.back().to - phases.front().from);
+    for (Impact::Reason& reason : reasons) {
+      const auto known =
+          std::find_if(wait.reasons.begin(), wait.reasons.end(),
+                       [&](const auto& one) { return same_cause(one.cause, reason.cause); });
+      if (known == wait.reasons.end()) {
+        describe(wait.reasons.emplace_back(std::move(reason)), kind);
+        continue;
+      }
+      known->lasted = known->lasted + reason.lasted;
+      if (known->cause.advice.setting.empty()) known->cause.advice = reason.cause.advice;
+    }
+  }
+
+  void add_period(Impact::Wait& wait, const Party& party, const Period& period) const {
+    add_stretch(wait, run_.causes().phases(party, period), party.kind, period.open);
+  }
+
+  static void keep(Impact::Wait wait, std::vector<Impact::Wait>& list) {
+    if (wait.stretches.empty()) return;
+    sort_longest_first(wait.reasons);
+    list.push_back(std::move(wait));
+  }
+
+  void add_writes(PartitionRef ref, const history::Partition& partition) {
+    std::vector<std::pair<Period, Party>> outages;
+    for (const auto& [writer, waiter] : partition.waiters) {
+      const std::vector<Period> periods = waiter.periods(now_);
+      if (periods.empty()) continue;
+      const history::ClientId client = run_.history().writers()[writer].client;
+      const Party party{PartyKind::kWriter, writer, ref};
+      Impact::Wait wait = wait_in(ref, client_name(run_, client), client);
+      for (const Period& period : periods) add_period(wait, party, period);
+      for (const Period& period : history::without_any_ack(partition, periods, now_)) {
+        wait.shared = wait.shared + period.length();
+        outages.emplace_back(period, party);
+      }
+      keep(std::move(wait), out_.unacknowledged);
+    }
+    // Producers that wait at the same time are one outage. The first of them says why.
+    std::stable_sort(outages.begin(), outages.end(),
+                     [](const auto& a, const auto& b) { return a.first.from < b.first.from; });
+    Impact::Wait all = wait_in(ref, "", 0);
+    for (auto one = outages.begin(); one != outages.end();) {
+      std::vector<Phase> phases;
+      bool open = false;
+      for (Instant to = one->first.from;
+           one != outages.end() && (phases.empty() || one->first.from < to); ++one) {
+        if (one->first.to <= to) continue;
+        for (const Phase& phase : run_.causes().phases(one->second, {to, one->first.to}))
+          phases.push_back(phase);
+        to = one->first.to;
+        open = one->first.open;
+      }
+      add_stretch(all, phases, PartyKind::kWriter, open);
+    }
+    keep(std::move(all), out_.unwritable);
+  }
+
+  // The time in which the reader would not have taken a record is no part of a stall.
+  void add_reads(PartitionRef ref, history::ReaderId id, const history::Reading& reading) {
+    out_.longest_unread = std::max(out_.longest_unread, reading.longest_wait);
+    const history::Reader& reader = run_.history().readers()[id];
+    std::vector<Period> periods = reading.stalls;
+    if (reading.waiting && now_ - *reading.waiting > kStall)
+      periods.push_back({*reading.waiting, now_, true});
+    if (periods.empty()) return;
+    Impact::Wait wait = wait_in(ref, reader.name, id);
+    const auto is_no_wait = [](const Phase& phase) {
+      return row_of(phase.cause.why).time == WhyRow::Time::kNoWait;
+    };
+    for (const Period& period : periods) {
+      const std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
+      // A real consumer outside a group does not say that it has finished.
+      if (period.open && !reader.joins && phases.back().cause.why == Why::kNoFetch) continue;
+      for (auto from = phases.begin(); from != phases.end();) {
+        const auto to = std::find_if(from, phases.end(), is_no_wait);
+        if (to != from && std::prev(to)->to - from->from > kStall) {
+          add_stretch(wait, {from, to}, PartyKind::kReader, period.open && to == phases.end());
+        }
+        from = std::find_if_not(to, phases.end(), is_no_wait);
+      }
+    }
+    // A record that was never read has waited, too.
+    if (!wait.stretches.empty() && wait.stretches.back().open) {
+      out_.longest_unread = std::max(out_.longest_unread, now_ - *reading.waiting);
+    }
+    keep(std::move(wait), out_.unreadable);
+  }
+
+  void add_commits() {
+    for (const auto& [id, waits] : run_.clients().transactions().all()) {
+      Impact::Wait wait;
+      wait.who = id;
+      for (const CommitWaits::Wait& one : waits) {
+        wait.id = one.client.value();
+        add_period(wait, {PartyKind::kTransaction, wait.id}, {one.from, one.to});
+      }
+      keep(std::move(wait), out_.uncommitted);
+    }
+    for (const auto& [client, waiter] : run_.history().commit_waiters()) {
+      Impact::Wait wait;
+      wait.who = client_name(run_, client);
+      wait.id = client;
+      for (const Period& period : waiter.periods(now_))
+        add_period(wait, {PartyKind::kOffsetCommit, client}, period);
+      keep(std::move(wait), out_.offset_commits);
+    }
+  }
+
+  const Run& run_;
+  const Evidence& evidence_;
+  std::map<Uuid, std::string> topics_;
+  Instant now_;
+  Impact out_;
+};
+
+}  // namespace
+
+const Impact::Stretch& Impact::Wait::longest() const {
+  return *std::max_element(
+      stretches.begin(), stretches.end(),
+      [](const Stretch& a, const Stretch& b) { return a.to - a.from < b.to - b.from; });
+}
+
+bool Impact::Wait::stuck() const { return total - shared > kStall; }
+
+Impact::Latency Impact::Latency::of(const history::Latencies& latencies) {
+  return {latencies.count(), latencies.percentile(50), latencies.percentile(99),
+          latencies.longest()};
+}
+
+Impact impact_of(const Run& run, const Evidence& evidence) {
+  return ImpactFinder(run, evidence).find();
+}
+
+std::string client_name(const Run& run, std::uint32_t client) {
+  const std::string* id = run.driver().roster().client_id_of(NodeIndex(client));
+  return id != nullptr && !id->empty() ? *id : run.world().name(NodeIndex(client));
+}
+
+bool fits_any(const std::vector<std::string>& patterns, const std::string& name) {
+  return patterns.empty() ||
+         std::any_of(patterns.begin(), patterns.end(),
+                     [&](const auto& pattern) { return scenario::fits_pattern(pattern, name); });
+}
+
+bool Evidence::covers(const std::string& topic) const { return fits_any(topics, topic); }
+
+}  // namespace logarium::run

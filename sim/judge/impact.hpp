@@ -1,0 +1,72 @@
+#pragma once
+// Impact: when clients could not write, read or commit, and why. The periods come from the history
+// (sim/history), the causes from the parties that waited (sim/observers/cause_log.hpp).
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "engine/base/time.hpp"
+#include "sim/history/latencies.hpp"
+#include "sim/observers/cause.hpp"
+
+namespace logarium::run {
+
+class Run;
+struct Evidence;
+
+struct Impact {
+  // One cause of a wait, with names in place of ids. Its advice is left out where something that
+  // came later would hide the effect.
+  struct Reason {
+    Cause cause;
+    Duration lasted;
+    std::string why;   // "under min ISR"
+    std::string text;  // a sentence
+    std::string node, via;
+  };
+  struct Stretch {
+    Instant from, to;
+    std::string why;
+    bool open = false;  // it went on when the run ended
+  };
+  // All that one party waited for one thing.
+  struct Wait {
+    std::string topic;  // empty for commits
+    std::int32_t partition = 0;
+    // A client, a group or a transactional id. Empty: all producers.
+    std::string who;
+    std::uint32_t id = 0;  // the history's number of the reader or client
+    std::vector<Stretch> stretches;
+    Duration total;
+    Duration shared;              // of a producer: while nobody else was acknowledged either
+    std::vector<Reason> reasons;  // the longest first; never empty
+
+    [[nodiscard]] const std::string& why() const { return reasons.front().why; }
+    [[nodiscard]] std::string_view setting() const { return reasons.front().cause.advice.setting; }
+    [[nodiscard]] const Stretch& longest() const;
+    // Of a producer: whether it waited for long while others wrote.
+    [[nodiscard]] bool stuck() const;
+  };
+  struct Latency {
+    std::uint64_t records = 0;
+    Duration p50, p99, max;
+    [[nodiscard]] static Latency of(const history::Latencies& latencies);
+  };
+
+  // Each list has the longest first.
+  std::vector<Wait> unwritable;      // by partition
+  std::vector<Wait> unacknowledged;  // by producer and partition
+  std::vector<Wait> unreadable;      // by reader and partition
+  std::vector<Wait> uncommitted;     // by transactional id
+  std::vector<Wait> offset_commits;  // by member of a group
+  Latency writes, end_to_end;
+  Duration longest_unread;  // that a committed record waited to be read, for whatever reason
+};
+
+[[nodiscard]] Impact impact_of(const Run& run, const Evidence& evidence);
+
+// What reports call the client: its node's name, or the client.id of a real one.
+[[nodiscard]] std::string client_name(const Run& run, std::uint32_t client);
+
+}  // namespace logarium::run

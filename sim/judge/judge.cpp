@@ -1,0 +1,451 @@
+#include "sim/judge/judge.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/ensure.hpp"
+#include "engine/base/printable.hpp"
+#include "engine/protocol/error_code.hpp"
+#include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/catalogue.hpp"
+#include "sim/judge/counts.hpp"
+#include "sim/judge/happenings.hpp"
+#include "sim/judge/idle_faults.hpp"
+#include "sim/judge/more_time.hpp"
+#include "sim/judge/refusals.hpp"
+#include "sim/judge/silence.hpp"
+#include "sim/run/groups.hpp"
+#include "sim/scenario/check.hpp"
+#include "sim/scenario/notices.hpp"
+
+namespace logarium::run {
+namespace {
+
+void add_ensure(Outcome& outcome, const Run& run) {
+  checkers::Violation violation;
+  violation.property = kEnsure;
+  violation.expected = "every ENSURE holds";
+  if (const auto& failure = run.world().failure()) {
+    violation.event = failure->event;
+    violation.time = failure->time;
+    violation.node = failure->node;
+    violation.seen = failure->text;
+  } else if (run.broken()) {
+    violation.event = run.world().events();
+    violation.time = run.world().now();
+    violation.seen = *run.broken();
+  } else {
+    return;
+  }
+  violation.explanation = "An ENSURE failed: " + violation.seen;
+  ++outcome.violation_count;
+  outcome.violations.push_back(std::move(violation));
+}
+
+void name_topics(std::vector<checkers::Cause>& causes, const Outcome& outcome) {
+  for (checkers::Cause& cause : causes) {
+    cause.text = with_topic_names(std::move(cause.text), outcome.topic_names);
+  }
+}
+
+// Findings speak of topics by id; a report says their names.
+void name_topics(Outcome& outcome) {
+  for (checkers::Violation& violation : outcome.violations) {
+    for (std::string* text : {&violation.explanation, &violation.expected, &violation.seen}) {
+      *text = with_topic_names(std::move(*text), outcome.topic_names);
+    }
+    name_topics(violation.causes, outcome);
+  }
+  for (checkers::ExplainedLoss& loss : outcome.explained) {
+    loss.explanation = with_topic_names(std::move(loss.explanation), outcome.topic_names);
+    name_topics(loss.causes, outcome);
+  }
+  for (checkers::Unavailability& unavailable : outcome.unavailable) {
+    name_topics(unavailable.causes, outcome);
+  }
+}
+
+// Partitions that nobody may lead for an explained reason. The budget leaves out the faults that
+// could do it, so under one there is no excuse.
+void add_unavailable(Outcome& outcome, const Run& run) {
+  if (run.plan().model.budget == scenario::BudgetKind::kKeep) return;
+  const checkers::ClusterState& state = run.suite().state();
+  for (const checkers::PartitionState& partition : state.partitions()) {
+    if (auto found = checkers::explained_unavailability(state, run.world(), partition)) {
+      outcome.unavailable.push_back(*std::move(found));
+    }
+  }
+}
+
+bool covered(const std::vector<checkers::ExplainedLoss>& losses,
+             const checkers::ExplainedLoss& loss) {
+  return std::any_of(losses.begin(), losses.end(), [&loss](const auto& other) {
+    return other.partition == loss.partition && other.base <= loss.base && other.next >= loss.next;
+  });
+}
+
+// Ranges that follow one another and were lost for the same reason are one loss to a reader, and
+// a loss that two checkers found is told once.
+void join(std::vector<checkers::ExplainedLoss>& losses) {
+  std::vector<checkers::ExplainedLoss> out;
+  for (checkers::ExplainedLoss& loss : losses) {
+    const bool follows = !out.empty() && out.back().partition == loss.partition &&
+                         out.back().next == loss.base && out.back().explanation == loss.explanation;
+    if (covered(out, loss)) continue;
+    if (follows) {
+      out.back().next = loss.next;
+    } else {
+      out.push_back(std::move(loss));
+    }
+  }
+  losses = std::move(out);
+}
+
+// Where a leader refused batches as out of sequence. One that does not know a producer takes any of
+// its batches as the first; an earlier one, sent to a leader that died, then waits in vain.
+std::string out_of_sequence(const Run& run) {
+  std::string found;
+  for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
+    if (!run.suite().state().sends().any_sent_anew(partition.ref)) continue;
+    found += (found.empty() ? "" : ", ") + checkers::name_of(partition.ref);
+  }
+  return found;
+}
+
+// "producers reported errors for 15 records: REQUEST_TIMED_OUT 15"
+void add_failed_sends(Outcome& outcome, const Run& run) {
+  std::map<std::int16_t, std::int64_t> failed;
+  for (const Records::Producer& one : outcome.records.producers) {
+    for (const auto& [error, records] : one.sent.errors) failed[error] += records;
+  }
+  if (failed.empty()) return;
+  std::string remark =
+      fmt::format("{} failed:", outcome.counts.at("failed") == 1
+                                    ? "1 record"
+                                    : fmt::format("{} records", outcome.counts.at("failed")));
+  for (const auto& [error, records] : failed) {
+    remark += fmt::format("{} {} {}", error == failed.begin()->first ? "" : ",",
+                          protocol::name_of(static_cast<protocol::ErrorCode>(error)), records);
+  }
+  if (const auto read = outcome.counts.find("failed and read");
+      read != outcome.counts.end() && read->second > 0) {
+    remark += fmt::format(
+        "; {} of them {} stored and read all the same, and will be there twice "
+        "when they are sent again",
+        read->second, read->second == 1 ? "was" : "were");
+  }
+  const bool timed_out =
+      failed.contains(static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut));
+  if (const std::string where = out_of_sequence(run); timed_out && !where.empty()) {
+    remark += fmt::format(
+        "; leaders of {} refused batches as out of sequence, which they do until "
+        "delivery.timeout.ms when a later batch came first (KAFKA-14359)",
+        where);
+  }
+  outcome.remarks.push_back(with_topic_names(std::move(remark), outcome.topic_names));
+}
+
+void add_remarks(Outcome& outcome, const Run& run) {
+  const scenario::Model& model = run.plan().model;
+  if (model.network.mode == scenario::NetworkMode::kDatagram) {
+    outcome.remarks.emplace_back(
+        "the network loses, doubles and reorders single messages, which TCP would hide");
+  }
+  for (std::string& member : members_that_stopped(run.world(), run.driver())) {
+    outcome.remarks.push_back(std::move(member));
+  }
+  for (std::string& notice : scenario::notices(model)) {
+    outcome.remarks.push_back(std::move(notice));
+  }
+  for (const IdleFault& idle : outcome.idle_faults) {
+    if (!idle.required) outcome.remarks.push_back(to_string(idle));
+  }
+  std::uint64_t spared = 0;
+  for (std::size_t i = 0; i < model.faults.size(); ++i) {
+    spared += run.driver().outcomes()[i].over_budget;
+    const bool whole = outcome.lab || model.faults[i].optional;
+    if (const auto cut = whole ? std::nullopt : scenario::cut_short(model, model.faults[i])) {
+      outcome.remarks.push_back(fmt::format(
+          "a fault was cut short: {} had {} before chaos ended; all of its time needs a duration "
+          "of {}",
+          name_of(model.faults[i]), to_string(cut->left), to_string(cut->needed)));
+    }
+  }
+  if (spared > 0) {
+    outcome.remarks.push_back(fmt::format(
+        "{} faults were left out, since they would lose more than the budget allows", spared));
+  }
+  // One letter apart, and the limit would say nothing.
+  if (model.expect.at_most.contains("duplicate") && outcome.counts["duplicates"] > 0) {
+    outcome.remarks.emplace_back(
+        "`duplicate` counts what the network doubled; records read more than once are "
+        "`duplicates`");
+  }
+}
+
+// "R3" of "fail: R3"; empty when the scenario expects no failure.
+std::string expected_property(const std::string& verdict) {
+  constexpr std::string_view kFail = "fail:";
+  if (!verdict.starts_with(kFail)) return {};
+  const std::size_t start = verdict.find_first_not_of(' ', kFail.size());
+  return start == std::string::npos ? std::string() : verdict.substr(start);
+}
+
+constexpr std::string_view kExplainedLoss = "explained loss";
+constexpr std::string_view kPassOrExplainedLoss = "pass or explained loss";
+
+// A run in which records are lost fails, also when the loss is explained: whoever runs it wanted
+// to keep them. Under a budget only acks=1 may lose: within it the protocol promises the rest.
+bool fails_for_losses(const Outcome& outcome, const scenario::Model& model) {
+  const bool keeps = model.budget == scenario::BudgetKind::kKeep;
+  return std::any_of(outcome.explained.begin(), outcome.explained.end(),
+                     [keeps](const auto& loss) { return !keeps || !loss.acks_one; });
+}
+
+// What was acknowledged and no consumer of the end phase read; empty when it read all.
+std::string not_read_back(const Outcome& outcome, const scenario::Model& model,
+                          const ValuesRead& values) {
+  if (model.expect.read_back == scenario::ReadBack::kAny) return {};
+  const std::int64_t deleted = outcome.counts.at("acked in deleted topics");
+  const std::int64_t read = outcome.counts.at("acked read back");
+  const std::int64_t acked = outcome.counts.at("acked") - deleted - values.uncommitted;
+  if (read == acked) return {};
+  std::string out =
+      fmt::format("{} of {} acknowledged records were read back after chaos", read, acked);
+  if (deleted > 0) {
+    out += fmt::format("; {} more are gone with their topics, which were deleted", deleted);
+  }
+  if (values.removed > 0) {
+    out += fmt::format("; {} had been removed by retention or DeleteRecords", values.removed);
+  }
+  if (values.forgotten > 0) {
+    out += fmt::format("; of {} no broker remembered the offset", values.forgotten);
+  }
+  return out;
+}
+
+bool has_violation_of(const Outcome& outcome, const std::string& property) {
+  return std::any_of(outcome.violations.begin(), outcome.violations.end(), [&](const auto& v) {
+    return v.property.id == property || v.property.name == property;
+  });
+}
+
+// What a partition that nobody leads may cost: no record is acknowledged or delivered in it.
+bool is_traffic(std::string_view count) {
+  return count == "acked" || count == "sent with acks=0" || count == "consumed";
+}
+
+std::string seen_text(std::string_view name, std::int64_t seen) {
+  return scenario::counts_time(name) ? to_string(milliseconds(seen)) : std::to_string(seen);
+}
+
+// What the scenario wants to have happened and did not, and the expectations that cannot be
+// decided.
+std::vector<std::string> too_little(const Outcome& outcome, const Run& run,
+                                    const Counter& counter) {
+  std::vector<std::string> out;
+  const scenario::Expect& expect = run.plan().model.expect;
+  for (const auto& [name, least] : expect.at_least) {
+    if (!outcome.unavailable.empty() && is_traffic(name)) continue;
+    if (const std::int64_t seen = outcome.counts.at(name); seen < least) {
+      out.push_back(fmt::format("expected at least {}, saw {}", scenario::count_text(name, least),
+                                seen_text(name, seen)));
+    }
+  }
+  for (const auto& [name, most] : expect.at_most) {
+    const scenario::CountName count = scenario::parse_count_name(name).value();
+    // A limit on something that does not exist would always hold.
+    if (const std::string unknown = outcome.lab ? counter.unknown_in(count) : "";
+        !unknown.empty()) {
+      out.push_back(printable(unknown));
+    }
+    const std::int64_t seen = outcome.counts.at(name), margin = counter.margin_of(count);
+    if (seen > most || seen + margin <= most) continue;
+    out.push_back(fmt::format("cannot decide \"at most {}\": saw {}, and {} more are in doubt",
+                              scenario::count_text(name, most), seen, margin));
+  }
+  for (const PipelineResult& pipeline : outcome.pipelines) {
+    if (pipeline.undecided.empty()) continue;
+    out.push_back(
+        fmt::format("cannot decide the outputs of {}: {}", pipeline.name(), pipeline.undecided));
+  }
+  for (const std::string& what : expect.happened) {
+    if (!run.driver().happened(what)) out.push_back("expected to happen: " + what);
+  }
+  for (const IdleFault& idle : outcome.idle_faults) {
+    if (idle.required) out.push_back(to_string(idle));
+  }
+  return out;
+}
+
+std::vector<std::string> too_much(const Outcome& outcome, const Run& run) {
+  std::vector<std::string> out;
+  for (const auto& [name, most] : run.plan().model.expect.at_most) {
+    if (const std::int64_t seen = outcome.counts.at(name); seen > most) {
+      out.push_back(fmt::format("expected at most {}, saw {}", scenario::count_text(name, most),
+                                seen_text(name, seen)));
+    }
+  }
+  for (const PipelineResult& pipeline : outcome.pipelines) {
+    if (std::string problem = pipeline.problem(); !problem.empty())
+      out.push_back(std::move(problem));
+  }
+  return out;
+}
+
+bool refused_for_good(const Outcome& outcome) {
+  return std::any_of(outcome.refused.begin(), outcome.refused.end(),
+                     [](const Refusal& refusal) { return refusal.for_good; });
+}
+
+// A refusal that makes a run inconclusive is a reason; any other is only told.
+void add_refusals(Outcome& outcome) {
+  for (const Refusal& refusal : outcome.refused) {
+    const bool counts = refusal.for_good && outcome.verdict == Verdict::kInconclusive;
+    (counts ? outcome.reasons : outcome.remarks).push_back(to_string(refusal));
+  }
+}
+
+// "not judged: R1, R7: switched off for orders-0 (corrupt-header)", a line for each reason.
+std::vector<std::string> not_judged(const Outcome& outcome) {
+  std::map<std::string, std::vector<std::string_view>> ids;
+  for (const checkers::PropertyResult& result : outcome.properties) {
+    if (!result.not_judged.empty()) ids[result.not_judged].push_back(result.id);
+  }
+  std::vector<std::string> lines;
+  for (const auto& [reason, list] : ids) {
+    lines.push_back(fmt::format("not judged: {}: {}", fmt::join(list, ", "),
+                                with_topic_names(reason, outcome.topic_names)));
+  }
+  return lines;
+}
+
+// REQUIRES: `outcome.reasons` has the doubts of a lab.
+void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
+                  const Counter& counter) {
+  const Silence silence = silence_of(run);
+  outcome.remarks.insert(outcome.remarks.end(), silence.of_some.begin(), silence.of_some.end());
+  std::vector<std::string> little = std::exchange(outcome.reasons, {});
+  for (std::string& reason : too_little(outcome, run, counter)) little.push_back(std::move(reason));
+  const std::vector<std::string> much = too_much(outcome, run);
+  const bool lost = fails_for_losses(outcome, run.plan().model) || !outcome.unavailable.empty();
+  const std::string unread = not_read_back(outcome, run.plan().model, values);
+  const std::vector<std::string> unjudged = not_judged(outcome);
+  if (outcome.violation_count > 0 || lost) {
+    outcome.verdict = Verdict::kFail;
+    if (lost && run.plan().model.budget == scenario::BudgetKind::kKeep) {
+      outcome.reasons.push_back("lost within the budget: " + outcome.explained[0].explanation);
+    }
+  } else if (!run.unrest().empty()) {
+    outcome.verdict = Verdict::kInconclusive;
+    outcome.reasons.push_back(unconverged_text(run));
+  } else if (!unread.empty()) {
+    outcome.verdict = Verdict::kFail;
+    outcome.reasons.push_back(unread);
+  } else if (!little.empty() || !silence.of_all.empty() || refused_for_good(outcome) ||
+             !unjudged.empty()) {
+    outcome.verdict = Verdict::kInconclusive;
+  }
+  add_refusals(outcome);
+  auto& lines = outcome.verdict == Verdict::kInconclusive ? outcome.reasons : outcome.remarks;
+  lines.insert(lines.end(), unjudged.begin(), unjudged.end());
+  // Who is silent may be why there is no rest, so it comes first.
+  if (outcome.verdict == Verdict::kInconclusive) {
+    outcome.reasons.insert(outcome.reasons.begin(), silence.of_all.begin(), silence.of_all.end());
+  }
+  outcome.reasons.insert(outcome.reasons.end(), little.begin(), little.end());
+  outcome.reasons.insert(outcome.reasons.end(), much.begin(), much.end());
+
+  const std::string& expected = run.plan().model.expect.verdict;
+  const std::string property = expected_property(expected);
+  bool fits = outcome.verdict == Verdict::kPass;
+  if (!property.empty()) {
+    fits = outcome.verdict == Verdict::kFail && has_violation_of(outcome, property);
+  } else if (expected == kPassOrExplainedLoss) {
+    const bool fell_short = outcome.verdict == Verdict::kInconclusive || !unread.empty();
+    fits = outcome.violation_count == 0 && !fell_short;
+  } else if (expected == kExplainedLoss) {
+    fits = !outcome.explained.empty() && outcome.violation_count == 0;
+    if (outcome.explained.empty()) {
+      outcome.reasons.emplace_back("expected an explained loss, saw none");
+    }
+  }
+  outcome.verdict_fits = fits;
+  outcome.as_expected = fits && little.empty() && much.empty();
+}
+
+void add_findings(Outcome& outcome, const Run& run, const Evidence& evidence) {
+  const checkers::Findings& findings = run.suite().findings();
+  outcome.violation_count = findings.violation_count();
+  outcome.violations = findings.violations();
+  outcome.properties = run.suite().results();
+  outcome.excuses = findings.excuses();
+  outcome.explained = findings.explained_losses();
+  join(outcome.explained);
+  std::erase_if(outcome.explained, [&](const checkers::ExplainedLoss& loss) {
+    return !evidence.covers(topic_name(outcome, loss.partition.topic));
+  });
+  // The checkers of clients know the simulated ones alone, which real ones may have disturbed.
+  const auto is_void = [](const checkers::Violation& one) {
+    return !checkers::is_of_servers(one.property);
+  };
+  if (evidence.real_clients && std::erase_if(outcome.violations, is_void) > 0) {
+    outcome.violation_count = outcome.violations.size();
+    for (checkers::PropertyResult& result : outcome.properties) {
+      result.violated = has_violation_of(outcome, std::string(result.id));
+    }
+  }
+  add_unavailable(outcome, run);
+  name_topics(outcome);
+  add_ensure(outcome, run);
+}
+
+}  // namespace
+
+Outcome judge(const Run& run) { return judge(run, Evidence{}); }
+
+Outcome judge(const Run& run, const Evidence& evidence) {
+  ENSURE(run.over());
+  const scenario::Plan& plan = run.plan();
+  Outcome outcome;
+  outcome.lab = evidence.lab;
+  outcome.scenario = plan.model.name;
+  outcome.seed = plan.seed;
+  outcome.rules_off = scenario::rules_switched_off(plan.model);
+  outcome.expected = plan.model.expect.verdict;
+  outcome.digest = run.world().digest();
+  outcome.events = run.world().events();
+  outcome.ready = run.driver().ready_at();
+  if (outcome.ready) outcome.simulated = run.world().now() - *outcome.ready;
+  for (std::uint32_t i = 0; i < run.world().size(); ++i) {
+    outcome.node_names.push_back(run.world().name(world::NodeIndex(i)));
+  }
+  outcome.topic_names = run.driver().watch().names();
+  outcome.topic_names[kMetadataPartition.topic] = kMetadataTopic;
+  add_findings(outcome, run, evidence);
+  account_for_records(outcome, run, evidence);
+  const ValuesRead values = values_read(run);
+  outcome.copied = copied_in(run);
+  outcome.impact = impact_of(run, evidence);
+  outcome.groups = group_reports(run, values);
+  outcome.timeline = timeline_of(run, outcome);
+  outcome.fault_effects = fault_effects_of(run);
+  // A lab says more about its faults: what came nearest to matching.
+  if (!evidence.lab) outcome.idle_faults = idle_faults_of(run);
+  for (const scenario::Outputs& pipeline : plan.model.expect.outputs) {
+    outcome.pipelines.push_back(judge_pipeline(run, evidence, pipeline));
+  }
+  const Counter counter(run, evidence, outcome, values);
+  outcome.counts = counter.all();
+  outcome.reasons = evidence.doubts;
+  outcome.remarks = evidence.remarks;
+  add_failed_sends(outcome, run);
+  add_remarks(outcome, run);
+  outcome.refused = refusals_of(run);
+  give_verdict(outcome, run, values, counter);
+  return outcome;
+}
+
+}  // namespace logarium::run

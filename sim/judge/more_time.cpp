@@ -1,0 +1,44 @@
+#include "sim/judge/more_time.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/run/patience.hpp"
+
+namespace logarium::run {
+namespace {
+
+// So short a run costs little, however long it goes on.
+constexpr std::uint64_t kEventsAnyway = 200'000;
+
+std::string after_more_time(const Run& run) {
+  Run longer(run);
+  longer.prolong(patience_of(run.world()));
+  const std::uint64_t events = run.world().events();
+  const std::uint64_t last = events + std::max(events, kEventsAnyway);
+  while (longer.world().events() < last && longer.step()) {
+  }
+  const std::string more = to_string(longer.world().now() - run.world().now());
+  if (!longer.over() || !longer.unrest().empty())
+    return fmt::format("{} more would not have sufficed", more);
+  return fmt::format("it converges {} later, as a run without the phase \"quiesce\" shows", more);
+}
+
+}  // namespace
+
+std::string unconverged_text(const Run& run) {
+  ENSURE(run.over());
+  const std::optional<Instant> healed = run.driver().healed_at();
+  if (!healed) return run.unrest();
+  if (!has_deadline(run.plan().model)) {
+    return fmt::format("not converged {} after the faults ended: {}",
+                       to_string(run.world().now() - *healed), run.unrest());
+  }
+  const bool timed_out =
+      !run.world().failure() && !run.broken() && run.world().now() >= *run.driver().deadline();
+  return "not converged at the deadline: " + run.unrest() +
+         (timed_out ? "; " + after_more_time(run) : "");
+}
+
+}  // namespace logarium::run

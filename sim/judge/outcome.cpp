@@ -1,0 +1,100 @@
+#include "sim/judge/outcome.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/base/printable.hpp"
+
+namespace logarium::run {
+
+std::string_view to_string(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::kPass:
+      return "pass";
+    case Verdict::kFail:
+      return "fail";
+    case Verdict::kInconclusive:
+      return "inconclusive";
+  }
+  return "?";
+}
+
+std::string to_string(const Refusal& refusal) {
+  return fmt::format("{} was refused{}: {}{}", refusal.action,
+                     refusal.times == 1 ? "" : fmt::format(" {} times", refusal.times),
+                     refusal.error,
+                     refusal.message.empty() ? "" : fmt::format(" ({})", refusal.message));
+}
+
+std::string_view to_string(IdleFault::Kind kind) {
+  switch (kind) {
+    case IdleFault::Kind::kNeverFired:
+      return "its trigger never came";
+    case IdleFault::Kind::kNoTarget:
+      return "it found no target";
+    case IdleFault::Kind::kHitNothing:
+      return "nothing matched it";
+  }
+  return "?";
+}
+
+std::string to_string(const IdleFault& fault) {
+  return fmt::format("fault without effect: {} ({})", fault.name, to_string(fault.kind));
+}
+
+std::string topic_name(const Outcome& outcome, Uuid topic) {
+  const auto name = outcome.topic_names.find(topic);
+  return name == outcome.topic_names.end() ? logarium::to_string(topic) : name->second;
+}
+
+std::string partition_name(const Outcome& outcome, PartitionRef partition) {
+  return fmt::format("{}-{}", topic_name(outcome, partition.topic), partition.partition.value());
+}
+
+std::string node_name(const Outcome& outcome, world::NodeIndex node) {
+  return node.value() < outcome.node_names.size() ? outcome.node_names[node.value()] : "?";
+}
+
+std::string partitions_text(const std::string& topic, std::vector<std::int32_t> numbers) {
+  std::sort(numbers.begin(), numbers.end());
+  numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+  std::string out = printable(topic);
+  const auto count = static_cast<std::int32_t>(numbers.size());
+  if (count > 2 && numbers.back() - numbers.front() + 1 == count) {
+    return out + fmt::format("-{} to -{}", numbers.front(), numbers.back());
+  }
+  static constexpr std::size_t kNumbers = 6;
+  for (std::size_t i = 0; i < numbers.size() && i < kNumbers; ++i) {
+    out += fmt::format("{}-{}", i == 0 ? "" : ", ", numbers[i]);
+  }
+  if (numbers.size() > kNumbers) out += fmt::format(" and {} more", numbers.size() - kNumbers);
+  return out;
+}
+
+std::string with_topic_names(std::string text, const std::map<Uuid, std::string>& names) {
+  for (const auto& [id, name] : names) {
+    const std::string wanted = logarium::to_string(id);
+    for (std::size_t at = text.find(wanted); at != std::string::npos; at = text.find(wanted, at)) {
+      text.replace(at, wanted.size(), name);
+      at += name.size();
+    }
+  }
+  return text;
+}
+
+std::string reason_of(const Outcome& outcome) {
+  if (!outcome.violations.empty()) {
+    const checkers::Violation& first = outcome.violations.front();
+    return std::string(first.property.id) + ": " + first.explanation;
+  }
+  if (!outcome.reasons.empty()) return outcome.reasons.front();
+  if (!outcome.explained.empty()) return "explained loss: " + outcome.explained.front().explanation;
+  if (!outcome.unavailable.empty()) {
+    return "explained unavailability: " + outcome.unavailable.front().explanation;
+  }
+  if (outcome.as_expected || outcome.expected.empty()) return {};
+  return "expected " + outcome.expected + ", saw " + std::string(to_string(outcome.verdict));
+}
+
+}  // namespace logarium::run

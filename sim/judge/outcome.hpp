@@ -1,0 +1,149 @@
+#pragma once
+// Outcome: what came of one run, as plain data. sim/report renders it, and reads
+// nothing else. The verdict is the raw one; `as_expected` compares it with the scenario's `expect`.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/base/time.hpp"
+#include "engine/base/uuid.hpp"
+#include "sim/checkers/excuses.hpp"
+#include "sim/checkers/unavailability.hpp"
+#include "sim/checkers/verdict.hpp"
+#include "sim/judge/group_report.hpp"
+#include "sim/judge/impact.hpp"
+#include "sim/judge/outputs.hpp"
+#include "sim/judge/records.hpp"
+#include "sim/world/types.hpp"
+
+namespace logarium::run {
+
+enum class Verdict : std::uint8_t {
+  kPass,
+  kFail,          // a property was violated, or an ENSURE failed
+  kInconclusive,  // too little happened, the deadline passed, or a property was not judged
+};
+[[nodiscard]] std::string_view to_string(Verdict verdict);
+
+// The last events that may have to do with a violation, one line each.
+struct EventLine {
+  std::uint64_t event = 0;
+  Instant time;
+  std::string node;
+  std::string text;
+};
+
+// What a fault asked for as an administrator and the cluster did not do.
+struct Refusal {
+  std::string action;       // "create topic orders"
+  std::string error;        // Kafka's name
+  std::string message;      // the cluster's words; may be empty
+  std::uint64_t times = 1;  // with this error and message
+  // A topic that was to be made or deleted, and no later attempt succeeded.
+  bool for_good = false;
+};
+// "create topic orders was refused: INVALID_REPLICATION_FACTOR (...)"
+[[nodiscard]] std::string to_string(const Refusal& refusal);
+
+struct IdleFault {
+  enum class Kind : std::uint8_t { kNeverFired, kNoTarget, kHitNothing };
+  std::string name;
+  Kind kind = Kind::kNeverFired;
+  bool required = false;  // the run is inconclusive without it
+
+  bool operator==(const IdleFault&) const = default;
+};
+[[nodiscard]] std::string_view to_string(IdleFault::Kind kind);
+// "fault without effect: crash broker(1) (its trigger never came)"
+[[nodiscard]] std::string to_string(const IdleFault& fault);
+
+// A line of the timeline.
+struct Happening {
+  enum class Kind : std::uint8_t { kCluster, kFault, kHeal };
+  Instant at;
+  std::string text;
+  Kind kind = Kind::kCluster;
+};
+
+// The inputs of a group of copiers, by the outputs that read_committed consumers saw in `topic`.
+struct Copied {
+  std::string group, topic;
+  std::int64_t lost = 0, doubled = 0, pending = 0;
+};
+
+// The same run with one setting changed.
+struct Experiment {
+  std::string setting, from, to;
+  std::vector<std::string> settings;  // as `--set` takes them
+  std::string subject;                // "writes to orders-0"
+  Duration before, after;             // that it waited in all
+  bool effect = false;
+  std::string problem;  // why the scenario cannot run so; else empty
+};
+
+inline constexpr checkers::Property kEnsure{
+    "ENSURE", "an assertion of the program holds",
+    "What must be true if the code is right; a failed one is a bug of the program itself."};
+
+struct Outcome {
+  bool lab = false;
+  std::string scenario;       // its name
+  std::string scenario_path;  // as given; for the commands that reproduce the run
+  std::uint64_t seed = 0;
+  bool rules_on = false;               // the caller put the scenario's rules in force again
+  std::vector<std::string> rules_off;  // rules of the protocol that did not hold
+  Verdict verdict = Verdict::kPass;
+  bool as_expected = false;
+  // When it is not as expected: the verdict itself is, and a count or a limit is not.
+  bool verdict_fits = false;
+  std::string expected;              // the scenario's words: "pass", "fail: R3"
+  std::vector<std::string> reasons;  // why it is inconclusive or not as expected
+  std::uint64_t digest = 0;
+  std::uint64_t events = 0;
+  // When the cluster was ready, from which a scenario's times count; empty when it never was.
+  std::optional<Instant> ready;
+  Duration simulated;  // since ready
+  Duration wall;       // includes loading; the caller fills it in
+  std::map<std::string, std::int64_t> counts;
+  std::map<std::string, std::uint64_t> fault_effects;  // by kind, those above 0
+  std::vector<IdleFault> idle_faults;
+  std::vector<Happening> timeline;
+  Impact impact;
+  Records records;
+  std::vector<Copied> copied;
+  std::vector<PipelineResult> pipelines;
+  std::optional<std::vector<Experiment>> experiments;  // of `run --explain`
+  std::vector<GroupReport> groups;                     // of consumers
+  std::uint64_t violation_count = 0;
+  std::vector<checkers::Violation> violations;
+  std::vector<checkers::PropertyResult> properties;  // empty when an ENSURE ended the run
+  std::vector<checkers::ExcuseUse> excuses;
+  std::vector<checkers::ExplainedLoss> explained;
+  std::vector<checkers::Unavailability> unavailable;  // partitions at the end, explained
+  std::vector<Refusal> refused;                       // administrative actions
+  std::vector<std::string> node_names;                // by NodeIndex
+  std::map<Uuid, std::string> topic_names;            // as far as the run knows them
+  std::vector<EventLine> last_events;                 // before the first violation
+  std::vector<std::string> node_lines;                // the state of each node then
+  std::vector<std::string> remarks;                   // "beyond TCP": what a reader must know
+};
+
+[[nodiscard]] std::string topic_name(const Outcome& outcome, Uuid topic);
+[[nodiscard]] std::string partition_name(const Outcome& outcome, PartitionRef partition);
+[[nodiscard]] std::string node_name(const Outcome& outcome, world::NodeIndex node);
+// "payments-0, -1, -4" or "payments-0 to -11".
+[[nodiscard]] std::string partitions_text(const std::string& topic,
+                                          std::vector<std::int32_t> numbers);
+// The text with topics by name where it says their ids.
+[[nodiscard]] std::string with_topic_names(std::string text,
+                                           const std::map<Uuid, std::string>& names);
+
+// Why the run is not as it should be, in one line: its first violation; else the first reason, or
+// what was lost or cannot be led any more, or the verdict that was expected; empty when all is
+// well.
+[[nodiscard]] std::string reason_of(const Outcome& outcome);
+
+}  // namespace logarium::run

@@ -1,0 +1,117 @@
+#include "sim/judge/outputs.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "engine/base/printable.hpp"
+#include "engine/protocol/records.hpp"
+#include "sim/checkers/stored_batch.hpp"
+#include "sim/judge/evidence.hpp"
+#include "sim/run/run.hpp"
+
+namespace logarium::run {
+namespace {
+
+constexpr std::size_t kKeysShown = 3, kKeyBytesShown = 60;
+
+struct KeyCounts {
+  std::map<std::string, std::int64_t, std::less<>> keys;
+  std::int64_t keyless = 0;
+  std::string undecided;
+};
+
+void count_keys(const Run& run, const Evidence& evidence, const checkers::PartitionState& partition,
+                KeyCounts& out) {
+  const checkers::TransactionLedger& ledger = run.suite().state().transactions();
+  for (const checkers::LogEntry& entry : partition.ghost) {
+    if (ledger.outcome_at(partition, entry.base) != note::TransactionOutcome::kCommitted) continue;
+    const auto batch = evidence.batch ? evidence.batch(partition, entry)
+                       : entry.next <= partition.ghost_start
+                           ? std::nullopt
+                           : checkers::stored_batch(run.world(), partition, entry);
+    if (!batch) {
+      out.undecided =
+          fmt::format("{}-{} cannot be read back whole: records were removed, or no replica runs",
+                      partition.promise.name, partition.ref.partition.value());
+      return;
+    }
+    if (batch->is_control()) continue;
+    protocol::RecordReader reader(*batch);
+    for (protocol::RecordView record; reader.next(record);) {
+      ++(record.key ? out.keys[std::string(logarium::text_of(*record.key))] : out.keyless);
+    }
+  }
+}
+
+KeyCounts keys_in(const Run& run, const Evidence& evidence,
+                  const std::vector<std::string>& topics) {
+  KeyCounts out;
+  for (const std::string& topic : std::set(topics.begin(), topics.end())) {
+    for (const PartitionRef ref : run.history().partitions_of(topic)) {
+      count_keys(run, evidence, *run.suite().state().find(ref), out);
+    }
+  }
+  return out;
+}
+
+std::string keys_text(const std::vector<std::string>& keys) {
+  std::string out;
+  for (const std::string& key : keys) {
+    out +=
+        fmt::format("{}\"{}\"", out.empty() ? "" : ", ", printable(key.substr(0, kKeyBytesShown)));
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string PipelineResult::name() const {
+  return fmt::format("{} -> {}", fmt::join(expected.from, ", "), fmt::join(expected.to, ", "));
+}
+
+std::string PipelineResult::problem() const {
+  using Times = scenario::Outputs::Times;
+  if (!undecided.empty()) return {};
+  std::vector<std::string> parts;
+  if (missing > 0 && expected.times != Times::kAtMostOnce) {
+    parts.push_back(fmt::format("{} of {} inputs have no output, such as key {}", missing, inputs,
+                                keys_text(missing_keys)));
+  }
+  if (repeated > 0 && expected.times != Times::kAtLeastOnce) {
+    parts.push_back(
+        fmt::format("{} outputs are repeated, such as key {}", repeated, keys_text(repeated_keys)));
+  }
+  return parts.empty() ? "" : fmt::format("{}: {}", name(), fmt::join(parts, "; "));
+}
+
+PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
+                              const scenario::Outputs& expected) {
+  PipelineResult out{expected};
+  const KeyCounts inputs = keys_in(run, evidence, expected.from);
+  const KeyCounts outputs = keys_in(run, evidence, expected.to);
+  for (const auto& [key, times] : inputs.keys) {
+    const auto found = outputs.keys.find(key);
+    const std::int64_t more = (found == outputs.keys.end() ? 0 : found->second) - times;
+    out.inputs += times;
+    if (more == 0) continue;
+    (more < 0 ? out.missing : out.repeated) += more < 0 ? -more : more;
+    auto& examples = more < 0 ? out.missing_keys : out.repeated_keys;
+    if (examples.size() < kKeysShown) examples.push_back(key);
+  }
+  out.undecided = inputs.undecided.empty() ? outputs.undecided : inputs.undecided;
+  if (!out.undecided.empty()) return out;
+  if (inputs.keyless > 0) {
+    out.undecided = fmt::format("{} inputs have no key", inputs.keyless);
+  } else if (out.inputs == 0) {
+    out.undecided = "there are no inputs";
+  } else if (outputs.keyless > 0 && out.missing > 0) {
+    out.undecided = fmt::format("{} outputs have no key", outputs.keyless);
+  }
+  return out;
+}
+
+}  // namespace logarium::run

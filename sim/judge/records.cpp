@@ -1,0 +1,180 @@
+#include "sim/judge/records.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/checkers/properties.hpp"
+#include "sim/judge/evidence.hpp"
+#include "sim/judge/outcome.hpp"
+#include "sim/run/run.hpp"
+
+namespace logarium::run {
+namespace {
+
+using history::Anomaly;
+using history::Promise;
+
+checkers::PropertyResult* result_of(Outcome& outcome, const checkers::Property& property) {
+  const auto found = std::find_if(outcome.properties.begin(), outcome.properties.end(),
+                                  [&property](const auto& one) { return one.id == property.id; });
+  return found == outcome.properties.end() ? nullptr : &*found;
+}
+
+void add_violation(Outcome& outcome, const Run& run, checkers::Violation violation) {
+  violation.event = run.world().events();
+  violation.time = run.world().now();
+  if (auto* result = result_of(outcome, violation.property)) result->violated = true;
+  ++outcome.violation_count;
+  outcome.violations.push_back(std::move(violation));
+}
+
+// The history is filled from the client library's answers; its application counts on its own.
+void check_sums(Outcome& outcome, const Run& run) {
+  const auto differs = [&](history::ClientId client, const std::string& what, std::int64_t expected,
+                           std::int64_t seen) {
+    if (expected == seen) return;
+    add_violation(outcome, run,
+                  {kEnsure,
+                   0,
+                   {},
+                   NodeIndex(client),
+                   what + " do not add up",
+                   std::to_string(expected),
+                   std::to_string(seen),
+                   {}});
+  };
+  for (const Records::Producer& one : outcome.records.producers) {
+    const workload::Application* application = run.world().application(NodeIndex(one.sent.client));
+    if (application == nullptr) continue;
+    const workload::History& own = *application->history();
+    const std::string what = "the records of " + one.client;
+    differs(one.sent.client, what, static_cast<std::int64_t>(own.acked()), one.sent.acked);
+    differs(one.sent.client, what, static_cast<std::int64_t>(own.failed()), one.sent.failed);
+    differs(one.sent.client, what, static_cast<std::int64_t>(own.unended()), one.sent.pending());
+  }
+  for (const Records::Consumer& one : outcome.records.consumers) {
+    differs(one.reader.clients.empty() ? 0 : one.reader.clients.front(),
+            fmt::format("the records of {} for {}", one.account.topic, one.reader.name),
+            one.account.acked + one.account.unacked, one.account.fates());
+  }
+}
+
+void check_anomaly(Outcome& outcome, const Run& run, const Anomaly& anomaly) {
+  const history::Writer& writer = run.history().writers()[anomaly.writer];
+  const NodeIndex node(writer.client);
+  const std::string client = client_name(run, writer.client);
+  const std::string partition = partition_name(outcome, anomaly.partition);
+  const bool twice = anomaly.kind == Anomaly::Kind::kStoredTwice;
+  if (anomaly.kind == Anomaly::Kind::kLost) {
+    // The checkers of the servers tell how a record was lost; this tells when none of them did.
+    const bool deleted = run.history().partitions().at(anomaly.partition).deleted;
+    if (outcome.violation_count > 0 || !outcome.explained.empty() || deleted) return;
+    return add_violation(
+        outcome, run,
+        {checkers::kLostWrite,
+         0,
+         {},
+         node,
+         fmt::format("a record of {} was acknowledged at offset {} of {} and is not in the log",
+                     client, anomaly.offset.value(), partition),
+         "every acknowledged record in the log",
+         "it is missing from the final read-back",
+         {}});
+  }
+  const checkers::Property& property = twice ? checkers::kNoDuplicate : checkers::kMonotonicSend;
+  if (checkers::PropertyResult* result = result_of(outcome, property);
+      result && anomaly.promise == Promise::kRenumbered) {
+    ++result->tally.excuses[std::string(checkers::row_of(checkers::Excuse::kSentAgain).name)];
+    outcome.excuses.push_back({property.id,
+                               checkers::Excuse::kSentAgain,
+                               {run.world().events(), anomaly.partition, anomaly.offset, client},
+                               run.world().events(),
+                               anomaly.offset,
+                               1});
+  }
+  if (anomaly.promise != Promise::kIdempotent) return;
+  add_violation(outcome, run,
+                {property,
+                 0,
+                 {},
+                 node,
+                 fmt::format("a record of the idempotent producer {} is stored {} in {}", client,
+                             twice ? "twice" : "out of order", partition),
+                 fmt::format("{} offset {}", twice ? "once, at" : "before", anomaly.other.value()),
+                 fmt::format("{}at offset {}", twice ? "again " : "", anomaly.offset.value()),
+                 {}});
+}
+
+void count_checks(Outcome& outcome, const Run& run) {
+  std::uint64_t acked = 0, idempotent = 0;
+  for (const auto& [ref, partition] : run.history().partitions()) {
+    for (const history::Write& write : partition.writes) {
+      const NodeIndex client(run.history().writers()[write.writer].client);
+      if (write.outcome != history::Outcome::kAcked || run.world().application(client)) continue;
+      acked += static_cast<std::uint64_t>(write.records);
+      if (write.promise != Promise::kNone) idempotent += static_cast<std::uint64_t>(write.records);
+    }
+  }
+  for (const auto& [property, checks] : {std::pair{checkers::kLostWrite, acked},
+                                         {checkers::kNoDuplicate, idempotent},
+                                         {checkers::kMonotonicSend, idempotent}}) {
+    if (auto* result = result_of(outcome, property)) result->tally.checked += checks;
+  }
+}
+
+}  // namespace
+
+std::string_view to_string(history::Skip reason) {
+  using history::Skip;
+  switch (reason) {
+    case Skip::kNoCommittedOffset:
+      return "no committed offset and auto.offset.reset=latest";
+    case Skip::kOutOfRange:
+      return "offset out of range";
+    case Skip::kOffsetsExpired:
+      return "offsets expired";
+    case Skip::kCommittedEarly:
+      return "committed before processing";
+    case Skip::kSeek:
+      return "seek";
+    case Skip::kTruncation:
+      return "log truncated";
+    case Skip::kUnknown:
+    case Skip::kNewStart:
+      break;
+  }
+  return "unknown";
+}
+
+void account_for_records(Outcome& outcome, const Run& run, const Evidence& evidence) {
+  const history::History& history = run.history();
+  history::Accounts accounts = history::account(history, [&](PartitionRef ref) {
+    const bool wanted = evidence.covers(history.partitions().at(ref).topic);
+    return wanted
+               ? std::optional(read_back(run.suite().state(), run.clients(), ref, evidence.split))
+               : std::nullopt;
+  });
+  for (std::size_t i = 0; i < accounts.writers.size(); ++i) {
+    const history::Writer& writer = history.writers()[i];
+    if (!evidence.covers(writer.topic)) continue;
+    outcome.records.producers.push_back(
+        {client_name(run, writer.client), writer, accounts.writers[i]});
+  }
+  for (const history::ReaderAccount& account : accounts.readers) {
+    const auto& skip = account.first_skip;
+    outcome.records.consumers.push_back(
+        {history.readers()[account.reader], account,
+         skip ? fmt::format("{} at offset {}", partition_name(outcome, skip->first),
+                            skip->second.value())
+              : ""});
+  }
+  // The last event of a run that broke off was not seen whole.
+  if (run.world().failure() || run.broken()) return;
+  check_sums(outcome, run);
+  if (evidence.real_clients) count_checks(outcome, run);
+  for (const Anomaly& anomaly : accounts.anomalies) check_anomaly(outcome, run, anomaly);
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,234 @@
+#include "sim/judge/refusals.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "engine/protocol/error_code.hpp"
+#include "engine/protocol/messages/alter_client_quotas.hpp"
+#include "engine/protocol/messages/alter_partition_reassignments.hpp"
+#include "engine/protocol/messages/create_partitions.hpp"
+#include "engine/protocol/messages/create_topics.hpp"
+#include "engine/protocol/messages/delete_records.hpp"
+#include "engine/protocol/messages/delete_topics.hpp"
+#include "engine/protocol/messages/elect_leaders.hpp"
+#include "engine/protocol/messages/incremental_alter_configs.hpp"
+#include "engine/protocol/messages/unregister_broker.hpp"
+#include "sim/workload/admin_application.hpp"
+
+namespace logarium::run {
+namespace {
+
+using protocol::ApiKey;
+using protocol::ErrorCode;
+using scenario::ActionKind;
+
+// What the cluster said to an action.
+struct Decision {
+  ErrorCode error = ErrorCode::kNone;
+  std::string message;
+};
+
+// The first error among the items of a response.
+template <class Items>
+Decision first_error(const Items& items) {
+  for (const auto& item : items) {
+    if (item.error_code != ErrorCode::kNone) {
+      return {item.error_code, item.error_message.value_or("")};
+    }
+  }
+  return {};
+}
+
+Decision answer_in(const protocol::ElectLeadersResponse& response) {
+  for (const auto& topic : response.replica_election_results) {
+    const Decision found = first_error(topic.partition_result);
+    if (found.error != ErrorCode::kNone) return found;
+  }
+  return {response.error_code, ""};
+}
+
+Decision answer_in(const protocol::AlterPartitionReassignmentsResponse& response) {
+  for (const auto& topic : response.responses) {
+    const Decision found = first_error(topic.partitions);
+    if (found.error != ErrorCode::kNone) return found;
+  }
+  return {response.error_code, response.error_message.value_or("")};
+}
+
+Decision answer_in(const protocol::DeleteRecordsResponse& response) {
+  for (const auto& topic : response.topics) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.error_code != ErrorCode::kNone) return {partition.error_code, ""};
+    }
+  }
+  return {};
+}
+
+Decision answer_in(const Message& response) {
+  using protocol::as;
+  switch (static_cast<ApiKey>(response.api_key())) {
+    case ApiKey::kCreateTopics:
+      return first_error(as<protocol::CreateTopicsResponse>(response).topics);
+    case ApiKey::kDeleteTopics:
+      return first_error(as<protocol::DeleteTopicsResponse>(response).responses);
+    case ApiKey::kCreatePartitions:
+      return first_error(as<protocol::CreatePartitionsResponse>(response).results);
+    case ApiKey::kIncrementalAlterConfigs:
+      return first_error(as<protocol::IncrementalAlterConfigsResponse>(response).responses);
+    case ApiKey::kAlterClientQuotas:
+      return first_error(as<protocol::AlterClientQuotasResponse>(response).entries);
+    case ApiKey::kElectLeaders:
+      return answer_in(as<protocol::ElectLeadersResponse>(response));
+    case ApiKey::kAlterPartitionReassignments:
+      return answer_in(as<protocol::AlterPartitionReassignmentsResponse>(response));
+    case ApiKey::kDeleteRecords:
+      return answer_in(as<protocol::DeleteRecordsResponse>(response));
+    case ApiKey::kUnregisterBroker: {
+      const auto& removed = as<protocol::UnregisterBrokerResponse>(response);
+      return {removed.error_code, removed.error_message.value_or("")};
+    }
+    default:
+      return {};
+  }
+}
+
+// Things are as the action wants them.
+bool is_so_already(ActionKind kind, ErrorCode error) {
+  switch (kind) {
+    case ActionKind::kCreateTopic:
+      return error == ErrorCode::kTopicAlreadyExists;
+    case ActionKind::kDeleteTopic:
+      return error == ErrorCode::kUnknownTopicOrPartition;
+    case ActionKind::kMoveLeader:
+    case ActionKind::kMoveCoordinator:
+      return error == ErrorCode::kElectionNotNeeded;
+    default:
+      return false;
+  }
+}
+
+// Nobody decided about the action, or nobody could say what came of it: it may have been done.
+bool is_uncertain(ErrorCode error) {
+  return error == ErrorCode::kRequestTimedOut || error == ErrorCode::kNetworkException ||
+         error == ErrorCode::kNotController;
+}
+
+Decision decision_in(const workload::AdminApplication::Outcome& outcome) {
+  Decision answer = outcome.response ? answer_in(*outcome.response) : Decision{};
+  if (answer.error == ErrorCode::kNone) answer.error = outcome.error;
+  return answer;
+}
+
+const workload::AdminApplication* admin_of(const Run& run) {
+  return dynamic_cast<const workload::AdminApplication*>(
+      run.world().application(run.driver().roster().admin));
+}
+
+// Empty when there is none, or none that is certain.
+std::optional<Decision> answer_to(const workload::AdminApplication& admin, CommandId command,
+                                  ActionKind kind) {
+  const workload::AdminApplication::Outcome* outcome = admin.outcome(command);
+  if (outcome == nullptr) return std::nullopt;
+  Decision answer = decision_in(*outcome);
+  if (is_so_already(kind, answer.error)) return Decision{};
+  return is_uncertain(answer.error) ? std::nullopt : std::optional<Decision>(std::move(answer));
+}
+
+std::string topic_of(const scenario::Action& action) {
+  return action.kind == ActionKind::kCreateTopic ? action.new_topic.name : action.topic;
+}
+
+// "create topic orders"
+std::string words_of(const scenario::Action& action) {
+  std::string object = action.partition.empty() ? topic_of(action) : action.partition;
+  if (object.empty()) object = action.group;
+  if (object.empty())
+    object = action.quota.client_id.empty() ? action.quota.user : action.quota.client_id;
+  if (object.empty()) object = fmt::format("{}", fmt::join(action.target, ", "));
+  return fmt::format("{} {}", action_name(action.kind), object);
+}
+
+// Whether the same was done for the topic later, by this fault or another.
+bool done_later(const Run& run, const workload::AdminApplication& admin,
+                const scenario::Action& refused, CommandId command) {
+  const auto& faults = run.plan().model.faults;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const scenario::Action& action = faults[i].action;
+    if (action.kind != refused.kind || topic_of(action) != topic_of(refused)) continue;
+    for (const CommandId later : run.driver().outcomes()[i].commands) {
+      if (later <= command) continue;
+      const auto answer = answer_to(admin, later, action.kind);
+      if (answer && answer->error == ErrorCode::kNone) return true;
+    }
+  }
+  return false;
+}
+
+// Whether a client writes to the topic or reads it, or one of its partitions ("orders-0").
+bool is_used(const scenario::Model& model, const std::string& topic) {
+  return std::any_of(model.clients.begin(), model.clients.end(), [&](const auto& client) {
+    const auto& read = client.topics;
+    return client.topic == topic || std::find(read.begin(), read.end(), topic) != read.end() ||
+           std::any_of(client.assign.begin(), client.assign.end(), [&](const std::string& one) {
+             return one == topic || one.substr(0, one.rfind('-')) == topic;
+           });
+  });
+}
+
+void add_refusal(std::vector<Refusal>& refusals, Refusal refusal) {
+  const auto same = std::find_if(refusals.begin(), refusals.end(), [&](const Refusal& other) {
+    return other.action == refusal.action && other.error == refusal.error &&
+           other.message == refusal.message;
+  });
+  if (same == refusals.end()) {
+    refusals.push_back(std::move(refusal));
+    return;
+  }
+  ++same->times;
+  same->for_good = same->for_good || refusal.for_good;
+}
+
+}  // namespace
+
+NotDone not_done_of(const Run& run, std::size_t fault) {
+  NotDone out;
+  const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
+  for (const CommandId command : asked.commands) {
+    const workload::AdminApplication::Outcome* outcome = admin_of(run)->outcome(command);
+    const Decision answer = outcome == nullptr ? Decision{} : decision_in(*outcome);
+    if (answer.error == ErrorCode::kNone) continue;
+    out.times = std::min(out.times + 1, asked.applied);
+    out.error = protocol::name_of(answer.error);
+    if (!answer.message.empty()) out.error += fmt::format(" ({})", answer.message);
+  }
+  return out;
+}
+
+std::vector<Refusal> refusals_of(const Run& run) {
+  std::vector<Refusal> out;
+  const workload::AdminApplication* admin = admin_of(run);
+  if (admin == nullptr) return out;
+  const auto& faults = run.plan().model.faults;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const scenario::Action& action = faults[i].action;
+    const bool topic_in_use =
+        !run.plan().model.expect.topics_may_be_refused &&
+        (action.kind == ActionKind::kCreateTopic || action.kind == ActionKind::kDeleteTopic) &&
+        is_used(run.plan().model, topic_of(action));
+    for (const CommandId command : run.driver().outcomes()[i].commands) {
+      const auto answer = answer_to(*admin, command, action.kind);
+      if (!answer || answer->error == ErrorCode::kNone) continue;
+      add_refusal(out, {.action = words_of(action),
+                        .error = std::string(protocol::name_of(answer->error)),
+                        .message = answer->message,
+                        .for_good = topic_in_use && !done_later(run, *admin, action, command)});
+    }
+  }
+  return out;
+}
+
+}  // namespace logarium::run

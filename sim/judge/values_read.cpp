@@ -1,0 +1,226 @@
+#include "sim/judge/values_read.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "sim/scenario/clients.hpp"
+#include "sim/workload/copy_history.hpp"
+#include "sim/workload/transaction_history.hpp"
+
+namespace logarium::run {
+namespace {
+
+// The counters of an application's uids are dense, so a bit for each suffices.
+class UidSet {
+ public:
+  // False when it was there before.
+  bool insert(workload::Uid uid) {
+    constexpr std::uint64_t kCounterMax = 1ULL << 30;
+    const std::size_t application = workload::application_of(uid);
+    const std::uint64_t counter = workload::counter_of(uid);
+    if (counter > kCounterMax) return true;
+    if (application >= bits_.size()) bits_.resize(application + 1);
+    std::vector<bool>& bits = bits_[application];
+    if (counter >= bits.size()) bits.resize(2 * counter + 64);
+    const bool is_new = !bits[counter];
+    bits[counter] = true;
+    return is_new;
+  }
+  [[nodiscard]] bool contains(workload::Uid uid) const {
+    const std::size_t application = workload::application_of(uid);
+    const std::uint64_t counter = workload::counter_of(uid);
+    return application < bits_.size() && counter < bits_[application].size() &&
+           bits_[application][counter];
+  }
+  [[nodiscard]] bool empty() const { return bits_.empty(); }
+
+ private:
+  std::vector<std::vector<bool>> bits_;  // by application and counter
+};
+
+// What the consumers read for which `wanted` holds; empty when there is no such consumer.
+template <class Wanted>
+std::optional<UidSet> read_by(const Run& run, const Wanted& wanted) {
+  std::optional<UidSet> read;
+  for (const auto& [node, index] : run.driver().roster().client_of) {
+    const scenario::Client& client = run.plan().model.clients[index];
+    if (client.kind != scenario::ClientKind::kConsumer || !wanted(client)) continue;
+    if (!read) read.emplace();
+    for (const workload::Uid uid : history_of(run, node)->uids()) read->insert(uid);
+  }
+  return read;
+}
+
+// A record that was read in a topic and, after that was deleted, in the next one of its name is in
+// both, and in each once.
+void add_repeated(const Run& run, history::ReaderId id, ValuesRead& out) {
+  std::vector<const workload::History*> members;
+  UidSet seen;
+  bool any = false;
+  for (const history::ClientId client : run.history().readers()[id].clients) {
+    const workload::History* own = history_of(run, NodeIndex(client));
+    if (own == nullptr) continue;
+    members.push_back(own);
+    for (const workload::Uid uid : own->uids()) any = !seen.insert(uid) || any;
+  }
+  if (!any) return;
+  std::map<PartitionRef, std::pair<UidSet, std::int64_t>> partitions;
+  for (const workload::History* own : members) {
+    for (const workload::PollOp& poll : own->polls()) {
+      auto& [read, repeats] = partitions[own->partitions()[poll.partition]];
+      for (std::uint32_t i = 0; i < poll.records; ++i)
+        repeats += read.insert(own->uids()[poll.first_uid + i]) ? 0 : 1;
+    }
+  }
+  for (const auto& [ref, one] : partitions) {
+    if (one.second > 0)
+      out.repeated.push_back({id, run.history().partitions().at(ref).topic, one.second});
+  }
+}
+
+void add_unread(const Run& run, NodeIndex client, const workload::SendOp& send,
+                const checkers::PartitionState& partition, ValuesRead& out) {
+  const auto* made = run.world().application(client)->transaction_history();
+  const workload::TransactionOp* op = made == nullptr ? nullptr : made->find(send.uid);
+  if (op != nullptr && op->learned != note::TransactionOutcome::kCommitted) {
+    ++out.uncommitted;
+  } else if (!send.offset) {
+    ++out.forgotten;
+  } else if (*send.offset < std::max(partition.ghost_start, partition.compacted_below)) {
+    ++out.removed;
+  }
+}
+
+// The inputs of one group of copiers, each with the number of its outputs.
+class CopiedInputs {
+ public:
+  CopiedInputs(const Run& run, const std::string& group, const std::vector<NodeIndex>& copiers)
+      : run_(run),
+        copiers_(copiers),
+        state_(run.suite().state()),
+        group_(state_.groups().find(group_ref(group))) {}
+
+  void count(const UidSet& outputs, Copied& out) {
+    add_given(outputs);
+    add_acknowledged(run_.world().application(copiers_.front())->copy_history()->from);
+    for (const auto& [uid, input] : inputs_) {
+      if (input.outputs == 0) ++(input.passed ? out.lost : out.pending);
+      if (input.outputs > 1) ++out.doubled;
+    }
+  }
+
+ private:
+  struct Input {
+    bool passed = false;  // the group will not be given it again
+    std::int64_t outputs = 0;
+  };
+
+  [[nodiscard]] Offset committed_in(PartitionRef ref) const {
+    const checkers::GroupPartition* own = group_ == nullptr ? nullptr : group_->find(ref);
+    return own != nullptr && own->last_written ? own->last_written->offset : Offset(0);
+  }
+
+  void add_given(const UidSet& outputs) {
+    for (const NodeIndex node : copiers_) {
+      const workload::Application& copier = *run_.world().application(node);
+      const workload::History& own = *copier.history();
+      for (const workload::PollOp& poll : own.polls()) {
+        const PartitionRef ref = own.partitions()[poll.partition];
+        const checkers::PartitionState& partition = *state_.find(ref);
+        const Offset passed = std::max(committed_in(ref), partition.ghost_start);
+        for (std::uint32_t i = 0; i < poll.records; ++i) {
+          inputs_[own.uids()[poll.first_uid + i]].passed |=
+              partition.deleted || poll.from + i < passed;
+        }
+        Offset& reached = reached_[ref];
+        reached = std::max(reached, poll.next);
+      }
+      for (const workload::SendOp& send : own.sends()) {
+        if (outputs.contains(send.uid))
+          ++inputs_[copier.copy_history()->input_of(send.uid)].outputs;
+      }
+    }
+  }
+
+  // The copiers may never have been given some, as after a reset to the latest offset.
+  void add_acknowledged(const std::string& topic) {
+    for (const history::Writer& writer : run_.history().writers()) {
+      const workload::History* own = history_of(run_, NodeIndex(writer.client));
+      if (own == nullptr || writer.topic != topic) continue;
+      for (const workload::SendOp& send : own->sends()) {
+        if (send.outcome != workload::SendOutcome::kAcked || !send.offset) continue;
+        const checkers::PartitionState& partition = *state_.find(own->partitions()[send.partition]);
+        const bool passed = *send.offset < reached_[partition.ref];
+        const bool visible = *send.offset >= partition.compacted_below &&
+                             state_.transactions().outcome_at(partition, *send.offset) ==
+                                 note::TransactionOutcome::kCommitted;
+        if (visible && (passed || !partition.deleted)) inputs_.try_emplace(send.uid, Input{passed});
+      }
+    }
+  }
+
+  const Run& run_;
+  const std::vector<NodeIndex>& copiers_;
+  const checkers::ClusterState& state_;
+  const checkers::GroupState* group_;
+  std::map<workload::Uid, Input> inputs_;
+  std::map<PartitionRef, Offset> reached_;
+};
+
+}  // namespace
+
+const workload::History* history_of(const Run& run, world::NodeIndex client) {
+  const workload::Application* application = run.world().application(client);
+  return application ? application->history() : nullptr;
+}
+
+ValuesRead values_read(const Run& run) {
+  ValuesRead out;
+  for (history::ReaderId id = 0; id < run.history().readers().size(); ++id)
+    add_repeated(run, id, out);
+  const auto late = [&run](const scenario::Client& client) {
+    return client.start.duration() >= run.plan().chaos;
+  };
+  const UidSet read_late = read_by(run, late).value_or(UidSet());
+  std::optional<UidSet> read_ever;  // made when a record has failed
+  for (const history::Writer& writer : run.history().writers()) {
+    const NodeIndex client(writer.client);
+    const workload::History* own = history_of(run, client);
+    if (own == nullptr || (writer.errors.empty() && read_late.empty())) continue;
+    if (!writer.errors.empty() && !read_ever) {
+      read_ever = read_by(run, [](const scenario::Client&) { return true; }).value_or(UidSet());
+    }
+    ValuesRead::Sent& sent = out.sent.emplace_back(ValuesRead::Sent{writer.client, writer.topic});
+    for (const workload::SendOp& send : own->sends()) {
+      if (send.error != 0 && read_ever->contains(send.uid)) ++sent.failed_and_read;
+      if (send.outcome != workload::SendOutcome::kAcked || read_late.empty()) continue;
+      const checkers::PartitionState& partition =
+          *run.suite().state().find(own->partitions()[send.partition]);
+      if (partition.deleted) continue;
+      if (read_late.contains(send.uid)) {
+        ++sent.read_back;
+      } else {
+        add_unread(run, client, send, partition, out);
+      }
+    }
+  }
+  return out;
+}
+
+std::vector<Copied> copied_in(const Run& run) {
+  std::vector<Copied> out;
+  for (const auto& [group, members] : run.driver().roster().members) {
+    const workload::CopyHistory* copies = run.world().application(members.front())->copy_history();
+    if (copies == nullptr) continue;
+    const auto outputs = read_by(run, [copies](const scenario::Client& client) {
+      return scenario::audits(client, copies->to);
+    });
+    if (outputs)
+      CopiedInputs(run, group, members)
+          .count(*outputs, out.emplace_back(Copied{group, copies->to}));
+  }
+  return out;
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,199 @@
+#include "sim/lab/wire_feed.hpp"
+
+#include <algorithm>
+
+#include "engine/protocol/messages/fetch.hpp"
+#include "sim/world/subjects.hpp"
+
+namespace logarium::lab {
+namespace {
+
+using BlockerKind = client::Blocker::Kind;
+
+// A client that has not written to a partition for so long is taken to have no work for it.
+constexpr Duration kStillWriting = seconds(5);
+// librdkafka backs off for up to 10 s, plus jitter.
+constexpr Duration kLongestReconnect = seconds(15);
+
+}  // namespace
+
+WireFeed::WireFeed(run::Run& run, const Ledger& ledger) : run_(run), ledger_(ledger) {
+  run.watch_real_clients(*this);
+}
+
+void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker) {
+  Peer& peer = peers_[client.node];
+  const Instant now = run_.world().now();
+  // Its reconnect backoff was part of the wait.
+  for (auto& [ref, writing] : peer.writing) {
+    const bool continues = writing.unreachable_since && now - writing.last < kLongestReconnect;
+    if (!peer.lines.empty() || !continues) continue;
+    history().waiter(writing.writer, ref).failed(*writing.unreachable_since, now);
+  }
+  peer.lines.emplace(line, Line{broker});
+  clients_[line] = &client;
+}
+
+void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& request) {
+  const Client& client = *clients_.at(line);
+  reads_.requested(line, client, request);
+  if (!world::has_response(request)) return;
+  const bool fetch = protocol::is<protocol::FetchRequest>(request);
+  const Duration held = milliseconds(
+      fetch ? std::max(protocol::as<protocol::FetchRequest>(request).max_wait_ms, 0) : 0);
+  peers_[client.node].lines.at(line).asked.push_back(
+      {entry, run_.world().now() + held + history::kStall, fetch});
+}
+
+void WireFeed::answered(Ledger::Line line, const Message& request, const Message& response) {
+  const Client& client = *clients_.at(line);
+  Line& own = peers_[client.node].lines.at(line);
+  own.answered = true;
+  end_attempts(own.asked.front().entry);
+  own.asked.pop_front();
+  reads_.answered(line, client, request, response);
+}
+
+void WireFeed::closed(Ledger::Line line, bool by_client) {
+  const Client& client = *clients_.extract(line).mapped();
+  Peer& peer = peers_[client.node];
+  const Line own = std::move(peer.lines.extract(line).mapped());
+  for (const Asked& asked : own.asked) end_attempts(asked.entry);
+  reads_.closed(line);
+  const bool timed_out = !own.asked.empty() && own.asked.front().overdue < run_.world().now();
+  if (!by_client || timed_out || !peer.lines.empty()) return;
+  peer.writing.clear();
+  reads_.left(client);
+}
+
+// ---- writes -------------------------------------------------------------------------------------
+
+// While a leader is dead no request shows that records wait; their timestamps do.
+Instant WireFeed::waits_since(const Attempt& attempt) const {
+  const std::int64_t began_ms = run_.world().options().wall_start.unix_ms();
+  const std::int64_t stamped_ms = attempt.batch.base_timestamp;
+  if (stamped_ms < began_ms || stamped_ms - began_ms >= Duration{attempt.sent.ns}.whole_ms() - 1) {
+    return attempt.sent;
+  }
+  const Instant made{milliseconds(stamped_ms - began_ms + 1).ns};
+  return made >= *run_.driver().ready_at() ? made : attempt.sent;
+}
+
+void WireFeed::end_attempts(Ledger::Entry entry) {
+  const Instant now = run_.world().now();
+  for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
+    const Attempt& attempt = ledger_.attempts()[i];
+    if (!history().partitions().contains(attempt.partition)) continue;
+    const NodeIndex client = attempt.client->node;
+    const history::WriterId writer = history().add_writer(client.value(), *attempt.topic);
+    const Instant since = waits_since(attempt);
+    peers_[client].writing.insert_or_assign(
+        attempt.partition,
+        Writing{writer, now, {}, static_cast<protocol::ErrorCode>(attempt.error)});
+    if (attempt.outcome == Attempt::Outcome::kAcked) {
+      history().acknowledged(writer, attempt.partition, since, now);
+      history().writer(writer).latency.add(now - since,
+                                           static_cast<std::uint32_t>(attempt.batch.record_count));
+    } else {
+      history().waiter(writer, attempt.partition).failed(since, now);
+    }
+  }
+}
+
+std::optional<NodeIndex> WireFeed::leader_of(PartitionRef ref) const {
+  const checkers::ClusterState& state = run_.suite().state();
+  const checkers::PartitionState* partition = state.find(ref);
+  return partition != nullptr && partition->leader ? state.server_index(*partition->leader)
+                                                   : std::nullopt;
+}
+
+bool WireFeed::cannot_connect(NodeIndex client, PartitionRef ref) const {
+  const std::optional<NodeIndex> leader = leader_of(ref);
+  if (!leader) return true;
+  for (const auto& [id, line] : peers_.at(client).lines) {
+    if (line.broker == *leader && line.answered) return false;
+  }
+  const world::World& world = run_.world();
+  const Node* node = world.node(*leader);
+  return node == nullptr || !node->listens(0) || world.paused(*leader) ||
+         world.obstacle(client, *leader) > world::Obstacle::kDelay;
+}
+
+// No request shows the records that a client gives up while it has no connection.
+void WireFeed::look_at_leader(history::History& history, NodeIndex client, PartitionRef ref,
+                              Writing& writing) {
+  const Instant now = run_.world().now();
+  if (now - writing.last > kStillWriting || history.partitions().at(ref).deleted) return;
+  if (!cannot_connect(client, ref)) return;
+  if (!writing.unreachable_since || now - writing.last > history::kStall) {
+    writing.unreachable_since = now;
+  }
+  writing.last = now;
+  history.waiter(writing.writer, ref).waits(*writing.unreachable_since, now);
+}
+
+void WireFeed::look(history::History& history) {
+  for (auto& [client, peer] : peers_) {
+    for (auto& [ref, writing] : peer.writing) look_at_leader(history, client, ref, writing);
+    for (const auto& [id, line] : peer.lines) {
+      for (const Asked& asked : line.asked) {
+        for (std::size_t i = 0; i < asked.entry.count; ++i) {
+          const Attempt& attempt = ledger_.attempts()[asked.entry.first + i];
+          if (!history.partitions().contains(attempt.partition)) continue;
+          history.waiter(history.add_writer(client.value(), *attempt.topic), attempt.partition)
+              .waits(waits_since(attempt), run_.world().now());
+        }
+      }
+    }
+  }
+}
+
+// ---- what a client waits for --------------------------------------------------------------------
+
+client::Blocker WireFeed::connecting(PartitionRef ref) const {
+  const std::optional<NodeIndex> leader = leader_of(ref);
+  if (!leader) return {BlockerKind::kMetadata};
+  return {.kind = BlockerKind::kConnection, .node = run_.world().node_id(*leader)};
+}
+
+client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) const {
+  const Peer& peer = peers_.at(client);
+  const auto writing = peer.writing.find(ref);
+  const protocol::ErrorCode error =
+      writing == peer.writing.end() ? protocol::ErrorCode::kNone : writing->second.error;
+  for (const auto& [id, line] : peer.lines) {
+    client::Blocker blocker{
+        .kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker), .error = error};
+    bool waits_here = false;
+    for (const Asked& asked : line.asked) {
+      const bool oldest = blocker.ahead.empty();
+      for (std::size_t i = 0; i < asked.entry.count; ++i) {
+        const PartitionRef partition = ledger_.attempts()[asked.entry.first + i].partition;
+        waits_here = waits_here || partition == ref;
+        if (oldest) blocker.ahead.push_back(partition);
+      }
+    }
+    if (waits_here) return blocker;
+  }
+  if (error == protocol::ErrorCode::kNone || cannot_connect(client, ref)) return connecting(ref);
+  return {.kind = BlockerKind::kRetryBackoff, .error = error};
+}
+
+client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const {
+  for (const auto& [id, line] : peers_.at(client).lines) {
+    const std::optional<protocol::ErrorCode> error = reads_.fetches(id, ref);
+    const auto is_fetch = [](const Asked& asked) { return asked.fetch; };
+    if (!error || std::none_of(line.asked.begin(), line.asked.end(), is_fetch)) continue;
+    return {
+        .kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker), .error = *error};
+  }
+  if (cannot_connect(client, ref)) return connecting(ref);
+  return {.error = reads_.last_error(client, ref)};
+}
+
+bool WireFeed::connected(NodeIndex client) const {
+  const auto peer = peers_.find(client);
+  return peer != peers_.end() && !peer->second.lines.empty();
+}
+
+}  // namespace logarium::lab

@@ -1,0 +1,74 @@
+#pragma once
+// WireFeed: fills the History with what the wire shows of real clients: when their writes waited,
+// and what they fetched and committed (wire_reads.hpp). Which attempts were the same record is
+// known only in the end, so Fates adds the writes themselves (fates.hpp).
+
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "sim/lab/ledger.hpp"
+#include "sim/lab/wire_reads.hpp"
+
+namespace logarium::lab {
+
+class WireFeed final : public run::RealClients {
+ public:
+  // REQUIRES: both outlive it.
+  WireFeed(run::Run& run, const Ledger& ledger);
+
+  // Between events, each after the ledger has heard of the same.
+  void opened(Ledger::Line line, const Client& client, NodeIndex broker);
+  void requested(Ledger::Line line, Ledger::Entry entry, const Message& request);
+  void answered(Ledger::Line line, const Message& request, const Message& response);
+  void closed(Ledger::Line line, bool by_client);
+
+  [[nodiscard]] const WireReads& reads() const { return reads_; }
+  [[nodiscard]] Instant waits_since(const Attempt& attempt) const;
+
+  void look(history::History& history) override;
+  [[nodiscard]] client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const override;
+  [[nodiscard]] client::Blocker read_blocker(NodeIndex client, PartitionRef ref) const override;
+  [[nodiscard]] bool connected(NodeIndex client) const override;
+
+ private:
+  struct Asked {
+    Ledger::Entry entry;
+    Instant overdue;  // from then on a client that closes has probably timed out
+    bool fetch = false;
+  };
+  struct Line {
+    NodeIndex broker;
+    bool answered = false;
+    std::deque<Asked> asked = {};
+  };
+  // One client's writes to one partition.
+  struct Writing {
+    history::WriterId writer = 0;
+    Instant last;  // when an attempt ended, or it was last seen to wait
+    std::optional<Instant> unreachable_since = {};
+    protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
+  };
+  struct Peer {
+    std::map<Ledger::Line, Line> lines;  // that are open
+    std::map<PartitionRef, Writing> writing;
+  };
+
+  [[nodiscard]] history::History& history() { return run_.clients().history(); }
+  void end_attempts(Ledger::Entry entry);
+  void look_at_leader(history::History& history, NodeIndex client, PartitionRef ref,
+                      Writing& writing);
+  [[nodiscard]] std::optional<NodeIndex> leader_of(PartitionRef ref) const;
+  [[nodiscard]] bool cannot_connect(NodeIndex client, PartitionRef ref) const;
+  [[nodiscard]] client::Blocker connecting(PartitionRef ref) const;
+
+  run::Run& run_;
+  const Ledger& ledger_;
+  WireReads reads_{run_};
+  std::map<NodeIndex, Peer> peers_;
+  std::map<Ledger::Line, const Client*> clients_;  // of open lines
+};
+
+}  // namespace logarium::lab

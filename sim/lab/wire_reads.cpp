@@ -1,0 +1,338 @@
+#include "sim/lab/wire_reads.hpp"
+
+#include <algorithm>
+
+#include "engine/protocol/consumer_protocol.hpp"
+#include "engine/protocol/messages/consumer_group_heartbeat.hpp"
+#include "engine/protocol/messages/fetch.hpp"
+#include "engine/protocol/messages/heartbeat.hpp"
+#include "engine/protocol/messages/join_group.hpp"
+#include "engine/protocol/messages/leave_group.hpp"
+#include "engine/protocol/messages/offset_commit.hpp"
+#include "engine/protocol/messages/offset_fetch.hpp"
+#include "engine/protocol/messages/sync_group.hpp"
+#include "engine/protocol/messages/txn_offset_commit.hpp"
+
+namespace logarium::lab {
+namespace {
+
+using history::Skip;
+using protocol::as;
+using protocol::is;
+
+// Older versions of a message have no topic id.
+template <class Topic>
+Uuid id_in(const Topic& topic) {
+  if constexpr (requires { topic.topic_id; }) return topic.topic_id;
+  return kZeroUuid;
+}
+
+}  // namespace
+
+std::optional<PartitionRef> WireReads::known(const std::string& topic, Uuid id,
+                                             std::int32_t index) const {
+  if (!topic.empty()) id = run_.driver().watch().topic_id(topic).value_or(kZeroUuid);
+  const PartitionRef ref{id, PartitionIndex(index)};
+  return run_.history().partitions().contains(ref) ? std::optional(ref) : std::nullopt;
+}
+
+void WireReads::requested(Ledger::Line line, const Client& client, const Message& request) {
+  if (is<protocol::FetchRequest>(request))
+    return fetch(line, client, as<protocol::FetchRequest>(request));
+  hear_membership(client, request);
+}
+
+void WireReads::answered(Ledger::Line line, const Client& client, const Message& request,
+                         const Message& response) {
+  if (is<protocol::FetchResponse>(response)) {
+    deliver(line, client, as<protocol::FetchResponse>(response));
+  } else if (is<protocol::OffsetFetchResponse>(response)) {
+    const auto& told = as<protocol::OffsetFetchResponse>(response);
+    hear_offsets(client, told.topics);
+    for (const auto& group : told.groups) hear_offsets(client, group.topics);
+  } else if (is<protocol::OffsetCommitResponse>(response)) {
+    hear_commit(client, as<protocol::OffsetCommitRequest>(request),
+                as<protocol::OffsetCommitResponse>(response));
+  } else if (is<protocol::TxnOffsetCommitResponse>(response)) {
+    hear_commit(client, as<protocol::TxnOffsetCommitRequest>(request),
+                as<protocol::TxnOffsetCommitResponse>(response));
+  } else {
+    hear_assignment(client, request, response);
+  }
+}
+
+void WireReads::left(const Client& client) {
+  for (auto& [group, membership] : memberships_[client.node]) membership.active = false;
+  const auto alone = alone_.find(client.node);
+  if (alone == alone_.end()) return;
+  for (const auto& [ref, partition] : history().partitions()) {
+    if (partition.readings.contains(alone->second)) history().unassigned(alone->second, ref);
+  }
+}
+
+// ---- groups -------------------------------------------------------------------------------------
+
+// Real members may join a group of simulated ones.
+history::ReaderId WireReads::reader_of_group(const std::string& group) {
+  if (const auto found = groups_.find(group); found != groups_.end()) return found->second;
+  const std::vector<history::Reader>& all = history().readers();
+  const auto simulated = std::find_if(all.begin(), all.end(), [&group](const history::Reader& one) {
+    return one.joins && one.group == group;
+  });
+  return groups_[group] = simulated != all.end()
+                              ? static_cast<history::ReaderId>(simulated - all.begin())
+                              : history().add_reader({group, group, true});
+}
+
+WireReads::Membership& WireReads::join(const Client& client, const std::string& group) {
+  const auto [membership, fresh] = memberships_[client.node].try_emplace(group);
+  if (fresh) history().reader(reader_of_group(group)).clients.push_back(client.node.value());
+  membership->second.active = true;
+  return membership->second;
+}
+
+void WireReads::subscribe(const std::string& group) {
+  if (run_.driver().roster().members.contains(group)) return;
+  const history::ReaderId reader = reader_of_group(group);
+  std::set<std::string> topics;
+  for (const history::ClientId member : history().readers()[reader].clients) {
+    const Membership& own = memberships_.at(NodeIndex(member)).at(group);
+    if (own.active) topics.insert(own.topics.begin(), own.topics.end());
+  }
+  history().subscribed(reader, topics, run_.world().now());
+}
+
+void WireReads::hear_membership(const Client& client, const Message& request) {
+  const auto leave = [&](const std::string& group) {
+    auto& own = memberships_[client.node];
+    if (const auto found = own.find(group); found != own.end()) found->second.active = false;
+  };
+  if (is<protocol::JoinGroupRequest>(request)) {
+    const auto& asked = as<protocol::JoinGroupRequest>(request);
+    if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
+    Membership& own = join(client, asked.group_id);
+    if (const auto wanted = protocol::decode_subscription(asked.protocols.front().metadata)) {
+      own.topics = {wanted.value().topics.begin(), wanted.value().topics.end()};
+    }
+    subscribe(asked.group_id);
+  } else if (is<protocol::ConsumerGroupHeartbeatRequest>(request)) {
+    const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
+    if (asked.member_epoch < 0) return leave(asked.group_id);
+    Membership& own = join(client, asked.group_id);
+    if (!asked.subscribed_topic_names) return;
+    own.topics = {asked.subscribed_topic_names->begin(), asked.subscribed_topic_names->end()};
+    subscribe(asked.group_id);
+  } else if (is<protocol::HeartbeatRequest>(request)) {
+    // Another process with the same client.id may have left.
+    const std::string& group = as<protocol::HeartbeatRequest>(request).group_id;
+    if (memberships_[client.node].contains(group)) join(client, group);
+  } else if (is<protocol::LeaveGroupRequest>(request)) {
+    leave(as<protocol::LeaveGroupRequest>(request).group_id);
+  }
+}
+
+void WireReads::hear_assignment(const Client& client, const Message& request,
+                                const Message& response) {
+  if (is<protocol::SyncGroupResponse>(response)) {
+    const std::string& group = as<protocol::SyncGroupRequest>(request).group_id;
+    if (!memberships_[client.node].contains(group)) return;
+    join(client, group);
+    ++history().reader(reader_of_group(group)).rebalances;
+  } else if (is<protocol::ConsumerGroupHeartbeatResponse>(response)) {
+    const auto& told = as<protocol::ConsumerGroupHeartbeatResponse>(response);
+    const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
+    if (!told.assignment || asked.member_epoch < 0) return;
+    Membership& own = join(client, asked.group_id);
+    // The coordinator resolves a pattern.
+    for (const auto& topic : told.assignment->topic_partitions) {
+      if (const std::string* name = run_.driver().watch().name_of(topic.topic_id))
+        own.topics.insert(*name);
+    }
+    subscribe(asked.group_id);
+    ++history().reader(reader_of_group(asked.group_id)).rebalances;
+  }
+}
+
+// ---- fetches ------------------------------------------------------------------------------------
+
+// The fetches of a member that is leaving stay its group's.
+void WireReads::bind(const Client& client, PartitionRef ref, Fetching& fetching) {
+  const std::string& topic = history().partitions().at(ref).topic;
+  std::vector<history::ReaderId> readers;
+  for (const auto& [group, own] : memberships_[client.node]) {
+    if (own.active && (own.topics.empty() || own.topics.contains(topic)))
+      readers.push_back(groups_.at(group));
+  }
+  const bool bound = !fetching.readers.empty();
+  // A group that begins later does not take over a line that fetches already.
+  if (bound && (readers.empty() ||
+                std::find_first_of(readers.begin(), readers.end(), fetching.readers.begin(),
+                                   fetching.readers.end()) != readers.end())) {
+    return;
+  }
+  if (readers.size() > 1) ambiguous_.insert(client.id);
+  if (readers.empty()) {
+    const auto [alone, fresh] = alone_.try_emplace(client.node);
+    if (fresh) {
+      alone->second = history().add_reader(
+          {.name = run_.world().name(client.node), .group = "", .clients = {client.node.value()}});
+    }
+    readers.push_back(alone->second);
+    history().assigned(alone->second, ref, run_.world().now());
+  }
+  fetching = {std::move(readers)};
+}
+
+Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to, const Hint& hint,
+                           bool new_line) {
+  const bool joins = history().readers()[reader].joins;
+  if (hint.error == protocol::ErrorCode::kOffsetOutOfRange) return Skip::kOutOfRange;
+  if (new_line && !joins && hint.committed != to) return Skip::kNewStart;
+  if (to <= run_.suite().state().find(ref)->ghost_start) return Skip::kOutOfRange;
+  if (hint.committed == to) return Skip::kCommittedEarly;
+  if (!hint.committed || *hint.committed >= Offset(0)) return Skip::kSeek;
+  const history::Reading* reading = history().reading(reader, ref);
+  return reading != nullptr && reading->committed ? Skip::kOffsetsExpired
+                                                  : Skip::kNoCommittedOffset;
+}
+
+void WireReads::fetch(Ledger::Line line, const Client& client,
+                      const protocol::FetchRequest& request) {
+  std::map<PartitionRef, Fetching>& own = fetches_[line];
+  if (request.session_epoch <= 0) {
+    for (auto& [ref, fetching] : own) fetching.current = false;
+  }
+  for (const auto& topic : request.forgotten_topics_data) {
+    for (const std::int32_t index : topic.partitions) {
+      const auto ref = known(topic.topic, topic.topic_id, index);
+      if (ref && own.contains(*ref)) own[*ref].current = false;
+    }
+  }
+  for (const auto& topic : request.topics) {
+    for (const auto& partition : topic.partitions) {
+      const auto ref = known(topic.topic, topic.topic_id, partition.partition);
+      if (!ref) continue;
+      Fetching& fetching = own[*ref];
+      bind(client, *ref, fetching);
+      fetching.current = true;
+      const Offset to(partition.fetch_offset);
+      const Offset before = std::exchange(fetching.asked, to);
+      // An offset beyond the log is no position: the client will be told to reset it.
+      const bool moved = to != before && to != fetching.next && to >= Offset(0);
+      if (!moved || to > history().partitions().at(*ref).end) continue;
+      const Hint hint = std::exchange(hints_[{client.node, *ref}], {});
+      for (const history::ReaderId reader : fetching.readers) {
+        history().reader(reader).read_committed = request.isolation_level == 1;
+        history().positioned(reader, *ref, to,
+                             reason_for(reader, *ref, to, hint, before < Offset(0)),
+                             run_.world().now());
+      }
+      run_.clients().skip_invisible(run_.suite().state(), *ref);
+    }
+  }
+}
+
+void WireReads::deliver(Ledger::Line line, const Client& client,
+                        const protocol::FetchResponse& response) {
+  for (const auto& topic : response.responses) {
+    for (const auto& partition : topic.partitions) {
+      const auto ref = known(topic.topic, topic.topic_id, partition.partition_index);
+      if (!ref) continue;
+      Fetching& fetching = fetches_[line][*ref];
+      if (fetching.readers.empty()) bind(client, *ref, fetching);
+      fetching.error = hints_[{client.node, *ref}].error = partition.error_code;
+      if (!partition.records || partition.records->empty()) continue;
+      for (const protocol::Batch& batch : *partition.records) {
+        if (batch.readable()) deliver(line, client, *ref, batch);
+      }
+      run_.clients().skip_invisible(run_.suite().state(), *ref);
+    }
+  }
+}
+
+void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef ref,
+                        const protocol::Batch& batch) {
+  using Identity = history::Deliveries::Identity;
+  Fetching& fetching = fetches_[line][ref];
+  fetching.next = batch.next_offset();
+  const Offset from = std::max(batch.base_offset, fetching.asked);
+  std::vector<history::Range> ranges;
+  if (!batch.is_control() && from < fetching.next)
+    history::append_ranges(batch, from, fetching.next, ranges);
+  for (const history::ReaderId reader : fetching.readers) {
+    const bool one_group = history().readers()[reader].joins && !ambiguous_.contains(client.id);
+    const history::History::Delivery delivery{
+        reader, client.node.value(), static_cast<std::uint32_t>(line) + 1,
+        one_group ? Identity::kSureAfterChange : Identity::kUnsure,
+        reader == fetching.readers.back()};
+    for (const history::Range& range : ranges)
+      history().delivered(delivery, ref, range, run_.world().now());
+    history().nothing_to_read(reader, ref, fetching.next);
+  }
+}
+
+std::optional<protocol::ErrorCode> WireReads::fetches(Ledger::Line line, PartitionRef ref) const {
+  const auto own = fetches_.find(line);
+  if (own == fetches_.end()) return std::nullopt;
+  const auto found = own->second.find(ref);
+  if (found == own->second.end() || !found->second.current) return std::nullopt;
+  return found->second.error;
+}
+
+protocol::ErrorCode WireReads::last_error(NodeIndex client, PartitionRef ref) const {
+  const auto hint = hints_.find({client, ref});
+  return hint == hints_.end() ? protocol::ErrorCode::kNone : hint->second.error;
+}
+
+// ---- offsets ------------------------------------------------------------------------------------
+
+template <class Topics>
+void WireReads::hear_offsets(const Client& client, const Topics& topics) {
+  for (const auto& topic : topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (!ref || one.error_code != protocol::ErrorCode::kNone) continue;
+      hints_[{client.node, *ref}].committed = Offset(one.committed_offset);
+    }
+  }
+}
+
+// Whoever commits for a group that nobody joins need not be the one that reads.
+history::ReaderId WireReads::committer(const Client& client, const std::string& group,
+                                       PartitionRef ref) {
+  const history::ReaderId of_group = reader_of_group(group);
+  if (!history().readers()[of_group].clients.empty()) return of_group;
+  std::optional<history::ReaderId> found;
+  for (const auto& [id, reading] : history().partitions().at(ref).readings) {
+    const history::Reader& reader = history().readers()[id];
+    const NodeIndex node(reader.clients.empty() ? 0 : reader.clients.front());
+    if (reader.joins || !alone_.contains(node)) continue;
+    if (node == client.node || (!found && (reader.group.empty() || reader.group == group)))
+      found = id;
+  }
+  if (found) history().reader(*found).group = group;
+  return found.value_or(of_group);
+}
+
+template <class Request, class Response>
+void WireReads::hear_commit(const Client& client, const Request& request,
+                            const Response& response) {
+  std::set<PartitionRef> accepted;
+  for (const auto& topic : response.topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (ref && one.error_code == protocol::ErrorCode::kNone) accepted.insert(*ref);
+    }
+  }
+  for (const auto& topic : request.topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (!ref || !accepted.contains(*ref) || one.committed_offset < 0) continue;
+      const Offset offset =
+          std::min(Offset(one.committed_offset), history().partitions().at(*ref).end);
+      history().committed(committer(client, request.group_id, *ref), *ref, offset);
+    }
+  }
+}
+
+}  // namespace logarium::lab

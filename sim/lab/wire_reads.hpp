@@ -1,0 +1,90 @@
+#pragma once
+// WireReads: what real consumers subscribed to, fetched and committed, for the History.
+//
+// A Fetch request names no group. It belongs to the groups that its client.id is a member of and
+// that read the topic, or else to the client as a consumer with its own assignment.
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/lab/ledger.hpp"
+
+namespace logarium::protocol {
+struct FetchRequest;
+}
+
+namespace logarium::lab {
+
+class WireReads {
+ public:
+  // REQUIRES: the run outlives it.
+  explicit WireReads(run::Run& run) : run_(run) {}
+
+  void requested(Ledger::Line line, const Client& client, const Message& request);
+  void answered(Ledger::Line line, const Client& client, const Message& request,
+                const Message& response);
+  void closed(Ledger::Line line) { fetches_.erase(line); }
+  // It has closed its last connection.
+  void left(const Client& client);
+
+  // The error of the last response; empty when the line does not fetch the partition.
+  [[nodiscard]] std::optional<protocol::ErrorCode> fetches(Ledger::Line line,
+                                                           PartitionRef ref) const;
+  [[nodiscard]] protocol::ErrorCode last_error(NodeIndex client, PartitionRef ref) const;
+  // Client ids whose fetches fit more than one group.
+  [[nodiscard]] const std::set<std::string>& ambiguous() const { return ambiguous_; }
+
+ private:
+  // One partition on one line.
+  struct Fetching {
+    std::vector<history::ReaderId> readers;
+    Offset asked{-1}, next{-1};  // `next`: behind the last response
+    bool current = true;
+    protocol::ErrorCode error = protocol::ErrorCode::kNone;
+  };
+  struct Membership {
+    bool active = false;
+    std::set<std::string> topics;  // empty: not known
+  };
+  // What may explain the offset that a client fetches next.
+  struct Hint {
+    std::optional<Offset> committed;  // negative: its group has none
+    protocol::ErrorCode error = protocol::ErrorCode::kNone;
+  };
+
+  [[nodiscard]] history::History& history() { return run_.clients().history(); }
+  [[nodiscard]] std::optional<PartitionRef> known(const std::string& topic, Uuid id,
+                                                  std::int32_t index) const;
+  history::ReaderId reader_of_group(const std::string& group);
+  Membership& join(const Client& client, const std::string& group);
+  void subscribe(const std::string& group);
+  void hear_membership(const Client& client, const Message& request);
+  void hear_assignment(const Client& client, const Message& request, const Message& response);
+  void bind(const Client& client, PartitionRef ref, Fetching& fetching);
+  void fetch(Ledger::Line line, const Client& client, const protocol::FetchRequest& request);
+  [[nodiscard]] history::Skip reason_for(history::ReaderId reader, PartitionRef ref, Offset to,
+                                         const Hint& hint, bool new_line);
+  void deliver(Ledger::Line line, const Client& client, const protocol::FetchResponse& response);
+  void deliver(Ledger::Line line, const Client& client, PartitionRef ref,
+               const protocol::Batch& batch);
+  template <class Topics>
+  void hear_offsets(const Client& client, const Topics& topics);
+  template <class Request, class Response>
+  void hear_commit(const Client& client, const Request& request, const Response& response);
+  [[nodiscard]] history::ReaderId committer(const Client& client, const std::string& group,
+                                            PartitionRef ref);
+
+  run::Run& run_;
+  std::map<Ledger::Line, std::map<PartitionRef, Fetching>> fetches_;
+  std::map<NodeIndex, std::map<std::string, Membership>> memberships_;
+  std::map<std::string, history::ReaderId> groups_;
+  std::map<NodeIndex, history::ReaderId> alone_;
+  std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
+  std::set<std::string> ambiguous_;
+};
+
+}  // namespace logarium::lab

@@ -1,0 +1,304 @@
+// Blame: from a client to the brokers.
+#include "sim/observers/blame.hpp"
+
+#include <algorithm>
+#include <bit>
+
+#include "engine/client/client_node.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
+
+namespace logarium::run {
+namespace {
+
+using BlockerKind = client::Blocker::Kind;
+
+// A healthy disk or follower needs some milliseconds.
+constexpr Duration kUnusual = milliseconds(200);
+// Kafka's clients back off for up to a second by default.
+constexpr std::int64_t kUsualBackoffMs = 1000;
+
+}  // namespace
+
+bool Blame::runs(NodeIndex node) const {
+  return scene_.state.node(node).up && !scene_.world.paused(node);
+}
+
+std::optional<NodeIndex> Blame::leader_of(const PartitionState& partition) const {
+  return partition.leader ? scene_.state.server_index(*partition.leader) : std::nullopt;
+}
+
+const client::ClientNode* Blame::library(NodeIndex client) const {
+  const auto* node = dynamic_cast<const client::ClientNode*>(scene_.world.node(client));
+  return node != nullptr && node->setup() != nullptr ? node : nullptr;
+}
+
+const BrokerConfig& Blame::brokers() const {
+  static const BrokerConfig defaults;
+  for (const NodeIndex node : scene_.driver.roster().servers) {
+    const server::ServerNode* server = checkers::server_at(scene_.world, node);
+    if (server != nullptr && server->setup() != nullptr) return server->setup()->config.broker;
+  }
+  return defaults;
+}
+
+Advice Blame::session_timeout() const {
+  return shorter("broker.session.timeout.ms", Advice::Scope::kBroker,
+                 brokers().broker_session_timeout_ms,
+                 brokers().broker_heartbeat_interval_ms * 3 / 2);
+}
+
+// Whether the controller will fence the broker if nothing changes.
+bool Blame::loses_session(NodeIndex broker) const {
+  const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
+  if (!runs(broker)) return true;
+  return controller && *controller != broker &&
+         scene_.world.obstacle(broker, *controller) > world::Obstacle::kDelay;
+}
+
+std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) const {
+  const std::vector<NodeIndex>& voters = scene_.driver.roster().controllers;
+  std::size_t running = 0;
+  for (const NodeIndex voter : voters) {
+    if (!runs(voter)) continue;
+    if (scene_.state.node(voter).quorum_role == note::QuorumRole::kLeader) return std::nullopt;
+    ++running;
+  }
+  return Cause{2 * running > voters.size() ? Why::kNoController : Why::kNoMajority, failed};
+}
+
+std::optional<Cause> Blame::unserved(const PartitionState& partition, bool replicated) const {
+  const std::optional<NodeIndex> leader = leader_of(partition);
+  const checkers::ReplicaState* replica = leader ? partition.replica(*partition.leader) : nullptr;
+  // A process that has started anew leads again only when its old session is over.
+  const bool restarted = replica != nullptr && replica->leader_epoch == LeaderEpoch(-1);
+  if (!leader || !runs(*leader) || restarted) {
+    if (auto cause = without_controller(leader)) return cause;
+    if (!leader) return Cause{Why::kNoLeader};
+    const bool successor =
+        std::any_of(partition.replicas.begin(), partition.replicas.end(), [&](NodeId id) {
+          return partition.in(partition.isr, id) && runs(*scene_.state.server_index(id));
+        });
+    return Cause{Why::kLeaderDown, leader, successor ? session_timeout() : Advice{}};
+  }
+  const std::int64_t wanted = partition.effective_min_isr();
+  const std::int64_t in_sync = std::popcount(partition.isr.value());
+  if (!replicated || in_sync >= wanted) return std::nullopt;
+  const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
+  const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;
+  return Cause{Why::kUnderMinIsr, leader,
+               Advice{of_transactions ? "transaction.state.log.min.isr" : "min.insync.replicas",
+                      of_transactions || of_groups ? Advice::Scope::kBroker : Advice::Scope::kTopic,
+                      partition.promise.min_insync_replicas, in_sync}};
+}
+
+std::optional<Cause> Blame::silent(NodeIndex client, NodeIndex broker) const {
+  const world::World& world = scene_.world;
+  if (world.paused(broker) || world.state(broker) == world::ProcessState::kOff) {
+    return Cause{Why::kSilentBroker, broker};
+  }
+  switch (world.obstacle(client, broker)) {
+    case world::Obstacle::kPartition:
+      return Cause{Why::kPartitioned, broker};
+    case world::Obstacle::kDeadConnection:
+      return Cause{Why::kDeadConnection, broker};
+    case world::Obstacle::kRetransmission:
+      return Cause{Why::kRetransmission, broker};
+    case world::Obstacle::kDelay:
+    case world::Obstacle::kNone:
+      return std::nullopt;
+  }
+  return std::nullopt;
+}
+
+std::optional<Cause> Blame::slow(NodeIndex server) const {
+  if (scene_.world.disk_busy_for(server) > kUnusual) return Cause{Why::kSlowDisk, server};
+  if (scene_.world.slowed(server)) return Cause{Why::kSlowProcess, server};
+  return std::nullopt;
+}
+
+Cause Blame::lagging(NodeIndex leader, NodeIndex follower) const {
+  const bool reached = runs(follower) && !silent(leader, follower);
+  if (auto cause = reached ? slow(follower) : std::nullopt) return *cause;
+  if (reached && scene_.world.obstacle(leader, follower) == world::Obstacle::kDelay) {
+    return {Why::kSlowNetwork, follower};
+  }
+  if (auto cause = reached ? std::nullopt : without_controller(follower)) return *cause;
+  Cause cause{Why::kFollower, follower};
+  // A leader that cannot reach the controller cannot shrink its ISR either.
+  if (loses_session(leader)) return cause;
+  const bool restarted = scene_.state.node(follower).broker_state != note::BrokerState::kRunning;
+  if (loses_session(follower) || restarted) {
+    cause.advice = session_timeout();
+  } else if (!reached) {
+    cause.advice = shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
+                           brokers().replica_lag_time_max_ms, 2000);
+  }
+  return cause;
+}
+
+// The follower for which the leader's high watermark waits, if one takes unusually long.
+std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const {
+  const checkers::ReplicaState* leader =
+      partition.leader ? partition.replica(*partition.leader) : nullptr;
+  if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
+  const std::size_t first = checkers::entries_below(leader->entries, leader->high_watermark);
+  std::optional<Cause> found;
+  for (const NodeId id : partition.replicas) {
+    const checkers::ReplicaState* replica = partition.replica(id);
+    const std::optional<NodeIndex> node = scene_.state.server_index(id);
+    const bool awaited = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
+    if (id == leader->id || !awaited || !node) continue;
+    if (!runs(*node) || replica == nullptr || silent(leader->node, *node))
+      return lagging(leader->node, *node);
+    const bool behind =
+        first < leader->entries.size() && replica->log_end < leader->entries[first].next;
+    const bool stands = scene_.world.now() - replica->written > kUnusual;
+    if (stands && (behind || !found)) found = lagging(leader->node, *node);
+  }
+  return found;
+}
+
+// Why nothing can be committed in another partition than the one that the client asked for.
+std::optional<Cause> Blame::unwritable(const PartitionState* partition) const {
+  if (partition == nullptr || partition->deleted) return std::nullopt;
+  std::optional<Cause> cause = unserved(*partition, true);
+  if (!cause) cause = slow(*leader_of(*partition));
+  if (!cause) cause = unreplicated(*partition);
+  if (cause) cause->via = partition->ref;
+  return cause;
+}
+
+// The client's timer that ends its wait for a broker that says nothing.
+Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
+  if (request.config == nullptr) return {};
+  // The machine of a paused broker accepts connections.
+  if (request.blocker.kind == BlockerKind::kConnection && !scene_.world.paused(broker)) {
+    return shorter("socket.connection.setup.timeout.ms", Advice::Scope::kClient,
+                   request.config->socket_connection_setup_timeout_ms, 1000);
+  }
+  return shorter("request.timeout.ms", Advice::Scope::kClient, request.config->request_timeout_ms,
+                 2000);
+}
+
+Cause Blame::follow(const Request& request) const {
+  const client::Blocker& blocker = request.blocker;
+  const PartitionState* partition = request.partition;
+  const std::optional<NodeIndex> broker =
+      blocker.node ? scene_.state.server_index(*blocker.node) : std::nullopt;
+  const bool engaged =
+      blocker.kind == BlockerKind::kResponse || blocker.kind == BlockerKind::kConnection;
+  std::optional<Cause> stuck = broker && engaged ? silent(request.client, *broker) : std::nullopt;
+  const Advice timeout = stuck ? timeout_of(request, *broker) : Advice{};
+  // Then an earlier failover would not help by itself. The timeouts of a real client are not known.
+  const bool outlasts = stuck && timeout.value >= brokers().broker_session_timeout_ms;
+  if (std::optional<Cause> down =
+          partition ? unserved(*partition, request.replicated) : std::nullopt) {
+    if (outlasts || (stuck && request.config == nullptr)) down->advice = {};
+    return *down;
+  }
+  if (stuck) {
+    const bool leads = partition != nullptr && leader_of(*partition) == broker;
+    if (!leads || stuck->why != Why::kPartitioned) {
+      stuck->advice = timeout;
+    } else if (!outlasts && loses_session(*broker)) {
+      stuck->advice = session_timeout();
+    }
+    return *stuck;
+  }
+  const auto throttled = clues_.throttled_until.find(request.client);
+  if (throttled != clues_.throttled_until.end() &&
+      throttled->second + kUnusual > scene_.world.now()) {
+    return {Why::kThrottled};
+  }
+  if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
+  return at_client(request, broker);
+}
+
+// What keeps a broker that can be reached from answering.
+std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) const {
+  const PartitionState* partition = request.partition;
+  const bool engaged = request.blocker.kind == BlockerKind::kResponse;
+  const bool leads = partition != nullptr && leader_of(*partition) == broker;
+  if (auto cause = engaged ? slow(broker) : std::nullopt) return cause;
+  if (engaged && request.replicated) {
+    if (auto cause = leads ? unreplicated(*partition) : std::nullopt) return cause;
+    for (const PartitionRef ref : request.blocker.ahead) {
+      const PartitionState* other = scene_.state.find(ref);
+      if (other == nullptr || other == partition) continue;
+      if (leader_of(*other) != broker) {
+        return Cause{Why::kFormerLeader, broker, timeout_of(request, broker), {}, ref};
+      }
+      if (auto cause = unwritable(other)) return cause;
+    }
+  }
+  if (scene_.world.obstacle(request.client, broker) == world::Obstacle::kDelay) {
+    return Cause{Why::kSlowNetwork, broker};
+  }
+  if (partition == nullptr) return std::nullopt;
+  if (!leads && engaged) return Cause{Why::kFormerLeader, broker, timeout_of(request, broker)};
+  const checkers::ReplicaState* replica = partition->replica(*partition->leader);
+  if (replica == nullptr || !partition->legitimate(*replica)) {
+    const NodeIndex leader = *leader_of(*partition);
+    return slow(leader).value_or(Cause{Why::kLeaderNotReady, leader});
+  }
+  // Without TCP a lost message leaves no trace in its connection.
+  const Duration timeout = milliseconds(request.config ? request.config->request_timeout_ms : 0);
+  for (const auto& way : {std::pair{request.client, broker}, {broker, request.client}}) {
+    const auto lost = clues_.lost.find(way);
+    if (engaged && lost != clues_.lost.end() && lost->second + timeout > scene_.world.now()) {
+      return Cause{Why::kDeadConnection, broker, timeout_of(request, broker)};
+    }
+  }
+  return std::nullopt;
+}
+
+// The cluster could serve the client, which waits for reasons of its own.
+Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) const {
+  const client::Blocker& blocker = request.blocker;
+  const ClientConfig* config = request.config;
+  if (scene_.world.slowed(request.client)) return {Why::kSlowProcess, request.client};
+  switch (blocker.kind) {
+    case BlockerKind::kMetadata:
+    case BlockerKind::kLookup:
+    case BlockerKind::kProducerId:
+      for (const NodeIndex any : scene_.driver.roster().brokers) {
+        if (auto cause = silent(request.client, any)) return *cause;
+      }
+      return {blocker.kind == BlockerKind::kProducerId ? Why::kNoProducerId : Why::kNoMetadata};
+    case BlockerKind::kReconnectBackoff:
+      return {Why::kReconnectBackoff, broker,
+              config == nullptr ? Advice{}
+                                : shorter("reconnect.backoff.max.ms", Advice::Scope::kClient,
+                                          config->reconnect_backoff_max_ms, 50)};
+    case BlockerKind::kConnection:
+      return {Why::kConnecting, broker, broker ? timeout_of(request, *broker) : Advice{}};
+    case BlockerKind::kPoll:
+      return {Why::kBusy};
+    case BlockerKind::kRetryBackoff:
+    case BlockerKind::kResponse:
+    case BlockerKind::kLinger:
+    case BlockerKind::kAssignment:
+    case BlockerKind::kNothing:
+      break;
+  }
+  if (blocker.error == protocol::ErrorCode::kNone) {
+    return {blocker.kind == BlockerKind::kLinger ? Why::kLinger : Why::kUnknown};
+  }
+  const bool long_pause = blocker.kind == BlockerKind::kRetryBackoff && config != nullptr &&
+                          config->retry_backoff_max_ms > kUsualBackoffMs;
+  if (long_pause) {
+    return {
+        Why::kRetryBackoff,
+        {},
+        shorter("retry.backoff.max.ms", Advice::Scope::kClient, config->retry_backoff_max_ms, 100),
+        blocker.error};
+  }
+  // These two are the client's own names for a connection that failed earlier.
+  const bool over = blocker.error == protocol::ErrorCode::kNetworkException ||
+                    blocker.error == protocol::ErrorCode::kRequestTimedOut;
+  if (over && blocker.kind == BlockerKind::kResponse) return {};
+  return {over ? Why::kRetryBackoff : Why::kRefused, broker, {}, blocker.error};
+}
+
+}  // namespace logarium::run

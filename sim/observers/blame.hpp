@@ -1,0 +1,127 @@
+#pragma once
+// Blame: why a client makes no progress at this moment. It asks the client what it waits for
+// (client::Blocker), and follows the chain through the network, the broker and its followers until
+// it finds something that is not in order.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/note_values.hpp"
+#include "engine/client/blocker.hpp"
+#include "engine/config/broker_config.hpp"
+#include "engine/config/client_config.hpp"
+#include "sim/history/history.hpp"
+#include "sim/observers/cause.hpp"
+#include "sim/observers/scene.hpp"
+
+namespace logarium::client {
+class ClientNode;
+}
+
+namespace logarium::run {
+
+// What the wire shows of real clients.
+class RealClients {
+ public:
+  virtual ~RealClients() = default;
+  // Tells the history of the writes that are still waiting.
+  virtual void look(history::History& history) = 0;
+  [[nodiscard]] virtual client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const = 0;
+  [[nodiscard]] virtual client::Blocker read_blocker(NodeIndex client, PartitionRef ref) const = 0;
+  [[nodiscard]] virtual bool connected(NodeIndex client) const = 0;
+};
+
+// What has happened earlier and is no longer to be seen in the cluster's state.
+struct Clues {
+  struct End {
+    bool orderly = false;
+    bool holds_place = false;  // its group waits for its session to end
+    GroupRef group;
+    MemberRef member;
+    std::int64_t session_timeout_ms = 0;
+  };
+  struct Producer {
+    NodeIndex node;
+    Incarnation incarnation;
+    std::int64_t transaction_timeout_ms = 0;
+  };
+  std::map<NodeIndex, End> ends;  // of each client's last process
+  std::map<NodeIndex, Instant> throttled_until;
+  std::map<ProducerId, Producer> producers;
+  std::map<TransactionRef, note::TransactionCause> aborted_by;
+  std::map<std::pair<NodeIndex, NodeIndex>, Instant>
+      lost;  // the last message from one to the other
+};
+
+class Blame {
+ public:
+  // `real` is null outside a lab.
+  Blame(const Scene& scene, const history::History& history, const Clues& clues,
+        const RealClients* real)
+      : scene_(scene), history_(history), clues_(clues), real_(real) {}
+
+  [[nodiscard]] Cause of_write(history::WriterId writer, PartitionRef ref) const;
+  [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
+  [[nodiscard]] Cause of_offset_commit(NodeIndex member) const;
+  [[nodiscard]] Cause of_transaction(NodeIndex producer) const;
+
+ private:
+  using PartitionState = checkers::PartitionState;
+  struct Request {
+    NodeIndex client;
+    client::Blocker blocker;
+    const PartitionState* partition = nullptr;  // whose leader it needs
+    const ClientConfig* config = nullptr;       // null for a real client
+    bool replicated = false;                    // the response waits for the ISR
+  };
+
+  // blame.cpp: from a client to the brokers
+  [[nodiscard]] Cause follow(const Request& request) const;
+  [[nodiscard]] std::optional<Cause> unserved(const PartitionState& partition,
+                                              bool replicated) const;
+  [[nodiscard]] std::optional<Cause> without_controller(std::optional<NodeIndex> failed) const;
+  [[nodiscard]] std::optional<Cause> silent(NodeIndex client, NodeIndex broker) const;
+  [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
+  [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
+  [[nodiscard]] Cause lagging(NodeIndex leader, NodeIndex follower) const;
+  [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;
+  [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;
+  [[nodiscard]] Cause at_client(const Request& request, std::optional<NodeIndex> broker) const;
+  [[nodiscard]] Advice timeout_of(const Request& request, NodeIndex broker) const;
+  [[nodiscard]] Advice session_timeout() const;
+  [[nodiscard]] bool runs(NodeIndex node) const;
+  [[nodiscard]] bool loses_session(NodeIndex broker) const;
+  [[nodiscard]] std::optional<NodeIndex> leader_of(const PartitionState& partition) const;
+  [[nodiscard]] const BrokerConfig& brokers() const;
+  // Null for a real client, and for one that does not run.
+  [[nodiscard]] const client::ClientNode* library(NodeIndex client) const;
+
+  // blame_coordinators.cpp: readers, groups and transactions
+  [[nodiscard]] Cause of_producer(NodeIndex client, const PartitionState* partition) const;
+  [[nodiscard]] Cause of_consumer(history::ReaderId reader, NodeIndex client,
+                                  const PartitionState& partition) const;
+  [[nodiscard]] Cause of_fetch(history::ReaderId reader, const Request& request) const;
+  [[nodiscard]] Cause of_group(const history::Reader& reader,
+                               const PartitionState& partition) const;
+  [[nodiscard]] std::optional<Cause> of_member(const history::Reader& reader,
+                                               NodeIndex member) const;
+  [[nodiscard]] Cause of_rebalance(const history::Reader& reader,
+                                   const PartitionState& partition) const;
+  [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
+  [[nodiscard]] Cause open_transaction(Why why, const PartitionState& partition) const;
+  [[nodiscard]] std::optional<Cause> unfinished_transaction(NodeIndex producer) const;
+  [[nodiscard]] Advice member_timeout(const history::Reader& reader, NodeIndex member) const;
+  [[nodiscard]] const PartitionState* home(std::string_view topic, const std::string& key) const;
+  [[nodiscard]] const ConsumerConfig* consumer_config(NodeIndex client) const;
+
+  const Scene& scene_;
+  const history::History& history_;
+  const Clues& clues_;
+  const RealClients* real_;
+};
+
+}  // namespace logarium::run

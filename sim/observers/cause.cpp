@@ -1,0 +1,94 @@
+#include "sim/observers/cause.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "engine/base/ensure.hpp"
+
+namespace logarium::run {
+namespace {
+
+constexpr auto kNoWait = WhyRow::Time::kNoWait;
+constexpr auto kAdds = WhyRow::Time::kAdds;
+constexpr auto kHides = WhyRow::Time::kHides;
+
+constexpr WhyRow kWhyRows[] = {
+    {Why::kUnknown, "unknown", "cause unknown", kHides},
+    {Why::kBusy, "busy", "the application is processing other records", kNoWait},
+    {Why::kNotRunning, "not running", "no consumer is running", kNoWait},
+    {Why::kFirstRebalance, "first rebalance", "the group's first rebalance is delayed", kNoWait},
+    {Why::kLeaderDown, "leader down", "leader {node} is down and not replaced yet", kHides},
+    {Why::kNoLeader, "no leader", "no replica may become leader", kHides},
+    {Why::kNoMajority, "quorum without majority",
+     "the controller quorum has no majority to replace {node}", kHides},
+    {Why::kNoController, "no active controller", "there is no active controller to replace {node}",
+     kHides},
+    {Why::kNoCoordinator, "no coordinator", "there is no coordinator", kHides},
+    {Why::kUnderMinIsr, "under min ISR", "too few replicas are in sync", kHides},
+    {Why::kLeaderNotReady, "leader not ready", "{node} does not know yet that it leads", kHides},
+    {Why::kFollower, "followers do not answer", "the leader waits for follower {node}", kHides},
+    {Why::kFormerLeader, "former leader", "the client still asks {node}, which no longer leads",
+     kHides},
+    {Why::kLaggingReplica, "lagging replica", "the client fetches from {node}, which lags", kHides},
+    {Why::kSlowDisk, "slow disk", "the disk of {node} is slow", kHides},
+    {Why::kSlowProcess, "slow process", "{node} is slow", kHides},
+    {Why::kPartitioned, "leader not reached",
+     "a network partition separates the client from {node}", kHides},
+    {Why::kSilentBroker, "no response",
+     "the client waits for {node}, which is paused or has no power", kHides},
+    {Why::kDeadConnection, "dead connection", "a request to {node} or its response was lost",
+     kHides},
+    {Why::kRetransmission, "TCP retransmission", "TCP waits to retransmit on the link to {node}",
+     kHides},
+    {Why::kSlowNetwork, "slow network", "the link to {node} is slow", kHides},
+    {Why::kConnecting, "connecting", "the attempt to connect to {node} has no answer yet", kHides},
+    {Why::kThrottled, "throttled by a quota", "the client is throttled by a quota", kHides},
+    {Why::kReconnectBackoff, "reconnect backoff",
+     "the client backs off before it connects to {node}", kAdds},
+    {Why::kRetryBackoff, "retry backoff", "the client backs off after {error}", kAdds},
+    {Why::kRefused, "error response", "requests fail with {error}", kHides},
+    {Why::kOutOfSequence, "out of sequence",
+     "{node} refuses a batch with {error}, because a later one overtook it (KAFKA-15591)", kHides},
+    {Why::kNoMetadata, "no metadata", "the client has not learned which broker to ask", kAdds},
+    {Why::kNoProducerId, "no producer id", "the producer waits for its producer id", kAdds},
+    {Why::kLinger, "linger", "the producer waits for its batch to fill", kAdds},
+    {Why::kFetchWait, "fetch wait", "{node} holds the fetch until it has enough data", kAdds},
+    {Why::kNoFetch, "no fetch", "the client sends no fetch", kAdds},
+    {Why::kPausedClient, "client paused", "{node} is paused", kHides},
+    {Why::kRebalance, "group rebalancing", "the group is rebalancing", kAdds},
+    {Why::kSlowMember, "group rebalancing", "the rebalance waits until {node} polls again", kHides},
+    {Why::kMemberDied, "member died", "{node} is gone, and nobody has taken over", kHides},
+    {Why::kMemberHangs, "member hangs", "{node} is paused, and nobody has taken over", kHides},
+    {Why::kMemberStopped, "member stopped", "{node} has stopped after {error}", kHides},
+    {Why::kUnassigned, "partition not assigned", "the group has not noticed the partition yet",
+     kHides},
+    {Why::kOpenTransaction, "behind an open transaction",
+     "an open transaction of {node} holds the last stable offset", kHides},
+    {Why::kPendingOffsets, "pending offsets",
+     "an open transaction of {node} has pending offsets for the group", kHides},
+    {Why::kTransactionTimeout, "transaction timed out",
+     "the coordinator aborts transactions that take too long", kHides},
+    {Why::kFenced, "fenced", "another producer has taken the transactional id", kHides},
+};
+
+}  // namespace
+
+const WhyRow& row_of(Why why) {
+  const auto* row = std::find_if(std::begin(kWhyRows), std::end(kWhyRows),
+                                 [why](const WhyRow& one) { return one.why == why; });
+  ENSURE(row != std::end(kWhyRows));
+  return *row;
+}
+
+std::string value_text(const Advice& advice, std::int64_t value) {
+  if (advice.setting.ends_with(".enable")) return value == 0 ? "false" : "true";
+  return std::to_string(value);
+}
+
+Advice shorter(std::string_view setting, Advice::Scope scope, std::int64_t value_ms,
+               std::int64_t least_ms) {
+  const std::int64_t lower = std::max(value_ms / 6, least_ms);
+  return {setting, scope, value_ms, lower < value_ms ? lower : 2 * value_ms};
+}
+
+}  // namespace logarium::run

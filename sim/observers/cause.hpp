@@ -1,0 +1,105 @@
+#pragma once
+// Cause: why a client waits, as a value with its subjects. There is no default cause: what was not
+// observed is kUnknown.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "engine/base/ids.hpp"
+#include "engine/protocol/error_code.hpp"
+#include "sim/world/types.hpp"
+
+namespace logarium::run {
+
+enum class Why : std::uint8_t {
+  kUnknown,
+  kBusy,
+  kNotRunning,
+  kFirstRebalance,
+  kLeaderDown,
+  kNoLeader,
+  kNoMajority,
+  kNoController,
+  kNoCoordinator,
+  kUnderMinIsr,
+  kLeaderNotReady,
+  kFollower,
+  kFormerLeader,
+  kLaggingReplica,
+  kSlowDisk,
+  kSlowProcess,
+  kPartitioned,
+  kSilentBroker,
+  kDeadConnection,
+  kRetransmission,
+  kSlowNetwork,
+  kConnecting,
+  kThrottled,
+  kReconnectBackoff,
+  kRetryBackoff,
+  kRefused,
+  kOutOfSequence,
+  kNoMetadata,
+  kNoProducerId,
+  kLinger,
+  kFetchWait,
+  kNoFetch,
+  kPausedClient,
+  kRebalance,
+  kSlowMember,
+  kMemberDied,
+  kMemberHangs,
+  kMemberStopped,
+  kUnassigned,
+  kOpenTransaction,
+  kPendingOffsets,
+  kTransactionTimeout,
+  kFenced,
+};
+
+struct WhyRow {
+  enum class Time : std::uint8_t {
+    kNoWait,  // the reader would not have taken the record anyway
+    kAdds,    // it begins when what came before it ends
+    kHides,   // it ends at its own time, so shortening what came before it gains nothing
+  };
+  Why why;
+  std::string_view name;      // in JSON
+  std::string_view sentence;  // with {node} and {error}
+  Time time;
+};
+[[nodiscard]] const WhyRow& row_of(Why why);
+
+// A setting that decides how long a cause lasts, and a value that would change that.
+struct Advice {
+  enum class Scope : std::uint8_t { kBroker, kTopic, kClient };
+  std::string_view setting = {};  // empty: there is none
+  Scope scope = Scope::kBroker;
+  std::int64_t value = 0, other = 0;
+  std::string_view bound = {};  // a broker setting that must be lowered along with it
+
+  bool operator==(const Advice&) const = default;
+};
+// A value of the setting as a config has it.
+[[nodiscard]] std::string value_text(const Advice& advice, std::int64_t value);
+// A sixth of a timeout, but at least `least`; twice the timeout when it is no longer than that.
+[[nodiscard]] Advice shorter(std::string_view setting, Advice::Scope scope, std::int64_t value_ms,
+                             std::int64_t least_ms);
+
+struct Cause {
+  // What the client was doing.
+  enum class Step : std::uint8_t { kRecords, kJoin, kCommit, kTransaction };
+
+  Why why = Why::kUnknown;
+  std::optional<world::NodeIndex> node = {};
+  Advice advice = {};
+  protocol::ErrorCode error = protocol::ErrorCode::kNone;
+  std::optional<PartitionRef> via = {};  // the partition in trouble, if it is another one
+  Step step = Step::kRecords;
+
+  bool operator==(const Cause&) const = default;
+};
+
+}  // namespace logarium::run

@@ -1,0 +1,142 @@
+#include "sim/observers/cause_log.hpp"
+
+#include <algorithm>
+
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_set.hpp"
+#include "engine/base/note_transaction.hpp"
+#include "engine/client/client_node.hpp"
+
+namespace logarium::run {
+namespace {
+
+constexpr Duration kLookInterval = milliseconds(100);
+constexpr Duration kIdleLookInterval = milliseconds(250);  // while nobody waits
+constexpr Duration kWorthBlaming = milliseconds(200);
+
+constexpr NoteSet kWithClues =
+    NoteSet::of<note::ProcessEnded, note::MemberJoined, note::RebalanceStarted,
+                note::RebalanceCompleted, note::ProducerIdAssigned, note::TransactionChanged,
+                note::FaultBegan>();
+
+}  // namespace
+
+void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool quotas) {
+  if (const auto* received = quotas && event.input ? std::get_if<Received>(event.input) : nullptr) {
+    const Duration pause =
+        milliseconds(received->frame.body ? received->frame.body->throttle_ms() : 0);
+    if (pause.ns > 0) {
+      Instant& until = clues_.throttled_until[event.node];
+      until = std::max(until, event.time + pause);
+    }
+  }
+  if (event.lost != nullptr && !event.lost->empty() &&
+      scene.driver.plan().model.network.mode == scenario::NetworkMode::kDatagram) {
+    for (const world::LostMessage& lost : *event.lost) {
+      clues_.lost[{NodeIndex(lost.origin.node), NodeIndex(lost.to)}] = lost.time;
+    }
+  }
+  for (const Note& note : event.effects->notes) {
+    if (kWithClues.has(note.index())) on_note(scene, event.node, note);
+  }
+}
+
+void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
+  const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));
+  const client::ClientSetup* setup = library == nullptr ? nullptr : library->setup();
+  if (const auto* ended = note.get_if<note::ProcessEnded>()) {
+    next_look_ = scene.world.now();
+    if (scene.world.application(node) == nullptr) return;
+    const auto member = members_.find(node);
+    Clues::End& end = clues_.ends[node];
+    end.orderly = ended->cause == note::EndCause::kClean;
+    if (member == members_.end()) return;
+    end.holds_place = end.holds_place || !end.orderly || member->second.is_static;
+    end.session_timeout_ms = member->second.session_timeout_ms;
+    end.member = member->second.id;
+    end.group = member->second.group;
+    members_.erase(member);
+  } else if (const auto* joined = note.get_if<note::MemberJoined>(); joined && setup) {
+    const auto& config = std::get<ConsumerConfig>(setup->config);
+    const bool is_static = !config.group_instance_id.empty();
+    members_[node] = {joined->group, joined->member, config.session_timeout_ms, is_static};
+    // A static member takes its own place again.
+    const auto end = clues_.ends.find(node);
+    if (is_static && end != clues_.ends.end()) end->second.holds_place = false;
+  } else if (const auto* started = note.get_if<note::RebalanceStarted>()) {
+    for (auto& [client, end] : clues_.ends) {
+      if (end.member == started->member && puts_out(started->reason)) end.holds_place = false;
+    }
+  } else if (const auto* completed = note.get_if<note::RebalanceCompleted>()) {
+    for (auto& [client, end] : clues_.ends) {
+      if (end.group == completed->group) end.holds_place = false;
+    }
+  } else if (const auto* given = note.get_if<note::ProducerIdAssigned>(); given && setup) {
+    clues_.producers[given->id] = {node, scene.world.incarnation(node),
+                                   setup->producer_config()->transaction_timeout_ms};
+  } else if (const auto* changed = note.get_if<note::TransactionChanged>()) {
+    using Reason = note::TransactionCause;
+    // A producer whose transaction has timed out is initialised anew, which is no second reason.
+    if (changed->cause == Reason::kTimedOut)
+      clues_.aborted_by[changed->transaction] = changed->cause;
+    if (changed->cause == Reason::kNewProducer)
+      clues_.aborted_by.emplace(changed->transaction, changed->cause);
+    if (changed->state == note::TransactionState::kCompleteCommit)
+      clues_.aborted_by.erase(changed->transaction);
+  } else if (note.is<note::FaultBegan>()) {
+    next_look_ = scene.world.now();
+  }
+}
+
+void CauseLog::add(const Party& party, const Cause& cause, Instant now) {
+  std::vector<Phase>& phases = seen_[party];
+  if (phases.empty() || phases.back().cause != cause) phases.push_back({now, now, cause});
+  phases.back().to = now;
+  next_look_ = now + kLookInterval;
+}
+
+void CauseLog::look(const Scene& scene, const ClientFeed& feed, const RealClients* real) {
+  using Kind = Party::Kind;
+  const Instant now = scene.world.now();
+  const history::History& history = feed.history();
+  const Blame blame(scene, history, clues_, real);
+  next_look_ = now + kIdleLookInterval;
+  for (const auto& [ref, partition] : history.partitions()) {
+    for (const auto& [writer, waiter] : partition.waiters) {
+      if (waiter.waited_after(last_look_))
+        add({Kind::kWriter, writer, ref}, blame.of_write(writer, ref), now);
+    }
+    for (const auto& [reader, reading] : partition.readings) {
+      if (!reading.waiting || now - *reading.waiting < kWorthBlaming) continue;
+      add({Kind::kReader, reader, ref}, blame.of_read(reader, ref), now);
+    }
+  }
+  for (const auto& [client, waiter] : history.commit_waiters()) {
+    if (!waiter.waited_after(last_look_)) continue;
+    add({Kind::kOffsetCommit, client}, blame.of_offset_commit(NodeIndex(client)), now);
+  }
+  for (const NodeIndex client : feed.transactions().waiting_before(now - kWorthBlaming)) {
+    add({Kind::kTransaction, client.value()}, blame.of_transaction(client), now);
+  }
+  last_look_ = now;
+}
+
+// A cause holds until the next look, and the first one of a wait holds from its beginning.
+std::vector<CauseLog::Phase> CauseLog::phases(const Party& party,
+                                              const history::Period& period) const {
+  std::vector<Phase> out;
+  if (const auto found = seen_.find(party); found != seen_.end()) {
+    auto phase = std::partition_point(found->second.begin(), found->second.end(),
+                                      [&period](const Phase& one) { return one.to < period.from; });
+    for (; phase != found->second.end() && phase->from <= period.to; ++phase) {
+      if (!out.empty()) out.back().to = phase->from;
+      out.push_back({out.empty() ? period.from : phase->from, period.to, phase->cause});
+    }
+  }
+  if (out.empty()) out.push_back({period.from, period.to, {}});
+  return out;
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,54 @@
+#pragma once
+// CauseLog: why clients waited, and when. A few times per simulated second it asks Blame about each
+// client that has been waiting for a while. It schedules nothing, so it does not change the run.
+
+#include <cstdint>
+#include <map>
+#include <tuple>
+#include <vector>
+
+#include "sim/observers/blame.hpp"
+#include "sim/observers/client_feed.hpp"
+
+namespace logarium::run {
+
+class CauseLog {
+ public:
+  struct Party {
+    enum class Kind : std::uint8_t { kWriter, kReader, kOffsetCommit, kTransaction };
+    Kind kind = Kind::kWriter;
+    std::uint32_t id = 0;  // a WriterId, a ReaderId, or the client's node
+    PartitionRef partition = {};
+    auto operator<=>(const Party&) const = default;
+  };
+  struct Phase {
+    Instant from, to;
+    Cause cause;
+  };
+
+  // `quotas`: whether responses may have throttle times.
+  void on_event(const Scene& scene, const world::EventView& event, bool quotas);
+  [[nodiscard]] bool due(Instant now) const { return now >= next_look_; }
+  // REQUIRES: the feeds have told the history what waits now.
+  void look(const Scene& scene, const ClientFeed& feed, const RealClients* real);
+
+  // They cover the period without a gap.
+  [[nodiscard]] std::vector<Phase> phases(const Party& party, const history::Period& period) const;
+
+ private:
+  void on_note(const Scene& scene, NodeIndex node, const Note& note);
+  void add(const Party& party, const Cause& cause, Instant now);
+
+  struct Member {
+    GroupRef group;
+    MemberRef id;
+    std::int64_t session_timeout_ms = 0;
+    bool is_static = false;
+  };
+  Clues clues_;
+  std::map<NodeIndex, Member> members_;       // simulated ones that run
+  std::map<Party, std::vector<Phase>> seen_;  // from the first to the last look with that cause
+  Instant last_look_{0}, next_look_{0};
+};
+
+}  // namespace logarium::run

@@ -1,0 +1,374 @@
+#include "sim/observers/client_feed.hpp"
+
+#include <algorithm>
+#include <string>
+#include <typeinfo>
+
+#include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
+#include "engine/base/note_replica.hpp"
+#include "engine/client/client_node.hpp"
+#include "engine/client/command.hpp"
+#include "engine/metadata/partition.hpp"
+#include "sim/scenario/clients.hpp"
+#include "sim/workload/group_consumer_application.hpp"
+
+namespace logarium::run {
+namespace {
+
+// Younger records cannot be part of a wait that is reported, unless they get older.
+constexpr Duration kWorthAsking = milliseconds(200);
+
+history::Outcome outcome_of(const client::ProduceResult& result) {
+  const bool certain = result.certainty == client::ProduceResult::Certainty::kCertain;
+  if (result.error == protocol::ErrorCode::kNone) {
+    return certain ? history::Outcome::kAcked : history::Outcome::kUnanswered;
+  }
+  return certain ? history::Outcome::kFailed : history::Outcome::kUnknown;
+}
+
+// The content of the batch whose end the next of these notes tells.
+std::uint64_t next_ended_batch(const std::vector<Note>& notes, std::size_t& at) {
+  while (at < notes.size()) {
+    const Note& note = notes[at++];
+    if (const auto* acked = note.get_if<note::BatchAcked>()) return acked->content;
+    if (const auto* failed = note.get_if<note::BatchFailed>()) return failed->content;
+  }
+  return 0;
+}
+
+history::Skip reason_for(const note::PositionReset& reset, const checkers::ClusterState& state,
+                         const history::Reading* reading, bool without_offset) {
+  using history::Skip;
+  const checkers::PartitionState* partition = state.find(reset.partition);
+  if (reset.cause == note::ResetCause::kOutOfRange) return Skip::kOutOfRange;
+  if (reset.cause == note::ResetCause::kTruncation) return Skip::kTruncation;
+  if (partition != nullptr && reset.to <= partition->ghost_start) return Skip::kOutOfRange;
+  if (!without_offset) {
+    return reset.cause == note::ResetCause::kSeek ? Skip::kSeek : Skip::kCommittedEarly;
+  }
+  return reading != nullptr && reading->committed ? Skip::kOffsetsExpired
+                                                  : Skip::kNoCommittedOffset;
+}
+
+}  // namespace
+
+ClientFeed::ClientFeed(const world::World& world, const scenario::Driver& driver)
+    : clients_(world.size()) {
+  std::map<std::string, history::ReaderId> groups;
+  for (const auto& [node, index] : driver.roster().client_of) {
+    const scenario::Client& model = driver.plan().model.clients[index];
+    Client& client = clients_[node.value()];
+    if (model.kind != scenario::ClientKind::kConsumer) {
+      client.writer = history_.add_writer(node.value(), model.topic);
+    }
+    // An application that makes transfers reads only to restore its balances.
+    if (model.kind != scenario::ClientKind::kConsumer && model.group.empty()) continue;
+    const bool joins = !model.group.empty();
+    if (const auto known = groups.find(model.group); known != groups.end()) {
+      client.reader = known->second;
+    } else {
+      client.reader = history_.add_reader({joins ? model.group : world.name(node), model.group,
+                                           joins, scenario::reads_committed(model)});
+      if (joins) groups[model.group] = *client.reader;
+    }
+    history_.reader(*client.reader).clients.push_back(node.value());
+  }
+}
+
+void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
+  const workload::Application* application = scene.world.application(event.node);
+  if (application == nullptr) {
+    if (event.effects->notes.empty()) return;
+    name_partitions(scene.state);
+    for (const Note& note : event.effects->notes) on_server_note(scene, note);
+    return;
+  }
+  const workload::History* own = application->history();
+  if (own == nullptr) return;
+  Client& client = clients_[event.node.value()];
+  if (own->begun() > client.begun) count_sent(*own, client, event.time);
+  if (client.reader) {
+    const auto* given = event.input == nullptr ? nullptr : std::get_if<CommandInput>(event.input);
+    if (given != nullptr) on_command(scene, *given->command, *client.reader);
+    // A member that ends gives up its last poll, not one that this event brings.
+    const workload::GroupHistory* member = application->group_history();
+    if (member != nullptr && member->abandoned().size() > client.abandoned) {
+      client.abandoned = member->abandoned().size();
+      // What a copier leaves out is counted by its outputs.
+      for (const auto& [ref, range] : std::exchange(client.last_poll, {})) {
+        if (!client.writer) history_.abandoned(*client.reader, ref, range);
+      }
+    }
+    for (const Note& note : event.effects->notes) on_reader_note(scene, event.node, note, client);
+    if (member != nullptr) follow_commits(scene, event, client);
+  }
+  on_answers(scene, event, client);
+  if (client.reader && own->polls().size() > client.polls)
+    measure_end_to_end(*own, client, event.time);
+  if (application->transaction_history() != nullptr) {
+    transactions_.look(event.node, *application, event.time);
+  }
+  const bool ended = event.input == nullptr && !scene.state.node(event.node).up;
+  if (ended && client.writer) history_.writer_stopped(*client.writer);
+}
+
+// ---- partitions ---------------------------------------------------------------------------------
+
+void ClientFeed::name_partitions(const checkers::ClusterState& state) {
+  const std::vector<checkers::PartitionState>& all = state.partitions();
+  while (leaders_.size() < all.size()) {
+    if (all[leaders_.size()].ref != kMetadataPartition) unnamed_.push_back(leaders_.size());
+    leaders_.emplace_back();
+  }
+  if (unnamed_.empty()) return;
+  std::erase_if(unnamed_, [&](std::size_t index) {
+    const checkers::PartitionState& partition = all[index];
+    const std::string& topic = partition.promise.name;
+    if (topic.empty() || partition.deleted) return partition.deleted;
+    if (!metadata::is_internal(topic)) history_.created(partition.ref, topic);
+    return true;
+  });
+}
+
+void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
+  std::optional<PartitionRef> moved;
+  if (const auto* committed = note.get_if<note::HighWatermarkMoved>()) {
+    if (committed->role == note::Role::kLeader) moved = committed->partition;
+  } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
+    moved = leads->partition;
+  } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
+    const auto& all = history_.partitions();
+    auto at = all.lower_bound({deleted->topic, PartitionIndex(0)});
+    for (; at != all.end() && at->first.topic == deleted->topic; ++at) history_.deleted(at->first);
+  }
+  if (!moved || !history_.partitions().contains(*moved)) return;
+  const checkers::PartitionState& partition = *scene.state.find(*moved);
+  if (std::exchange(leaders_[partition.index], partition.leader) != partition.leader) {
+    history_.leader_changed(*moved);
+  }
+  history_.committed_up_to(*moved, partition.ghost_end, scene.world.now());
+  skip_invisible(scene.state, *moved);
+}
+
+void ClientFeed::skip_invisible(const checkers::ClusterState& state, PartitionRef ref) {
+  const checkers::PartitionState* partition =
+      state.transactions().active() ? state.find(ref) : nullptr;
+  if (partition == nullptr) return;
+  for (const auto& [id, reading] : history_.partitions().at(ref).readings) {
+    if (!reading.waiting) continue;
+    const history::Reader& reader = history_.readers()[id];
+    // The ledger takes a node that it does not know as one that reads uncommitted records.
+    const auto as = reader.read_committed ? std::nullopt : std::optional(NodeIndex(0));
+    history_.nothing_to_read(id, ref,
+                             state.transactions().next_visible(*partition, reading.next, as));
+  }
+}
+
+// ---- producers ----------------------------------------------------------------------------------
+
+// An application numbers its records without gaps.
+void ClientFeed::count_sent(const workload::History& own, Client& client, Instant now) {
+  history_.writer(*client.writer).sent += static_cast<std::int64_t>(own.begun() - client.begun);
+  client.begun = own.begun();
+  if (own.open().empty()) return;
+  const workload::Uid last = own.open().back().uid;
+  const std::size_t application = workload::application_of(last);
+  if (application >= sent_.size()) sent_.resize(application + 1);
+  while (sent_[application].size() <= workload::counter_of(last)) sent_[application].push_back(now);
+}
+
+std::optional<Instant> ClientFeed::sent_at(workload::Uid uid) const {
+  const std::size_t application = workload::application_of(uid);
+  const std::uint64_t counter = workload::counter_of(uid);
+  if (application >= sent_.size() || counter >= sent_[application].size()) return std::nullopt;
+  return sent_[application][counter];
+}
+
+void ClientFeed::on_answers(const Scene& scene, const world::EventView& event, Client& client) {
+  std::size_t note = 0;
+  for (const Action& action : event.effects->actions) {
+    const auto* answer = std::get_if<Answer>(&action);
+    const CommandResult* result = answer == nullptr ? nullptr : answer->result.get();
+    if (result == nullptr) continue;
+    if (client.writer && typeid(*result) == typeid(client::ProduceResult)) {
+      const auto& batch = *static_cast<const client::ProduceResult*>(result);
+      const bool placed = batch.partition.partition.value() >= 0;
+      produced(batch, placed ? next_ended_batch(event.effects->notes, note) : 0, client,
+               event.time);
+    } else if (client.reader && typeid(*result) == typeid(client::PollResult)) {
+      polled(scene, event.node, *static_cast<const client::PollResult*>(result), client);
+    }
+  }
+}
+
+void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t content,
+                          const Client& client, Instant now) {
+  const history::WriterId id = *client.writer;
+  const history::Write write{.identity = content,
+                             .order = workload::counter_of(result.tags.front()),
+                             .base = result.base.value_or(Offset(-1)),
+                             .records = static_cast<std::int32_t>(result.tags.size()),
+                             .writer = id,
+                             .error = static_cast<std::int16_t>(result.error),
+                             .outcome = outcome_of(result)};
+  const bool placed = result.partition.partition.value() >= 0 && !result.partition.topic.is_zero();
+  history_.ended(placed ? std::optional(result.partition) : std::nullopt, write);
+  history::Writer& writer = history_.writer(id);
+  writer.last_error = write.error;
+  const Instant since = sent_at(result.tags.front()).value_or(now);
+  if (write.outcome == history::Outcome::kAcked) {
+    for (const workload::Uid uid : result.tags)
+      writer.latency.add(now - sent_at(uid).value_or(now));
+    history_.acknowledged(id, result.partition, since, now);
+  } else if (write.outcome == history::Outcome::kUnanswered) {
+    history_.waiter(id, result.partition).succeeded(since, now);
+  } else if (placed) {
+    history_.waiter(id, result.partition).failed(since, now);
+  } else if (result.error == protocol::ErrorCode::kRequestTimedOut) {
+    // It could have gone to any partition.
+    for (const PartitionRef ref : history_.partitions_of(writer.topic)) {
+      history_.waiter(id, ref).failed(since, now);
+    }
+  }
+}
+
+void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::WriterId writer) {
+  const Instant now = scene.world.now();
+  const auto& open = scene.world.application(node)->history()->open();
+  const Instant oldest = open.empty() ? now : sent_at(open.front().uid).value_or(now);
+  const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));
+  if (now - oldest < kWorthAsking || library == nullptr) return;
+  const auto queued = library->oldest_records();
+  for (const auto& [ref, uid] : queued) {
+    const checkers::PartitionState* partition = scene.state.find(ref);
+    const Instant since = sent_at(uid).value_or(now);
+    if (partition == nullptr || partition->deleted || now - since < kWorthAsking) continue;
+    history_.waiter(writer, ref).waits(since, now);
+  }
+  if (!queued.empty() || scene.world.paused(node)) return;
+  // Without metadata its records have no partition yet.
+  for (const PartitionRef ref : history_.partitions_of(history_.writers()[writer].topic)) {
+    history_.waiter(writer, ref).waits(std::max(oldest, scene.state.find(ref)->placed), now);
+  }
+}
+
+void ClientFeed::look(const Scene& scene) {
+  for (std::uint32_t i = 0; i < clients_.size(); ++i) {
+    const Client& client = clients_[i];
+    if (client.writer) look_at_producer(scene, NodeIndex(i), *client.writer);
+    if (client.commits_since)
+      history_.commit_waiter(i).waits(*client.commits_since, scene.world.now());
+  }
+}
+
+// ---- consumers ----------------------------------------------------------------------------------
+
+void ClientFeed::on_command(const Scene& scene, const Command& command, history::ReaderId reader) {
+  const client::CommandKind kind = static_cast<const client::ClientCommand&>(command).kind;
+  if (kind != client::CommandKind::kAssign && kind != client::CommandKind::kSubscribe) return;
+  const Instant now = scene.world.now();
+  if (kind == client::CommandKind::kAssign) {
+    for (const auto& entry : static_cast<const client::Assign&>(command).partitions) {
+      history_.assigned(reader, entry.partition, now);
+    }
+    return;
+  }
+  std::set<std::string> topics;
+  for (const history::ClientId member : history_.readers()[reader].clients) {
+    // One that is down may come back; one that never came wants nothing.
+    if (scene.world.incarnation(NodeIndex(member)) == Incarnation(0)) continue;
+    const auto* own = dynamic_cast<const workload::GroupConsumerApplication*>(
+        scene.world.application(NodeIndex(member)));
+    if (own != nullptr) topics.insert(own->topics().begin(), own->topics().end());
+  }
+  history_.subscribed(reader, topics, now);
+}
+
+void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& note,
+                                Client& client) {
+  const history::ReaderId reader = *client.reader;
+  if (const auto* reset = note.get_if<note::PositionReset>()) {
+    const bool without_offset =
+        client.without_offset.erase(reset->partition) > 0 || !history_.readers()[reader].joins;
+    const history::Skip why =
+        reason_for(*reset, scene.state, history_.reading(reader, reset->partition),
+                   without_offset && reset->cause != note::ResetCause::kSeek);
+    history_.positioned(reader, reset->partition, reset->to, why, scene.world.now());
+    skip_invisible(scene.state, reset->partition);
+  } else if (const auto* told = note.get_if<note::PositionFromCommit>()) {
+    if (told->offset < Offset(0)) client.without_offset.insert(told->partition);
+  } else if (const auto* acked = note.get_if<note::CommitAcked>()) {
+    history_.committed(reader, acked->partition, acked->offset);
+    const Instant now = scene.world.now();
+    history_.commit_waiter(node.value())
+        .succeeded(std::exchange(client.commits_since, std::nullopt).value_or(now), now);
+  } else if (note.is<note::MemberJoined>()) {
+    ++history_.reader(reader).rebalances;
+  } else if (note.is<note::ProcessEnded>()) {
+    client.without_offset.clear();
+    client.commits_since.reset();
+    history_.commit_waiter(node.value()).stop();
+  }
+}
+
+void ClientFeed::follow_commits(const Scene& scene, const world::EventView& event, Client& client) {
+  const Node* node = scene.world.node(event.node);
+  const bool commits = node != nullptr && typeid(*node) == typeid(client::ClientNode) &&
+                       static_cast<const client::ClientNode*>(node)->commits_offsets();
+  if (commits == client.commits_since.has_value()) return;
+  if (commits) {
+    client.commits_since = event.time;
+    return;
+  }
+  // A commit that a rebalance refuses is not repeated: its partitions go to other members.
+  history::Waiter& waiter = history_.commit_waiter(event.node.value());
+  waiter.failed(*std::exchange(client.commits_since, std::nullopt), event.time);
+  const auto* library = dynamic_cast<const client::ClientNode*>(node);
+  const auto error = library == nullptr ? protocol::ErrorCode::kNone
+                                        : library->read_blocker({}, event.node_now.monotonic).error;
+  if (!protocol::is_retriable(error)) waiter.stop();
+}
+
+void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollResult& result,
+                        Client& client) {
+  client.last_poll.clear();
+  const history::History::Delivery delivery{*client.reader, node.value()};
+  for (const client::PolledBatch& batch : result.batches) {
+    ranges_.clear();
+    history::append_ranges(batch.batch, batch.from, batch.next, ranges_);
+    for (const history::Range& range : ranges_) {
+      history_.delivered(delivery, batch.ref, range, scene.world.now());
+      client.last_poll.emplace_back(batch.ref, range);
+    }
+    // Compaction may have removed the batch's last records.
+    if (ranges_.empty() || ranges_.back().next < batch.next) {
+      history_.nothing_to_read(*client.reader, batch.ref, batch.next);
+    }
+    skip_invisible(scene.state, batch.ref);
+  }
+}
+
+// A consumer that comes late, as an auditor does, reads what others have read long before.
+void ClientFeed::measure_end_to_end(const workload::History& own, Client& client, Instant now) {
+  for (; client.polls < own.polls().size(); ++client.polls) {
+    const workload::PollOp& poll = own.polls()[client.polls];
+    history::Latencies& latencies = history_.end_to_end(own.partitions()[poll.partition]);
+    for (std::uint32_t i = 0; i < poll.records; ++i) {
+      const workload::Uid uid = own.uids()[poll.first_uid + i];
+      const std::optional<Instant> since = sent_at(uid);
+      if (!since) continue;
+      const std::size_t application = workload::application_of(uid);
+      if (application >= read_.size()) read_.resize(application + 1);
+      std::vector<bool>& read = read_[application];
+      const std::uint64_t counter = workload::counter_of(uid);
+      if (counter >= read.size()) read.resize(counter + 1);
+      if (!read[counter]) latencies.add(now - *since);
+      read[counter] = true;
+    }
+  }
+}
+
+}  // namespace logarium::run

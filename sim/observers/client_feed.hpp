@@ -1,0 +1,78 @@
+#pragma once
+// ClientFeed: fills the History with what simulated clients do, and with the partitions that all
+// clients see. The lab adds real clients to the same History (sim/lab/wire_feed.hpp).
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "engine/base/chunked.hpp"
+#include "sim/history/history.hpp"
+#include "sim/observers/commit_waits.hpp"
+#include "sim/observers/scene.hpp"
+
+namespace logarium::client {
+struct ProduceResult;
+struct PollResult;
+}  // namespace logarium::client
+
+namespace logarium::run {
+
+class ClientFeed {
+ public:
+  ClientFeed(const world::World& world, const scenario::Driver& driver);
+
+  void on_event(const Scene& scene, const world::EventView& event);
+  // Tells the history of the records and commits that are still waiting.
+  void look(const Scene& scene);
+
+  [[nodiscard]] const history::History& history() const { return history_; }
+  [[nodiscard]] history::History& history() { return history_; }
+  [[nodiscard]] const CommitWaits& transactions() const { return transactions_; }
+  // Of a simulated client; empty for one that writes nothing.
+  [[nodiscard]] std::optional<history::WriterId> writer_of(NodeIndex client) const {
+    return client.value() < clients_.size() ? clients_[client.value()].writer : std::nullopt;
+  }
+  // Ends the waits for markers and aborted records in the partition.
+  void skip_invisible(const checkers::ClusterState& state, PartitionRef ref);
+
+ private:
+  struct Client {
+    std::optional<history::WriterId> writer;
+    std::optional<history::ReaderId> reader;
+    std::uint64_t begun = 0;  // records that the history knows of
+    std::size_t polls = 0, abandoned = 0;
+    std::vector<std::pair<PartitionRef, history::Range>> last_poll;
+    std::set<PartitionRef> without_offset;  // its coordinator had none to tell
+    std::optional<Instant> commits_since;
+  };
+
+  void on_server_note(const Scene& scene, const Note& note);
+  void name_partitions(const checkers::ClusterState& state);
+
+  void count_sent(const workload::History& own, Client& client, Instant now);
+  void on_answers(const Scene& scene, const world::EventView& event, Client& client);
+  void produced(const client::ProduceResult& result, std::uint64_t content, const Client& client,
+                Instant now);
+  void polled(const Scene& scene, NodeIndex node, const client::PollResult& result, Client& client);
+  void measure_end_to_end(const workload::History& own, Client& client, Instant now);
+  void on_command(const Scene& scene, const Command& command, history::ReaderId reader);
+  void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);
+  void follow_commits(const Scene& scene, const world::EventView& event, Client& client);
+  void look_at_producer(const Scene& scene, NodeIndex node, history::WriterId writer);
+  [[nodiscard]] std::optional<Instant> sent_at(workload::Uid uid) const;
+
+  history::History history_;
+  CommitWaits transactions_{history::kStall};
+  std::vector<Client> clients_;                     // by node
+  std::vector<ChunkedVector<Instant, 1024>> sent_;  // by application and counter
+  std::vector<std::vector<bool>> read_;             // the same
+  std::vector<std::optional<NodeId>> leaders_;      // by PartitionState::index
+  std::vector<std::size_t> unnamed_;                // the same indexes
+  std::vector<history::Range> ranges_;              // kept for its memory
+};
+
+}  // namespace logarium::run

@@ -1,0 +1,52 @@
+#pragma once
+// CommitWaits: when transactional applications got nowhere: a call or a record waited for long, or
+// transactions failed, until one of the same transactional id committed. An abort that the
+// application wanted is no wait, nor is the time in which it works or its process is down.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/workload/application.hpp"
+#include "sim/workload/transaction_history.hpp"
+#include "sim/world/types.hpp"
+
+namespace logarium::run {
+
+class CommitWaits {
+ public:
+  struct Wait {
+    Instant from, to;
+    world::NodeIndex client;                                 // with which it began
+    protocol::ErrorCode error = protocol::ErrorCode::kNone;  // the first that was raised
+  };
+  // What is no longer than `least` is left out.
+  explicit CommitWaits(Duration least) : least_(least) {}
+
+  // After each event of a client. REQUIRES: the application makes transactions.
+  void look(world::NodeIndex node, const workload::Application& application, Instant now);
+  // The clients whose present wait began before `time`.
+  [[nodiscard]] std::vector<world::NodeIndex> waiting_before(Instant time) const;
+  // By transactional id. What has not ended counts until it was last seen to wait.
+  [[nodiscard]] std::map<std::string, std::vector<Wait>> all() const;
+
+ private:
+  struct OfClient {
+    std::size_t ended = 0;
+    std::uint64_t acked = 0, errors = 0;
+    bool waited = false;
+  };
+  struct OfId {
+    std::optional<Wait> present;
+    std::vector<Wait> over;
+  };
+  void finish(OfId& id) const;
+
+  Duration least_;
+  std::map<world::NodeIndex, OfClient> clients_;
+  std::map<std::string, OfId> ids_;
+};
+
+}  // namespace logarium::run

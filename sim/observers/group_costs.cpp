@@ -1,0 +1,237 @@
+#include "sim/observers/group_costs.hpp"
+
+#include <algorithm>
+
+#include "engine/base/note_list.hpp"
+#include "engine/base/note_set.hpp"
+#include "engine/protocol/messages/leave_group.hpp"
+#include "sim/checkers/group_judgement.hpp"
+
+namespace logarium::run {
+namespace {
+
+using Costs = GroupCosts;
+
+constexpr NoteSet kOfGroups =
+    NoteSet::of<note::GroupStateChanged, note::RebalanceStarted, note::RebalanceCompleted,
+                note::OffsetCommitted, note::OffsetForgotten, note::MemberJoined,
+                note::PartitionAssigned, note::PartitionRevoked, note::PositionReset,
+                note::TopicDeleted, note::ProcessEnded>();
+
+// Adds up what has passed since the number of partitions without an owner changed last.
+void add_up(Costs::Group& group, Instant now) {
+  group.partition_time = group.partition_time_at(now);
+  group.any_time = group.any_time_at(now);
+  group.since = now;
+}
+
+void let_go(Costs::Group& group, NodeIndex node, PartitionRef ref, Instant now) {
+  if (group.held.erase({node, ref}) == 0) return;
+  Costs::Partition& partition = group.partitions.at(ref);
+  if (--partition.owners > 0) return;
+  partition.alone = now;
+  add_up(group, now);
+  ++group.without_owner;
+}
+
+// Nobody is to have the partition any more.
+void stop_counting(Costs::Group& group, Costs::Partition& partition, Instant now) {
+  if (partition.counts && partition.owners == 0) {
+    add_up(group, now);
+    --group.without_owner;
+  }
+  partition.counts = false;
+}
+
+// Records of the partition that are committed and lie at or above the offset.
+std::int64_t records_from(const checkers::ClusterState& state, PartitionRef ref, Offset offset) {
+  const checkers::PartitionState* partition = state.find(ref);
+  if (partition == nullptr || partition->deleted) return 0;
+  return std::max<std::int64_t>(partition->ghost_end - offset, 0);
+}
+
+}  // namespace
+
+std::int64_t GroupCosts::Group::moved() const {
+  std::int64_t sum = 0;
+  for (const Rebalance& one : rebalances.all()) sum += one.moved;
+  return sum;
+}
+
+struct GroupCosts::Folder {
+  GroupCosts& self;
+  const checkers::ClusterState& state;
+  const world::EventView& event;
+  const Reads& reads;
+
+  // Another broker may believe that it still coordinates the group.
+  [[nodiscard]] bool coordinates(GroupRef group) const {
+    const checkers::GroupState* known = state.groups().find(group);
+    return known == nullptr || checkers::coordinates(state, *known, event.node);
+  }
+  [[nodiscard]] Group& group(GroupRef ref) const {
+    const auto [at, fresh] = self.groups_.try_emplace(ref);
+    if (fresh) at->second.since = event.time;
+    return at->second;
+  }
+
+  [[nodiscard]] Rebalances::At at() const { return {event.number, event.time}; }
+
+  void operator()(const note::RebalanceStarted& n) const {
+    if (!coordinates(n.group)) return;
+    if (puts_out(n.reason)) self.put_out(n.member, event.time);
+    group(n.group).rebalances.apply(at(), n);
+  }
+  void operator()(const note::RebalanceCompleted& n) const {
+    if (!coordinates(n.group)) return;
+    Group& of = group(n.group);
+    of.rebalances.apply(at(), n);
+    for (auto& [ref, partition] : of.partitions) {
+      const bool unwanted = partition.counts && partition.owners == 0 && !reads(n.group, ref.topic);
+      if (unwanted) stop_counting(of, partition, event.time);
+    }
+  }
+  void operator()(const note::GroupStateChanged& n) const {
+    if (coordinates(n.group)) group(n.group).rebalances.apply(at(), n);
+  }
+
+  void operator()(const note::OffsetCommitted& n) const {
+    Group& of = group(n.group);
+    Partition& partition = of.partitions[n.partition];
+    // Between two commits a lag only grows, so it is greatest just before one.
+    if (partition.committed) {
+      const std::int64_t lag = records_from(state, n.partition, *partition.committed);
+      if (lag > of.lag.records) of.lag = {lag, n.partition};
+    }
+    partition.committed = n.offset;
+  }
+  void operator()(const note::OffsetForgotten& n) const {
+    group(n.group).partitions[n.partition].committed.reset();
+  }
+  // Where a member begins when nothing is committed yet.
+  void operator()(const note::PositionReset& n) const {
+    const auto member = self.members_.find(event.node);
+    if (member == self.members_.end()) return;
+    Partition& partition = group(member->second.group).partitions[n.partition];
+    if (!partition.committed) partition.committed = n.to;
+  }
+
+  void operator()(const note::MemberJoined& n) const {
+    self.members_[event.node] = {n.group, n.member};
+    self.nodes_[n.member] = event.node;
+  }
+  void operator()(const note::PartitionAssigned& n) const {
+    if (self.deleted_.contains(n.partition.topic)) return;
+    Group& of = group(n.group);
+    if (!of.held.emplace(event.node, n.partition).second) return;
+    Partition& partition = of.partitions[n.partition];
+    if (partition.counts && partition.owners == 0) {
+      add_up(of, event.time);
+      --of.without_owner;
+      if (partition.gaps.size() == kGapsMax) partition.gaps.erase(partition.gaps.begin());
+      partition.gaps.emplace_back(partition.alone, event.time);
+    }
+    if (!partition.counts && of.rebalances.all().size() == 1) {
+      // The group's first: nobody has read the partition since its first member came.
+      const Duration waited = event.time - of.rebalances.all().front().began;
+      of.partition_time = of.partition_time + waited;
+      of.any_time = std::max(of.any_time, waited);
+    }
+    partition.counts = true;
+    ++partition.owners;
+    if (partition.last && partition.last != event.node) {
+      if (Rebalance* one = of.rebalances.that_gave(n.generation)) ++one->moved;
+    }
+    partition.last = event.node;
+  }
+  void operator()(const note::PartitionRevoked& n) const {
+    let_go(group(n.group), event.node, n.partition, event.time);
+  }
+  void operator()(const note::ProcessEnded&) const { self.let_go_all(event.node, event.time); }
+  void operator()(const note::TopicDeleted& n) const {
+    if (!self.deleted_.insert(n.topic).second) return;
+    for (auto& [ref, of] : self.groups_) {
+      std::erase_if(of.held, [&n](const auto& one) { return one.second.topic == n.topic; });
+      const auto first = of.partitions.lower_bound({n.topic, PartitionIndex(0)});
+      auto last = first;
+      for (; last != of.partitions.end() && last->first.topic == n.topic; ++last) {
+        stop_counting(of, last->second, event.time);
+      }
+      of.partitions.erase(first, last);
+    }
+  }
+  template <class Other>
+  void operator()(const Other&) const {}
+};
+
+void GroupCosts::on_event(const checkers::ClusterState& state, const world::EventView& event,
+                          const Reads& reads) {
+  if (!members_.empty()) leave_requested(event);
+  for (const Note& note : event.effects->notes) {
+    if (kOfGroups.has(note.index())) visit_note(Folder{*this, state, event, reads}, note);
+  }
+}
+
+// While a group assembles, its coordinator says nothing of those that leave.
+void GroupCosts::leave_requested(const world::EventView& event) {
+  const auto* received = std::get_if<Received>(event.input);
+  if (received == nullptr || received->frame.body == nullptr) return;
+  const Message& message = *received->frame.body;
+  if (message.api_key() != static_cast<std::int16_t>(protocol::ApiKey::kLeaveGroup)) return;
+  const auto* request = dynamic_cast<const protocol::LeaveGroupRequest*>(&message);
+  if (request == nullptr) return;
+  for (const auto& member : request->members) put_out(member_ref(member.member_id), event.time);
+}
+
+// A process that is another member by now keeps what it has.
+void GroupCosts::put_out(MemberRef member, Instant now) {
+  const std::optional<NodeIndex> node = node_of(member);
+  if (node && members_.at(*node).id == member) let_go_all(*node, now);
+}
+
+void GroupCosts::let_go_all(NodeIndex node, Instant now) {
+  const auto member = members_.find(node);
+  if (member == members_.end()) return;
+  const auto found = groups_.find(member->second.group);
+  if (found == groups_.end()) return;
+  Group& group = found->second;
+  for (auto at = group.held.lower_bound({node, PartitionRef{}});
+       at != group.held.end() && at->first == node;) {
+    const PartitionRef partition = at->second;
+    ++at;
+    let_go(group, node, partition, now);
+  }
+}
+
+Duration GroupCosts::alone(GroupRef ref, PartitionRef of, Instant from, Instant to) const {
+  const auto group = groups_.find(ref);
+  if (group == groups_.end()) return {};
+  const auto found = group->second.partitions.find(of);
+  if (found == group->second.partitions.end()) return {};
+  const Partition& partition = found->second;
+  Duration sum;
+  const auto add = [&](Instant begin, Instant end) {
+    const Duration common = std::min(end, to) - std::max(begin, from);
+    if (common.ns > 0) sum = sum + common;
+  };
+  for (const auto& [begin, end] : partition.gaps) add(begin, end);
+  if (partition.counts && partition.owners == 0) add(partition.alone, to);
+  return sum;
+}
+
+std::optional<NodeIndex> GroupCosts::node_of(MemberRef member) const {
+  const auto found = nodes_.find(member);
+  return found == nodes_.end() ? std::nullopt : std::optional(found->second);
+}
+
+GroupCosts::Lag GroupCosts::greatest_lag(const Group& group, const checkers::ClusterState& state) {
+  Lag greatest = group.lag;
+  for (const auto& [ref, partition] : group.partitions) {
+    if (!partition.committed) continue;
+    const std::int64_t lag = records_from(state, ref, *partition.committed);
+    if (lag > greatest.records) greatest = {lag, ref};
+  }
+  return greatest;
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,94 @@
+#pragma once
+// GroupCosts: what rebalances cost the consumer groups of a run: each rebalance with its reasons,
+// who was waited for, which partitions changed their owner, and for how long partitions had none.
+// A fold of the notes, O(log n) per note; it looks and never acts.
+//
+// A member *has* a partition from the moment at which it is told so until it gives the partition
+// up, its process ends, or it is out of the group: a member that its coordinator has put out, or
+// that left because its application did not poll, may go on with its records for a while, but what
+// it commits is refused. How members take part in a rebalance, one after the other or all at once,
+// makes no difference.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "engine/base/note.hpp"
+#include "sim/checkers/cluster_state.hpp"
+#include "sim/observers/rebalances.hpp"
+#include "sim/world/types.hpp"
+
+namespace logarium::run {
+
+using world::NodeIndex;
+
+class GroupCosts {
+ public:
+  struct Partition {
+    bool counts = false;                            // somebody has had it
+    std::uint32_t owners = 0;                       // members that have it
+    std::optional<NodeIndex> last;                  // who got it last
+    std::optional<Offset> committed;                // or where the group began to read
+    Instant alone;                                  // since when nobody has it, where that is so
+    std::vector<std::pair<Instant, Instant>> gaps;  // the last few without an owner
+  };
+  static constexpr std::size_t kGapsMax = 16;  // of one partition
+  struct Lag {
+    std::int64_t records = 0;
+    PartitionRef partition;
+  };
+  struct Group {
+    Rebalances rebalances;
+    std::map<PartitionRef, Partition> partitions;
+    std::set<std::pair<NodeIndex, PartitionRef>> held;
+    std::int64_t without_owner = 0;  // partitions now
+    Instant since;                   // since when so many
+    Duration partition_time;         // until `since`: summed up over the partitions without owner
+    Duration any_time;               // until `since`: with at least one of them
+    Lag lag;                         // the greatest of one partition, at any commit so far
+
+    [[nodiscard]] Duration partition_time_at(Instant now) const {
+      return partition_time + (now - since) * without_owner;
+    }
+    [[nodiscard]] Duration any_time_at(Instant now) const {
+      return any_time + (without_owner > 0 ? now - since : Duration{});
+    }
+    [[nodiscard]] std::int64_t moved() const;
+  };
+  // Whether a member of the group reads the topic now. What nobody wants needs no owner.
+  using Reads = std::function<bool(GroupRef, Uuid topic)>;
+  // `state` has the event already.
+  void on_event(const checkers::ClusterState& state, const world::EventView& event,
+                const Reads& reads);
+
+  [[nodiscard]] const std::map<GroupRef, Group>& groups() const { return groups_; }
+  // For how long of that time nobody had the partition; of long ago only as far as it is kept.
+  [[nodiscard]] Duration alone(GroupRef group, PartitionRef partition, Instant from,
+                               Instant to) const;
+  // Whose id in a group that was; empty for one that never became a member.
+  [[nodiscard]] std::optional<NodeIndex> node_of(MemberRef member) const;
+  // The greatest lag so far, with what is uncommitted now.
+  [[nodiscard]] static Lag greatest_lag(const Group& group, const checkers::ClusterState& state);
+
+ private:
+  struct Folder;
+  struct Member {
+    GroupRef group;
+    MemberRef id;
+  };
+
+  void leave_requested(const world::EventView& event);
+  void put_out(MemberRef member, Instant now);
+  void let_go_all(NodeIndex node, Instant now);
+
+  std::map<GroupRef, Group> groups_;
+  std::map<NodeIndex, Member> members_;   // what each process is, or was last
+  std::map<MemberRef, NodeIndex> nodes_;  // every id that there was
+  std::set<Uuid> deleted_;                // topics
+};
+
+}  // namespace logarium::run

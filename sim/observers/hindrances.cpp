@@ -1,0 +1,49 @@
+#include "sim/observers/hindrances.hpp"
+
+#include <utility>
+
+#include "engine/base/note.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_replica.hpp"
+#include "engine/protocol/api_key.hpp"
+
+namespace logarium::run {
+namespace {
+
+std::uint64_t throttled_in(const Effects& effects) {
+  std::uint64_t responses = 0;
+  for (const Action& action : effects.actions) {
+    const auto* send = std::get_if<Send>(&action);
+    if (send != nullptr && send->frame.body->throttle_ms() > 0) ++responses;
+  }
+  return responses;
+}
+
+}  // namespace
+
+void Hindrances::on_event(const world::EventView& event) {
+  if (quotas_) throttled_ += throttled_in(*event.effects);
+  for (const Note& note : event.effects->notes) {
+    if (const auto* answered = note.get_if<note::ProduceAnswered>()) {
+      if (answered->error != 0) ++partitions_[answered->partition].refused[answered->error];
+    } else if (const auto* injected = note.get_if<note::ErrorInjected>()) {
+      const bool produce =
+          injected->api_key == static_cast<std::int16_t>(protocol::ApiKey::kProduce);
+      if (produce) ++injected_[injected->error];
+    } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
+      const bool leads = committed->leader.value() >= 0;
+      if (leads && find(committed->partition) == nullptr) continue;
+      OfPartition& one = partitions_[committed->partition];
+      if (!leads && !one.leaderless_since) one.leaderless_since = event.time;
+      if (leads) one.leaderless = one.without_leader(event.time);
+      if (leads) one.leaderless_since.reset();
+    }
+  }
+}
+
+const Hindrances::OfPartition* Hindrances::find(PartitionRef partition) const {
+  const auto found = partitions_.find(partition);
+  return found == partitions_.end() ? nullptr : &found->second;
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,65 @@
+#include "sim/observers/read_back.hpp"
+
+#include <algorithm>
+
+namespace logarium::run {
+
+history::Log read_back(const checkers::ClusterState& state, const ClientFeed& feed,
+                       PartitionRef ref, const SplitBatch& split) {
+  using Kind = history::Stored::Kind;
+  history::Log log;
+  const checkers::PartitionState* partition = state.find(ref);
+  if (partition == nullptr) return log;
+  log.start = partition->ghost_start;
+  log.compacted_below = partition->compacted_below;
+  const auto add = [&](const checkers::LogEntry& entry, Kind kind,
+                       std::vector<history::Stored>& to) {
+    history::Stored whole{{entry.leader_epoch, entry.base, entry.next}, entry.content, kind};
+    if (split && split(*partition, entry, whole, to)) return;
+    // A follower that became the leader knows no producer of what it copied.
+    const checkers::ContentNumber sent = entry.sent == checkers::kNoContent
+                                             ? state.sends().number_of(ref, entry.content)
+                                             : entry.sent;
+    if (sent == checkers::kNoContent) return;  // a marker
+    whole.writer = feed.writer_of(state.sends().at(sent).producer);
+    to.push_back(whole);
+  };
+  const checkers::TransactionLedger& ledger = state.transactions();
+  log.stored.reserve(partition->ghost.size());
+  for (const checkers::LogEntry& entry : partition->ghost) {
+    using note::TransactionOutcome;
+    const TransactionOutcome outcome = ledger.active() ? ledger.outcome_at(*partition, entry.base)
+                                                       : TransactionOutcome::kCommitted;
+    add(entry,
+        outcome == TransactionOutcome::kCommitted ? Kind::kVisible
+        : outcome == TransactionOutcome::kAborted ? Kind::kAborted
+                                                  : Kind::kUndecided,
+        log.stored);
+  }
+  const auto office = partition->leaders.find(partition->office);
+  if (const auto* leader =
+          office == partition->leaders.end() ? nullptr : partition->replica(office->second)) {
+    const checkers::LogEntries& own = leader->entries;
+    for (std::size_t i = checkers::entries_below(own, partition->ghost_end); i < own.size(); ++i) {
+      add(own[i], Kind::kUndecided, log.stored);
+    }
+  }
+  for (const checkers::GhostCut& cut : partition->cuts) {
+    for (const checkers::LogEntry& entry : cut.lost) {
+      add(entry, entry.next <= cut.from ? Kind::kVisible : Kind::kTruncated, log.dropped);
+    }
+  }
+  return log;
+}
+
+std::int64_t lag_in(const checkers::ClusterState& state,
+                    const checkers::GroupPartition& committed) {
+  const checkers::PartitionState* partition = state.find(committed.ref);
+  if (partition == nullptr || partition->deleted) return 0;
+  Offset from = partition->ghost_start;
+  if (committed.last_written) from = std::max(from, committed.last_written->offset);
+  if (state.transactions().active()) from = state.transactions().next_visible(*partition, from);
+  return std::max<std::int64_t>(partition->ghost_end - from, 0);
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,25 @@
+#pragma once
+// The final read-back of our own cluster: the ghost of a partition, which also has what retention
+// and compaction have removed, and what its last leader holds beyond that.
+
+#include <functional>
+
+#include "sim/history/accounting.hpp"
+#include "sim/observers/client_feed.hpp"
+
+namespace logarium::run {
+
+// For batches of real clients: appends the entry's records to the list, made like `whole`. Returns
+// false when the batch is not of a real client.
+using SplitBatch = std::function<bool(const checkers::PartitionState&, const checkers::LogEntry&,
+                                      const history::Stored& whole, std::vector<history::Stored>&)>;
+
+[[nodiscard]] history::Log read_back(const checkers::ClusterState& state, const ClientFeed& feed,
+                                     PartitionRef ref, const SplitBatch& split);
+
+// Records beyond what the group has committed, or all where it has committed nothing. Markers and
+// aborted records count only between others.
+[[nodiscard]] std::int64_t lag_in(const checkers::ClusterState& state,
+                                  const checkers::GroupPartition& committed);
+
+}  // namespace logarium::run

@@ -1,0 +1,83 @@
+#include "sim/observers/timeline.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/note_cluster.hpp"
+#include "engine/base/note_set.hpp"
+#include "engine/metadata/partition.hpp"
+
+namespace logarium::run {
+
+// The same change of several partitions within a second is one entry.
+void Timeline::add(const Scene& scene, Entry entry) {
+  if (!scene.driver.ready_at()) return;
+  for (auto other = entries_.rbegin(); other != entries_.rend(); ++other) {
+    if (entry.partitions.empty() || entry.at - other->at > seconds(1)) break;
+    if (other->kind != entry.kind || other->node != entry.node) continue;
+    other->partitions.push_back(entry.partitions.front());
+    return;
+  }
+  if (entries_.size() < kEntriesMax) {
+    entries_.push_back(std::move(entry));
+  } else {
+    ++left_out_;
+  }
+}
+
+void Timeline::changed(const Scene& scene, const checkers::PartitionState& partition,
+                       bool unclean) {
+  using Kind = Entry::Kind;
+  if (partition.index >= partitions_.size()) partitions_.resize(partition.index + 1);
+  Before now{true, partition.leader, partition.replicas};
+  std::erase_if(now.isr, [&partition](NodeId id) { return !partition.in(partition.isr, id); });
+  const Before before = std::exchange(partitions_[partition.index], now);
+  if (!before.known || metadata::is_internal(partition.promise.name)) return;
+  const auto tell = [&](Kind kind, std::optional<NodeIndex> node) {
+    add(scene, {scene.world.now(), kind, node, {partition.ref}});
+  };
+  if (before.leader != now.leader) {
+    const auto leader = now.leader ? scene.state.server_index(*now.leader) : std::nullopt;
+    tell(!leader ? Kind::kLeaderless : unclean ? Kind::kLeadsUnclean : Kind::kLeads, leader);
+  }
+  for (const NodeId id : partition.replicas) {
+    const bool was = std::count(before.isr.begin(), before.isr.end(), id) > 0;
+    const bool is = std::count(now.isr.begin(), now.isr.end(), id) > 0;
+    const std::optional<NodeIndex> node = scene.state.server_index(id);
+    // A broker that is fenced leaves every ISR, and one that is elected is in it.
+    if (was == is || !node || now.leader == id || (was && scene.state.node(*node).fenced)) continue;
+    tell(is ? Kind::kJoinedIsr : Kind::kLeftIsr, node);
+  }
+}
+
+void Timeline::on_event(const Scene& scene, const world::EventView& event) {
+  constexpr NoteSet kOfBrokers =
+      NoteSet::of<note::BrokerFenced, note::BrokerUnfenced, note::ControllerActive>();
+  bool any = false;
+  for (const Note& note : event.effects->notes) {
+    any = any || note.is<note::PartitionCommitted>();
+    if (!kOfBrokers.has(note.index())) continue;
+    if (note.is<note::ControllerActive>())
+      add(scene, {event.time, Entry::Kind::kController, event.node});
+    fenced_.resize(scene.state.nodes().size(), true);
+    for (const NodeIndex broker : scene.driver.roster().brokers) {
+      const checkers::NodeState& state = scene.state.node(broker);
+      if (fenced_[broker.value()] == state.fenced) continue;
+      fenced_[broker.value()] = state.fenced;
+      add(scene, {event.time,
+                  state.fenced ? Entry::Kind::kFenced : Entry::Kind::kUnfenced,
+                  broker,
+                  {},
+                  state.silent});
+    }
+  }
+  if (!any) return;
+  for (const Note& note : event.effects->notes) {
+    const auto* committed = note.get_if<note::PartitionCommitted>();
+    const auto* partition = committed == nullptr ? nullptr : scene.state.find(committed->partition);
+    if (partition != nullptr)
+      changed(scene, *partition, committed->election == note::ElectionKind::kUnclean);
+  }
+}
+
+}  // namespace logarium::run

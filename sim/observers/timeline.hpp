@@ -1,0 +1,54 @@
+#pragma once
+// Timeline: what the cluster did after it was ready, in the few events that an operator would look
+// for. Changes of internal topics are left out: 50 partitions of one follow every broker.
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "sim/observers/scene.hpp"
+
+namespace logarium::run {
+
+class Timeline {
+ public:
+  static constexpr std::size_t kEntriesMax = 1000;
+  struct Entry {
+    enum class Kind : std::uint8_t {
+      kFenced,
+      kUnfenced,
+      kController,
+      kLeads,
+      kLeadsUnclean,
+      kLeaderless,
+      kLeftIsr,
+      kJoinedIsr,
+    };
+    Instant at;
+    Kind kind = Kind::kFenced;
+    std::optional<NodeIndex> node = {};
+    std::vector<PartitionRef> partitions = {};
+    bool silent = false;  // of kFenced: its session has expired
+  };
+
+  void on_event(const Scene& scene, const world::EventView& event);
+  [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
+  // Beyond kEntriesMax.
+  [[nodiscard]] std::uint64_t left_out() const { return left_out_; }
+
+ private:
+  struct Before {
+    bool known = false;
+    std::optional<NodeId> leader;
+    std::vector<NodeId> isr;
+  };
+  void changed(const Scene& scene, const checkers::PartitionState& partition, bool unclean);
+  void add(const Scene& scene, Entry entry);
+
+  std::vector<Entry> entries_;
+  std::vector<Before> partitions_;  // by PartitionState::index
+  std::vector<bool> fenced_;        // by node
+  std::uint64_t left_out_ = 0;
+};
+
+}  // namespace logarium::run

@@ -1,0 +1,59 @@
+#include "sim/record/growing_run.hpp"
+
+#include <utility>
+
+#include "engine/base/ensure.hpp"
+#include "engine/base/note_cluster.hpp"
+#include "engine/controller/controller.hpp"
+#include "engine/metadata/image.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/record/live_view.hpp"
+#include "sim/record/recorder.hpp"
+
+namespace logarium::run {
+
+void GrowingRun::watch(Run& run) {
+  run_ = &run;
+  gatherer_ = trace::RunGatherer(node_infos(run.world()));
+  run.add_observer(*this);
+}
+
+void GrowingRun::on_event(const world::EventView& event) {
+  trace::Event one = recorded(event);
+  learn_names(one);
+  gatherer_.add(std::move(one));
+}
+
+// The controller that tells of a partition knows its topic, before any broker does.
+void GrowingRun::learn_names(const trace::Event& event) {
+  for (const Note& note : event.notes) {
+    const auto* committed = note.get_if<note::PartitionCommitted>();
+    if (committed == nullptr || topic_names_.contains(committed->partition.topic)) continue;
+    const auto* server =
+        dynamic_cast<const server::ServerNode*>(run_->world().node(world::NodeIndex(event.node)));
+    if (server == nullptr || server->controller() == nullptr) continue;
+    const metadata::ImageRef image = server->controller()->committed_image();
+    if (image == nullptr) continue;
+    for (const auto& [id, topic] : image->topics()) topic_names_[id] = topic->name;
+  }
+}
+
+GrowingRun::Published GrowingRun::publish() const {
+  ENSURE(run_ != nullptr);
+  trace::RunInfo info;
+  info.scenario = scenario_text_;
+  info.scenario_name = run_->plan().model.name;
+  info.seed = run_->plan().seed;
+  info.fingerprint = trace::source_fingerprint();
+  info.nodes = node_infos(run_->world());
+  info.topics = topic_names_;
+  for (const auto& [id, name] : run_->driver().watch().names()) info.topics[id] = name;
+  return gatherer_.publish(std::move(info));
+}
+
+GrowingRun::Published GrowingRun::publish(const Outcome& outcome) const {
+  ENSURE(run_ != nullptr);
+  return gatherer_.publish(run_info(*run_, outcome, scenario_text_));
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,170 @@
+// The sections Timeline, Client impact and Experiments.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <vector>
+
+#include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
+#include "sim/report/sections.hpp"
+
+namespace logarium::run {
+namespace {
+
+constexpr std::size_t kWaitsShown = 4, kReasonsShown = 3, kHappeningsShown = 12;
+
+std::string brief(Duration time) {
+  if (time >= microseconds(999'500)) return in_seconds(time, 1) + " s";
+  if (time < milliseconds(1)) return to_string(time);
+  return fmt::format("{} ms", (time + microseconds(500)).whole_ms());
+}
+
+// Waits of one party in one topic that had the same cause and took about as long.
+struct AlikeWaits {
+  const Impact::Wait* first = nullptr;  // the longest
+  std::vector<std::int32_t> partitions;
+  std::vector<std::string> parties;
+  Duration least;
+  Instant from;
+};
+
+std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
+                                const std::function<bool(const Impact::Wait&)>& wanted) {
+  std::vector<AlikeWaits> out;
+  for (const Impact::Wait& wait : waits) {
+    if (!wanted(wait)) continue;
+    auto same = std::find_if(out.begin(), out.end(), [&wait](const AlikeWaits& other) {
+      const Impact::Wait& first = *other.first;
+      const bool place = first.who == wait.who || first.partition == wait.partition;
+      const Cause &a = first.reasons.front().cause, &b = wait.reasons.front().cause;
+      return first.topic == wait.topic && place && a.why == b.why && a.node == b.node &&
+             wait.total * 3 >= first.total * 2 &&
+             (first.who == wait.who ? other.parties.size() == 1 : other.partitions.size() == 1);
+    });
+    if (same == out.end()) {
+      out.push_back({&wait, {wait.partition}, {wait.who}, wait.total, wait.longest().from});
+      continue;
+    }
+    if (same->first->who == wait.who) {
+      same->partitions.push_back(wait.partition);
+    } else {
+      same->parties.push_back(wait.who);
+    }
+    same->least = wait.total;
+    same->from = std::min(same->from, wait.longest().from);
+  }
+  return out;
+}
+
+std::string reasons_of(const Impact::Wait& wait) {
+  std::vector<const Impact::Reason*> shown;
+  for (const Impact::Reason& reason : wait.reasons) {
+    const bool advises = !reason.cause.advice.setting.empty() && reason.lasted >= history::kStall;
+    const bool matters = shown.empty() || reason.lasted * 5 >= wait.total || advises;
+    if (matters && shown.size() < kReasonsShown) shown.push_back(&reason);
+  }
+  std::string out;
+  for (const Impact::Reason* reason : shown) {
+    const Advice& advice = reason->cause.advice;
+    const bool part = reason->lasted * 5 < wait.total * 4 || shown.size() > 1;
+    out += fmt::format(
+        "{:13}{}{}{}\n", "", part ? brief(reason->lasted) + ": " : "", printable(reason->text),
+        advice.setting.empty()
+            ? ""
+            : fmt::format(" ({}={})", advice.setting, value_text(advice, advice.value)));
+  }
+  return out;
+}
+
+// `state`: what the party or the partition was, with {who}.
+std::string waits_text(std::string_view label, std::string_view state,
+                       const std::vector<AlikeWaits>& all, Instant start) {
+  std::string out;
+  for (std::size_t i = 0; i < all.size() && i < kWaitsShown; ++i) {
+    const AlikeWaits& one = all[i];
+    const Impact::Wait& wait = *one.first;
+    std::string who = printable(wait.who);
+    if (one.parties.size() > 1) who += fmt::format(" and {} more", one.parties.size() - 1);
+    const std::string least = brief(one.least), most = brief(wait.total);
+    const std::size_t times = wait.stretches.size();
+    out += fmt::format("  {:<9}{}{} for {}{}{} from {} s{}\n", label,
+                       wait.topic.empty() ? "" : partitions_text(wait.topic, one.partitions) + ": ",
+                       fmt::format(fmt::runtime(state), fmt::arg("who", who)),
+                       least == most ? "" : least + " to ", most,
+                       times == 1 ? "" : fmt::format(" in {} periods, the longest", times),
+                       in_seconds(one.from - start, 1),
+                       wait.stretches.back().open ? " to the end of the run" : "");
+    out += reasons_of(wait);
+  }
+  if (all.size() > kWaitsShown) {
+    out += fmt::format("  {:<9}{} shorter waits; --json lists them\n", label,
+                       all.size() - kWaitsShown);
+  }
+  return out;
+}
+
+std::string latency_text(std::string_view kind, const Impact::Latency& latency) {
+  if (latency.records == 0) return {};
+  return fmt::format("{} p50 {}, p99 {}, max {}", kind, brief(latency.p50), brief(latency.p99),
+                     brief(latency.max));
+}
+
+}  // namespace
+
+std::string timeline_text(const Outcome& outcome) {
+  const std::vector<Happening>& all = outcome.timeline;
+  // The end of chaos matters only when something follows it.
+  const std::size_t size =
+      all.size() - (!all.empty() && all.back().kind == Happening::Kind::kHeal ? 1 : 0);
+  if (size == 0) return {};
+  std::string out = "\nTimeline\n";
+  for (std::size_t i = 0; i < size && i < kHappeningsShown; ++i) {
+    out += fmt::format("  {:>6} s  {}\n", in_seconds(all[i].at - *outcome.ready, 1),
+                       printable(all[i].text));
+  }
+  if (size > kHappeningsShown)
+    out += fmt::format("{:12}{} more; --json lists them\n", "", size - kHappeningsShown);
+  return out;
+}
+
+std::string impact_text(const Outcome& outcome) {
+  const Impact& impact = outcome.impact;
+  const Instant start = outcome.ready.value_or(Instant{});
+  const auto any = [](const Impact::Wait&) { return true; };
+  std::string out =
+      waits_text("writes", "unavailable", grouped(impact.unwritable, any), start) +
+      waits_text("writes", "{who} stuck while others wrote,",
+                 grouped(impact.unacknowledged, &Impact::Wait::stuck), start) +
+      waits_text("reads", "{who} stalled", grouped(impact.unreadable, any), start) +
+      waits_text("commits", "transactions of {who} stalled", grouped(impact.uncommitted, any),
+                 start) +
+      waits_text("commits", "offsets of {who} stalled", grouped(impact.offset_commits, any), start);
+  const std::string writes = latency_text("produce", impact.writes);
+  const std::string reads = latency_text("end-to-end", impact.end_to_end);
+  if (out.empty() && writes.empty() && reads.empty()) return {};
+  if (out.empty()) out = "  no client waited for more than a second\n";
+  if (!writes.empty() || !reads.empty()) {
+    out += fmt::format("  {:<9}{}{}{}\n", "latency", writes,
+                       writes.empty() || reads.empty() ? "" : "; ", reads);
+  }
+  return "\nClient impact\n" + out;
+}
+
+std::string experiments_text(const Outcome& outcome) {
+  if (!outcome.experiments) return {};
+  std::string out = "\nExperiments\n";
+  if (outcome.experiments->empty()) out += "  the report names no setting to try\n";
+  for (const Experiment& one : *outcome.experiments) {
+    const std::string after = one.after == Duration{} ? "at most 1 s" : brief(one.after);
+    out += fmt::format("  with {}={}: {}\n", one.setting, one.to,
+                       !one.problem.empty()
+                           ? "cannot be tried: " + one.problem
+                           : fmt::format("{}{} wait {} instead of {}",
+                                         one.effect ? "" : "NO EFFECT: ", printable(one.subject),
+                                         after, brief(one.before)));
+  }
+  return out;
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,322 @@
+// The outcome as JSON. Scripts depend on its names.
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "engine/base/digest.hpp"
+#include "sim/report/report.hpp"
+
+namespace logarium::run {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+// A number of seconds with its decimals exact to the microsecond.
+double seconds_of(std::int64_t ns) {
+  const std::int64_t us = ns / 1000;
+  return static_cast<double>(us) / 1e6;
+}
+
+Json causes_json(const Outcome& outcome, const std::vector<checkers::Cause>& causes) {
+  Json list = Json::array();
+  for (const checkers::Cause& cause : causes) {
+    list.push_back({{"event", cause.event},
+                    {"time_s", seconds_of(cause.time.ns)},
+                    {"node", node_name(outcome, cause.node)},
+                    {"what", cause.text}});
+  }
+  return list;
+}
+
+Json side_json(const Outcome& outcome, const checkers::ForkSide& side) {
+  Json out = {{"log", side.log}};
+  if (!side.batch) return out;
+  const checkers::ForkSide::Batch& batch = *side.batch;
+  out["first"] = batch.base.value();
+  out["records"] = batch.next - batch.base;
+  out["leader_epoch"] = batch.leader_epoch.value();
+  if (batch.event != 0) out["event"] = batch.event;
+  if (!batch.producer) return out;
+  out["producer"] = node_name(outcome, *batch.producer);
+  out["batch"] = batch.order;
+  return out;
+}
+
+Json violation_json(const Outcome& outcome, const checkers::Violation& violation) {
+  Json out = {{"property", violation.property.name},
+              {"id", violation.property.id},
+              {"event", violation.event},
+              {"time_s", seconds_of(violation.time.ns)},
+              {"node", node_name(outcome, violation.node)},
+              {"explanation", violation.explanation},
+              {"expected", violation.expected},
+              {"seen", violation.seen},
+              {"causes", causes_json(outcome, violation.causes)}};
+  if (const auto& fork = violation.fork) {
+    out["fork"] = {{"offset", fork->at.value()},
+                   {"logs", {side_json(outcome, fork->one), side_json(outcome, fork->other)}}};
+  }
+  return out;
+}
+
+Json loss_json(const Outcome& outcome, const checkers::ExplainedLoss& loss) {
+  return {{"partition", partition_name(outcome, loss.partition)},
+          {"first", loss.base.value()},
+          {"records", loss.next - loss.base},
+          {"event", loss.event},
+          {"time_s", seconds_of(loss.time.ns)},
+          {"explanation", loss.explanation},
+          {"causes", causes_json(outcome, loss.causes)}};
+}
+
+Json unavailable_json(const Outcome& outcome, const checkers::Unavailability& unavailable) {
+  return {{"partition", partition_name(outcome, unavailable.partition)},
+          {"since_s", seconds_of(unavailable.since.ns)},
+          {"explanation", unavailable.explanation},
+          {"causes", causes_json(outcome, unavailable.causes)}};
+}
+
+std::string_view status_of(const checkers::PropertyResult& result) {
+  if (result.violated) return "violated";
+  if (!result.not_judged.empty()) return "not judged";
+  return result.tally.checked > 0 ? "held" : "did not apply";
+}
+
+Json properties_json(const Outcome& outcome) {
+  Json out = Json::object();
+  for (const checkers::PropertyResult& one : outcome.properties) {
+    out[std::string(one.id)] = {{"status", status_of(one)},
+                                {"checked", one.tally.checked},
+                                {"excused", one.tally.excused()},
+                                {"excuses", one.tally.excuses}};
+  }
+  return out;
+}
+
+Json excuse_json(const Outcome& outcome, const checkers::ExcuseUse& use) {
+  Json out = {{"excuse", checkers::row_of(use.excuse).name},
+              {"id", use.property},
+              {"count", use.count},
+              {"events", {use.first.event, use.last_event}}};
+  if (use.first.partition) out["partition"] = partition_name(outcome, *use.first.partition);
+  if (use.last_offset) out["offsets"] = {use.first.offset->value(), use.last_offset->value()};
+  if (!use.first.subject.empty()) out["subject"] = use.first.subject;
+  return out;
+}
+
+Json rebalance_json(const GroupReport::Rebalance& one) {
+  Json reasons = Json::array();
+  for (const GroupReport::Reason& reason : one.reasons) {
+    reasons.push_back(
+        {{"time_s", seconds_of(reason.at.ns)}, {"reason", reason.what}, {"member", reason.member}});
+  }
+  return {{"time_s", seconds_of(one.at.ns)},
+          {"reasons", std::move(reasons)},
+          {"more_reasons", one.more_reasons},
+          {"end", one.end},
+          {"took_s", seconds_of(one.took.ns)},
+          {"generation", one.generation},
+          {"members", one.members},
+          {"waited_for", one.waited_for},
+          {"waited_s", seconds_of(one.waited.ns)},
+          {"partitions_moved", one.moved}};
+}
+
+Json group_json(const GroupReport& group) {
+  Json rebalances = Json::array();
+  for (const auto& one : group.rebalances) rebalances.push_back(rebalance_json(one));
+  return {{"group", group.group},
+          {"partition_s_without_owner", seconds_of(group.partition_time.ns)},
+          {"without_owner_s", seconds_of(group.any_time.ns)},
+          {"partitions_moved", group.moved},
+          {"records_read_twice", group.repeated},
+          {"greatest_lag", group.lag},
+          {"greatest_lag_partition", group.lag_partition},
+          {"rebalances", std::move(rebalances)}};
+}
+
+Json reason_json(const Impact::Reason& reason) {
+  const Cause& cause = reason.cause;
+  Json out = {
+      {"why", reason.why}, {"lasted_s", seconds_of(reason.lasted.ns)}, {"text", reason.text}};
+  if (cause.node) out["node"] = reason.node;
+  if (cause.via) out["partition"] = reason.via;
+  if (cause.error != protocol::ErrorCode::kNone) out["error"] = protocol::name_of(cause.error);
+  if (cause.advice.setting.empty()) return out;
+  out["setting"] = cause.advice.setting;
+  out["value"] = value_text(cause.advice, cause.advice.value);
+  return out;
+}
+
+// `who`: the name under which the waiting party stands; empty for none.
+Json waits_json(const std::vector<Impact::Wait>& waits, const std::string& who) {
+  Json list = Json::array();
+  for (const Impact::Wait& wait : waits) {
+    Json out;
+    if (!wait.topic.empty()) out = {{"topic", wait.topic}, {"partition", wait.partition}};
+    if (!who.empty()) out[who] = wait.who;
+    out["total_s"] = seconds_of(wait.total.ns);
+    out["times"] = wait.stretches.size();
+    out["longest_from_s"] = seconds_of(wait.longest().from.ns);
+    out["why"] = wait.why();
+    out["setting"] = wait.setting();
+    for (const Impact::Reason& reason : wait.reasons) out["causes"].push_back(reason_json(reason));
+    for (const Impact::Stretch& stretch : wait.stretches) {
+      out["stretches"].push_back({{"from_s", seconds_of(stretch.from.ns)},
+                                  {"to_s", seconds_of(stretch.to.ns)},
+                                  {"why", stretch.why},
+                                  {"goes_on", stretch.open}});
+    }
+    list.push_back(std::move(out));
+  }
+  return list;
+}
+
+Json latency_json(const Impact::Latency& latency) {
+  return {{"records", latency.records},
+          {"median_s", seconds_of(latency.p50.ns)},
+          {"p99_s", seconds_of(latency.p99.ns)},
+          {"longest_s", seconds_of(latency.max.ns)}};
+}
+
+Json availability_json(const Impact& impact) {
+  Json producers = waits_json(impact.unacknowledged, "client");
+  for (std::size_t i = 0; i < producers.size(); ++i)
+    producers[i]["stuck"] = impact.unacknowledged[i].stuck();
+  return {{"without_writes", waits_json(impact.unwritable, "")},
+          {"without_reads", waits_json(impact.unreadable, "reader")},
+          {"without_commits", waits_json(impact.uncommitted, "transactional_id")},
+          {"write_latency", latency_json(impact.writes)},
+          {"end_to_end_latency", latency_json(impact.end_to_end)},
+          {"longest_unread_s", seconds_of(impact.longest_unread.ns)},
+          {"without_acks", std::move(producers)},
+          {"without_offset_commits", waits_json(impact.offset_commits, "client")}};
+}
+
+// Built in a loop: each pair of an initializer list costs the compiler much.
+void put_numbers(Json& out, std::initializer_list<std::pair<const char*, std::int64_t>> numbers) {
+  for (const auto& [name, number] : numbers) out[name] = number;
+}
+
+Json records_json(const Records& records) {
+  Json producers = Json::array(), consumers = Json::array();
+  for (const auto& [client, sent, stored] : records.producers) {
+    Json& out = producers.emplace_back(Json{{"client", client}, {"topic", sent.topic}});
+    put_numbers(out, {{"sent", sent.sent},
+                      {"acknowledged", sent.acked},
+                      {"failed", sent.failed},
+                      {"unknown", sent.unknown + sent.unanswered},
+                      {"pending", sent.pending()},
+                      {"lost", stored.lost},
+                      {"stored_twice", stored.stored_twice},
+                      {"possibly_stored_twice", stored.possibly_stored_twice},
+                      {"reordered", stored.reordered}});
+  }
+  for (const auto& [reader, one, first_skip] : records.consumers) {
+    Json& out = consumers.emplace_back(
+        Json{{"reader", reader.name}, {"group", reader.group}, {"topic", one.topic}});
+    put_numbers(out, {{"acknowledged", one.acked},
+                      {"stored_without_ack", one.unacked},
+                      {"delivered", one.delivered},
+                      {"skipped", one.skipped()},
+                      {"never_processed", one.never_processed},
+                      {"pending", one.pending},
+                      {"before_start", one.before_start},
+                      {"aborted", one.aborted},
+                      {"compacted", one.compacted},
+                      {"deleted", one.deleted},
+                      {"lost", one.lost},
+                      {"delivered_twice", one.repeats.after_change + one.repeats.without_change},
+                      {"delivered_twice_without_rebalance", one.repeats.without_change},
+                      {"possibly_delivered_twice", one.repeats.doubtful}});
+    Json& reasons = out["skip_reasons"] = Json::object();
+    for (std::size_t i = 0; i < one.skipped_by.size(); ++i) {
+      if (one.skipped_by[i] > 0)
+        reasons[std::string(to_string(static_cast<history::Skip>(i)))] = one.skipped_by[i];
+    }
+  }
+  return {{"producers", std::move(producers)}, {"consumers", std::move(consumers)}};
+}
+
+void add_lists(const Outcome& outcome, Json& json) {
+  json["outputs"] = json["faults_without_effect"] = json["timeline"] = Json::array();
+  for (const PipelineResult& one : outcome.pipelines) {
+    Json& out =
+        json["outputs"].emplace_back(Json{{"from", one.expected.from}, {"to", one.expected.to}});
+    put_numbers(out,
+                {{"inputs", one.inputs}, {"missing", one.missing}, {"repeated", one.repeated}});
+    out["undecided"] = one.undecided;
+  }
+  for (const IdleFault& one : outcome.idle_faults) {
+    json["faults_without_effect"].push_back({{"fault", one.name}, {"why", to_string(one.kind)}});
+  }
+  for (const Happening& one : outcome.timeline) {
+    json["timeline"].push_back({{"time_s", seconds_of(one.at.ns)},
+                                {"what", one.text},
+                                {"injected", one.kind != Happening::Kind::kCluster}});
+  }
+  if (!outcome.experiments) return;
+  json["experiments"] = Json::array();
+  for (const Experiment& one : *outcome.experiments) {
+    json["experiments"].push_back({{"setting", one.setting},
+                                   {"from", one.from},
+                                   {"to", one.to},
+                                   {"set", one.settings},
+                                   {"wait", one.subject},
+                                   {"before_s", seconds_of(one.before.ns)},
+                                   {"after_s", seconds_of(one.after.ns)},
+                                   {"effect", one.effect},
+                                   {"problem", one.problem}});
+  }
+}
+
+}  // namespace
+
+std::string to_json(const Outcome& outcome) {
+  Json json;
+  json["scenario"] = outcome.scenario;
+  json["seed"] = outcome.seed;
+  json["rules_off"] = outcome.rules_off;
+  json["verdict"] = to_string(outcome.verdict);
+  json["as_expected"] = outcome.as_expected;
+  json["digest"] = to_hex(outcome.digest);
+  json["events"] = outcome.events;
+  if (outcome.ready) json["ready_s"] = seconds_of(outcome.ready->ns);
+  json["simulated_s"] = seconds_of(outcome.simulated.ns);
+  json["wall_s"] = seconds_of(outcome.wall.ns);
+  json["counts"] = outcome.counts;
+  json["fault_effects"] = outcome.fault_effects;
+  json["violations"] = Json::array();
+  for (const auto& violation : outcome.violations) {
+    json["violations"].push_back(violation_json(outcome, violation));
+  }
+  json["violation_count"] = outcome.violation_count;
+  json["explained_losses"] = Json::array();
+  for (const auto& loss : outcome.explained) {
+    json["explained_losses"].push_back(loss_json(outcome, loss));
+  }
+  json["unavailable"] = Json::array();
+  for (const auto& unavailable : outcome.unavailable) {
+    json["unavailable"].push_back(unavailable_json(outcome, unavailable));
+  }
+  json["refused"] = Json::array();
+  for (const Refusal& refusal : outcome.refused) {
+    json["refused"].push_back({{"action", refusal.action},
+                               {"error", refusal.error},
+                               {"message", refusal.message},
+                               {"times", refusal.times}});
+  }
+  json["availability"] = availability_json(outcome.impact);
+  json["groups"] = Json::array();
+  for (const GroupReport& group : outcome.groups) json["groups"].push_back(group_json(group));
+  json["expected"] = outcome.expected;
+  json["reasons"] = outcome.reasons;
+  json["remarks"] = outcome.remarks;
+  json["properties"] = properties_json(outcome);
+  json["excuses"] = Json::array();
+  for (const auto& use : outcome.excuses) json["excuses"].push_back(excuse_json(outcome, use));
+  json["records"] = records_json(outcome.records);
+  add_lists(outcome, json);
+  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,18 @@
+#pragma once
+// An outcome for people and for scripts. Rendering reads the outcome and nothing else.
+
+#include <cstdint>
+#include <string>
+
+#include "sim/judge/outcome.hpp"
+
+namespace logarium::run {
+
+// The one object of `run --json`. Its times count from the start of the run.
+[[nodiscard]] std::string to_json(const Outcome& outcome);
+// Its times count from when the cluster was ready, as those of a scenario do.
+[[nodiscard]] std::string to_text(const Outcome& outcome);
+// "  4019 acknowledged records LOST" as a line of a report; empty when none was.
+[[nodiscard]] std::string lost_text(std::int64_t records);
+
+}  // namespace logarium::run

@@ -1,0 +1,43 @@
+#include "sim/run/patience.hpp"
+
+#include <algorithm>
+
+#include "engine/client/client_node.hpp"
+#include "sim/checkers/liveness.hpp"
+
+namespace logarium::run {
+
+bool has_deadline(const scenario::Model& model) {
+  return std::any_of(model.phases.begin(), model.phases.end(), [](const scenario::Phase& phase) {
+    return phase.kind == scenario::PhaseKind::kQuiesce;
+  });
+}
+
+Duration patience_of(const world::World& world) {
+  std::int64_t longest_ms = 0;
+  for (std::uint32_t i = 0; i < world.size(); ++i) {
+    const auto* node = dynamic_cast<const client::ClientNode*>(world.node(world::NodeIndex(i)));
+    if (node == nullptr || node->setup() == nullptr) continue;
+    if (const ProducerConfig* producer = node->setup()->producer_config()) {
+      const bool transactional = !producer->transactional_id.empty();
+      longest_ms = std::max({longest_ms, producer->max_block_ms + producer->delivery_timeout_ms,
+                             transactional ? producer->transaction_timeout_ms : 0});
+    }
+    if (const auto* consumer = std::get_if<ConsumerConfig>(&node->setup()->config)) {
+      const std::int64_t member_ms = consumer->session_timeout_ms + consumer->max_poll_interval_ms;
+      longest_ms = std::max({longest_ms, consumer->client.metadata_max_age_ms,
+                             consumer->group_id.empty() ? 0 : member_ms});
+    }
+  }
+  // A timeout may be configured to be endless.
+  constexpr std::int64_t kDayMs = 86'400'000;
+  const checkers::LivenessBounds bounds = checkers::LivenessBounds::of(world);
+  return milliseconds(std::min(longest_ms, kDayMs)) + bounds.transaction + bounds.replication;
+}
+
+std::uint64_t events_allowed(std::uint64_t events) {
+  constexpr std::uint64_t kAnyway = 2'000'000;
+  return events + std::max(2 * events, kAnyway);
+}
+
+}  // namespace logarium::run

@@ -1,0 +1,221 @@
+#include "sim/scenario/counts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <vector>
+
+#include "engine/base/time.hpp"
+#include "engine/config/definition.hpp"
+
+namespace logarium::scenario {
+namespace {
+
+constexpr unsigned kOfWriters = Count::kByTopic | Count::kByClient;
+constexpr unsigned kOfReaders = Count::kByTopic | Count::kByGroup | Count::kByClient;
+constexpr unsigned kPerTopic = Count::kByTopic | Count::kEachTopic;
+constexpr unsigned kSimulated = Count::kSimulatedOnly;
+constexpr unsigned kCluster = Count::kOfCluster;
+constexpr unsigned kOfGroup = Count::kByGroup;
+constexpr unsigned kOfCopies = kPerTopic | kOfGroup | kSimulated | Count::kOfCopiers;
+constexpr unsigned kEffect = Count::kFaultEffect;
+constexpr Count::Unit kMs = Count::kMilliseconds;
+
+constexpr Count kAllCounts[] = {
+    {"acked", "acked", "acked", kOfWriters},
+    {"sent with acks=0", "sent with acks=0", "sent with acks=0", kOfWriters},
+    {"failed", "failed", "failed", kOfWriters},
+    {"unknown", "with an unknown outcome", "with an unknown outcome", kOfWriters},
+    {"failed and read", "failed and read all the same", "failed and read all the same",
+     kOfWriters | kPerTopic | kSimulated},
+    {"stored twice", "record stored twice", "records stored twice", kOfWriters, Count::kNumber,
+     "possibly stored twice"},
+    {"possibly stored twice", "record possibly stored twice", "records possibly stored twice",
+     kOfWriters},
+    {"reordered", "reordered record", "reordered records", kOfWriters},
+    {"consumed", "consumed", "consumed", kOfReaders},
+    {"acked read back", "acked and read back after chaos", "acked and read back after chaos",
+     kOfWriters | kSimulated},
+    {"acked in deleted topics", "acked in topics deleted since", "acked in topics deleted since",
+     Count::kByClient},
+    {"duplicates", "duplicate", "duplicates", kOfReaders},
+    {"delivered twice", "record delivered twice", "records delivered twice", kOfReaders,
+     Count::kNumber, "possibly delivered twice"},
+    {"delivered twice without a rebalance", "record delivered twice without a rebalance",
+     "records delivered twice without a rebalance", kOfReaders, Count::kNumber,
+     "possibly delivered twice"},
+    {"possibly delivered twice", "record possibly delivered twice",
+     "records possibly delivered twice", kOfReaders},
+    {"skipped", "skipped record", "skipped records", kOfReaders},
+    {"undelivered", "undelivered record", "undelivered records", kOfReaders},
+    {"never processed", "record delivered but never processed",
+     "records delivered but never processed", kOfReaders | kSimulated},
+    {"committed transactions", "committed transaction", "committed transactions", Count::kByClient},
+    {"aborted transactions", "aborted transaction", "aborted transactions", Count::kByClient},
+    {"fenced transactions", "transaction of a fenced producer", "transactions of fenced producers",
+     Count::kByClient | kSimulated},
+    {"unknown transactions", "transaction with an unknown end", "transactions with an unknown end",
+     Count::kByClient | kSimulated},
+    {"committed transfers", "committed transfer", "committed transfers",
+     Count::kByClient | kSimulated},
+    {"aborted transfers", "aborted transfer", "aborted transfers", Count::kByClient | kSimulated},
+    {"inputs lost", "input lost", "inputs lost", kOfCopies},
+    {"inputs doubled", "input doubled", "inputs doubled", kOfCopies},
+    {"inputs pending", "input pending", "inputs pending", kOfCopies},
+    {"seconds without commits", "second without commits", "seconds without commits",
+     Count::kByClient | kSimulated, Count::kSeconds},
+    {"seconds without offset commits", "second without offset commits",
+     "seconds without offset commits", kOfGroup | Count::kByClient | kSimulated, Count::kSeconds},
+    {"missed deletions", "deletion that a reader never learned of",
+     "deletions that a reader never learned of", kSimulated | kCluster},
+    {"lost", "acknowledged record lost", "acknowledged records lost", kOfWriters | kPerTopic},
+    {"explained losses", "record in explained losses", "records in explained losses",
+     Count::kByTopic},
+    {"faults", "fault", "faults"},
+    {"elections", "election of the controller", "elections of the controller"},
+    {"controller changes", "change of the active controller", "changes of the active controller",
+     kCluster},
+    {"votes refused", "vote for a controller refused", "votes for a controller refused"},
+    {"leader changes", "change of a partition leader", "changes of partition leaders",
+     Count::kByTopic | kCluster},
+    {"unclean elections", "unclean election of a partition leader",
+     "unclean elections of partition leaders", kCluster},
+    {"isr changes", "ISR change", "ISR changes", Count::kByTopic | kCluster},
+    {"coordinator changes", "change of a group's coordinator", "changes of groups' coordinators",
+     kOfGroup | kCluster},
+    {"rebalances", "rebalance", "rebalances", kOfGroup},
+    {"longest rebalance", "", "", kOfGroup, kMs},
+    {"partitions moved", "partition moved to another member", "partitions moved to other members",
+     kOfGroup | kSimulated},
+    {"partition-seconds without owner", "partition-second without an owner",
+     "partition-seconds without an owner", kOfGroup | kSimulated, Count::kSeconds},
+    {"time without owner", "", "", kOfGroup | kSimulated, kMs},
+    {"lag", "record of lag", "records of lag", Count::kByTopic | kOfGroup},
+    {"greatest lag", "", "", kOfGroup},
+    {"lag drain time", "", "", kSimulated, kMs},
+    {"seconds without writes", "second without writes to one partition",
+     "seconds without writes to one partition", kOfWriters | kPerTopic, Count::kSeconds},
+    {"partition-seconds without writes", "partition-second without writes",
+     "partition-seconds without writes", kOfWriters | kPerTopic, Count::kSeconds},
+    {"seconds without acks", "second without acks for one producer",
+     "seconds without acks for one producer", kOfWriters, Count::kSeconds},
+    {"seconds without reads", "second without reads from one partition",
+     "seconds without reads from one partition", kOfReaders | kPerTopic, Count::kSeconds},
+    {"partition-seconds without reads", "partition-second without reads",
+     "partition-seconds without reads", kOfReaders | kPerTopic, Count::kSeconds},
+    {"longest unread", "", "", kOfReaders, kMs},
+    {"median write latency", "", "", kOfWriters, kMs},
+    {"p99 write latency", "", "", kOfWriters, kMs},
+    {"longest write latency", "", "", kOfWriters, kMs},
+    {"median end-to-end latency", "", "", Count::kByTopic | kSimulated, kMs},
+    {"p99 end-to-end latency", "", "", Count::kByTopic | kSimulated, kMs},
+    {"longest end-to-end latency", "", "", Count::kByTopic | kSimulated, kMs},
+    {"throttled responses", "response with a throttle time", "responses with a throttle time",
+     kCluster},
+    {"truncations", "log truncation", "log truncations", kCluster},
+    {"records truncated", "record truncated", "records truncated", kCluster},
+    {"bytes lost", "unsynced byte lost", "unsynced bytes lost", kCluster},
+    {"messages", "message", "messages", Count::kSizeOfRun},
+    {"events", "event", "events", Count::kSizeOfRun},
+    // world::FaultCounts says what each of these counts.
+    {"crash", "crash", "crashes", kEffect},
+    {"power loss", "power loss", "power losses", kEffect},
+    {"pause", "pause of a process", "pauses of processes", kEffect},
+    {"wipe", "disk emptied", "disks emptied", kEffect},
+    {"slow node", "input handled late", "inputs handled late", kEffect},
+    {"cut", "message or connection blocked", "messages and connections blocked", kEffect},
+    {"loss", "message lost", "messages lost", kEffect},
+    {"delay", "message delayed", "messages delayed", kEffect},
+    {"duplicate", "message doubled", "messages doubled", kEffect},
+    {"reorder", "message overtaken", "messages overtaken", kEffect},
+    {"bandwidth", "message held up by a narrow link", "messages held up by narrow links", kEffect},
+    {"filter", "message filtered out", "messages filtered out", kEffect},
+    {"connection reset", "connection reset", "connections reset", kEffect},
+    {"disk slow", "slow disk operation", "slow disk operations", kEffect},
+    {"disk full", "write refused by a full disk", "writes refused by full disks", kEffect},
+    {"disk error", "failed disk operation", "failed disk operations", kEffect},
+    {"bit rot", "bit flipped on a disk", "bits flipped on disks", kEffect},
+    {"clock", "step at a wrong clock", "steps at a wrong clock", kEffect},
+    {"error code", "request answered with an injected error",
+     "requests answered with injected errors", kEffect},
+};
+
+// Takes " of group NAME" or the like off the end of `text`, and returns NAME.
+std::string take_suffix(std::string_view& text, std::string_view words) {
+  const std::size_t at = text.find(words);
+  if (at == std::string_view::npos || at + words.size() == text.size()) return {};
+  std::string name(text.substr(at + words.size()));
+  text = text.substr(0, at);
+  return name;
+}
+
+std::string narrowings_of(const Count& count) {
+  std::vector<std::string_view> ways;
+  if (count.has(Count::kByTopic)) ways.emplace_back("\"in TOPIC\"");
+  if (count.has(Count::kByGroup)) ways.emplace_back("\"of group GROUP\"");
+  if (count.has(Count::kByClient)) ways.emplace_back("\"of client CLIENT\"");
+  if (ways.empty()) return "it is counted for the whole cluster";
+  return fmt::format("it takes {}", fmt::join(ways, " or "));
+}
+
+}  // namespace
+
+std::span<const Count> all_counts() { return kAllCounts; }
+
+std::vector<std::string_view> counts_to_compare() {
+  std::vector<std::string_view> out;
+  for (const Count& count : all_counts()) {
+    if (!count.has(Count::kSizeOfRun | Count::kFaultEffect)) out.push_back(count.name);
+  }
+  return out;
+}
+
+const Count* find_count(std::string_view name) {
+  const auto* found = std::find_if(std::begin(kAllCounts), std::end(kAllCounts),
+                                   [name](const Count& count) { return count.name == name; });
+  return found == std::end(kAllCounts) ? nullptr : found;
+}
+
+Result<CountName> parse_count_name(std::string_view name) {
+  CountName out;
+  out.group = take_suffix(name, " of group ");
+  if (out.group.empty()) out.client = take_suffix(name, " of client ");
+  if (find_count(name) == nullptr) out.topic = take_suffix(name, " in ");
+  out.count = find_count(name);
+  if (out.count == nullptr) {
+    std::vector<std::string> names;
+    for (const Count& count : kAllCounts) names.emplace_back(count.name);
+    const std::string near = nearest_name(std::string(name), names);
+    return Error{fmt::format("there is no count \"{}\"{}", name,
+                             near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near))};
+  }
+  const unsigned wanted = (out.topic.empty() ? 0U : Count::kByTopic) |
+                          (out.group.empty() ? 0U : Count::kByGroup) |
+                          (out.client.empty() ? 0U : Count::kByClient);
+  if ((out.count->traits & wanted) == wanted) return out;
+  return Error{
+      fmt::format("\"{}\" cannot be narrowed like this: {}", name, narrowings_of(*out.count))};
+}
+
+bool counts_time(std::string_view name) {
+  const Result<CountName> parsed = parse_count_name(name);
+  return parsed && parsed.value().count->unit == Count::kMilliseconds;
+}
+
+bool counts_seconds(std::string_view name) {
+  const Result<CountName> parsed = parse_count_name(name);
+  return parsed && parsed.value().count->unit == Count::kSeconds;
+}
+
+std::string count_text(std::string_view name, std::int64_t value) {
+  const Count& count = *parse_count_name(name).value().count;
+  if (count.unit == Count::kMilliseconds) {
+    return fmt::format("{} {}", name, to_string(milliseconds(value)));
+  }
+  if (count.one.empty()) return fmt::format("{} {}", name, value);
+  return fmt::format("{} {}{}", value, value == 1 ? count.one : count.many,
+                     name.substr(count.name.size()));
+}
+
+}  // namespace logarium::scenario

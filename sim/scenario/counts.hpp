@@ -1,0 +1,63 @@
+#pragma once
+// The table of counts: what a run measures and `expect` may limit. The reader, the schema, the
+// report, `compare` and the lab all take their names and properties from here.
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/base/result.hpp"
+
+namespace logarium::scenario {
+
+struct Count {
+  enum Unit : std::uint8_t { kNumber, kMilliseconds, kSeconds };  // seconds are rounded up
+  enum Trait : unsigned {
+    kByTopic = 1U << 0,        // it can be narrowed: "lost in payments"
+    kByGroup = 1U << 1,        // "skipped of group billing"
+    kByClient = 1U << 2,       // "failed of client shop-1"
+    kEachTopic = 1U << 3,      // every outcome has it for each topic
+    kSimulatedOnly = 1U << 4,  // the wire does not show it
+    kOfCluster = 1U << 5,      // the report prints it in the line "Cluster"
+    kSizeOfRun = 1U << 6,      // runs are not compared by it
+    kFaultEffect = 1U << 7,    // its name is that of a world::FaultKind
+    kOfCopiers = 1U << 8,
+  };
+  std::string_view name;
+  std::string_view one, many;  // what follows the number in a sentence; empty for times in ms
+  unsigned traits = 0;
+  Unit unit = kNumber;
+  std::string_view doubtful = {};  // the count of records that may belong to this one, too
+
+  // Whether it has any of these.
+  [[nodiscard]] constexpr bool has(unsigned wanted) const { return (traits & wanted) != 0; }
+};
+
+// In the order in which reports and comparisons list them.
+[[nodiscard]] std::span<const Count> all_counts();
+// Without the effects of faults, and without how many events and messages a run took.
+[[nodiscard]] std::vector<std::string_view> counts_to_compare();
+// Null when there is none of exactly this name.
+[[nodiscard]] const Count* find_count(std::string_view name);
+
+// "COUNT [in TOPIC] [of group GROUP | of client CLIENT]". Parts that are not given are empty.
+struct CountName {
+  const Count* count = nullptr;
+  std::string topic, group, client;
+  [[nodiscard]] bool narrowed() const {
+    return !(topic.empty() && group.empty() && client.empty());
+  }
+};
+// Error: there is no such count, or it cannot be narrowed in that way.
+[[nodiscard]] Result<CountName> parse_count_name(std::string_view name);
+
+// Of a name that may be narrowed. A file writes a time as "20s", and whole seconds as 15 or "15s".
+[[nodiscard]] bool counts_time(std::string_view name);
+[[nodiscard]] bool counts_seconds(std::string_view name);
+
+// "3 changes of partition leaders in orders". REQUIRES: the name parses.
+[[nodiscard]] std::string count_text(std::string_view name, std::int64_t value);
+
+}  // namespace logarium::scenario

@@ -1,0 +1,156 @@
+#include "sim/scenario/selections.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "engine/protocol/api_table.hpp"
+#include "sim/scenario/clients.hpp"
+#include "sim/scenario/target.hpp"
+
+namespace logarium::scenario {
+namespace {
+
+// Sets of kinds of nodes.
+constexpr unsigned kClientNodes = 1, kBrokerNodes = 2, kControllerNodes = 4, kAllNodes = 7;
+
+struct NodeKinds {
+  unsigned some = 0, all = 0;
+};
+
+NodeKinds kinds_of(const Target& target) {
+  switch (target.kind) {
+    case TargetKind::kBrokers:
+      return {kBrokerNodes, kBrokerNodes};
+    case TargetKind::kControllers:
+      return {kControllerNodes, kControllerNodes};
+    case TargetKind::kServers:
+      return {kBrokerNodes | kControllerNodes, kBrokerNodes | kControllerNodes};
+    case TargetKind::kAll:
+      return {kAllNodes, kAllNodes};
+    case TargetKind::kLabel:
+      return {kAllNodes, 0};
+    case TargetKind::kRandom:
+      return {kinds_of(target.inner.front()).some, 0};
+    case TargetKind::kClients:
+      return {kClientNodes, kClientNodes};
+    case TargetKind::kClient:
+    case TargetKind::kMembers:
+      return {kClientNodes, 0};
+    case TargetKind::kController:
+    case TargetKind::kMinority:
+    case TargetKind::kMajority:
+      return {kControllerNodes, 0};
+    case TargetKind::kLeader:
+    case TargetKind::kFollower:
+    case TargetKind::kIsr:
+    case TargetKind::kReplicas:
+    case TargetKind::kRack:
+    case TargetKind::kBroker:
+    case TargetKind::kCoordinator:
+    case TargetKind::kTransactionCoordinator:
+      return {kBrokerNodes, 0};
+  }
+  return {kAllNodes, 0};
+}
+
+NodeKinds kinds_of(const std::vector<std::string>& targets) {
+  NodeKinds out;
+  for (const std::string& text : targets) {
+    const NodeKinds one = kinds_of(parse_target(text).target.value_or(Target{}));
+    out = {out.some | one.some, out.all | one.all};
+  }
+  return out;
+}
+
+struct ApiRoute {
+  unsigned senders = kAllNodes, receivers = kBrokerNodes | kControllerNodes;
+  std::string_view words = "to servers";
+};
+
+bool has_group_protocol(const Model& model, std::string_view protocol) {
+  return std::any_of(model.clients.begin(), model.clients.end(), [protocol](const Client& client) {
+    const auto own = client.config.find("group.protocol");
+    if (client.group.empty()) return false;
+    if (own == client.config.end()) return protocol == "classic";
+    const bool known = own->second.text == "classic" || own->second.text == "consumer";
+    return !known || own->second.text == protocol;
+  });
+}
+
+ApiRoute route_of(protocol::ApiKey key, const Model& model) {
+  using protocol::ApiKey;
+  // A scenario without clients is one for the lab, where any client may come.
+  const auto of_clients = [&model](bool sent) {
+    return sent || model.clients.empty()
+               ? ApiRoute{kClientNodes, kBrokerNodes, "from clients to brokers"}
+               : ApiRoute{0, kBrokerNodes, ""};
+  };
+  switch (key) {
+    case ApiKey::kProduce:
+    case ApiKey::kOffsetCommit:
+    case ApiKey::kOffsetFetch:
+    case ApiKey::kFindCoordinator:
+      return of_clients(true);
+    case ApiKey::kJoinGroup:
+    case ApiKey::kSyncGroup:
+    case ApiKey::kHeartbeat:
+      return of_clients(has_group_protocol(model, "classic"));
+    case ApiKey::kConsumerGroupHeartbeat:
+      return of_clients(has_group_protocol(model, "consumer"));
+    case ApiKey::kEndTxn:
+    case ApiKey::kTxnOffsetCommit:
+    case ApiKey::kAddOffsetsToTxn:
+      return of_clients(has_transactions(model));
+    case ApiKey::kAddPartitionsToTxn:
+      // Since KIP-890 the partition's leader sends it in the producer's place.
+      if (model.clients.empty() || model.cluster.config.contains("logarium.transaction.version")) {
+        return {kClientNodes | kBrokerNodes, kBrokerNodes, "to brokers"};
+      }
+      [[fallthrough]];
+    case ApiKey::kWriteTxnMarkers:
+      return {kBrokerNodes, kBrokerNodes, "between brokers"};
+    case ApiKey::kAlterPartition:
+    case ApiKey::kBrokerHeartbeat:
+    case ApiKey::kBrokerRegistration:
+      return {kBrokerNodes, kControllerNodes, "from brokers to controllers"};
+    case ApiKey::kVote:
+    case ApiKey::kBeginQuorumEpoch:
+    case ApiKey::kEndQuorumEpoch:
+      return {kControllerNodes, kControllerNodes, "between controllers"};
+    default:
+      return {};
+  }
+}
+
+}  // namespace
+
+std::string never_matches(const Model& model, const Action& action) {
+  const protocol::ApiEntry* api = action.api.empty() ? nullptr : protocol::find_api(action.api);
+  if (api == nullptr || !selects_messages(action.kind)) return {};
+  const ApiRoute route = route_of(api->key, model);
+  if (route.senders == 0) return fmt::format("no client of the scenario sends {}", api->name);
+  const NodeKinds from = kinds_of(action.from), to = kinds_of(receivers_of(action));
+  // On a link, a side that is left out is all other nodes.
+  const bool link = is_link(action.kind);
+  const bool combined = model.cluster.roles == RolesKind::kCombined;
+  const auto side = [link, combined](NodeKinds own, NodeKinds other) {
+    constexpr unsigned kServers = kBrokerNodes | kControllerNodes;
+    const unsigned kinds = own.some != 0 ? own.some : link ? kAllNodes & ~other.all : kAllNodes;
+    return combined && (own.some & kServers) != 0 ? kinds | kServers : kinds;
+  };
+  const unsigned first = side(from, to), second = side(to, from);
+  const bool onward = (route.senders & first) != 0 && (route.receivers & second) != 0;
+  const bool back = link && (route.senders & second) != 0 && (route.receivers & first) != 0;
+  const bool both = !link || action.ways == WaysKind::kBoth;
+  if (onward && (both || action.messages != MessageKind::kResponse)) return {};
+  if (back && (both || action.messages != MessageKind::kRequest)) return {};
+  const bool open_side = link && (from.some == 0) != (to.some == 0);
+  return fmt::format("{} requests go {}{}", api->name, route.words,
+                     open_side ? ", and a side that is left out means all OTHER nodes; give both "
+                                 "\"from\" and \"to\""
+                               : "");
+}
+
+}  // namespace logarium::scenario
