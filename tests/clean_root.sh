@@ -6,7 +6,7 @@
 # usage: tests/clean_root.sh [--keep] [--user] [--ci] [--broken] [bookworm|trixie] [SCENARIO]
 #   --keep   leave the root for a look; its path is printed
 #   --user   run as a user with sudo instead of as root
-#   --ci     run .ci/run there instead; its settings (docs/ci.md) are passed on
+#   --ci     run .ci/run there instead; its settings (docs/reference/ci.md) are passed on
 #   --broken with broken third-party repositories: one that does not answer, one without a release
 #            file, and a source list that apt cannot read
 # shellcheck disable=SC2317  # `timed` calls the functions

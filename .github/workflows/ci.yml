@@ -1,4 +1,4 @@
-# The two tiers of CI; docs/ci.md describes them.
+# The two tiers of CI; docs/reference/ci.md describes them.
 name: CI
 
 on:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Plays one admin session on Apache Kafka and on Logarium, and compares every field of every
-answer. It ends with 1 when a difference has no reason in docs/beside-kafka.md, or a reason there is
+answer. It ends with 1 when a difference has no reason in docs/reference/conformance.md, or a reason there is
 not needed. Without DIR it takes Kafka's answers from the recording and needs no JVM. $LOGARIUM
 names the program."""
 
@@ -25,7 +25,7 @@ from serving import Failure, check
 
 KAFKA = '4.4.0'
 HERE = pathlib.Path(__file__).resolve().parent
-MANUAL = HERE.parents[1] / 'docs' / 'beside-kafka.md'
+MANUAL = HERE.parents[1] / 'docs' / 'reference' / 'conformance.md'
 RECORDING = HERE / 'admin' / 'kafka-answers.json.xz'
 RECORD_ANEW = 'record Kafka anew with `tests/live/admin_session.py DIR --record`'
 # Each chapter goes on with what the earlier ones have left.

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Plays the admin session on Logarium and compares it with Apache Kafka's recorded answers. Each
-difference needs its reason in docs/beside-kafka.md. It needs no JVM."""
+difference needs its reason in docs/reference/conformance.md. It needs no JVM."""
 
 import contextlib
 import copy

@@ -2,7 +2,7 @@
 """kafka_tools.py DIR [TOOL...]
 
 Runs Apache Kafka's command line tools against `logarium serve` and prints tool, step and result.
-It ends with 1 when a result is not the one in docs/kafka-tools.md. The tools' jars are put into DIR
+It ends with 1 when a result is not the one in docs/reference/kafka-tools.md. The tools' jars are put into DIR
 first if they are not there. $LOGARIUM names the program."""
 
 import pathlib
@@ -16,7 +16,7 @@ from kafka_tool_steps import SETTINGS, STEPS, Refused, Session
 from processes import CLIENTS
 from serving import Failure, Server
 
-MANUAL = pathlib.Path(__file__).parents[2] / 'docs' / 'kafka-tools.md'
+MANUAL = pathlib.Path(__file__).parents[2] / 'docs' / 'reference' / 'kafka-tools.md'
 
 
 def install(folder, pom='pom.xml', *options):

@@ -1,4 +1,4 @@
-"""The lab's control port, options and process are as docs/lab.md says."""
+"""The lab's control port, options and process are as docs/reference/lab-api.md says."""
 
 import codecs
 import contextlib

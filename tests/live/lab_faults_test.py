@@ -82,7 +82,7 @@ class Traffic:
 
 
 def test_no_kind_of_the_manual_is_left_out():
-    table = (ROOT / 'docs' / 'scenarios.md').read_text().partition('<!-- table: faults -->')[2]
+    table = (ROOT / 'docs/reference/faults.md').read_text().partition('<!-- table: faults -->')[2]
     named = set(re.findall(r'^\| `(.*?)`', table.partition('<!-- end -->')[0], re.M)) - {'optional'}
     tried = {kind_of(faults[-1]) for faults in KINDS} | set(map(kind_of, NOT_IN_A_LAB))
     check('crash' in named, named)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""`serve --metrics-port`: the page is well formed, has what docs/metrics.md lists, and its numbers
+"""`serve --metrics-port`: the page is well formed, has what docs/reference/metrics.md lists, and its numbers
 are what clients and a kill made them."""
 
 import http.client
@@ -14,7 +14,7 @@ from processes import NODES, Cluster
 from serving import PATIENCE_S, Server, check, eventually, logarium, main, metadata, run
 from wire import ask, errors_in
 
-MANUAL = pathlib.Path(__file__).parents[2] / 'docs' / 'metrics.md'
+MANUAL = pathlib.Path(__file__).parents[2] / 'docs' / 'reference' / 'metrics.md'
 LABEL = r'(\w+)="((?:[^"\\\n]|\\[\\"n])*)"'
 SAMPLE = re.compile(rf'(?P<name>\w+)\{{(?P<labels>{LABEL}(,{LABEL})*)\}} (?P<value>-?\d+(\.\d+)?)')
 TOPICS = 'kafka_server_brokertopicmetrics_'

@@ -3,9 +3,9 @@
 1. Commands. A fenced block marked `console` holds lines that begin with "$ " and what they print.
    Each command runs with bash in a folder that looks like the root of the checkout and is thrown
    away, `./logarium` being the program in $LOGARIUM (without it: build/release/bin/logarium), and
-   its stdout must be what is shown; progress and complaints on stderr are not. Two things are masked on both sides: the time that passed on
-   the wall ("simulated seconds in 0.254 s", "wall_s": 0.3), and, where a shown line is "...", any
-   number of lines. Backslash-newline goes on with a command.
+   its stdout must be what is shown; progress and complaints on stderr are not. Two things are
+   masked on both sides: wall-clock times ("simulated seconds in 0.254 s", "wall_s": 0.3), and,
+   where a shown line is "...", any number of lines. Backslash-newline continues a command.
 2. Scenarios. A block marked `json` that has a "name" must pass `scenario validate`.
 3. Tables. Between `<!-- table: properties -->` and `<!-- end -->` stands what the program itself
    lists; `document_tables.py` names all such tables.
@@ -14,12 +14,15 @@
    one of our suffixes exists: from the document's folder, from the root, or by its name alone.
    A function named before its file, `Log::append` (`engine/log/append.cpp`), is in that file.
 6. No paths of anybody's machine.
+7. Page length, vocabulary, the index and search questions: see `document_style.py`.
 
-`documents_test.py --update` writes shown outputs, tables and files anew (outputs with "..." are left to
-you); do that when a change of behaviour changes them, and read the difference. Exit code 1: a
-document is wrong; 4: there is no program to ask.
+`--update` regenerates shown outputs, tables and files (outputs with "..." are left to you); do that
+after a change of behaviour, and read the diff. `--text-only` runs only the checks that need no
+program, 4 to 7. File arguments select documents. Exit code 1: a document is wrong; 4: there is no
+program to ask.
 """
 
+import argparse
 import os
 import re
 import subprocess
@@ -27,6 +30,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import document_style
 from document_tables import TABLES
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -94,7 +98,9 @@ def like_the_root(cache=[]):
         folder = tempfile.TemporaryDirectory(prefix="logarium-documents-")
         for entry in ROOT.iterdir():
             if entry.name not in SKIPPED_FOLDERS:
-                Path(folder.name, entry.name).symlink_to(entry)
+                # A script that calls ./logarium gets the program too, and builds nothing.
+                target = program() if entry.name == "logarium" else entry
+                Path(folder.name, entry.name).symlink_to(target)
         cache.append(folder)
     return cache[0].name
 
@@ -216,15 +222,21 @@ def machine_problems(text):
         yield f"a path of some machine: {found.group(0)}"
 
 
-def problems(path, text):
+def program_problems(text):
     yield from transcript_problems(text)
     yield from scenario_problems(text)
     yield from table_problems(text)
+
+
+def text_problems(path, text):
     yield from file_problems(text)
     yield from link_problems(path, text)
     yield from name_problems(path, text)
     yield from function_problems(path, text)
     yield from machine_problems(text)
+    if document_style.is_manual(path):
+        yield from document_style.length_problems(text)
+        yield from document_style.vocabulary_problems(text)
 
 
 def updated(text):
@@ -254,7 +266,8 @@ PLANTED = [  # a document, and a word of the complaint that it must cause; None:
     ("```console\n$ seq 9\n1\n...\n9\n```", None),
     ("```console\n$ seq 9\n1\n...\n8\n```", "prints"),
     ("```console\n$ echo a \\\n  b\na b\n$ echo c\nc\n```", None),
-    ("```console\n$ echo 5 simulated seconds in 0.254 s\n5 simulated seconds in 1.000 s\n```", None),
+    ("```console\n$ echo 5 simulated seconds in 0.254 s\n5 simulated seconds in 1.000 s\n```",
+     None),
     ("```console\n$ echo 5 simulated seconds in 0.254 s\n6 simulated seconds in 0.254 s\n```",
      "prints"),
     ("```console\n$ ./logarium --version | sed 's/ .*//'\nlogarium\n```", None),
@@ -270,6 +283,8 @@ PLANTED = [  # a document, and a word of the complaint that it must cause; None:
     ("`Log::append`\n(`engine/log/append.cpp`) and `apply` (`sim/scenario/apply.cpp`)", None),
     ("`Log::no_such` (`engine/log/append.cpp`)", "no function"),
     ("built in /ho" + "me/somebody/logarium", "machine"),
+    ("The cluster came to rest.", "converged"),
+    ("a line\n" * 301, "split the page"),
     ("<!-- table: properties -->\n| id |\n<!-- end -->", "--update"),
     ("<!-- table: no-such -->\n<!-- end -->", "no table"),
     ("<!-- file: .ci/packages -->\n```text\nrun   make\n```", "not the file"),
@@ -280,10 +295,7 @@ def planted_problems():
     """This test, tried on documents that are right and on documents that are wrong."""
     for text, word in PLANTED:
         path = ROOT / "README.md"
-        found = [p for check in (transcript_problems, scenario_problems, table_problems,
-                                     file_problems) for p in check(text)]
-        found += [*link_problems(path, text), *name_problems(path, text),
-                  *function_problems(path, text), *machine_problems(text)]
+        found = [*program_problems(text), *text_problems(path, text)]
         if word is None and found:
             yield f"planted, right, and yet: {found[0]}\n{text}"
         if word is not None and not any(word in problem for problem in found):
@@ -293,26 +305,40 @@ def planted_problems():
         yield "--update does not write what a command prints"
 
 
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--update", action="store_true")
+    mode.add_argument("--text-only", action="store_true")
+    parser.add_argument("files", nargs="*", type=lambda name: Path(name).resolve())
+    return parser.parse_args()
+
+
 def main():
-    if not program().exists():
+    options = parse_arguments()
+    if not options.text_only and not program().exists():
         print(f"there is no program {program()}")
         return 4
     bad = 0
-    for problem in planted_problems():
+    general = [*document_style.planted_problems(), *document_style.manual_problems()]
+    for problem in general + ([] if options.text_only else list(planted_problems())):
         bad += 1
         print(f"documents_test.py: {problem}")
-    for path in documents():
+    paths = options.files or documents()
+    for path in paths:
         text = path.read_text(encoding="utf-8")
-        if "--update" in sys.argv:
+        if options.update:
             new = updated(text)
             if new != text:
                 path.write_text(new, encoding="utf-8")
-                print(f"{path.relative_to(ROOT)}: written anew")
+                print(f"{path.relative_to(ROOT)}: updated")
             text = new
-        for problem in problems(path, text):
+        found = [] if options.text_only else list(program_problems(text))
+        for problem in found + list(text_problems(path, text)):
             bad += 1
             print(f"{path.relative_to(ROOT)}: {problem}")
-    print(f"{len(documents())} documents, {len(PLANTED)} planted ones, {bad} problems")
+    print(f"{len(paths)} documents, {bad} problems")
     return 1 if bad else 0
 
 

@@ -185,8 +185,8 @@ TEST_CASE("scenarios/schema.json is what the model says") {
   CHECK(json::parse(schema()).ok);
 }
 
-TEST_CASE("every snippet of docs/scenarios.md reads") {
-  const std::vector<std::string> all = snippets(text_of_file("docs/scenarios.md"));
+TEST_CASE("every snippet of docs/reference/faults.md reads") {
+  const std::vector<std::string> all = snippets(text_of_file("docs/reference/faults.md"));
   REQUIRE(all.size() >= 5);
   for (const std::string& text : all) {
     INFO(text);
@@ -194,9 +194,9 @@ TEST_CASE("every snippet of docs/scenarios.md reads") {
   }
 }
 
-TEST_CASE("the snippets of docs/scenarios.md show every action once at least") {
+TEST_CASE("the snippets of docs/reference/faults.md show every action once at least") {
   std::vector<bool> shown(kActionKinds, false);
-  for (const std::string& text : snippets(text_of_file("docs/scenarios.md"))) {
+  for (const std::string& text : snippets(text_of_file("docs/reference/faults.md"))) {
     for (const Fault& fault : read(text, "snippet").model.faults) {
       shown[static_cast<std::size_t>(fault.action.kind)] = true;
     }
