@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Plays one admin session on Apache Kafka and on Logarium, and compares every field of every
-answer. It ends with 1 when a difference has no reason in docs/reference/conformance.md, or a reason there is
-not needed. Without DIR it takes Kafka's answers from the recording and needs no JVM. $LOGARIUM
-names the program."""
+answer. It ends with 1 when a difference has no reason in docs/reference/conformance.md, or a reason
+there is not needed. Without DIR it takes Kafka's answers from the recording and needs no JVM.
+$LOGARIUM names the program."""
 
 import argparse
 import collections

@@ -2,8 +2,8 @@
 """kafka_tools.py DIR [TOOL...]
 
 Runs Apache Kafka's command line tools against `logarium serve` and prints tool, step and result.
-It ends with 1 when a result is not the one in docs/reference/kafka-tools.md. The tools' jars are put into DIR
-first if they are not there. $LOGARIUM names the program."""
+It ends with 1 when a result is not the one in docs/reference/kafka-tools.md. The tools' jars are
+put into DIR first if they are not there. $LOGARIUM names the program."""
 
 import pathlib
 import re

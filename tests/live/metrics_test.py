@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""`serve --metrics-port`: the page is well formed, has what docs/reference/metrics.md lists, and its numbers
-are what clients and a kill made them."""
+"""`serve --metrics-port`: the page is well formed, has what docs/reference/metrics.md lists, and
+its numbers are what clients and a kill made them."""
 
 import http.client
 import pathlib

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # install.sh DIR [NAME...]: gets the named clients, by default all, from PyPI, Maven Central, the Go
-# proxy and npm, in the versions of docs/reference/clients.md. It goes on after a failure and exits with 1 then.
+# proxy and npm, in the versions of docs/reference/clients.md. It goes on after a failure and exits
+# with 1 then.
 # Nothing but the tests of the clients uses them:
 #   LOGARIUM_TEST_CLIENTS=DIR python3 tests/live/foreign_clients_test.py
 # shellcheck disable=SC2317  # the functions are called by name
