@@ -4,7 +4,8 @@
 Takes every client that can be in a group through the steps of group_steps.py, and Apache Kafka's
 tool for groups through those of kafka_groups_tool.py; prints the tables of
 docs/reference/clients.md. What the registries have is installed into DIR first if it is not there.
-$LOGARIUM names the program. The exit code is 1 when a step fails, else 4 when a client is missing."""
+$LOGARIUM names the program. The exit code is 1 when a step fails, else 4 when a client is
+missing."""
 
 import os
 import pathlib
@@ -17,12 +18,10 @@ import kafka_groups_tool
 from processes import CLIENTS, Cluster
 from serving import PATIENCE_S
 
-
 def version(client):
     done = subprocess.run([*client.command, 'version'], text=True, capture_output=True,
                           timeout=PATIENCE_S)
     return done.stdout.strip() or 'unknown'
-
 
 def row(cluster, client, steps, tried):
     """A line of a table, and whether all went well."""
@@ -40,7 +39,6 @@ def row(cluster, client, steps, tried):
     notes = (known and client.groups_fault) or outcome.failure.split('\n')[0] or outcome.notes
     return [name, client.version or version(client), *passed, notes], known or not outcome.failure
 
-
 def table(cluster, clients, steps, tried):
     """Prints it; the number of clients that failed."""
     rows = [row(cluster, client, steps, tried) for client in clients]
@@ -48,7 +46,6 @@ def table(cluster, clients, steps, tried):
     for cells, _ in rows:
         print(f"| {' | '.join(cells)} |", flush=True)
     return sum(not well for _, well in rows)
-
 
 def main():
     if len(sys.argv) < 2 or sys.argv[1].startswith('-'):
@@ -70,7 +67,6 @@ def main():
         for all_clients, steps, tried in tables:
             failed += table(cluster, [c for c in all_clients if c in wanted], steps, tried)
     return known.exit_code(failed, wanted)
-
 
 if __name__ == '__main__':
     sys.exit(main())
