@@ -39,6 +39,18 @@ class TheProgram(unittest.TestCase):
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertTrue(done.stdout.strip(), panel)
 
+    def test_times_count_from_ready_and_flags_keep_their_clock(self):
+        def shown(at):
+            return float(view(RUN, '--at=' + at, '--dump', 'metrics').stdout.split('\n')[0].split()[-2])
+
+        ready = -shown('0')
+        self.assertGreater(ready, 0.5)
+        self.assertAlmostEqual(shown('+3s'), 3, delta=0.05)
+        self.assertAlmostEqual(shown('3s'), 3 - ready, delta=0.05)
+        self.assertLessEqual(shown('-500ms'), -0.5)
+        done = view(RUN, '--script', '-', script='seek 0\nexpect time 0.000000 s\n')
+        self.assertEqual(done.returncode, 0, done.stderr)
+
     def test_it_begins_at_the_first_violation(self):
         first = view(RUN, '--dump', 'cluster').stdout
         self.assertEqual(first, view(RUN, '--dump', 'cluster', '--at', FIRST).stdout)

@@ -76,8 +76,8 @@ std::string everything_at(const RunIndex& index, std::uint64_t event, const Snap
 
 std::string everything(const RunIndex& index, const std::string& story) {
   std::string out =
-      "== violations\n" +
-      dump(value_of(make_violations(index.info(), "scenarios/" + story + ".json", "")));
+      "== violations\n" + dump(value_of(make_violations(index.info(), index.labels().clock(),
+                                                        "scenarios/" + story + ".json", "")));
   TimelineRequest whole;
   whole.window = whole_run(index, TimeAxis::kTime);
   out += "\n== timeline of the whole run\n" + dump(value_of(make_timeline(index, Filter(), whole)));

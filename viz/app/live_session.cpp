@@ -23,6 +23,7 @@ constexpr int kStepsBetweenLooks = 64;  // at the clock and at what is wanted
 struct Published {
   run::GrowingRun::Published run;
   bool over = false;
+  std::optional<Instant> ready;  // while the run goes on; afterwards its outcome says it
 };
 
 // What both threads touch, under one mutex.
@@ -76,6 +77,7 @@ class Simulator {
   void publish() {
     auto out = std::make_shared<Published>();
     out->over = run_.over();
+    if (!out->over) out->ready = run_.driver().ready_at();
     out->run = out->over ? gatherer_.publish(run::judge(run_)) : gatherer_.publish();
     const std::lock_guard lock(shared_.mutex);
     shared_.published = std::move(out);
@@ -128,7 +130,8 @@ class LiveSession final : public Session {
       now = shared_.published;
     }
     if (now == nullptr || now == shown_) return false;
-    Result<std::unique_ptr<RunIndex>> made = RunIndex::make(now->run.source, now->run.summary);
+    Result<std::unique_ptr<RunIndex>> made =
+        RunIndex::make(now->run.source, now->run.summary, now->ready);
     shown_ = std::move(now);
     if (!made) {
       trouble_ = made.error().message;

@@ -32,10 +32,9 @@ int parse_and_view(int argc, char** argv) {
                  "Run file, or a scenario that runs now; without one it says what there is");
   // How `logarium` hands over what it sees; not for people, so the help leaves it out.
   app.add_option("--feed", options.feed)->group("");
-  app.add_option(
-      "--at", options.at,
-      "Event (8412), time (12.48s), or a scenario's time (+12.48s after ready); by itself: the "
-      "first violation, else the end");
+  app.add_option("--at", options.at,
+                 "Event (8412), time as shown (+12.48s after the cluster was ready), or time in "
+                 "the run file (12.48s); default: the first violation, else the end");
   app.add_option("--size", size, "Of the window or picture")->capture_default_str();
   app.add_option("--scale", options.scale, "Of everything that is drawn")
       ->check(CLI::Range(0.5, 4.0))

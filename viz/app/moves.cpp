@@ -126,7 +126,8 @@ Actions enter_palette(const Asked& asked) {
 }
 
 Actions enter_place(const Asked& asked) {
-  const Result<std::uint64_t> event = find_place(asked.index, asked.text.typed);
+  const Result<std::uint64_t> event =
+      find_place(asked.index, asked.text.typed, asked.index.labels().clock());
   if (!event) {
     asked.text.problem = event.error().message;
     return {};

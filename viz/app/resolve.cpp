@@ -441,7 +441,8 @@ Action resolve(const action::MarkRange& mark, const RunIndex& index) {
   return action::SetRange{{place(mark.from), place(mark.to)}};
 }
 
-Result<std::uint64_t> find_place(const RunIndex& index, std::string_view text) {
+Result<std::uint64_t> find_place(const RunIndex& index, std::string_view text,
+                                 RunClock unsigned_times) {
   const auto wrong = [&] {
     return Error{
         fmt::format("{}: an event such as 8412, a time such as 12.48s, or +12.48s after ready",
@@ -456,18 +457,19 @@ Result<std::uint64_t> find_place(const RunIndex& index, std::string_view text) {
     if (event <= index.events()) return event;
     return Error{fmt::format("{}: the run has {} events", text, index.events())};
   }
-  const bool after_ready = text.front() == '+';
+  const bool has_sign = text.front() == '+' || text.front() == '-';
   const scenario::UnitValue time =
-      scenario::parse_unit(scenario::Unit::kDuration, text.substr(after_ready ? 1 : 0));
+      scenario::parse_unit(scenario::Unit::kDuration, text.substr(has_sign ? 1 : 0));
   if (!time.ok || time.value < 0) return wrong();
-  if (after_ready && !index.ready()) {
+  if (has_sign && !index.ready()) {
     return Error{fmt::format("{}: it is not known when the cluster was ready", text)};
   }
-  const Instant at = (after_ready ? *index.ready() : Instant{}) + Duration{time.value};
-  if (at > index.end()) {
-    return Error{fmt::format("{}: the run ends at {}", text, exact_time(index.end()))};
+  const RunClock clock = has_sign ? index.labels().clock() : unsigned_times;
+  const Duration since_zero{text.front() == '-' ? -time.value : time.value};
+  if (since_zero > index.end() - clock.zero()) {
+    return Error{fmt::format("{}: the run ends at {}", text, clock.exact(index.end()))};
   }
-  return index.event_at(at);
+  return index.event_at(clock.zero() + since_zero);
 }
 
 Actions resolve(Command command, const Asked& asked) {

@@ -24,8 +24,10 @@ struct Asked {
 // The second half of it; nothing changes where the event tells of no partition of a topic.
 [[nodiscard]] Actions show_partition_at(const RunIndex& index, std::uint64_t event,
                                         std::optional<PartitionRef> now);
-// "12.48s", "+12.48s" after ready, "300ms", "#8412" or "8412". Fails with what would be right.
-[[nodiscard]] Result<std::uint64_t> find_place(const RunIndex& index, std::string_view text);
+// "#8412" or "8412"; "+12.48s" after ready, "-300ms" before it; "12.48s" on the clock
+// `unsigned_times`. Fails with what would be right.
+[[nodiscard]] Result<std::uint64_t> find_place(const RunIndex& index, std::string_view text,
+                                               RunClock unsigned_times);
 // The Seek that a Scrub stands for.
 [[nodiscard]] Action resolve(const action::Scrub& scrub, const RunIndex& index);
 // The SetRange that a MarkRange stands for.

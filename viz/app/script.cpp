@@ -129,7 +129,7 @@ class Runner {
 
 Result<> Runner::carry_out(const std::string& verb, Words& words) {
   if (verb == "seek") {
-    const Result<std::uint64_t> event = find_place(viewer_.index(), words.rest());
+    const Result<std::uint64_t> event = find_place(viewer_.index(), words.rest(), RunClock());
     if (!event) return event.error();
     viewer_.act(seek_to(viewer_.index(), event.value()));
     return Ok{};
@@ -323,6 +323,7 @@ Result<> Runner::dump(Words& words) {
   return Ok{};
 }
 
+// Scripts keep the run file's clock, in `seek` and here.
 Result<> Runner::expect(Words& words) {
   settle();
   const std::string what = words.next();
@@ -333,7 +334,7 @@ Result<> Runner::expect(Words& words) {
   if (what == "event") {
     is = fmt::format("{}", state.event);
   } else if (what == "time") {
-    is = exact_time(state.time);
+    is = RunClock().exact(state.time);
   } else if (what == "partition") {
     is = viewer_.shown().partition ? labels.partition(*viewer_.shown().partition) : "none";
   } else if (what == "node") {
@@ -343,7 +344,9 @@ Result<> Runner::expect(Words& words) {
   } else if (what == "filter") {
     is = state.filter;
   } else if (what == "range") {
-    is = viewer_.shown().range ? viewer_.shown().range->headline : "none";
+    const std::optional<RangeModel>& range = viewer_.shown().range;
+    is = range && state.range ? range_headline(state.range->between, range->events, RunClock())
+                              : "none";
   } else if (what == "playing") {
     is = state.playing ? "yes" : "no";
   } else {

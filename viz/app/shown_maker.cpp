@@ -93,7 +93,9 @@ void ShownMaker::make_run(const Session& session, const UiState& state) {
   shown_.run.over = over;
   shown_.run.judged = session.judged();
   shown_.run.trouble = trouble;
-  if (take(make_violations(info, session.scenario_path(), session.run_path()), shown_.violations)) {
+  if (take(make_violations(info, index_->labels().clock(), session.scenario_path(),
+                           session.run_path()),
+           shown_.violations)) {
     shown_.violations.remark = index_->remark();
     if (!session.judged()) shown_.violations.headline = "a running cluster gets no verdict";
     shown_.run.failed = !shown_.violations.cards.empty() || !shown_.violations.losses.empty();

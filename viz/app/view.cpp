@@ -37,7 +37,7 @@ Result<std::unique_ptr<Session>> open(const ViewerOptions& options) {
 // Puts into force what the command line says of the view.
 Result<> prepare(Viewer& viewer, const ViewerOptions& options) {
   if (!options.at.empty()) {
-    const Result<std::uint64_t> event = find_place(viewer.index(), options.at);
+    const Result<std::uint64_t> event = find_place(viewer.index(), options.at, RunClock());
     if (!event) return Error{"--at " + event.error().message};
     viewer.act(seek_to(viewer.index(), event.value()));
     viewer.act(action::ShowPartition{});

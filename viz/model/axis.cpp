@@ -27,13 +27,10 @@ Corner corner(const RunIndex& index, std::size_t chunk) {
   return {static_cast<std::int64_t>(index.events()) + 1, index.end().ns};
 }
 
-std::string time_label(std::int64_t ns, std::int64_t step) {
+std::string time_label(RunClock clock, std::int64_t ns, std::int64_t step) {
   int decimals = 0;
   for (std::int64_t unit = 1'000'000'000; unit > step && decimals < 9; unit /= 10) ++decimals;
-  std::string out = fmt::format("{}.{:09}", ns / 1'000'000'000, ns % 1'000'000'000);
-  out.resize(out.size() - 9 + static_cast<std::size_t>(decimals));
-  if (decimals == 0) out.pop_back();
-  return out + " s";
+  return clock.text(Instant{ns}, decimals) + " s";
 }
 
 }  // namespace
@@ -106,7 +103,8 @@ Result<TimeWindow> on_axis(const RunIndex& index, const TimeWindow& window, Time
   return out;
 }
 
-std::vector<RulerTick> make_ruler(const TimeWindow& window, float width, float apart) {
+std::vector<RulerTick> make_ruler(const TimeWindow& window, float width, float apart,
+                                  RunClock clock) {
   std::vector<RulerTick> out;
   if (width < 1 || window.to <= window.from) return out;
   const double least = static_cast<double>(window.to - window.from) * static_cast<double>(apart) /
@@ -115,9 +113,12 @@ std::vector<RulerTick> make_ruler(const TimeWindow& window, float width, float a
   for (int i = 0; static_cast<double>(step) < least && i < 54; ++i) {
     step = i % 3 == 1 ? step / 2 * 5 : step * 2;
   }
-  for (std::int64_t at = (window.from + step - 1) / step * step; at <= window.to; at += step) {
-    out.push_back({x_of(window, width, at),
-                   window.axis == TimeAxis::kTime ? time_label(at, step) : fmt::format("#{}", at)});
+  const bool timed = window.axis == TimeAxis::kTime;
+  const std::int64_t zero = timed ? clock.zero().ns : 0;
+  const std::int64_t to_first = ((zero - window.from) % step + step) % step;
+  for (std::int64_t at = window.from + to_first; at <= window.to; at += step) {
+    out.push_back(
+        {x_of(window, width, at), timed ? time_label(clock, at, step) : fmt::format("#{}", at)});
     if (at > window.to - step) break;
   }
   return out;

@@ -10,7 +10,8 @@ namespace logarium::viz {
 [[nodiscard]] std::int64_t about_time_of(const RunIndex& index, std::int64_t event);
 [[nodiscard]] std::int64_t about_event_at(const RunIndex& index, std::int64_t time_ns);
 
-// Ticks at round values, at least so many pixels apart.
-[[nodiscard]] std::vector<RulerTick> make_ruler(const TimeWindow& window, float width, float apart);
+// Ticks at round values of the clock or of event numbers, at least so many pixels apart.
+[[nodiscard]] std::vector<RulerTick> make_ruler(const TimeWindow& window, float width, float apart,
+                                                RunClock clock);
 
 }  // namespace logarium::viz

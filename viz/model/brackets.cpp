@@ -54,7 +54,7 @@ std::string why_held(const trace::View& view, const Labels& labels, const trace:
   const trace::TransactionalIdView* id = view.transactional_ids().find(hold.producer);
   if (id == nullptr) return "read_committed consumers wait there.";
   return fmt::format("Its coordinator {} said {} at {} s{}.", labels.brief(id->coordinator),
-                     trace::state_name(id->state), short_time(id->since),
+                     trace::state_name(id->state), labels.clock().text(id->since),
                      view.nodes()[id->coordinator].up ? "" : " and is down");
 }
 
@@ -90,7 +90,7 @@ HoldWords hold_words(const trace::View& view, const Labels& labels,
   const std::string lasted = how_long(view.time() - hold->since);
   const Offset stable = log.last_stable();
   return {fmt::format("LSO {} is {} behind the HW: held by {} since {} s, for {}.", stable.value(),
-                      log.high_watermark - stable, whole, short_time(hold->since), lasted),
+                      log.high_watermark - stable, whole, labels.clock().text(hold->since), lasted),
           why_held(view, labels, *hold),
           fmt::format("{}LSO {} held by {} for {}", hold->hangs ? "hangs: " : "", stable.value(),
                       name, lasted),

@@ -170,7 +170,7 @@ EventRow make_row(const RunIndex& index, const trace::Event& event) {
   EventRow row;
   row.event = event.number;
   row.time = event.time;
-  row.time_text = short_time(event.time);
+  row.time_text = index.labels().clock().text(event.time);
   row.kind = kind_of(event);
   row.kind_text = word(row.kind);
   row.node = event.node;

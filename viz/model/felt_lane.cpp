@@ -24,7 +24,7 @@ struct Member {
 // Goes through all stretches in order of time, and tells of those together that go on together.
 class FeltTeller {
  public:
-  explicit FeltTeller(const Felt& felt) {
+  FeltTeller(const Felt& felt, RunClock clock) : clock_(clock) {
     for (const FeltPartition& partition : felt.partitions()) {
       for (const FeltStretch& stretch : partition.stretches) {
         turns_.push_back({stretch.from, all_.size(), true});
@@ -103,15 +103,16 @@ class FeltTeller {
                            most->first);
     return out;
   }
-  static std::string line_of(const Member& member) {
+  [[nodiscard]] std::string line_of(const Member& member) const {
     const FeltStretch& stretch = *member.stretch;
     return fmt::format(
         "{}{} for {}, {} s to {} s ({})",
         member.writes() ? "no writes to " : member.partition->reader + " reads nothing of ",
-        member.partition->partition, how_long(stretch.to - stretch.from), short_time(stretch.from),
-        short_time(stretch.to), stretch.why);
+        member.partition->partition, how_long(stretch.to - stretch.from), clock_.text(stretch.from),
+        clock_.text(stretch.to), stretch.why);
   }
 
+  RunClock clock_;
   std::vector<Member> all_;
   std::vector<Turn> turns_;
   std::set<std::size_t> going_on_;
@@ -122,21 +123,21 @@ class FeltTeller {
 
 }  // namespace
 
-LaneHistory make_felt_lane(const Felt& felt) {
+LaneHistory make_felt_lane(const Felt& felt, RunClock clock) {
   LaneHistory lane;
   lane.id = "clients";
   lane.kind = LaneKind::kFelt;
   lane.title = "clients";
-  lane.stays = FeltTeller(felt).tell();
+  lane.stays = FeltTeller(felt, clock).tell();
   return lane;
 }
 
-void add_felt(const Felt& felt, History& history) {
+void add_felt(const Felt& felt, RunClock clock, History& history) {
   if (felt.empty()) return;
   const auto faults = std::find_if(history.lanes.begin(), history.lanes.end(),
                                    [](const auto& one) { return one.kind == LaneKind::kFaults; });
   const auto after = faults == history.lanes.end() ? faults : std::next(faults);
-  history.lanes.insert(after, make_felt_lane(felt));
+  history.lanes.insert(after, make_felt_lane(felt, clock));
   for (auto& [ref, lane] : history.partitions) {
     if (lane.stays.empty()) continue;
     for (const FeltStretch& one : felt.without_writes(lane.title)) {

@@ -4,6 +4,7 @@
 
 #include "viz/model/felt.hpp"
 #include "viz/model/history.hpp"
+#include "viz/model/run_clock.hpp"
 
 namespace logarium::viz {
 
@@ -12,9 +13,9 @@ namespace logarium::viz {
 inline constexpr Duration kFeltTogether = seconds(1);
 
 // Without stays where there is nothing to tell.
-[[nodiscard]] LaneHistory make_felt_lane(const Felt& felt);
+[[nodiscard]] LaneHistory make_felt_lane(const Felt& felt, RunClock clock);
 // Puts that lane after the faults, if there is anything to tell, and into the lanes of partitions
 // what was felt of them.
-void add_felt(const Felt& felt, History& history);
+void add_felt(const Felt& felt, RunClock clock, History& history);
 
 }  // namespace logarium::viz

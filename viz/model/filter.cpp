@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdlib>
 #include <limits>
 #include <optional>
 
@@ -375,8 +376,17 @@ class Parser {
     fail(at, value.size(), fmt::format("there is no API \"{}\"", value), nearest(value, names));
     return 0;
   }
-  // Seconds with at most nine decimals, or with a unit; in ns.
+  // On the run file's clock, in ns. A time with a sign is on the clock that the viewer shows.
   std::int64_t time_named(const std::string& value, std::size_t at) {
+    const bool minus = value.starts_with('-');
+    if (!minus && !value.starts_with('+')) return duration_named(value, at);
+    const std::int64_t zero = labels_.clock().zero().ns;
+    const std::int64_t size = std::min(duration_named(value.substr(1), at + 1),
+                                       std::numeric_limits<std::int64_t>::max() - std::abs(zero));
+    return minus ? zero - size : zero + size;
+  }
+  // Seconds with at most nine decimals, or with a unit; in ns.
+  std::int64_t duration_named(const std::string& value, std::size_t at) {
     const auto bad = [&]() {
       fail(at, value.size(), fmt::format("\"{}\" is no time", value), "12.4, 12.4s or 80ms");
       return std::int64_t{0};

@@ -8,6 +8,8 @@
 // Fields: kind, node (any name of a node), broker, controller, client (by number), part, topic, api
 // (of a received message), from (its sender), t (seconds, or with a unit: 80ms), event (a number),
 // record (orders-0/307: what became of it, see record_trail.hpp).
+// A time with a sign (t>+12.4, t<-0.5) is on the clock that the viewer shows; one without is on the
+// run file's.
 // A field takes = != and, where it is a number, < <= > >=; a list with commas is any of them. Words
 // without a field, and texts in quotes, are looked for in the event's line; case does not matter.
 

@@ -59,7 +59,7 @@ class GapTeller {
 
  private:
   void line(std::uint64_t event, Instant time, std::uint32_t node, std::string text) {
-    out_.lines.push_back({event, short_time(time), labels_.brief(node), std::move(text)});
+    out_.lines.push_back({event, labels_.clock().text(time), labels_.brief(node), std::move(text)});
   }
   [[nodiscard]] std::string name() const { return labels_.partition(partition_); }
   [[nodiscard]] std::string setting(const std::string& name) const {
@@ -86,17 +86,18 @@ class GapTeller {
 
   // Until when the group put up with a member that stands still, and by which setting.
   [[nodiscard]] std::string hangs(const Silence& silence) const {
-    std::string out =
-        fmt::format("{} hangs since {} s", labels_.brief(silence.node), short_time(silence.from));
+    std::string out = fmt::format("{} hangs since {} s", labels_.brief(silence.node),
+                                  labels_.clock().text(silence.from));
     const std::string timeout = setting(session_setting(index_, group_));
     for (const run::Rebalance& rebalance : group_.rebalances.all()) {
       for (const run::RebalanceReason& one : rebalance.reasons) {
         if (one.event < silence.first || !expired(one, silence.node)) continue;
         return out + fmt::format("; {} ends this at {} s, a shorter one sooner", timeout,
-                                 short_time(one.at));
+                                 labels_.clock().text(one.at));
       }
     }
-    if (silence.last != 0) out += fmt::format(" and goes on at {} s", short_time(silence.to));
+    if (silence.last != 0)
+      out += fmt::format(" and goes on at {} s", labels_.clock().text(silence.to));
     return out + fmt::format("; {} says how long the group waits for it", timeout);
   }
   [[nodiscard]] bool expired(const run::RebalanceReason& reason, std::uint32_t node) const {

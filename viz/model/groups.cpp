@@ -111,7 +111,7 @@ class GroupMaker {
     if (before == nullptr) return out;
     const std::string was = before->text.substr(0, before->text.find(' '));
     if (before->kind == SpanKind::kReign && out.ends_with(" " + was)) return out;
-    return out + fmt::format(" ({} until {} s)", was, short_time(before->to));
+    return out + fmt::format(" ({} until {} s)", was, labels_.clock().text(before->to));
   }
 
   // ---- members
@@ -309,6 +309,7 @@ class GroupMaker {
   void add_generations() {
     out_.now = part(now_.time);
     out_.end = index_.end();
+    out_.clock = labels_.clock();
     const std::vector<run::Rebalance>& all = group_.rebalances.all();
     for (std::size_t i = 0; i < all.size(); ++i) {
       const run::Rebalance& one = all[i];
@@ -318,7 +319,7 @@ class GroupMaker {
       out_.generations.push_back(
           {GenerationKind::kRebalance, part(one.began), part(ended), one.first, "",
            fmt::format("rebalance of {} at {} s: {}", how_long(ended - one.began),
-                       short_time(one.began), reasons)});
+                       labels_.clock().text(one.began), reasons)});
       if (!over) continue;
       const Instant until = i + 1 < all.size() ? all[i + 1].began : index_.end();
       const bool stable = one.end == run::Rebalance::End::kStable;
@@ -368,7 +369,7 @@ class GroupMaker {
     const std::string what =
         gap.silence != nullptr ? "nobody read " + one.name : one.name + " had no owner";
     return fmt::format("{} for {}, until {} s", what, how_long(gap.to - gap.from),
-                       short_time(gap.to));
+                       labels_.clock().text(gap.to));
   }
   void tell(std::optional<PartitionRef> selected) {
     const GroupPartition* of = told_of(selected);

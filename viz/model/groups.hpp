@@ -69,8 +69,9 @@ struct GroupModel {
   std::vector<GroupMember> members;
   std::vector<GroupPartition> partitions;  // by name; of many the ones in trouble first
   std::vector<GenerationSpan> generations;
-  float now = 0;  // the instant on the scale of `generations`
-  Instant end;    // of that scale
+  float now = 0;   // the instant on the scale of `generations`
+  Instant end;     // of that scale
+  RunClock clock;  // labels it
   // Of the partition that is told of: the selected one, else the one longest without a reader, now
   // or before.
   std::optional<PartitionRef> told;

@@ -6,7 +6,6 @@
 #include <charconv>
 #include <set>
 
-#include "engine/base/time_text.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::viz {
@@ -155,16 +154,12 @@ std::optional<std::uint32_t> Labels::find_node(std::string_view name) const {
   return std::nullopt;
 }
 
-std::string exact_time(Instant time) { return in_seconds(time, 6) + " s"; }
-
-std::string short_time(Instant time) { return in_seconds(time); }
-
 std::string how_long(Duration duration) {
   const std::int64_t unit = duration < milliseconds(1) ? 1'000
                             : duration < seconds(1)    ? 1'000'000
                                                        : 1'000'000'000;
   const std::int64_t step = unit > 1'000 && duration.ns < 10 * unit ? unit / 10 : unit;
-  return to_string(Duration{duration.ns / step * step});
+  return to_string(round_to(duration, Duration{step}));
 }
 
 std::string offset_text(Offset offset) {

@@ -12,6 +12,7 @@
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
 #include "sim/trace/view.hpp"
+#include "viz/model/run_clock.hpp"
 
 namespace logarium::viz {
 
@@ -69,6 +70,10 @@ class Labels {
   // Its value as text; empty where that is not known.
   [[nodiscard]] std::string setting(std::string_view name) const;
 
+  // Turns the run's instants into text.
+  void set_clock(RunClock clock) { clock_ = clock; }
+  [[nodiscard]] const RunClock& clock() const { return clock_; }
+
   // Whether the node serves (broker, controller or both); others are clients.
   [[nodiscard]] bool is_server(std::uint32_t node) const { return nodes_[node].kind != "client"; }
   [[nodiscard]] bool is_broker(std::uint32_t node) const {
@@ -87,13 +92,10 @@ class Labels {
   std::map<TransactionRef, std::string> ids_;
   std::map<ProducerId, TransactionRef> producers_;
   std::map<std::string, std::string, std::less<>> settings_;
+  RunClock clock_;
 };
 
-// "12.480000 s", to the microsecond.
-[[nodiscard]] std::string exact_time(Instant time);
-// "12.480": seconds to the millisecond.
-[[nodiscard]] std::string short_time(Instant time);
-// "80 ms", "1.2 s", "41 s": how long, cut to what fits on the screen.
+// "80 ms", "1.2 s", "41 s": how long, rounded to what fits on the screen.
 [[nodiscard]] std::string how_long(Duration duration);
 // An offset, or "?" below 0: it is not known.
 [[nodiscard]] std::string offset_text(Offset offset);

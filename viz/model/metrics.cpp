@@ -309,9 +309,10 @@ constexpr std::array<std::string_view, 6> kUsual = {
 MetricsModel make_metrics(const RunIndex& index, const Snapshot& was, const Snapshot& now,
                           const MetricsRequest& request) {
   MetricsModel model;
-  model.headline = was.event == now.event ? fmt::format("at {} s", short_time(now.time))
+  const RunClock& clock = index.labels().clock();
+  model.headline = was.event == now.event ? fmt::format("at {} s", clock.text(now.time))
                                           : fmt::format("was at {} s, now at {} s",
-                                                        short_time(was.time), short_time(now.time));
+                                                        clock.text(was.time), clock.text(now.time));
   if (request.range) {
     model.headline = fmt::format("range of {}: at its start, end; rates within it",
                                  how_long(now.time - was.time));

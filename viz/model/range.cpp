@@ -90,6 +90,13 @@ EventRange in_order(const EventRange& range) {
   return range.to.event < range.from.event ? EventRange{range.to, range.from} : range;
 }
 
+std::string range_headline(const EventRange& range, std::uint64_t events, RunClock clock) {
+  const auto [from, to] = in_order(range);
+  return fmt::format("{} s to {} s, {}: {}", clock.text(from.time), clock.text(to.time),
+                     how_long(to.time - from.time),
+                     counted(static_cast<std::int64_t>(events), "event"));
+}
+
 Result<RangeModel> make_range(const RunIndex& index, const EventRange& range,
                               std::uint64_t events_max) {
   const EventRange ordered = in_order(range);
@@ -98,10 +105,7 @@ Result<RangeModel> make_range(const RunIndex& index, const EventRange& range,
   RangeModel model;
   model.events = last < first ? 0 : last - first + 1;
   model.whole = model.events <= events_max;
-  model.headline =
-      fmt::format("{} s to {} s, {}: {}", short_time(ordered.from.time),
-                  short_time(ordered.to.time), how_long(ordered.to.time - ordered.from.time),
-                  counted(static_cast<std::int64_t>(model.events), "event"));
+  model.headline = range_headline(ordered, model.events, index.labels().clock());
   Counter counter(index.labels().nodes().size());
   if (model.whole) {
     if (Result<> done = count_each(index, first, last, counter); !done) return done.error();

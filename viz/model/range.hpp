@@ -41,6 +41,9 @@ struct RangeModel {
 // in either order. REQUIRES: both lie within the run. Fails on a damaged file.
 [[nodiscard]] Result<RangeModel> make_range(const RunIndex& index, const EventRange& range,
                                             std::uint64_t events_max = 100'000);
+// "1.000 s to 3.500 s, 2.5 s: 812 events".
+[[nodiscard]] std::string range_headline(const EventRange& range, std::uint64_t events,
+                                         RunClock clock);
 [[nodiscard]] std::string dump(const RangeModel& model);
 
 }  // namespace logarium::viz

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <list>
 
 #include "engine/base/ensure.hpp"
@@ -60,7 +61,6 @@ struct RunIndex::State {
   Story story;
   Labels labels;
   std::map<Uuid, int> min_isr;
-  std::optional<Instant> ready;
   History history;
   Felt felt;
   std::vector<Notable> notables;
@@ -71,7 +71,8 @@ struct RunIndex::State {
   Lately<std::uint64_t, SnapshotRef> snapshots{kSnapshotsKept};
 
   void read_story();
-  void find_ready();
+  [[nodiscard]] std::optional<Instant> ready_by_faults() const;
+  [[nodiscard]] std::optional<Instant> find_ready() const;
   void find_notables();
   [[nodiscard]] std::uint64_t cause_of_loss(const LossCard& card) const;
   [[nodiscard]] Result<Block> block(std::size_t chunk);
@@ -105,7 +106,8 @@ Result<std::unique_ptr<RunIndex>> RunIndex::open(const std::string& path) {
 }
 
 Result<std::unique_ptr<RunIndex>> RunIndex::make(std::shared_ptr<const trace::RunSource> source,
-                                                 std::shared_ptr<const trace::Summary> summary) {
+                                                 std::shared_ptr<const trace::Summary> summary,
+                                                 std::optional<Instant> ready) {
   if (summary == nullptr) {
     Result<std::shared_ptr<ScannedSource>> scanned = ScannedSource::scan(source);
     if (!scanned) return scanned.error();
@@ -114,10 +116,11 @@ Result<std::unique_ptr<RunIndex>> RunIndex::make(std::shared_ptr<const trace::Ru
   }
   auto state = std::make_unique<State>(std::move(source), std::move(summary));
   state->read_story();
-  state->find_ready();
-  state->history = make_history(*state->summary, state->labels, state->story, state->ready);
+  const RunClock clock(ready ? ready : state->find_ready());
+  state->labels.set_clock(clock);
+  state->history = make_history(*state->summary, state->labels, state->story, clock.ready());
   state->felt = Felt::read(state->source->info().outcome);
-  add_felt(state->felt, state->history);
+  add_felt(state->felt, clock, state->history);
   state->find_notables();
   return std::unique_ptr<RunIndex>(new RunIndex(std::move(state)));
 }
@@ -152,19 +155,32 @@ void RunIndex::State::read_story() {
   }
 }
 
-// A fault that was planned for an instant and took effect tells when time began; else the end does.
-void RunIndex::State::find_ready() {
+// When the cluster was ready according to the first fault that was planned for an instant.
+std::optional<Instant> RunIndex::State::ready_by_faults() const {
   for (const trace::Event& event : summary->highlights) {
     for (const Note& note : event.notes) {
       const auto* began = note.get_if<note::FaultBegan>();
       if (began == nullptr || began->fault < 0) continue;
       const auto number = static_cast<std::size_t>(began->fault);
       if (number >= story.faults.size() || !story.faults[number].at) continue;
-      ready = event.time - *story.faults[number].at;
-      return;
+      return event.time - *story.faults[number].at;
     }
   }
-  if (story.simulated) ready = summary->end - *story.simulated;
+  return std::nullopt;
+}
+
+// The outcome is exact to the microsecond, and a fault that fired on time to the nanosecond: with
+// the latter, "+5s" is the very event of a fault planned for 5 s.
+std::optional<Instant> RunIndex::State::find_ready() const {
+  const std::optional<Instant> by_faults = ready_by_faults();
+  if (story.ready) {
+    const bool on_time =
+        by_faults && std::abs((*by_faults - *story.ready).ns) <= microseconds(1).ns;
+    return on_time ? by_faults : story.ready;
+  }
+  if (by_faults) return by_faults;
+  if (story.simulated && story.simulated->ns > 0) return summary->end - *story.simulated;
+  return std::nullopt;
 }
 
 // The election that put a replica without the records in charge; an unclean one before others.
@@ -196,7 +212,7 @@ void RunIndex::State::find_notables() {
                           fmt::format("{} rebalances: {}", group.name, reasons_of(one, labels))});
     }
   }
-  const Result<ViolationsModel> verdict = make_violations(source->info(), "", "");
+  const Result<ViolationsModel> verdict = make_violations(source->info(), labels.clock(), "", "");
   if (verdict) {
     for (const ViolationCard& card : verdict.value().cards) {
       if (card.event == 0 || card.event > source->info().events) continue;
@@ -222,7 +238,7 @@ const Labels& RunIndex::labels() const { return state_->labels; }
 const trace::Summary& RunIndex::summary() const { return *state_->summary; }
 const std::string& RunIndex::remark() const { return state_->remark; }
 const Story& RunIndex::story() const { return state_->story; }
-std::optional<Instant> RunIndex::ready() const { return state_->ready; }
+std::optional<Instant> RunIndex::ready() const { return labels().clock().ready(); }
 Instant RunIndex::end() const { return state_->summary->end; }
 const std::map<Uuid, int>& RunIndex::min_isr() const { return state_->min_isr; }
 const std::vector<Notable>& RunIndex::notables() const { return state_->notables; }

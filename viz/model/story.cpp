@@ -60,10 +60,9 @@ int min_isr_of(const scenario::ConfigMap& config, int otherwise) {
   return read;
 }
 
-std::optional<Duration> simulated_of(const std::string& outcome) {
-  const nlohmann::json json = nlohmann::json::parse(outcome, nullptr, false);
+std::optional<Duration> outcome_seconds(const nlohmann::json& json, const char* key) {
   if (!json.is_object()) return std::nullopt;
-  const auto found = json.find("simulated_s");
+  const auto found = json.find(key);
   if (found == json.end() || !found->is_number()) return std::nullopt;
   const double seconds_since = found->get<double>();
   if (!(seconds_since >= 0 && seconds_since < 1e9)) return std::nullopt;
@@ -109,7 +108,9 @@ Settings settings_of(const scenario::Model& model) {
 
 Story read_story(const trace::RunInfo& info) {
   Story out;
-  out.simulated = simulated_of(info.outcome);
+  const nlohmann::json outcome = nlohmann::json::parse(info.outcome, nullptr, false);
+  if (const auto ready = outcome_seconds(outcome, "ready_s")) out.ready = Instant{ready->ns};
+  out.simulated = outcome_seconds(outcome, "simulated_s");
   if (info.scenario.empty()) return out;
   const scenario::ReadResult read =
       scenario::read(info.scenario, info.scenario_name, scenario::Naming::kOpen);

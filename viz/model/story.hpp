@@ -39,7 +39,9 @@ struct Story {
   std::map<std::string, std::string> clients;  // kinds ("producer", ...), by their own names
   std::vector<std::string> transactional_ids;  // of its producers
   bool real_clients = false;  // a lab's: it has more clients than the admin, and the scenario none
-  // How long the run lasted since ready.
+  // From the run's outcome, to the microsecond: when the cluster was ready, which older files do
+  // not record, and how long the run lasted since then (0: it never was ready).
+  std::optional<Instant> ready;
   std::optional<Duration> simulated;
 };
 [[nodiscard]] Story read_story(const trace::RunInfo& info);

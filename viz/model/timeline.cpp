@@ -152,13 +152,13 @@ class TimelineMaker {
       spans.push_back(
           {clip(x0), clip(x1), one.in_sync, one.assigned,
            fmt::format("{} of {} replicas of {} in sync: {} s to {} s", one.in_sync, one.assigned,
-                       history.title, short_time(one.from), short_time(one.to))});
+                       history.title, clock_.text(one.from), clock_.text(one.to))});
     }
   }
-  static std::string detail_of(const Stay& stay) {
-    if (stay.from == stay.to) return fmt::format("{} at {} s", stay.text, short_time(stay.from));
-    return fmt::format("{}: {} s to {}{} ({})", stay.text, short_time(stay.from),
-                       stay.open ? "the end, " : "", short_time(stay.to) + " s",
+  [[nodiscard]] std::string detail_of(const Stay& stay) const {
+    if (stay.from == stay.to) return fmt::format("{} at {} s", stay.text, clock_.text(stay.from));
+    return fmt::format("{}: {} s to {}{} ({})", stay.text, clock_.text(stay.from),
+                       stay.open ? "the end, " : "", clock_.text(stay.to) + " s",
                        how_long(stay.to - stay.from));
   }
   static bool ended(const TimeSpan& span) {
@@ -223,8 +223,8 @@ class TimelineMaker {
     if (window_.axis == TimeAxis::kEvents) {
       return fmt::format("events {} to {}, {}", first_, last_, events);
     }
-    return fmt::format("{} s to {} s, {}", short_time(Instant{window_.from}),
-                       short_time(Instant{window_.to}), events);
+    return fmt::format("{} s to {} s, {}", clock_.text(Instant{window_.from}),
+                       clock_.text(Instant{window_.to}), events);
   }
   Result<> add_single_events() {
     for (std::uint64_t number = first_; number <= last_;) {
@@ -407,7 +407,7 @@ class TimelineMaker {
 
   // ---- the rest
   void add_marks() {
-    model_.ruler = make_ruler(window_, request_.width, kTicksApart);
+    model_.ruler = make_ruler(window_, request_.width, kTicksApart, clock_);
     const TimeWindow whole = whole_run(index_, window_.axis);
     const auto width = static_cast<float>(request_.minimap_width);
     for (const Notable& one : index_.notables()) {
@@ -491,6 +491,7 @@ class TimelineMaker {
   static constexpr std::size_t kNoLane = static_cast<std::size_t>(-1);
 
   const RunIndex& index_;
+  const RunClock& clock_ = index_.labels().clock();
   const Filter& filter_;
   const TimelineRequest& request_;
   TimeWindow window_;

@@ -178,7 +178,7 @@ class TransactionHistorian {
     CurrentTransaction& one = *id.current;
     if (std::exchange(one.state, n.state) == n.state) return;
     one.states += fmt::format("{}{} {} s", one.states.empty() ? "" : ", ",
-                              trace::state_name(n.state), short_time(time_));
+                              trace::state_name(n.state), labels_.clock().text(time_));
     if (std::exchange(id.coordinator, node_) != node_) one.states += " on " + labels_.brief(node_);
     one.stay.kind = outcome_of(n.state);
     if (n.state == TransactionState::kOngoing || one.stay.decided != 0) return;

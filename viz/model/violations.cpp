@@ -54,16 +54,16 @@ std::vector<std::string> texts_at(const Json& json, const char* key) {
   return out;
 }
 
-std::vector<CauseLine> causes_of(const Json& json) {
+std::vector<CauseLine> causes_of(const Json& json, RunClock clock) {
   std::vector<CauseLine> out;
   for (const Json& cause : list_at(json, "causes")) {
-    out.push_back({number_at(cause, "event"), short_time(time_at(cause)), text_at(cause, "node"),
+    out.push_back({number_at(cause, "event"), clock.text(time_at(cause)), text_at(cause, "node"),
                    text_at(cause, "what")});
   }
   return out;
 }
 
-ViolationCard card_of(const Json& json, const trace::RunInfo& info) {
+ViolationCard card_of(const Json& json, const trace::RunInfo& info, RunClock clock) {
   ViolationCard out;
   out.id = text_at(json, "id");
   out.name = text_at(json, "property");
@@ -72,7 +72,7 @@ ViolationCard card_of(const Json& json, const trace::RunInfo& info) {
   }
   out.event = number_at(json, "event");
   out.time = time_at(json);
-  out.time_text = short_time(out.time);
+  out.time_text = clock.text(out.time);
   out.node_name = text_at(json, "node");
   for (std::uint32_t i = 0; i < info.nodes.size(); ++i) {
     if (info.nodes[i].name == out.node_name) out.node = i;
@@ -80,23 +80,23 @@ ViolationCard card_of(const Json& json, const trace::RunInfo& info) {
   out.explanation = text_at(json, "explanation");
   out.expected = text_at(json, "expected");
   out.seen = text_at(json, "seen");
-  out.causes = causes_of(json);
+  out.causes = causes_of(json, clock);
   return out;
 }
 
-LossCard loss_of(const Json& json) {
+LossCard loss_of(const Json& json, RunClock clock) {
   return {text_at(json, "partition"),
           static_cast<std::int64_t>(number_at(json, "first")),
           static_cast<std::int64_t>(number_at(json, "records")),
           number_at(json, "event"),
-          short_time(time_at(json)),
+          clock.text(time_at(json)),
           text_at(json, "explanation"),
-          causes_of(json)};
+          causes_of(json, clock)};
 }
 
-UnavailableCard unavailable_of(const Json& json) {
-  return {text_at(json, "partition"), short_time(time_at(json, "since_s")),
-          text_at(json, "explanation"), causes_of(json)};
+UnavailableCard unavailable_of(const Json& json, RunClock clock) {
+  return {text_at(json, "partition"), clock.text(time_at(json, "since_s")),
+          text_at(json, "explanation"), causes_of(json, clock)};
 }
 
 std::string headline(const ViolationsModel& model) {
@@ -147,7 +147,7 @@ void print_causes(const std::vector<CauseLine>& causes, std::string& out) {
 
 }  // namespace
 
-Result<ViolationsModel> make_violations(const trace::RunInfo& info,
+Result<ViolationsModel> make_violations(const trace::RunInfo& info, RunClock clock,
                                         const std::string& scenario_path,
                                         const std::string& run_path) {
   ViolationsModel model;
@@ -156,11 +156,15 @@ Result<ViolationsModel> make_violations(const trace::RunInfo& info,
     const Json json = Json::parse(info.outcome, nullptr, false);
     if (!json.is_object()) return Error{"the run's outcome cannot be read"};
     model.as_expected = flag_at(json, "as_expected");
-    for (const Json& one : list_at(json, "violations")) model.cards.push_back(card_of(one, info));
+    for (const Json& one : list_at(json, "violations")) {
+      model.cards.push_back(card_of(one, info, clock));
+    }
     model.count = std::max<std::uint64_t>(number_at(json, "violation_count"), model.cards.size());
-    for (const Json& one : list_at(json, "explained_losses")) model.losses.push_back(loss_of(one));
+    for (const Json& one : list_at(json, "explained_losses")) {
+      model.losses.push_back(loss_of(one, clock));
+    }
     for (const Json& one : list_at(json, "unavailable")) {
-      model.unavailable.push_back(unavailable_of(one));
+      model.unavailable.push_back(unavailable_of(one, clock));
     }
     model.reasons = texts_at(json, "reasons");
   }

@@ -8,6 +8,7 @@
 
 #include "engine/base/result.hpp"
 #include "sim/trace/run_info.hpp"
+#include "viz/model/run_clock.hpp"
 
 namespace logarium::viz {
 
@@ -69,7 +70,7 @@ struct ViolationsModel {
 };
 
 // `scenario_path` is where the scenario lies, if known; else the commands name the run file.
-[[nodiscard]] Result<ViolationsModel> make_violations(const trace::RunInfo& info,
+[[nodiscard]] Result<ViolationsModel> make_violations(const trace::RunInfo& info, RunClock clock,
                                                       const std::string& scenario_path,
                                                       const std::string& run_path);
 [[nodiscard]] std::string dump(const ViolationsModel& model);

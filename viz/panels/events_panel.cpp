@@ -25,7 +25,7 @@ void draw_input(Ui& ui, const Rect& box, const UiState& state, Actions& out) {
   ImGui::PushItemWidth(box.width());
   if (state.filtering && !ImGui::IsAnyItemActive()) ImGui::SetKeyboardFocusHere();
   constexpr ImGuiInputTextFlags kFlags = ImGuiInputTextFlags_AutoSelectAll;
-  if (ImGui::InputTextWithHint("##filter", "filter: kind=ELECT part=orders-0 t>12.4   (/)",
+  if (ImGui::InputTextWithHint("##filter", "filter: kind=ELECT part=orders-0 t>+12.4   (/)",
                                text.data(), text.size(), kFlags)) {
     out.emplace_back(action::SetFilter{text.data()});
   }
@@ -75,8 +75,8 @@ EventColumns columns_of(Ui& ui, const EventsModel& model, float width) {
 // All that the event tells, the most telling first.
 std::string tooltip_of_row(const EventRow& row, const Labels& labels) {
   constexpr std::size_t kNotes = 12;
-  std::string out =
-      fmt::format("event {}, {}, on {}", row.event, exact_time(row.time), labels.what(row.node));
+  std::string out = fmt::format("event {}, {}, on {}", row.event, labels.clock().exact(row.time),
+                                labels.what(row.node));
   if (row.notes.empty()) return out + ": " + row.text;
   for (std::size_t i = 0; i < std::min(row.notes.size(), kNotes); ++i) out += "\n" + row.notes[i];
   if (row.notes.size() > kNotes) out += fmt::format("\nand {} more", row.notes.size() - kNotes);

@@ -34,7 +34,7 @@ constexpr std::array<std::string_view, kPanels> kExplanations{
     "that arrived after the end of its transaction.",
     // events
     "What happened, one line per event. The marked line led to the instant that is shown. "
-    "Type a filter with /: kind=ELECT part=orders-0 broker=2 t>12.4 \"text\" & | !",
+    "Type a filter with /: kind=ELECT part=orders-0 broker=2 t>+12.4 \"text\" & | !",
     // violations
     "Which property was violated, and how it came about. Click an event to go there; v: next "
     "violation, y: copy the command.",

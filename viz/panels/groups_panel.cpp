@@ -86,10 +86,10 @@ void draw_group(Ui& ui, Rect inside, const GroupModel& group, const UiState& sta
 }
 
 // What the bar above spans.
-void draw_times(Ui& ui, const Rect& area, Instant end) {
+void draw_times(Ui& ui, const Rect& area, Instant end, RunClock clock) {
   ImFont* small = ui.brush.theme().fonts.small;
   const TimeWindow whole{TimeAxis::kTime, 0, std::max<std::int64_t>(end.ns, 1)};
-  for (const RulerTick& tick : make_ruler(whole, area.width(), ui.px(80))) {
+  for (const RulerTick& tick : make_ruler(whole, area.width(), ui.px(80), clock)) {
     const float x = area.min.x + tick.x;
     const Rect place{{x + ui.px(3), area.min.y}, {area.max.x, area.max.y}};
     if (ui.brush.width(tick.text, small) > place.width()) continue;
@@ -110,7 +110,7 @@ void draw_generations(Ui& ui, const Rect& area, const GroupModel& group, Actions
   cut_left(times, names);
   cut_left(name, ui.px(3));
   ui.text(name, "generations", colour::kFaint, Align::kLeft, small);
-  draw_times(ui, times, group.end);
+  draw_times(ui, times, group.end, group.clock);
   const float width = rest.width();
   const float left = rest.min.x;
   ui.brush.fill(rest, colour::kBackground);

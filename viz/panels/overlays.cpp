@@ -138,7 +138,7 @@ void draw_go_to(Ui& ui, const Rect& area, OverlayText& text, Actions& out) {
   cut_top(inside, ui.px(4));
   ui.text(
       cut_top(inside, ui.px(20)),
-      text.problem.empty() ? "a time since the start, or an event; Enter goes there" : text.problem,
+      text.problem.empty() ? "a time on the timeline, or an event; Enter goes there" : text.problem,
       text.problem.empty() ? colour::kFaint : colour::kAlarm);
   static_cast<void>(out);
 }

@@ -64,6 +64,16 @@ VerdictLook verdict_of(const Shown& shown) {
   return {"\u25CB " + shown.violations.headline, colour::kOrange};
 }
 
+void draw_time(Bar& bar, RunClock clock, Instant time) {
+  const Rect before = bar.rest;
+  bar.text("t " + clock.exact(time), colour::kText, bar.ui.brush.theme().fonts.mono, 14);
+  if (!bar.ui.hovers({before.min, {bar.rest.min.x, before.max.y}})) return;
+  bar.ui.set_tooltip(clock.ready()
+                         ? "Time since the cluster was ready, as in scenarios and reports. "
+                           "In --at and in filters it takes a sign: +12.4s."
+                         : "Time since the start of the recording.");
+}
+
 void draw_speed(Bar& bar, const UiState& state) {
   Ui& ui = bar.ui;
   if (ui.button("bar/slower", bar.place(22), {"-", "Slower (1 to 9, 0: as fast as possible)"})) {
@@ -100,7 +110,7 @@ void draw_top_bar(Ui& ui, const Rect& area, const Shown& shown, const UiState& s
   draw_speed(bar, state);
   const auto& fonts = ui.brush.theme().fonts;
   cut_left(bar.rest, ui.px(8));
-  bar.text(fmt::format("t {}", exact_time(state.time)), colour::kText, fonts.mono, 14);
+  draw_time(bar, shown.labels->clock(), state.time);
   bar.text(fmt::format("event {}/{}", state.event, state.events), colour::kText, fonts.mono, 14);
   if (shown.run.judged) {
     bar.text(fmt::format("seed {}", shown.run.seed), colour::kFaint, fonts.mono, 14);

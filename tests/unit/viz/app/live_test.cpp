@@ -50,6 +50,20 @@ TEST_CASE("a run that is looked at while it goes on shows what its record shows"
   CHECK(session->index()->notables().size() == whole.notables().size());
 }
 
+TEST_CASE("a run that goes on counts from ready before its first fault") {
+  const Result<std::unique_ptr<Session>> record = open_recorded(recorded(kStory));
+  REQUIRE(record);
+  const Instant ready = record.value()->index()->ready().value();
+  const std::unique_ptr<Session> session = live();
+  session->want_time(ready + milliseconds(100));
+  while (session->index()->end() < ready + milliseconds(50)) {
+    session->wait_event(session->index()->events() + 1, milliseconds(100));
+    static_cast<void>(session->refresh());
+  }
+  REQUIRE(session->index()->ready());
+  CHECK(session->index()->labels().clock().text(ready) == "0.000");
+}
+
 TEST_CASE("a run that goes on knows a topic's name from the event on that tells of it") {
   const scenario::ReadResult read = scenario::read_file("scenarios/" + kStory + ".json");
   REQUIRE(read.ok());

@@ -148,8 +148,9 @@ TEST_CASE("the palette carries out what is typed, the place to go to says what i
   show.type("g");
   show.type("5s");
   show.key(Key::kEnter);
-  CHECK(show.state().time.ns <= 5'000'000'000);
-  CHECK(show.state().time.ns > 4'000'000'000);
+  const Duration shown = show.state().time - show.viewer.index().ready().value();
+  CHECK(shown <= seconds(5));
+  CHECK(shown > seconds(4));
 }
 
 TEST_CASE("playing goes on at the chosen speed and stops at the end") {

@@ -34,8 +34,9 @@ class Course {
   void idle(int events) {
     for (int i = 0; i < events; ++i) add(kControls);
   }
-  [[nodiscard]] std::unique_ptr<RunIndex> index() const {
+  [[nodiscard]] std::unique_ptr<RunIndex> index(const std::string& outcome = "") const {
     trace::RunInfo info;
+    info.outcome = outcome;
     info.nodes = {{"broker-1", "broker", NodeId(1)},
                   {"broker-2", "broker", NodeId(2)},
                   {"controller-1001", "controller", NodeId(1001)},

@@ -121,7 +121,7 @@ TEST_CASE("partitions that take no writes come first, whatever the controller be
 }
 
 TEST_CASE("the clients' lane tells of partitions together whose trouble is one") {
-  const LaneHistory lane = make_felt_lane(Felt::read(kOutcome));
+  const LaneHistory lane = make_felt_lane(Felt::read(kOutcome), RunClock());
   REQUIRE(lane.stays.size() == 3);
   CHECK(lane.stays[0].text == "no writes: 2 partitions (under min ISR)");
   CHECK(lane.stays[0].from == at_ms(10'000));
@@ -142,7 +142,7 @@ TEST_CASE("a long outage of one partition is not told as one of many") {
   for (int i = 1; i < 12; ++i) {
     all.push_back({"t-" + std::to_string(i), "", {stretch(100'000, 101'200, "under min ISR")}});
   }
-  const LaneHistory lane = make_felt_lane(Felt(std::move(all)));
+  const LaneHistory lane = make_felt_lane(Felt(std::move(all)), RunClock());
   REQUIRE(lane.stays.size() == 3);
   CHECK(lane.stays[0].text == "no writes: t-0 (no leader)");
   CHECK(lane.stays[1].text == "no writes: 12 partitions (under min ISR)");

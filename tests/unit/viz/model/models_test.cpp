@@ -67,7 +67,7 @@ TEST_CASE("labels are brief, and found again") {
   CHECK(kLabels.find_partition("orders-0", view) == kOrders0);
   CHECK_FALSE(kLabels.find_partition("orders-1", view));
   CHECK(kLabels.find_node("b3") == 2U);
-  CHECK(exact_time(Instant{12'480'000'500}) == "12.480000 s");
+  CHECK(RunClock().exact(Instant{12'480'000'400}) == "12.480000 s");
   CHECK(how_long(milliseconds(80)) == "80 ms");
   CHECK(how_long(milliseconds(1234)) == "1.2 s");
 }

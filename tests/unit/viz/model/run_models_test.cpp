@@ -346,7 +346,7 @@ TEST_CASE("an event folds out to what it changed") {
 
 TEST_CASE("a violation is told with its meaning and its causes") {
   const ViolationsModel model =
-      take(make_violations(hand_made(), "scenarios/x.json", "failure.run"));
+      take(make_violations(hand_made(), RunClock(), "scenarios/x.json", "failure.run"));
   CHECK(dump(model) ==
         "FAIL  1 violation\n"
         "\n"
@@ -365,10 +365,10 @@ TEST_CASE("a violation is told with its meaning and its causes") {
         "./logarium view failure.run --at 9\n");
   trace::RunInfo going_on = hand_made();
   going_on.verdict = going_on.outcome = "";
-  CHECK(take(make_violations(going_on, "", "")).headline == "the run goes on");
+  CHECK(take(make_violations(going_on, RunClock(), "", "")).headline == "the run goes on");
   trace::RunInfo damaged = hand_made();
   damaged.outcome = "{";
-  CHECK_FALSE(make_violations(damaged, "", "").ok());
+  CHECK_FALSE(make_violations(damaged, RunClock(), "", "").ok());
 }
 
 TEST_CASE("a partition that nobody may lead is told with its causes") {
@@ -378,7 +378,7 @@ TEST_CASE("a partition that nobody may lead is told with its causes") {
     "explained_losses": [], "unavailable": [{"partition": "orders-0", "since_s": 0.006,
     "explanation": "its disk was emptied", "causes": [{"event": 6, "time_s": 0.006,
     "node": "broker-1", "what": "the disk was wiped"}]}]})J";
-  const ViolationsModel model = take(make_violations(info, "", ""));
+  const ViolationsModel model = take(make_violations(info, RunClock(), "", ""));
   CHECK(dump(model) ==
         "FAIL  1 partition that nobody may lead, as expected\n"
         "\n"
@@ -436,11 +436,12 @@ TEST_CASE("pixels and places belong together") {
   CHECK(x_of(window, 400, 1000) == 0);
   CHECK(x_of(window, 400, 3000) == 200);
   CHECK(at_of(window, 400, 200) == 3000);
-  const std::vector<RulerTick> ticks = make_ruler({TimeAxis::kTime, 0, 1'000'000'000}, 1000, 90);
+  const std::vector<RulerTick> ticks =
+      make_ruler({TimeAxis::kTime, 0, 1'000'000'000}, 1000, 90, RunClock());
   REQUIRE(ticks.size() == 11);
   CHECK(ticks[1].text == "0.1 s");
   CHECK(ticks[1].x == 100);
-  CHECK(make_ruler({TimeAxis::kEvents, 8000, 9000}, 1000, 90)[1].text == "#8100");
+  CHECK(make_ruler({TimeAxis::kEvents, 8000, 9000}, 1000, 90, RunClock())[1].text == "#8100");
 }
 
 }  // namespace logarium::viz
