@@ -69,7 +69,7 @@ std::string offer(const std::string& folder) {
   }
   if (!scenarios.empty()) out += "\nScenarios, among others in scenarios/:\n" + scenarios;
   if (runs.empty()) {
-    out += fmt::format("\nA run file comes from: {} run SCENARIO --record failure.run\n",
+    out += fmt::format("\nA run file comes from: {} run SCENARIO --record FILE.run\n",
                        scenario::program_command());
   }
   return out;

@@ -110,6 +110,7 @@ ServerBox make_box(const trace::View& view, const Labels& labels, std::uint32_t 
   box.broker = labels.is_broker(index);
   box.controls = controller == index;
   box.title = labels.brief(index);
+  box.rack = labels.rack(index);
   box.state = state_of(node, box.broker);
   if (box.broker) box.replicas = replicas_on(view, labels.nodes()[index].id);
   if (box.broker && box.state == ServerState::kStarting) box.recovering = recovering(view, index);
@@ -366,6 +367,7 @@ std::string dump(const ClusterModel& model) {
   for (const ServerBox& box : model.servers) {
     out += fmt::format("{:8} {}", box.title, box.doing);
     if (box.controls && box.broker) out += ", active controller";
+    if (!box.rack.empty()) out += ", " + box.rack;
     std::string squares;
     for (const ReplicaSquare& square : box.replicas) {
       squares += square.mark == ReplicaMark::kLeads     ? 'L'

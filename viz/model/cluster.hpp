@@ -34,6 +34,7 @@ struct ReplicaSquare {
 struct ServerBox {
   std::uint32_t node = 0;
   std::string title;  // "b2", "b2 controller"
+  std::string rack;   // "rack a"; may be empty
   ServerState state = ServerState::kWell;
   std::string doing;  // "leader of 4", "fenced: no heartbeat", "down"
   bool broker = false;

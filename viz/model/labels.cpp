@@ -48,8 +48,11 @@ Labels::Labels(std::vector<trace::NodeInfo> nodes, std::map<Uuid, std::string> t
 
 std::string Labels::what(std::uint32_t node) const {
   const trace::NodeInfo& info = nodes_[node];
-  if (info.kind == "combined") return fmt::format("broker and controller {}", info.id.value());
-  if (is_server(node)) return fmt::format("{} {}", info.kind, info.id.value());
+  if (is_server(node)) {
+    const std::string kind = info.kind == "combined" ? "broker and controller" : info.kind;
+    const std::string place = rack(node);
+    return fmt::format("{} {}{}", kind, info.id.value(), place.empty() ? "" : " in " + place);
+  }
   if (info.name == "admin") return "admin client";
   const std::size_t dash = std::min(info.name.rfind('-'), info.name.size());
   const std::string family = info.name.substr(0, dash);
@@ -58,6 +61,11 @@ std::string Labels::what(std::uint32_t node) const {
   }
   const auto found = clients_.find(family);
   return (found == clients_.end() ? "client " : found->second + " ") + info.name;
+}
+
+std::string Labels::rack(std::uint32_t node) const {
+  const auto at = racks_.find(nodes_[node].id);
+  return at == racks_.end() || !is_broker(node) ? std::string() : "rack " + at->second;
 }
 
 void Labels::keep_names_of_clients() {

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engine/base/ids.hpp"
@@ -28,12 +29,15 @@ class Labels {
   [[nodiscard]] const std::string& name(std::uint32_t node) const { return nodes_[node].name; }
   // "b2" for broker-2, "c1001", "p1" for producer-1, "a" for admin; unique within the run.
   [[nodiscard]] const std::string& brief(std::uint32_t node) const { return briefs_[node]; }
-  // What the brief name means: "broker 2", "controller 1001", "consumer 1", "admin client".
+  // What the brief name means: "broker 2 in rack a", "controller 1001", "consumer 1".
   [[nodiscard]] std::string what(std::uint32_t node) const;
   // Clients called name-1, name-2, ... are of that kind: "producer", "consumer".
   void name_clients(const std::string& name, const std::string& kind) { clients_[name] = kind; }
   // Clients of a running cluster chose their names themselves: they are shown as they are.
   void keep_names_of_clients();
+  // "rack a"; empty for a node without one.
+  void name_racks(std::map<NodeId, std::string> racks) { racks_ = std::move(racks); }
+  [[nodiscard]] std::string rack(std::uint32_t node) const;
   // "b2" by a server's id; "?7" for an id that is no node of the run.
   [[nodiscard]] std::string brief_of(NodeId id) const;
   // "orders-0"; the topic's id where its name is not known, "metadata" for the metadata log.
@@ -92,6 +96,7 @@ class Labels {
   std::map<TransactionRef, std::string> ids_;
   std::map<ProducerId, TransactionRef> producers_;
   std::map<std::string, std::string, std::less<>> settings_;
+  std::map<NodeId, std::string> racks_;
   RunClock clock_;
 };
 

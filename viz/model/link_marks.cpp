@@ -149,6 +149,13 @@ std::string servers_text(const std::vector<std::uint32_t>& servers,
     const Nodes brokers =
         others(labels, seen_from, [&](std::uint32_t one) { return labels.is_broker(one); });
     if (holds(brokers) && brokers.size() == named.size()) return "all brokers";
+    const std::string rack = labels.rack(named.front());
+    if (!rack.empty()) {
+      const Nodes of_rack =
+          others(labels, {}, [&](std::uint32_t one) { return labels.rack(one) == rack; });
+      if (std::is_permutation(named.begin(), named.end(), of_rack.begin(), of_rack.end()))
+        return rack;
+    }
     const Nodes voters = others(
         labels, seen_from, [&](std::uint32_t one) { return labels.nodes()[one].kind != "broker"; });
     if (holds(voters) && voters.size() == named.size()) {

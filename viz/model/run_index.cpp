@@ -132,6 +132,7 @@ void RunIndex::State::read_story() {
   for (const FaultWords& fault : story.faults) faults.push_back(fault.label);
   labels = Labels(info.nodes, info.topics, std::move(faults));
   labels.name_settings(story.settings);
+  labels.name_racks(story.racks);
   for (const std::string& group : story.groups) labels.name_group(group);
   for (const auto& [name, kind] : story.clients) labels.name_clients(name, kind);
   for (const std::string& group : info.groups) labels.name_group(group);

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/ids.hpp"
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
 #include "sim/trace/run_info.hpp"
@@ -30,7 +31,8 @@ struct Story {
   std::vector<FaultWords> faults;
   std::map<std::string, int> min_isr;  // by topic, as the scenario creates it
   int default_min_isr = 1;
-  std::vector<std::string> groups;  // that its consumers are members of
+  std::map<NodeId, std::string> racks;  // of the brokers that have one
+  std::vector<std::string> groups;      // that its consumers are members of
   // Configs of their members as the scenario sets them, by group and name.
   std::map<std::string, std::map<std::string, std::string>> group_configs;
   // Kafka's settings by name, as its servers, producers and consumers have them: defaults, and what

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "sim/checkers/suite.hpp"
@@ -127,7 +128,9 @@ std::vector<std::string> commands_of(const ViolationsModel& model, const trace::
     const std::string run = fmt::format("{} run {} --seed {}", scenario::program_command(),
                                         scenario::shell_word(scenario_path), info.seed);
     out.push_back(run);
-    out.push_back(run + " --record failure.run");
+    const std::string name =
+        model.verdict == "fail" ? "failure" : std::filesystem::path(scenario_path).stem().string();
+    out.push_back(run + " --record " + scenario::shell_word(name + ".run"));
   }
   if (!run_path.empty()) {
     const std::uint64_t event = model.cards.empty() ? info.events : model.cards.front().event;

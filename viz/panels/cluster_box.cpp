@@ -207,11 +207,22 @@ void draw_broker(Ui& ui, const ClusterPlaces& places, const ServerBox& box, cons
   Rect title = cut_top(inside, ui.px(17));
   brush.text(cut_left(title, ui.px(18)), look.glyph, look.colour);
   brush.text(cut_left(title, brush.width(box.title) + ui.px(8)), box.title, colour::kText);
+  // The controller's star keeps its place; beside the name of a low box, trouble counts for more.
+  const float rack = brush.width(box.rack, small) + ui.px(2);
+  const bool low = inside.height() < ui.px(kLineHeight);
+  const bool trouble = box.state != ServerState::kWell || !marks.empty();
+  if (!box.rack.empty() && rack + ui.px(box.controls     ? 18
+                                        : low && trouble ? 70
+                                                         : 0) <=
+                               title.width()) {
+    brush.text(cut_right(title, rack), box.rack, colour::kFaint, Align::kRight, small);
+    cut_right(title, std::min(ui.px(5), title.width()));
+  }
   if (box.controls) {
     brush.text(title, brush.fitting({"\u2605 controller", "\u2605"}, title.width(), small),
                colour::kYellow, Align::kLeft, small);
   }
-  if (inside.height() < ui.px(kLineHeight) && !box.controls) {
+  if (low && !box.controls) {
     // No room for a line of its own: beside the name.
     cut_left(title, ui.px(4));
     const std::vector<BoxLine> lines =

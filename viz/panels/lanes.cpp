@@ -62,7 +62,10 @@ OffsetScale scale_for(const ReplicasModel& model, float left, float right, float
 }
 
 void draw_records(Ui& ui, const Rect& box, LeaderEpoch epoch, RecordState state) {
-  const Colour fill = colour::of_epoch(epoch.value());
+  draw_records(ui, box, colour::of_epoch(epoch.value()), state);
+}
+
+void draw_records(Ui& ui, const Rect& box, Colour fill, RecordState state) {
   switch (state) {
     case RecordState::kCommitted:
       ui.brush.fill(box, fill, 1);

@@ -48,5 +48,6 @@ void draw_offset_flag(Ui& ui, const Rect& band, float x, float size, Colour ink)
 void draw_cleaned(Ui& ui, const Rect& box);
 // A box that stands for records of one epoch and state.
 void draw_records(Ui& ui, const Rect& box, LeaderEpoch epoch, RecordState state);
+void draw_records(Ui& ui, const Rect& box, Colour fill, RecordState state);
 
 }  // namespace logarium::viz

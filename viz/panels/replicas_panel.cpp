@@ -37,11 +37,29 @@ void draw_axis(Ui& ui, const Rect& area, const OffsetScale& scale) {
   }
 }
 
-void draw_lane_text(Ui& ui, Rect left, Rect right, const ReplicaLane& lane) {
-  const auto& fonts = ui.brush.theme().fonts;
+// The role stands beside the name, else below it. Without room for either, the glyph says it.
+void draw_name_and_role(Ui& ui, Rect left, const ReplicaLane& lane) {
+  ImFont* small = ui.brush.theme().fonts.small;
+  const bool beside = ui.brush.width("out of sync", small) <= left.width() - ui.px(54);
+  const bool below = !beside && left.height() >= ui.px(32);
+  Rect role = left;
+  cut_left(role, ui.px(below ? 5 : 54));
+  if (below) {
+    const float middle = std::round(left.centre().y);
+    role = {{role.min.x, middle}, {role.max.x, middle + ui.px(16)}};
+    left = {{left.min.x, middle - ui.px(16)}, {left.max.x, middle}};
+  }
   ui.brush.text(cut_left(left, ui.px(20)), role_glyph(lane), role_colour(lane), Align::kCentre);
   ui.text(cut_left(left, ui.px(34)), lane.name, colour::kText);
-  ui.text(left, lane.role, role_colour(lane), Align::kLeft, fonts.small);
+  const std::string_view whole = lane.role;
+  const std::string_view text =
+      ui.brush.fitting({whole, whole.substr(0, whole.find(',')), ""}, role.width(), small);
+  ui.text(role, text, role_colour(lane), Align::kLeft, small);
+}
+
+void draw_lane_text(Ui& ui, const Rect& left, Rect right, const ReplicaLane& lane) {
+  const auto& fonts = ui.brush.theme().fonts;
+  draw_name_and_role(ui, left, lane);
   if (!lane.known) {
     ui.text(right, "no log yet", colour::kFaint, Align::kLeft, fonts.small);
     return;
@@ -68,7 +86,8 @@ void draw_lane_text(Ui& ui, Rect left, Rect right, const ReplicaLane& lane) {
       lane.unsynced > 0 ? fmt::format("{} not on disk yet", lane.unsynced) : "";
   const std::string both = lag + (lag.empty() || disk.empty() ? "" : "; ") + disk;
   const std::string& first = lane.behind > 0 || disk.empty() ? lag : disk;
-  ui.text(right, ui.brush.fitting({both, first}, right.width(), fonts.small),
+  const std::string brief = lane.behind > 0 ? fmt::format("behind {}", lane.behind) : lag;
+  ui.text(right, ui.brush.fitting({both, first, brief, ""}, right.width(), fonts.small),
           lane.behind > 0 ? colour::kOrange : colour::kFaint, Align::kLeft, fonts.small);
 }
 
@@ -145,31 +164,29 @@ void draw_legend(Ui& ui, Rect row, const ReplicasModel& model) {
     const Rect place = cut_left(row, ui.brush.width(text, small) + ui.px(10));
     ui.text(place, text, colour::kFaint, Align::kLeft, small);
   };
-  const auto sample = [&](LeaderEpoch epoch, RecordState state) {
+  const auto sample = [&](Colour fill, RecordState state) {
     const Rect place = inset(cut_left(row, ui.px(18)), ui.px(4));
-    draw_records(ui, place, epoch, state);
+    draw_records(ui, place, fill, state);
     cut_left(row, ui.px(3));
   };
   if (model.transactional) draw_transaction_legend(ui, cut_right(row, ui.px(250)));
-  // Beside that, what has no room is left out.
-  const auto fits = [&](float width) {
-    return !model.transactional || row.width() >= ui.px(width);
-  };
+  // What has no room is left out.
+  const auto fits = [&](float width) { return row.width() >= ui.px(width); };
   if (!fits(90)) return;
   word("epoch");
   const std::size_t first = model.epochs.size() > 6 ? model.epochs.size() - 6 : 0;
   for (std::size_t i = first; i < model.epochs.size() && fits(45); ++i) {
-    sample(model.epochs[i], RecordState::kCommitted);
+    sample(colour::of_epoch(model.epochs[i].value()), RecordState::kCommitted);
     word(model.epochs[i].value() < 0 ? "?" : fmt::format("{}", model.epochs[i].value()));
   }
-  if (model.epochs.empty() || !fits(165)) return;
-  const LeaderEpoch last = model.epochs.back();
-  sample(last, RecordState::kCommitted);
+  if (model.epochs.empty() || !fits(195)) return;
+  // Grey, because a colour means an epoch.
+  sample(colour::kFaint, RecordState::kCommitted);
   word("committed");
-  sample(last, RecordState::kUncommitted);
-  word("not yet");
+  sample(colour::kFaint, RecordState::kUncommitted);
+  word("uncommitted");
   if (!fits(118)) return;
-  sample(last, RecordState::kDiverging);
+  sample(colour::kFaint, RecordState::kDiverging);
   word("to be truncated");
 }
 
