@@ -120,7 +120,7 @@ class TheProgram(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         events = int(done.stdout.split('\n')[0].split()[1])
         self.assertTrue(20_000 <= events < 21_000, done.stdout)
-        for goal in ('G9 open', 'G9 frame', 'G9 scrub'):
+        for goal in ('  open', '  frame', '  scrub'):
             self.assertIn(goal, done.stdout)
 
     def test_logarium_view_is_the_same_program(self):

@@ -127,9 +127,9 @@ ViewerExit bench(const ViewerOptions& options) {
   }
   std::printf("%s: %llu events\n", viewer.index().info().scenario_name.c_str(),
               static_cast<unsigned long long>(viewer.index().events()));
-  print_goal("G9 open", measured.open, 250);
-  print_goal("G9 frame, next event, p99", percentile(measured.frame, 99), 8.3);
-  print_goal("G9 scrub, anywhere, p99", percentile(measured.scrub, 99), 33);
+  print_goal("open", measured.open, 250);
+  print_goal("frame, next event, p99", percentile(measured.frame, 99), 8.3);
+  print_goal("scrub, anywhere, p99", percentile(measured.scrub, 99), 33);
   std::printf("  medians: frame %.2f ms, scrub %.2f ms, picture by the CPU %.2f ms\n",
               percentile(measured.frame, 50), percentile(measured.scrub, 50),
               percentile(measured.paint, 50));

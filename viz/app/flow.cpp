@@ -71,7 +71,7 @@ Actions along(const Asked& asked, RecordRef record, const std::vector<std::uint6
   const auto next = next_in(events, asked.state.event, by);
   if (!next) {
     return {action::Tell{
-        fmt::format("the run tells nothing {} of record {}/{}", by > 0 ? "more" : "earlier",
+        fmt::format("the run has no {} event for record {}/{}", by > 0 ? "later" : "earlier",
                     asked.index.labels().partition(record.partition), record.offset.value())}};
   }
   return {seek_to(asked.index, *next), action::SelectPartition{record.partition},
@@ -109,8 +109,8 @@ Actions flow(const Asked& asked, int by) {
   std::uint64_t found = message ? message.value() : 0;
   if (found == 0 && by > 0) found = answer_of(index, event);
   if (found != 0) return jump_to(index, found, asked.shown.partition);
-  return {action::Tell{by > 0 ? "the run does not tell what this event led to"
-                              : "the run does not tell what led to this event"}};
+  return {action::Tell{by > 0 ? "the run does not record what this event led to"
+                              : "the run does not record what led to this event"}};
 }
 
 }  // namespace logarium::viz

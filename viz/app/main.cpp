@@ -28,30 +28,29 @@ int parse_and_view(int argc, char** argv) {
   CLI::App app("Shows one run of Logarium at any instant", "logarium-viewer");
   app.footer(kFooter);
   app.set_version_flag("--version", "logarium-viewer " LOGARIUM_VERSION);
-  app.add_option("RUN", options.run,
-                 "Run file, or a scenario that runs now; without one it says what there is");
+  app.add_option("RUN", options.run, "Run file, or a scenario to run; without one, lists examples");
   // How `logarium` hands over what it sees; not for people, so the help leaves it out.
   app.add_option("--feed", options.feed)->group("");
   app.add_option("--at", options.at,
                  "Event (8412), time as shown (+12.48s after the cluster was ready), or time in "
                  "the run file (12.48s); default: the first violation, else the end");
-  app.add_option("--size", size, "Of the window or picture")->capture_default_str();
-  app.add_option("--scale", options.scale, "Of everything that is drawn")
+  app.add_option("--size", size, "Size of the window or picture")->capture_default_str();
+  app.add_option("--scale", options.scale, "Scale factor of the user interface")
       ->check(CLI::Range(0.5, 4.0))
       ->capture_default_str();
   app.add_option("--preset", options.preset,
                  "overview, replication or groups; a run with many faults opens with replication")
       ->default_str("overview");
-  app.add_option("--partition", options.partition, "Whose replicas are shown: orders-0");
-  app.add_option("--filter", options.filter, "Which events are listed: kind=ELECT broker=2");
-  app.add_option("--shot", options.shot, "Write a picture (PNG) and end");
+  app.add_option("--partition", options.partition, "Partition whose replicas are shown: orders-0");
+  app.add_option("--filter", options.filter, "Event filter: kind=ELECT broker=2 t>+5");
+  app.add_option("--shot", options.shot, "Write a picture (PNG) and exit");
   app.add_option("--dump", options.dump,
-                 "Print a panel as text and end: cluster, replicas, topics, timeline, events, "
+                 "Print a panel as text and exit: cluster, replicas, topics, timeline, events, "
                  "violations, metrics, groups");
-  app.add_option("--script", options.script, "Carry out a file of actions and end; - is stdin");
-  app.add_flag("--bench", options.bench, "Measure opening, frames and scrubbing, and end");
+  app.add_option("--script", options.script, "Run a script of actions and exit; - is stdin");
+  app.add_flag("--bench", options.bench, "Measure opening, frames and scrubbing, and exit");
   app.add_option("--events", options.events,
-                 "With --bench and a scenario as RUN: of a run of so many events, made first")
+                 "With --bench and a scenario as RUN: first record a run with this many events")
       ->check(CLI::Range(std::uint64_t{10'000}, std::uint64_t{1'000'000'000}));
   try {
     app.parse(argc, argv);

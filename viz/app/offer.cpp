@@ -48,7 +48,7 @@ bool is_run_file(const std::string& path) {
 }
 
 std::string offer(const std::string& folder) {
-  std::string out = "logarium-viewer: name a run file, or a scenario that runs now.\n";
+  std::string out = "logarium-viewer: name a run file, or a scenario to run.\n";
   const std::vector<std::string> runs = runs_in(folder);
   if (!runs.empty()) out += "\nRun files in this folder:\n";
   for (std::size_t i = 0; i < std::min(runs.size(), kRunsShown); ++i) {

@@ -29,7 +29,7 @@ struct Wanted {
   NotableSet kinds;
   std::string_view name;
 };
-constexpr Wanted kAnything{kAnyNotable, "event that stands out"};
+constexpr Wanted kAnything{kAnyNotable, "notable event"};
 constexpr Wanted kFaults{kFaultKinds, "fault"};
 constexpr Wanted kElections{kElectionKinds, "election"};
 constexpr Wanted kIsrChanges{set_of(NotableKind::kIsrChange), "ISR change"};
@@ -102,7 +102,7 @@ Actions of_selection(const Asked& asked, int by) {
   std::string text = selection_filter(asked);
   if (text.empty()) text = asked.state.filter;
   const Filter::Parsed parsed = Filter::parse(text, asked.index.labels());
-  if (parsed.error) return tell("the filter has a mistake: " + parsed.error->message);
+  if (parsed.error) return tell("the filter has an error: " + parsed.error->message);
   Trails trails;
   const Result<Filter> filter = follow_records(parsed.filter, asked.index, trails);
   if (!filter) return tell(filter.error().message);
@@ -126,7 +126,8 @@ Actions step(const Asked& asked, int by) {
   const std::uint64_t event = asked.state.event;
   if (by < 0 && event == 0) return tell("this is the start of the run");
   if (by > 0 && event >= asked.index.events()) {
-    return tell(asked.shown.run.over ? "this is the end of the run" : "the run is not further yet");
+    return tell(asked.shown.run.over ? "this is the end of the run"
+                                     : "the run has no later event yet");
   }
   return {seek_to(asked.index, by > 0 ? event + 1 : event - 1)};
 }

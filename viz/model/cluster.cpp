@@ -57,11 +57,11 @@ std::string how_it_ended(note::EndCause cause) {
     case note::EndCause::kCrash:
       return "crashed";
     case note::EndCause::kPowerLoss:
-      return "lost its power";
+      return "lost power";
     case note::EndCause::kOwnFault:
-      return "ended by itself";
+      return "exited with an error";
     case note::EndCause::kEnsure:
-      return "ended by a bug";
+      return "failed an assertion";
   }
   return "down";
 }
@@ -239,7 +239,7 @@ void add_links(const Labels& labels, const trace::FaultView& fault, ClusterModel
 // `side`: how the nodes of one side are called, given those of the other.
 template <class Side>
 std::string fault_line(const trace::FaultView& fault, const Labels& labels, Side&& side) {
-  const std::string what(world::fault_name(static_cast<FaultKind>(fault.kind)));
+  const std::string what = fault_kind_text(fault.kind);
   const std::string label = labels.fault(fault.fault, fault.kind);
   const bool says_all = label.find(what) != std::string::npos;  // "loss 10 %"
   const std::string words = label.empty() ? what : says_all ? label : what + " (" + label + ")";
@@ -316,8 +316,8 @@ std::string headline(const trace::View& view, const Labels& labels, const Felt& 
   if (const auto [denied, all] = unwritable(view, labels, felt); denied > 0) {
     const std::string partitions = fmt::format("{} of {}", denied, counted(all, "partition"));
     model.brief_headline =
-        fmt::format("{} of {} serve; no writes to {}", well, brokers, partitions);
-    out += "; clients cannot write to " + partitions;
+        fmt::format("{} of {} serve; writes unavailable: {}", well, brokers, partitions);
+    out += "; writes unavailable on " + partitions;
   }
   if (!model.faults.empty()) {
     out += ", " + counted(static_cast<std::int64_t>(model.faults.size()), "fault");
@@ -391,8 +391,8 @@ std::string dump(const ClusterModel& model) {
                        link.one_way ? "->" : "<->", name_of(model, link.b), link.label);
   }
   for (const MessageDot& dot : model.messages) {
-    out +=
-        fmt::format("on its way  {}, {} % of it\n", dot.text, static_cast<int>(dot.fraction * 100));
+    out += fmt::format("in flight  {}, {} % of the way\n", dot.text,
+                       static_cast<int>(dot.fraction * 100));
   }
   for (const std::string& fault : model.faults) out += "fault    " + fault + "\n";
   return out;

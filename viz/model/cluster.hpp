@@ -71,15 +71,15 @@ struct MessageDot {
 
 struct ClusterModel {
   std::string headline;  // "3 of 3 brokers serve, 1 fault, controller c1002 (epoch 3)"
-  // "3 of 3 serve; no writes to 2 of 12 partitions": for narrow panels; empty: the beginning will
-  // do.
+  // "3 of 3 serve; writes unavailable: 2 of 12 partitions": for narrow panels; empty: the beginning
+  // will do.
   std::string brief_headline;
   std::vector<ServerBox> servers;  // brokers first
   std::vector<VoterLine> voters;
   std::vector<HarmedLink> links;
   std::vector<MessageDot> messages;  // in order of sending
-  std::vector<std::string> faults;   // that go on: "cut b1 <-> b2,b3"
-  // The same in fewer names: "cut b1 <-> all".
+  std::vector<std::string> faults;   // that go on: "network partition b1 <-> b2,b3"
+  // The same in fewer names: "network partition b1 <-> all".
   std::vector<std::string> brief_faults;
 };
 

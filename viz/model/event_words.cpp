@@ -38,10 +38,6 @@ std::string range(Offset from, Offset to) {
 std::string told(Generation generation) {
   return generation.value() < 0 ? "?" : fmt::format("{}", generation.value());
 }
-std::string fault_kind_text(std::int32_t kind) {
-  if (kind < 0 || kind >= static_cast<std::int32_t>(world::kFaultKinds)) return "?";
-  return std::string(world::fault_name(static_cast<world::FaultKind>(kind)));
-}
 
 struct NoteWords {
   const Labels& labels;
@@ -61,7 +57,7 @@ struct NoteWords {
                        of(n.partition), n.leader_epoch.value());
   }
   std::string operator()(const note::ReplicaDeleted& n) const {
-    return fmt::format("{} is gone from here", of(n.partition));
+    return fmt::format("{} was deleted from this broker", of(n.partition));
   }
   std::string operator()(const note::BecameLeader& n) const {
     return fmt::format("leads {} in epoch {} from {} on", of(n.partition), n.leader_epoch.value(),
@@ -102,8 +98,8 @@ struct NoteWords {
     return fmt::format("new segment of {} at {}", of(n.partition), n.base.value());
   }
   std::string operator()(const note::SegmentDeleted& n) const {
-    static constexpr std::array<std::string_view, 4> kWhy = {"too old", "too much",
-                                                             "below the log start", "cut"};
+    static constexpr std::array<std::string_view, 4> kWhy = {"retention time", "retention size",
+                                                             "below the log start", "truncated"};
     return fmt::format("deleted segment {} of {}: {}", range(n.base, n.next), of(n.partition),
                        pick(kWhy, n.cause));
   }
@@ -126,21 +122,21 @@ struct NoteWords {
     if (n.error != 0) {
       return fmt::format("refused records for {}: {}", of(n.partition), error_text(n.error));
     }
-    return fmt::format("answered that {} of {} is stored", range(n.base, n.next), of(n.partition));
+    return fmt::format("acknowledged {} of {}", range(n.base, n.next), of(n.partition));
   }
   std::string operator()(const note::OutOfRange& n) const {
     return fmt::format("offset {} of {} is outside {}", n.asked.value(), of(n.partition),
                        range(n.log_start, n.log_end));
   }
   std::string operator()(const note::EndTold& n) const {
-    return fmt::format("told a consumer that {} {} at {}", of(n.partition),
+    return fmt::format("answered ListOffsets: {} {} at {}", of(n.partition),
                        n.asked == -1 ? "ends" : "begins", n.offset.value());
   }
   std::string operator()(const note::RequestRefused& n) const {
     return fmt::format("does not serve {} version {}", api_text(n.api_key), n.api_version);
   }
   std::string operator()(const note::ErrorInjected& n) const {
-    return fmt::format("answered {} with {}, as the fault asks", api_text(n.api_key),
+    return fmt::format("answered {} with {} (injected fault)", api_text(n.api_key),
                        error_text(n.error));
   }
   std::string operator()(const note::OffsetsTopicRefused& n) const {
@@ -157,11 +153,11 @@ struct NoteWords {
     return std::string(pick(kStates, n.state));
   }
   std::string operator()(const note::MetadataApplied& n) const {
-    return fmt::format("acts by the metadata below {}", n.next.value());
+    return fmt::format("applied the metadata below offset {}", n.next.value());
   }
   std::string operator()(const note::QuorumRoleChanged& n) const {
     static constexpr std::array<std::string_view, 7> kRoles = {"knows no leader",
-                                                               "asks who would vote for it",
+                                                               "asks for pre-votes",
                                                                "stands for election",
                                                                "leads the quorum",
                                                                "follows",
@@ -234,7 +230,7 @@ struct NoteWords {
     return fmt::format("{} is fenced", by(n.broker));
   }
   std::string operator()(const note::SessionExpired& n) const {
-    return fmt::format("{} was not heard of for its session timeout ({})", by(n.broker),
+    return fmt::format("{} sent no heartbeat within its session timeout ({})", by(n.broker),
                        labels.timeout("broker.session.timeout.ms"));
   }
   std::string operator()(const note::BrokerUnfenced& n) const {
@@ -269,7 +265,7 @@ struct NoteWords {
                                                 static_cast<std::uint64_t>(n.base.value()) +
                                                     static_cast<std::uint64_t>(n.records),
                                                 of(n.partition));
-    return fmt::format("heard that {} is stored", where);
+    return fmt::format("got the ack for {}", where);
   }
   std::string operator()(const note::BatchFailed& n) const {
     // With as many attempts as one likes only the time can run out.
@@ -285,7 +281,7 @@ struct NoteWords {
   }
   std::string operator()(const note::PositionReset& n) const {
     static constexpr std::array<std::string_view, 4> kWhy = {
-        "out of range", "the log was truncated", "it had none", "sought"};
+        "out of range", "the log was truncated", "it had none", "seek"};
     return fmt::format("position in {} from {} to {}: {}", of(n.partition), n.from.value(),
                        n.to.value(), pick(kWhy, n.cause));
   }
@@ -341,7 +337,7 @@ struct NoteWords {
   std::string operator()(const note::OffsetForgotten& n) const {
     static constexpr std::array<std::string_view, 3> kWhy = {"expired", "deleted",
                                                              "the topic was deleted"};
-    return fmt::format("forgot the offset of {} for {}: {}", of(n.partition), group(n.group),
+    return fmt::format("removed the offset of {} for {}: {}", of(n.partition), group(n.group),
                        pick(kWhy, n.cause));
   }
   std::string operator()(const note::MemberJoined& n) const {
@@ -357,7 +353,7 @@ struct NoteWords {
                        pick(kWhy, n.cause));
   }
   std::string operator()(const note::CommitAcked& n) const {
-    return fmt::format("heard that offset {} of {} is committed for {}", n.offset.value(),
+    return fmt::format("got the ack for the commit of offset {} of {} for {}", n.offset.value(),
                        of(n.partition), group(n.group));
   }
   std::string operator()(const note::PositionFromCommit& n) const {
@@ -384,7 +380,7 @@ struct NoteWords {
         "has no transaction",   "has an open transaction",
         "is decided to commit", "is decided to abort",
         "has committed",        "has aborted",
-        "is forgotten",         "is fenced"};
+        "has expired",          "is fenced"};
     static constexpr std::array<std::string_view, 5> kWhy = {
         "", ": it took longer than its timeout", ": another producer has its transactional id",
         ": it was idle", ""};
@@ -424,15 +420,12 @@ struct NoteWords {
   std::string operator()(const note::ProcessStarted& n) const {
     return n.incarnation.value() <= 1
                ? std::string("started")
-               : fmt::format("started, for the {}. time", n.incarnation.value());
+               : fmt::format("restarted, incarnation {}", n.incarnation.value());
   }
   std::string operator()(const note::ProcessEnded& n) const {
-    static constexpr std::array<std::string_view, 6> kHow = {"no crash: stopped orderly",
-                                                             "crashed",
-                                                             "lost its power",
-                                                             "ended by its own fault",
-                                                             "ended: it found a bug in itself",
-                                                             "does not answer"};
+    static constexpr std::array<std::string_view, 6> kHow = {
+        "shut down gracefully", "crashed",        "lost power", "exited with an error",
+        "failed an assertion",  "does not answer"};
     return std::string(pick(kHow, n.cause));
   }
   std::string operator()(const note::BytesLost& n) const {

@@ -90,9 +90,10 @@ std::span<const FeltPartition> entries_of(const std::vector<FeltPartition>& all,
 }  // namespace
 
 std::string words_of(const FeltNow& now) {
-  return fmt::format("{} for {} ({})",
-                     now.reader.empty() ? "no writes" : now.reader + " reads nothing",
-                     how_long(now.since), now.why);
+  return fmt::format(
+      "{} for {} ({})",
+      now.reader.empty() ? "writes unavailable" : "reads of " + now.reader + " stalled",
+      how_long(now.since), now.why);
 }
 
 Felt::Felt(std::vector<FeltPartition> partitions) {
@@ -153,9 +154,9 @@ std::optional<FeltNow> Felt::reads(std::string_view partition, Instant now) cons
 std::string words_of(const LongestFelt& longest) {
   const Duration lasted = longest.stretch.to - longest.stretch.from;
   std::string out =
-      fmt::format("clients could not write to {} for {}", longest.partition, how_long(lasted));
+      fmt::format("writes to {} were unavailable for {}", longest.partition, how_long(lasted));
   if (longest.others == 0) return out;
-  return out + fmt::format(", nor to {}", counted(longest.others, "other partition"));
+  return out + fmt::format("; also affected: {}", counted(longest.others, "other partition"));
 }
 
 std::optional<LongestFelt> longest_without_writes(const Felt& felt) {

@@ -34,7 +34,7 @@ struct FeltNow {
   Duration since;
   std::string why;
 };
-// "no writes for 12 s (under min ISR)", "billing reads nothing for 2 s (group rebalancing)".
+// "writes unavailable for 12 s (under min ISR)", "reads of billing stalled for 2 s (...)".
 [[nodiscard]] std::string words_of(const FeltNow& now);
 
 class Felt {
@@ -66,7 +66,7 @@ struct LongestFelt {
   std::int64_t others = 0;  // partitions that took no writes for some time, too
 };
 [[nodiscard]] std::optional<LongestFelt> longest_without_writes(const Felt& felt);
-// "clients could not write to orders-3 for 41 s, nor to 11 other partitions".
+// "writes to orders-3 were unavailable for 41 s; also affected: 11 other partitions".
 [[nodiscard]] std::string words_of(const LongestFelt& longest);
 
 }  // namespace logarium::viz

@@ -96,7 +96,7 @@ class FeltTeller {
     const auto most =
         std::max_element(reasons.begin(), reasons.end(),
                          [](const auto& a, const auto& b) { return a.second < b.second; });
-    out.text = fmt::format("no {}: {} ({})", writes ? "writes" : "reads",
+    out.text = fmt::format("{}: {} ({})", writes ? "writes unavailable" : "reads stalled",
                            partitions.size() == 1
                                ? *partitions.begin()
                                : counted(static_cast<std::int64_t>(partitions.size()), "partition"),
@@ -105,11 +105,11 @@ class FeltTeller {
   }
   [[nodiscard]] std::string line_of(const Member& member) const {
     const FeltStretch& stretch = *member.stretch;
-    return fmt::format(
-        "{}{} for {}, {} s to {} s ({})",
-        member.writes() ? "no writes to " : member.partition->reader + " reads nothing of ",
-        member.partition->partition, how_long(stretch.to - stretch.from), clock_.text(stretch.from),
-        clock_.text(stretch.to), stretch.why);
+    return fmt::format("{} {} for {}, {} s to {} s ({})",
+                       member.writes() ? "writes unavailable on"
+                                       : "reads of " + member.partition->reader + " stalled on",
+                       member.partition->partition, how_long(stretch.to - stretch.from),
+                       clock_.text(stretch.from), clock_.text(stretch.to), stretch.why);
   }
 
   RunClock clock_;
@@ -127,7 +127,7 @@ LaneHistory make_felt_lane(const Felt& felt, RunClock clock) {
   LaneHistory lane;
   lane.id = "clients";
   lane.kind = LaneKind::kFelt;
-  lane.title = "clients";
+  lane.title = "client impact";
   lane.stays = FeltTeller(felt, clock).tell();
   return lane;
 }
@@ -143,8 +143,8 @@ void add_felt(const Felt& felt, RunClock clock, History& history) {
     for (const FeltStretch& one : felt.without_writes(lane.title)) {
       // A topic that was made again under its name has another lane.
       if (one.to < lane.stays.front().from || one.from > lane.stays.back().to) continue;
-      lane.felt.push_back(
-          {SpanKind::kNoWrites, 0, 0, one.from, one.to, one.open, 0, "no writes, " + one.why});
+      lane.felt.push_back({SpanKind::kNoWrites, 0, 0, one.from, one.to, one.open, 0,
+                           "writes unavailable, " + one.why});
     }
   }
 }

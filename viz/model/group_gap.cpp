@@ -70,16 +70,17 @@ class GapTeller {
     if (gap_.before == nullptr) return;
     const Holding& was = *gap_.before;
     if (gap_.silence != nullptr) {
-      line(gap_.first, gap_.from, was.node, "hangs, and reads " + name() + " no more");
+      line(gap_.first, gap_.from, was.node, "hangs and stops reading " + name());
       return advise(hangs(*gap_.silence));
     }
-    static constexpr std::string_view kHow[] = {"has",
-                                                "gave up",
-                                                "heard that it is out of the group, and let go of",
-                                                "closed its consumer and let go of",
-                                                "died with",
-                                                "was put out of the group with",
-                                                "lost, with the topic,"};
+    static constexpr std::string_view kHow[] = {
+        "has",
+        "gave up",
+        "learned that it was removed from the group, and lost",
+        "closed its consumer and released",
+        "died while it owned",
+        "was removed from the group while it owned",
+        "lost the deleted partition"};
     line(was.last, was.to, was.node,
          fmt::format("{} {}", kHow[static_cast<std::size_t>(was.end)], name()));
   }
@@ -92,13 +93,12 @@ class GapTeller {
     for (const run::Rebalance& rebalance : group_.rebalances.all()) {
       for (const run::RebalanceReason& one : rebalance.reasons) {
         if (one.event < silence.first || !expired(one, silence.node)) continue;
-        return out + fmt::format("; {} ends this at {} s, a shorter one sooner", timeout,
-                                 labels_.clock().text(one.at));
+        return out + fmt::format("; {} removes it at {} s", timeout, labels_.clock().text(one.at));
       }
     }
     if (silence.last != 0)
-      out += fmt::format(" and goes on at {} s", labels_.clock().text(silence.to));
-    return out + fmt::format("; {} says how long the group waits for it", timeout);
+      out += fmt::format(" and resumes at {} s", labels_.clock().text(silence.to));
+    return out + fmt::format("; {} sets how long the group waits for it", timeout);
   }
   [[nodiscard]] bool expired(const run::RebalanceReason& reason, std::uint32_t node) const {
     if (reason.reason != note::RebalanceReason::kSessionExpired) return false;
@@ -147,16 +147,16 @@ class GapTeller {
           gap_.before != nullptr && gap_.before->end == HoldingEnd::kDown && reason.at > gap_.from
               ? reason.at - gap_.from
               : Duration{};
-      advise(fmt::format(
-          "{}the group waited for {}, which was gone: {} sets for how long; a consumer that is "
-          "closed is not waited for",
-          silent >= kTroubleMin ? "for " + how_long(silent) + " " : "",
-          labels_.member(reason.member), setting(session_setting(index_, group_))));
+      advise(
+          fmt::format("the group waited {}for the session of {} to expire ({}); a consumer that "
+                      "closes cleanly leaves at once",
+                      silent >= kTroubleMin ? how_long(silent) + " " : "",
+                      labels_.member(reason.member), setting(session_setting(index_, group_))));
     }
     if (reason.reason == RebalanceReason::kMemberLeft && polled_too_late(reason)) {
       advise(
-          fmt::format("{} was out because its application polled too late: fewer records per poll "
-                      "(max.poll.records) or a longer {}",
+          fmt::format("{} left the group because its application polled too late: lower "
+                      "max.poll.records or raise {}",
                       labels_.member(reason.member), setting("max.poll.interval.ms")));
     }
   }
@@ -180,8 +180,8 @@ class GapTeller {
       return advise(tell_assembly(index_, group_));
     }
     advise(
-        fmt::format("{} of it all waited for {}, which rejoins at its next poll: fewer records "
-                    "per poll (max.poll.records), and {} bounds the wait",
+        fmt::format("the group waited {} for {}, which rejoins at its next poll: lower "
+                    "max.poll.records to shorten the wait; {} limits it",
                     how_long(one.waited), slowest, setting("max.poll.interval.ms")));
   }
 
@@ -191,7 +191,7 @@ class GapTeller {
     const std::string waited = how_long(gap_.to - gap_.from);
     const bool woke = gap_.last != next.first;
     line(gap_.last, gap_.to, next.node,
-         woke ? fmt::format("goes on to read {}, after {}", name(), waited)
+         woke ? fmt::format("resumes reading {} after {}", name(), waited)
          : gap_.silence != nullptr
              ? fmt::format("got {}, which nobody had read for {}", name(), waited)
              : fmt::format("got {} after {} without an owner", name(), waited));
@@ -223,7 +223,7 @@ class GapTeller {
 std::string tell_assembly(const RunIndex& index, const GroupHistory& group) {
   const run::Rebalance* first = group.first_assembly();
   if (first == nullptr || first->ended - first->began < kTroubleMin) return "";
-  std::string out = fmt::format("the group first assembled for {}, which no sum here counts",
+  std::string out = fmt::format("the first rebalance took {}; totals leave it out",
                                 how_long(first->ended - first->began));
   if (has_newer_protocol(index, group)) return out;
   return out + fmt::format(": {} makes a new group wait for more members",

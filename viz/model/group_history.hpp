@@ -128,7 +128,7 @@ struct GroupHistory {
 
 // "w3 joined"; "a member" of one that is not known; the words alone where it is about no member.
 [[nodiscard]] std::string reason_of(const run::RebalanceReason& reason, const Labels& labels);
-// "w3 was not heard of for its session timeout, and 2 reasons more".
+// "w3 sent no heartbeat within its session timeout, and 2 reasons more".
 [[nodiscard]] std::string reasons_of(const run::Rebalance& rebalance, const Labels& labels);
 
 }  // namespace logarium::viz

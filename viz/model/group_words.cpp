@@ -33,13 +33,13 @@ std::string_view words_of(note::RebalanceReason reason) {
     case RebalanceReason::kMemberLeft:
       return "left";
     case RebalanceReason::kSessionExpired:
-      return "was not heard of for its session timeout";
+      return "sent no heartbeat within its session timeout";
     case RebalanceReason::kSubscriptionChanged:
       return "rejoined with another subscription";
     case RebalanceReason::kLeaderRejoined:
       return "leads the group and rejoined";
     case RebalanceReason::kStaticMemberReplaced:
-      return "took a static member's place";
+      return "replaced a static member";
     case RebalanceReason::kNoSyncInTime:
       return "did not ask for its assignment in time";
     case RebalanceReason::kAssignmentNotStored:
@@ -47,11 +47,11 @@ std::string_view words_of(note::RebalanceReason reason) {
     case RebalanceReason::kGroupTooLarge:
       return "there are more members than group.max.size";
     case RebalanceReason::kTopicsChanged:
-      return "topics that it reads came, went or grew";
+      return "subscribed topics were created, deleted or expanded";
     case RebalanceReason::kNotRevokedInTime:
       return "did not give its partitions up in time";
     case RebalanceReason::kProtocolChanged:
-      return "only members of the classic protocol are left";
+      return "only members of the classic protocol remain";
     case RebalanceReason::kPartitionsGivenUp:
       return "has given partitions up";
   }

@@ -12,8 +12,8 @@ namespace logarium::viz {
 
 // "is stable", "waits for its members to rejoin": what follows the group's name.
 [[nodiscard]] std::string_view words_of(note::GroupState state);
-// "joined", "was not heard of for its session timeout": what follows the member's name; of reasons
-// that are about no member, a sentence of its own.
+// "joined", "sent no heartbeat within its session timeout": what follows the member's name; of
+// reasons that are about no member, a sentence of its own.
 [[nodiscard]] std::string_view words_of(note::RebalanceReason reason);
 // "generation 4"; "the group" where coordinators do not tell clients which one it is.
 [[nodiscard]] std::string words_of(Generation generation);

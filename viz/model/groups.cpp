@@ -64,7 +64,7 @@ class GroupMaker {
  private:
   // ---- the group
   [[nodiscard]] std::string headline() const {
-    if (state_ == nullptr) return "not there yet";
+    if (state_ == nullptr) return "does not exist yet";
     std::string out = state_->generation.value() < 0
                           ? std::string()
                           : fmt::format("generation {}, ", state_->generation.value());
@@ -177,11 +177,11 @@ class GroupMaker {
     if (!node.up) {
       out.doing = "down for " + how_long(now_.time - node.since);
     } else if (outdated && silence != nullptr) {
-      out.doing = "is out of the group and does not know it: silent for " + since;
-      out.brief = "out, silent " + since;
+      out.doing = "was removed from the group and does not know it: silent for " + since;
+      out.brief = "removed, silent " + since;
     } else if (outdated) {
-      out.doing = "is out of the group, does not know it yet and reads on in vain";
-      out.brief = "out, reads in vain";
+      out.doing = "was removed from the group, but does not know it and still reads";
+      out.brief = "removed, still reads";
     } else if (silence != nullptr) {
       out.doing = "silent for " + since;
       out.brief = "silent " + since;
@@ -360,14 +360,14 @@ class GroupMaker {
   [[nodiscard]] std::string headline_of(const GroupPartition& one, const ReadGap& gap) const {
     if (gap.at(now_.event)) {
       const std::string since = how_long(now_.time - gap.from);
-      if (one.owner) return fmt::format("nobody has read {} for {}", one.name, since);
+      if (one.owner) return fmt::format("reads of {} have been stalled for {}", one.name, since);
       return fmt::format("{} has had no owner for {}", one.name, since);
     }
     if (gap.before == nullptr) {
-      return one.name + " has had a reader ever since the group first assembled";
+      return one.name + " has had a reader since the first rebalance";
     }
     const std::string what =
-        gap.silence != nullptr ? "nobody read " + one.name : one.name + " had no owner";
+        gap.silence != nullptr ? "reads of " + one.name + " stalled" : one.name + " had no owner";
     return fmt::format("{} for {}, until {} s", what, how_long(gap.to - gap.from),
                        labels_.clock().text(gap.to));
   }

@@ -36,11 +36,11 @@ std::string marks_of(const GroupModel& group, const GroupPartition& partition) {
   return out;
 }
 
-// "for 38 s, 44 s in all; w3 has it and is silent".
+// "for 38 s, 44 s in total; w3 has it and is silent".
 std::string without_reader(const GroupModel& group, const GroupPartition& one) {
   std::string out = one.unread ? "for " + how_long(*one.unread) : "";
   if (one.unread_in_all.ns > 0) {
-    out += fmt::format("{}{} in all", out.empty() ? "" : ", ", how_long(one.unread_in_all));
+    out += fmt::format("{}{} in total", out.empty() ? "" : ", ", how_long(one.unread_in_all));
   }
   const std::string marks = marks_of(group, one);
   return out + (out.empty() || marks.empty() ? "" : "; ") + marks;

@@ -162,7 +162,7 @@ class Historian {
     Server& one = servers_[event_->node];
     one.up = false;
     static constexpr std::string_view kHow[] = {"stopped", "crashed", "without power",
-                                                "ended by itself", "ended by a bug"};
+                                                "exited with an error", "failed an assertion"};
     const auto how = static_cast<std::size_t>(n.cause);
     one.state.change(lane(event_->node), *event_, SpanKind::kDown,
                      std::string(how < std::size(kHow) ? kHow[how] : "down"));
@@ -238,7 +238,7 @@ class Historian {
   }
   [[nodiscard]] static std::string fault_text(std::int32_t /*fault*/, std::int32_t kind) {
     if (kind < 0 || kind >= static_cast<std::int32_t>(world::kFaultKinds)) return "fault";
-    return std::string(world::fault_name(static_cast<world::FaultKind>(kind)));
+    return fault_kind_text(kind);
   }
   [[nodiscard]] bool runs(NodeId broker) const {
     for (std::uint32_t i = 0; i < servers_.size(); ++i) {

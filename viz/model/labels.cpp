@@ -143,8 +143,7 @@ std::string Labels::fault(std::int32_t fault, std::int32_t kind) const {
   if (fault >= 0 && static_cast<std::size_t>(fault) < faults_.size()) {
     return faults_[static_cast<std::size_t>(fault)];
   }
-  if (kind < 0 || kind >= static_cast<std::int32_t>(world::kFaultKinds)) return "?";
-  return std::string(world::fault_name(static_cast<world::FaultKind>(kind)));
+  return fault_kind_text(kind);
 }
 
 std::optional<PartitionRef> Labels::find_partition(std::string_view name,
@@ -160,6 +159,13 @@ std::optional<std::uint32_t> Labels::find_node(std::string_view name) const {
     if (nodes_[i].name == name || briefs_[i] == name) return i;
   }
   return std::nullopt;
+}
+
+std::string fault_kind_text(std::int32_t kind) {
+  if (kind < 0 || kind >= static_cast<std::int32_t>(world::kFaultKinds)) return "?";
+  const auto known = static_cast<world::FaultKind>(kind);
+  return std::string(known == world::FaultKind::kCut ? "network partition"
+                                                     : world::fault_name(known));
 }
 
 std::string how_long(Duration duration) {

@@ -100,6 +100,8 @@ class Labels {
   RunClock clock_;
 };
 
+// "crash", "network partition"; "?" for a number that is no world::FaultKind.
+[[nodiscard]] std::string fault_kind_text(std::int32_t kind);
 // "80 ms", "1.2 s", "41 s": how long, rounded to what fits on the screen.
 [[nodiscard]] std::string how_long(Duration duration);
 // An offset, or "?" below 0: it is not known.

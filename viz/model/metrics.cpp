@@ -108,7 +108,7 @@ constexpr std::array<Metric, 18> kMetrics = {{
      Shape::kMean,
      Reading::kAckNs,
      {},
-     "from a batch's first leaving to its acknowledgement"},
+     "produce latency: from a batch's first send to its acknowledgement"},
     {"records-lag-max",
      kConsumer,
      MetricUnit::kRecords,
@@ -217,7 +217,7 @@ MetricRow unknown_row(const Metric& metric) {
   MetricRow row;
   row.name = metric.name;
   row.group = metric.group;
-  row.meaning = std::string(metric.meaning) + "; the cluster does not tell it to clients";
+  row.meaning = std::string(metric.meaning) + "; the cluster does not report it to clients";
   row.unit = metric.unit;
   row.was_text = row.now_text = "?";
   row.known = false;

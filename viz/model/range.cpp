@@ -70,7 +70,7 @@ void say(const RunIndex& index, RangeModel& model) {
     kinds += fmt::format("{}{} {}", kinds.empty() ? "" : ", ", count, word(kind));
   }
   if (!model.whole) {
-    model.lines.push_back(kinds.empty() ? "nothing stands out" : "what stands out: " + kinds);
+    model.lines.push_back(kinds.empty() ? "no notable events" : "notable events: " + kinds);
     return;
   }
   if (!kinds.empty()) model.lines.push_back("of them " + kinds);

@@ -93,9 +93,8 @@ Result<std::unique_ptr<RunIndex>> RunIndex::open(const std::string& path) {
     remark = summary.error().message + "; the file was read from beginning to end instead";
   } else if (summary.value() == nullptr) {
     const std::string lacks = trace::lacks_of(source->format());
-    remark = lacks.empty()
-                 ? "the file has no index that tells all, and was read from beginning to end"
-                 : lacks + "; it was read from beginning to end";
+    remark = lacks.empty() ? "the file has no complete index, and was read from beginning to end"
+                           : lacks + "; it was read from beginning to end";
   }
   Result<std::unique_ptr<RunIndex>> out = make(source, summary ? summary.value() : nullptr);
   if (out) {

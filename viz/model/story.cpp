@@ -41,6 +41,8 @@ std::string link_label(const Action& action) {
     case ActionKind::kDuplicate:
     case ActionKind::kReorder:
       return std::string(scenario::action_name(action.kind)) + share;
+    case ActionKind::kCut:
+      return "network partition";
     case ActionKind::kFilter:
       return "filter " + (action.api.empty() ? std::string("all") : action.api);
     case ActionKind::kBandwidth:

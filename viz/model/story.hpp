@@ -20,7 +20,7 @@ namespace logarium::viz {
 // One fault of the schedule; faults are numbered in its order, from 0.
 struct FaultWords {
   std::string text;   // "cut from leader(orders-0) to all"
-  std::string label;  // on a link: "cut", "loss 10 %", "+40 ms"
+  std::string label;  // on a link: "network partition", "loss 10 %", "+40 ms"
   // Planned for an instant; since ready.
   std::optional<Duration> at;
   std::optional<Duration> lasts;

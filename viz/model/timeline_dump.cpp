@@ -17,7 +17,7 @@ std::string_view state_word(ArcState state) {
     case ArcState::kDelivered:
       return "";
     case ArcState::kUnderWay:
-      return " (under way)";
+      return " (in flight)";
     case ArcState::kLost:
       return " (lost)";
   }

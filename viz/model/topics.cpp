@@ -80,7 +80,7 @@ std::string headline(const std::vector<PartitionRow>& rows) {
   const auto unwritable = std::count_if(rows.begin(), rows.end(),
                                         [](const PartitionRow& row) { return row.unwritable; });
   if (unwritable > 0) {
-    out += fmt::format(": {} cannot be written to", unwritable);
+    out += fmt::format(": {} unavailable for writes", unwritable);
     before = ", ";
   }
   const auto hanging =
@@ -104,7 +104,7 @@ std::string headline(const std::vector<PartitionRow>& rows) {
 std::string_view word(Health health) {
   switch (health) {
     case Health::kWell:
-      return "well";
+      return "healthy";
     case Health::kNotPreferred:
       return "not led by the preferred replica";
     case Health::kUnderReplicated:

@@ -36,7 +36,8 @@ struct PartitionRow {
   Offset high_watermark, log_end;  // of the leader's log
   std::int64_t behind = 0;         // of the slowest replica
   bool unwritable = false;         // clients cannot write to it
-  std::string felt;    // "no writes for 12 s (under min ISR)"; empty: nothing, or it is not known
+  std::string
+      felt;  // "writes unavailable for 12 s (under min ISR)"; empty: nothing, or it is not known
   std::string held;    // "LSO 120 held by bank-1 for 2 s"; empty: it is the high watermark
   bool hangs = false;  // no coordinator knows of the transaction that holds it
 };

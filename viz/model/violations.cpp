@@ -102,7 +102,7 @@ UnavailableCard unavailable_of(const Json& json, RunClock clock) {
 
 std::string headline(const ViolationsModel& model) {
   const std::string expected = model.as_expected ? ", as expected" : "";
-  if (model.verdict.empty()) return "the run goes on";
+  if (model.verdict.empty()) return "still running";
   if (model.verdict == "fail") {
     const auto losses = static_cast<std::int64_t>(model.losses.size());
     const auto unavailable = static_cast<std::int64_t>(model.unavailable.size());
@@ -110,7 +110,7 @@ std::string headline(const ViolationsModel& model) {
       return fmt::format("FAIL  {}{}", counted(losses, "explained loss"), expected);
     }
     if (model.count == 0 && unavailable > 0) {
-      return fmt::format("FAIL  {} that nobody may lead{}", counted(unavailable, "partition"),
+      return fmt::format("FAIL  {} without an eligible leader{}", counted(unavailable, "partition"),
                          expected);
     }
     return fmt::format("FAIL  {}{}", counted(static_cast<std::int64_t>(model.count), "violation"),
@@ -141,7 +141,7 @@ std::vector<std::string> commands_of(const ViolationsModel& model, const trace::
 }
 
 void print_causes(const std::vector<CauseLine>& causes, std::string& out) {
-  if (!causes.empty()) out += "  how it came about:\n";
+  if (!causes.empty()) out += "  chain of causes:\n";
   for (const CauseLine& cause : causes) {
     out += fmt::format("    {:>9} s  event {:<8} {:<16} {}\n", cause.time_text, cause.event,
                        cause.node_name, cause.text);
@@ -197,7 +197,7 @@ std::string dump(const ViolationsModel& model) {
     print_causes(loss.causes, out);
   }
   for (const UnavailableCard& card : model.unavailable) {
-    out += fmt::format("\nExplained unavailability: nobody may lead {} since {} s\n  {}\n",
+    out += fmt::format("\nExplained unavailability: {} has no eligible leader since {} s\n  {}\n",
                        card.partition, card.since_text, card.explanation);
     print_causes(card.causes, out);
   }

@@ -59,7 +59,7 @@ struct ViolationsModel {
   std::vector<ViolationCard> cards;
   std::vector<LossCard> losses;
   std::vector<UnavailableCard> unavailable;
-  // Who knows the whole run adds "clients could not write to orders-3 for 41 s" (felt.hpp), and the
+  // Who knows the whole run adds "writes to orders-3 were unavailable for 41 s" (felt.hpp), and the
   // event at which that began.
   std::string felt;
   std::uint64_t felt_event = 0;

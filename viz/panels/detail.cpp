@@ -28,7 +28,7 @@ std::vector<DetailLine> lines_of(const EventDetail& detail) {
   std::vector<DetailLine> out;
   for (const std::string& note : detail.notes) out.push_back({note, colour::kText});
   if (!detail.input.empty() && !detail.notes.empty()) {
-    out.push_back({"when it got: " + detail.input, colour::kFaint, detail.sent_at});
+    out.push_back({"input: " + detail.input, colour::kFaint, detail.sent_at});
   }
   for (const EventChange& change : detail.changes) {
     out.push_back({fmt::format("{}: {} \u2192 {}", change.what, or_none(change.before),

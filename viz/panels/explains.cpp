@@ -7,47 +7,49 @@ namespace {
 
 constexpr std::array<std::string_view, kPanels> kExplanations{
     // cluster
-    "Every server and what it does. Squares are replicas: filled leads, outlined follows, "
-    "crossed is out of sync, underlined belongs to the shown partition. Lines run from "
-    "followers to the leader of that partition; dots are requests under way, hollow ones "
-    "responses. In small tiles a line below stands for the shown partition (thick: leads), one at "
-    "the right for faults of links.",
+    "Every server and its state. Squares are replicas: a filled one leads, an outlined one "
+    "follows, a crossed one is out of sync, and an underlined one belongs to the selected "
+    "partition. Lines run from that partition's followers to its leader. Dots are requests in "
+    "flight, and hollow dots are responses. On a small tile, a line at the bottom marks a replica "
+    "of the selected partition (thick for the leader), and a line at the right marks a network "
+    "fault.",
     // replicas
-    "The partition's log on every replica, by offset; number and colour are the leader epoch."
-    " Solid: committed (below the high watermark, the white flag). Outlined: not yet. "
-    "Hatched: the leader has something else there, so it will be truncated. The line below: "
-    "what is on disk (fsync); the rest a power failure would take. A click on a record tells who "
-    "has it, and follow what became of it. Brackets are transactions, from the first record to the "
-    "marker; the orange flag is the last stable offset. Striped: cleaned by compaction.",
+    "The partition's log on every replica, by offset; number and colour are the leader epoch. "
+    "Solid records are committed (below the high watermark, the white flag), and outlined ones are "
+    "uncommitted. Hatched records diverge from the leader's log and will be truncated. The line "
+    "below marks records that are on disk (fsync); a power loss can destroy the rest. Click a "
+    "record to see which replicas have it, then follow to list its events. Brackets are "
+    "transactions, from the first record to the marker. The orange flag is the last stable offset. "
+    "Stripes mark compacted ranges.",
     // topics
-    "Every partition, those in trouble first. A click shows its replicas. In sync 2 of 3: one"
-    " replica is not waited for.",
+    "Every partition, unhealthy ones first. Click one to see its replicas. In sync 2 of 3 means "
+    "that one replica is out of the ISR.",
     // timeline
-    "What went on when, a lane per server and client; the line on top is the whole run. A bar "
-    "stands for many events: it is as high as they are dense (by square roots), and its colour "
-    "and shape are those of the most telling one. Lines between lanes are requests and responses; "
-    "what has "
-    "not happened yet is dim. Drag the ruler to move the instant, wheel to zoom, right drag to "
-    "pan, middle drag to zoom to a part, Ctrl and drag to mark a range; wheel over the names "
-    "for more lanes. A lane txn has the transactions of one id: green committed, pink and low "
-    "aborted, orange not decided; hatched while the markers are written. A thick line is a request "
-    "that arrived after the end of its transaction.",
+    "The run over time, with a lane per server and client. Time counts from when the cluster was "
+    "ready, so start-up is negative. The line on top is the whole run. The client impact lane "
+    "shows when writes were unavailable or reads stalled. A bar stands for many events: its height "
+    "shows their density, and its colour and shape show the most notable one. Lines between lanes "
+    "are requests and responses. The future is dimmed. Drag the ruler to move the instant, wheel "
+    "to zoom, right drag to pan, middle drag to zoom to a part, Ctrl and drag to mark a range; "
+    "wheel over the names for more lanes. A txn lane shows the transactions of one id: green is "
+    "committed, pink and low is aborted, orange is undecided, and hatched means that markers are "
+    "being written. A thick line is a request that arrived after the end of its transaction.",
     // events
-    "What happened, one line per event. The marked line led to the instant that is shown. "
-    "Type a filter with /: kind=ELECT part=orders-0 broker=2 t>+12.4 \"text\" & | !",
+    "One line per event. The marked line is the last event before this instant. Press / to type a "
+    "filter: kind=ELECT part=orders-0 broker=2 t>+12.4 \"text\" & | !",
     // violations
-    "Which property was violated, and how it came about. Click an event to go there; v: next "
+    "Each violated property with its chain of causes. Click an event to go there; v: next "
     "violation, y: copy the command.",
     // metrics
-    "Numbers under the names of Kafka's metrics. At the bookmark (m), now, and what changed; "
-    "with a range (r) at its start and end, and rates within it. Below, least and greatest "
-    "value per pixel over the timeline's window.",
+    "Metrics under Kafka's names. The columns show the value at the bookmark (m), the value now, "
+    "and the change. With a range (r), they show its start and end, and rates within it. The plot "
+    "shows the minimum and maximum per pixel over the timeline's window.",
     // groups
-    "Who of a consumer group has which partition: a row per member, a column per partition."
-    " Filled: it has it; !: it has it and stands still; -: it is giving it up; +: it will get it; "
-    "hatched: the group has put it out, and it does not know that. Below: partitions that nobody "
-    "reads, the lag from the committed offset to the end, and the group's generations over the "
-    "whole run, rebalances hatched. A click on a partition tells why nobody read it.",
+    "The partition assignment of a consumer group: a row per member, a column per partition. "
+    "Filled: the member owns the partition; !: it owns it but hangs; -: it is revoking it; +: it "
+    "will get it; hatched: it was removed from the group and does not know yet. The rows below "
+    "show stalled reads, consumer lag, and the group's generations over the whole run, with "
+    "rebalances hatched. Click a partition to see why its reads stalled.",
 };
 
 }  // namespace

@@ -167,7 +167,7 @@ class Matrix {
                       [](const GroupPartition& one) { return one.unread.has_value(); });
     Rect name = left_of(row);
     cut_left(name, ui_.px(3));
-    ui_.text(name, unread == 0 ? "nobody reads: none" : fmt::format("nobody reads: {}", unread),
+    ui_.text(name, unread == 0 ? "reads stalled: none" : fmt::format("reads stalled: {}", unread),
              unread == 0 ? colour::kFaint : colour::kAlarm);
     for (std::size_t i = 0; i < columns_; ++i) {
       const GroupPartition& one = group_.partitions[i];
@@ -237,13 +237,13 @@ std::string words_of(const GroupPartition& partition) {
     return offset ? fmt::format(", {} {}", name, offset->value()) : std::string();
   };
   std::string out = partition.name + ": ";
-  out += partition.owner_name + " has it";
-  if (partition.unread) out += ", nobody has read it for " + how_long(*partition.unread);
+  out += partition.owner_name + " owns it";
+  if (partition.unread) out += ", reads stalled for " + how_long(*partition.unread);
   out += number("committed", partition.committed) + number("position", partition.position) +
          number("end", partition.end);
   if (partition.lag) out += fmt::format(", lag {}", *partition.lag);
   if (partition.unread_in_all.ns > 0) {
-    out += fmt::format("; without a reader for {} in all", how_long(partition.unread_in_all));
+    out += fmt::format("; without a reader for {} in total", how_long(partition.unread_in_all));
   }
   return out;
 }

@@ -85,8 +85,8 @@ void draw_table_row(Ui& ui, const Rect& row, const TableColumns& columns,
     ui.text(at.unread, "for " + how_long(*one.unread), colour::kAlarm);
   } else if (one.unread_in_all.ns > 0) {
     const std::string time = how_long(one.unread_in_all);
-    const std::string plain = "was without: " + time;
-    const std::string brief = "was: " + time;
+    const std::string plain = "in total: " + time;
+    const std::string brief = "total: " + time;
     ui.text(at.unread, ui.brush.fitting({plain, brief}, at.unread.width()), colour::kFaint);
   }
 }

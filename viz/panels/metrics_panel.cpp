@@ -78,7 +78,7 @@ void draw_plot(Ui& ui, Rect place, const MetricPlot& plot, float cursor_part) {
                       static_cast<float>(part) * (place.height() - ui.px(3)));
   };
   if (plot.columns.empty()) {
-    ui.text(place, "no such numbers in this run", colour::kFaint, Align::kCentre, small);
+    ui.text(place, "this run has no data for the metric", colour::kFaint, Align::kCentre, small);
     return;
   }
   const float width = place.width() / static_cast<float>(plot.columns.size());
@@ -102,7 +102,7 @@ void draw_range(Ui& ui, Rect& inside, const RangeModel& range) {
     ui.brush.fill(place, colour::with_alpha(colour::kYellow, 22));
     ui.text(place, line, colour::kText, Align::kLeft, ui.brush.theme().fonts.small);
     static_cast<void>(ui.thing(fmt::format("metrics/range-{}", &line - range.lines.data()), place,
-                               "The range (r, or Ctrl and drag); Esc forgets it"));
+                               "The range (r, or Ctrl and drag); Esc clears it"));
   }
 }
 

@@ -117,14 +117,14 @@ void draw_record(Ui& ui, Rect line, const Shown& shown, const UiState& state, Ac
   cut_right(line, ui.px(6));
   if (ui.button("replicas/pin", pin,
                 {pinned ? "unpin" : "pin",
-                 pinned ? "Lets the panel show the partition of whatever event one goes to"
-                        : "Keeps this partition here wherever one goes; a click in Partitions too",
+                 pinned ? "Shows the partition of the current event again"
+                        : "Keeps this partition in the panel. A click in Partitions does the same",
                  pinned})) {
     out.emplace_back(action::PinPartition{pinned ? std::nullopt : shown.partition});
   }
   if (!shown.record) {
-    ui.text(line, "Click a record, or go to an event that tells of one, to follow it.",
-            colour::kFaint, Align::kLeft, ui.brush.theme().fonts.small);
+    ui.text(line, "Click a record, or go to an event about one, to follow it.", colour::kFaint,
+            Align::kLeft, ui.brush.theme().fonts.small);
     return;
   }
   const Offset offset = shown.record->offset;

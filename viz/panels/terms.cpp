@@ -7,15 +7,15 @@ namespace {
 
 constexpr Term kTerms[] = {
     {"ISR", "in-sync replicas; a record is committed when all of them have it."},
-    {"LEO", "log end offset; a replica's next record will get it."},
+    {"LEO", "log end offset; the offset of the next record that a replica writes."},
     {"HW", "high watermark; records below it are committed, and consumers read only these."},
     {"LSO", "last stable offset; read_committed consumers stop there, at an open transaction."},
     {"ELR",
      "eligible leader replicas; no longer in the ISR, but they have every committed record and may "
      "lead when the ISR is empty."},
-    {"epoch",
-     "counts the leaders of a partition, or of the quorum; the latest leader's word counts."},
-    {"fenced", "the controller does not count on this broker: it leads nothing and is in no ISR."},
+    {"epoch", "numbers the leaders of a partition or of the quorum; the highest epoch wins."},
+    {"fenced",
+     "the broker has no active session with the controller, so it cannot lead or join an ISR."},
     {"quorum",
      "the controllers; a majority of them elects the active one and stores the cluster's "
      "metadata."},

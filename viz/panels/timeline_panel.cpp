@@ -75,7 +75,7 @@ std::string words_of(const Lane& lane, const TimeSpan& span, const EventRow* tol
     return fmt::format("{} on {} about event {}; zoom in (w) to see of which kinds", count,
                        lane.title, span.first);
   }
-  return fmt::format("{} on {}, the most telling: event {}, {}, {}", count, lane.title,
+  return fmt::format("{} on {}, the most notable: event {}, {}, {}", count, lane.title,
                      span.telling, word(span.event_kind), meaning(span.event_kind)) +
          lines;
 }

@@ -132,14 +132,14 @@ void draw_head(Ui& ui, const Rect& row, const PartitionColumns& columns) {
   };
   word({{at.name.min.x + ui.px(20), at.name.min.y}, at.name.max}, "partition",
        "Topic and number; the glyph is its state");
-  word(at.leader, "leader", "The broker that takes its records");
+  word(at.leader, "leader", "The broker that accepts writes");
   word(at.epoch, "epoch", "Leader epoch: grows by one with each election");
   word({{at.squares.min.x, at.squares.min.y}, at.in_sync.max}, "in sync",
-       "Replicas in the ISR, of those that it should have");
+       "Replicas in the ISR, out of the assigned replicas");
   word(at.high_watermark, "HW",
        "The leader's high watermark: records below it are committed, and consumers may read them");
   word(at.log_end, "LEO", "The leader's log end offset: the next record gets it");
-  word(at.state, "state", "Those in trouble come first");
+  word(at.state, "state", "Unhealthy partitions come first");
 }
 
 void draw_text_row(Ui& ui, const Rect& place, const PartitionRow& row,

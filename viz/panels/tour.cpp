@@ -32,34 +32,33 @@ std::string_view all_terms() {
 
 const std::array<TourCaption, kTourSteps> kCaptions{{
     {PanelId::kTimeline, "This run",
-     "Nothing moves while you read this. Enter or Next goes on; Space lets the run play "
+     "Playback is paused during the tour. Press Enter to continue, and Space to play the run "
      "afterwards."},
     {PanelId::kTimeline, "Time",
-     "All panels show one instant of the run: the white line. Drag the ruler to move it, or step "
-     "with Left and Right; n goes to the next thing that stands out. The line on top is the whole "
-     "run."},
-    {PanelId::kCluster, "Who runs, who leads",
-     "A box per broker: its border and its word say how it is. A star leads the partition that "
-     "the panel beside it shows, and the row below is the quorum of controllers."},
-    {PanelId::kReplicas, "How far each replica is",
-     "One partition's log on every replica. Solid records are committed, outlined ones not yet, "
-     "hatched ones will be truncated. The white flag is the high watermark."},
-    {PanelId::kReplicas, "Words", all_terms()},
+     "All panels show one instant: the white line. Time counts from when the cluster was ready. "
+     "Drag the ruler, step with Left and Right, or press n for the next notable event."},
+    {PanelId::kCluster, "Brokers and controllers",
+     "Each box is a broker, with its state and rack. A star marks the leader of the selected "
+     "partition. The rows below are the KRaft controller quorum."},
+    {PanelId::kReplicas, "Replicas",
+     "This is one partition's log on every replica. Solid records are committed, outlined ones "
+     "uncommitted, and hatched ones will be truncated. The white flag is the high watermark."},
+    {PanelId::kReplicas, "Glossary", all_terms()},
     {PanelId::kTopics, "All partitions",
-     "Those in trouble come first. A click on one shows its replicas; a click anywhere selects in "
-     "all panels at once."},
-    {PanelId::kEvents, "What happened",
-     "One line per event around this instant. / types a filter: kind=ELECT part=orders-0. Below "
-     "stands what the event changed."},
-    {PanelId::kViolations, "What went wrong",
-     "Which property was violated and how it came about, step by step; v goes there. ? prints all "
-     "keys, Ctrl+P finds every command, T shows this tour again."},
+     "Unhealthy partitions come first. Click one to see its replicas. A selection applies to all "
+     "panels."},
+    {PanelId::kEvents, "Events",
+     "Each line is one event near this instant. Press / to type a filter: kind=ELECT "
+     "part=orders-0. The lower part shows what the event changed."},
+    {PanelId::kViolations, "Verdict",
+     "This panel shows each violated property with its chain of causes; v goes there. ? lists all "
+     "keys, Ctrl+P finds any command, and T repeats this tour."},
 }};
 
 const TourCaption kGroupCaption{
     PanelId::kGroups, "A consumer group",
-    "A row per member, a column per partition; ! marks a member that hangs. Below stands what "
-    "nobody reads. A click on a partition tells why, F3 brings all partitions."};
+    "Rows are members and columns are partitions; ! marks a member that hangs. Click a partition "
+    "to see why its reads stalled. F3 shows all partitions."};
 
 }  // namespace
 
@@ -72,15 +71,15 @@ const TourCaption& tour_caption(const Layout& layout, int step) {
 
 std::string tour_story(const RunFacts& run) {
   if (!run.judged && !run.over) {
-    return "This cluster goes on while you read this, and the panels follow it.\n\nLeft stops them "
-           "at one instant, while the cluster goes on; Alt+Right follows it again. All that "
-           "happened since the viewer came can be looked at as often as you like: drag the "
-           "timeline's ruler, or press n for what stands out.";
+    return "This cluster keeps running, and the panels follow it.\n\nLeft freezes the panels at "
+           "one instant, and Alt+Right follows the cluster again. You can review everything since "
+           "the viewer attached: drag the ruler of the timeline, or press n for the next notable "
+           "event.";
   }
   const std::string story = !run.story.empty() ? run.story
                             : run.judged
-                                ? "Its scenario tells no story; the panels show what happened."
-                                : "This cluster has ended; all that it did can be looked at.";
+                                ? "The scenario has no description. The panels show what happened."
+                                : "This cluster has stopped. You can still review its history.";
   return story + "\n\n" + std::string(kCaptions[kStory].text);
 }
 
@@ -130,7 +129,7 @@ void draw_tour(Ui& ui, const Layout& layout, const RunFacts& run, int step, Acti
   if (!last && ui.button("tour/close", cut_right(foot, ui.px(60)), {"Close", "Esc"})) {
     out.emplace_back(action::Open{Overlay::kNone});
   }
-  ui.text(foot, "Enter goes on, Esc closes", colour::kFaint, Align::kLeft,
+  ui.text(foot, "Enter continues, Esc closes", colour::kFaint, Align::kLeft,
           ui.brush.theme().fonts.small);
   const std::string text = step == kStory ? tour_story(run) : std::string(caption.text);
   ui.brush.paragraph(inside, text, colour::kText);

@@ -52,7 +52,7 @@ void tell(Teller& story, const ViolationsModel& model, const ViolationCard& card
   story.say(card.explanation);
   if (!card.expected.empty()) story.say("expected: " + card.expected);
   if (!card.seen.empty()) story.say("seen: " + card.seen);
-  if (!card.causes.empty()) story.say("how it came about:", Tone::kFaint);
+  if (!card.causes.empty()) story.say("chain of causes:", Tone::kFaint);
   for (const CauseLine& cause : card.causes) story.cause(cause);
 }
 
@@ -76,7 +76,7 @@ void tell(Teller& story, const LossCard& loss) {
 }
 
 void tell(Teller& story, const UnavailableCard& card) {
-  story.say(fmt::format("\u25B2 explained unavailability: nobody may lead {} since {} s",
+  story.say(fmt::format("\u25B2 explained unavailability: {} has no eligible leader since {} s",
                         card.partition, card.since_text),
             Tone::kAlarm);
   story.say(card.explanation);
@@ -97,11 +97,11 @@ std::vector<ToldLine> told_of(const ViolationsModel& model, std::uint32_t number
   } else if (model.verdict == "pass") {
     story.passed(model);
   } else if (model.verdict.empty()) {
-    story.say("The run goes on; nothing has been violated so far.");
+    story.say("The run is in progress. No property has been violated so far.");
   }
   for (const std::string& reason : model.reasons) story.say(reason, Tone::kAlarm);
   if (!model.remark.empty()) story.say(model.remark, Tone::kFaint);
-  if (!model.commands.empty()) story.say("to see it again:", Tone::kFaint);
+  if (!model.commands.empty()) story.say("to reproduce:", Tone::kFaint);
   if (!model.here.empty()) story.copy(model.here);
   for (const std::string& command : model.commands) {
     if (model.here.empty() || !command.starts_with(scenario::program_command() + " view "))

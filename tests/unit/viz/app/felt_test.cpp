@@ -32,20 +32,20 @@ TEST_CASE("the panels say when clients could not write, and the verdict leads th
     INFO(width << "x" << height << "\n" << show.viewer.dump(PanelId::kViolations));
     const auto longest = longest_without_writes(show.viewer.index().felt());
     REQUIRE(longest);
-    CHECK(says(show.viewer.dump(PanelId::kViolations), "clients could not write to payments-"));
+    CHECK(says(show.viewer.dump(PanelId::kViolations), "writes to payments-"));
     show.click("violations/cause-0");
     CHECK(show.state().time >= longest->stretch.from);
     CHECK(show.state().time < longest->stretch.from + milliseconds(1));
     const Instant middle =
         longest->stretch.from + (longest->stretch.to - longest->stretch.from) / 2;
     show.viewer.act(action::Scrub{TimeAxis::kTime, middle.ns});
-    CHECK(says(show.viewer.dump(PanelId::kCluster), "clients cannot write to "));
+    CHECK(says(show.viewer.dump(PanelId::kCluster), "writes unavailable on "));
     for (const Command preset : {Command::kOverview, Command::kReplication}) {
       show.viewer.act(preset);
       show.settle();
-      CHECK(says(show.viewer.dump(PanelId::kTopics), "cannot be written to"));
-      CHECK(says(show.viewer.dump(PanelId::kTopics), "  no writes for "));
-      CHECK(says(show.viewer.dump(PanelId::kTimeline), "no writes, "));
+      CHECK(says(show.viewer.dump(PanelId::kTopics), "unavailable for writes"));
+      CHECK(says(show.viewer.dump(PanelId::kTopics), "  writes unavailable for "));
+      CHECK(says(show.viewer.dump(PanelId::kTimeline), "writes unavailable, "));
       check_hits(show);
       check_texts(show);
       check_contrast(show);

@@ -105,10 +105,10 @@ TEST_CASE("the tour tells of the group where one is shown, and leaves it in sigh
 
 TEST_CASE("the tour of a cluster that goes on does not say that nothing moves") {
   RunFacts run;
-  CHECK(tour_story(run).find("Nothing moves") != std::string::npos);
+  CHECK(tour_story(run).find("Playback is paused") != std::string::npos);
   run.judged = run.over = false;
-  CHECK(tour_story(run).find("Nothing moves") == std::string::npos);
-  CHECK(tour_story(run).find("goes on while you read") != std::string::npos);
+  CHECK(tour_story(run).find("Playback is paused") == std::string::npos);
+  CHECK(tour_story(run).find("keeps running") != std::string::npos);
 }
 
 }  // namespace logarium::viz

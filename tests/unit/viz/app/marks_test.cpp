@@ -126,7 +126,7 @@ TEST_CASE("of a long range what stands out is counted, and it says so") {
   CHECK(exact.whole);
   CHECK_FALSE(rough.whole);
   CHECK(rough.events == exact.events);
-  CHECK(contains(dump(rough), "what stands out"));
+  CHECK(contains(dump(rough), "notable events"));
   const auto of = [](const RangeModel& model, EventKind kind) {
     for (const auto& [each, count] : model.kinds) {
       if (each == kind) return count;

@@ -56,16 +56,17 @@ TEST_CASE("what clients felt is told for an instant, from the first to before th
   REQUIRE_FALSE(felt.empty());
   CHECK_FALSE(felt.writes("orders-0", at_ms(10'499)));
   REQUIRE(felt.writes("orders-0", at_ms(10'500)));
-  CHECK(words_of(*felt.writes("orders-0", at_ms(22'600))) == "no writes for 12 s (under min ISR)");
+  CHECK(words_of(*felt.writes("orders-0", at_ms(22'600))) ==
+        "writes unavailable for 12 s (under min ISR)");
   CHECK_FALSE(felt.writes("orders-0", at_ms(30'500)));
   CHECK_FALSE(felt.writes("orders-2", at_ms(20'000)));
   CHECK_FALSE(felt.reads("orders-0", at_ms(20'000)));
   CHECK(words_of(*felt.reads("orders-0", at_ms(42'000))) ==
-        "billing reads nothing for 2 s (no leader)");
+        "reads of billing stalled for 2 s (no leader)");
   // What went on when the run ended goes on at its very end.
   CHECK(felt.writes("orders-0", at_ms(60'000)));
   CHECK(words_of(*longest_without_writes(felt)) ==
-        "clients could not write to orders-0 for 20 s, nor to 1 other partition");
+        "writes to orders-0 were unavailable for 20 s; also affected: 1 other partition");
 }
 
 TEST_CASE("an outcome that tells nothing of clients, or is broken, is no trouble") {
@@ -100,16 +101,16 @@ TEST_CASE("partitions that take no writes come first, whatever the controller be
   const Felt felt = Felt::read(kOutcome);
   const trace::View view = all_well(at_ms(22'500));
   const TopicsModel model = make_topics(view, kFeltNames, {}, felt);
-  CHECK(model.headline == "3 partitions: 2 cannot be written to");
+  CHECK(model.headline == "3 partitions: 2 unavailable for writes");
   CHECK(model.rows[0].name == "orders-0");
   CHECK(model.rows[0].unwritable);
-  CHECK(model.rows[0].felt == "no writes for 12 s (under min ISR)");
+  CHECK(model.rows[0].felt == "writes unavailable for 12 s (under min ISR)");
   CHECK(model.rows[2].felt.empty());
-  CHECK(dump(model).find("  no writes for 12 s (under min ISR)\n") != std::string::npos);
+  CHECK(dump(model).find("  writes unavailable for 12 s (under min ISR)\n") != std::string::npos);
   CHECK(make_cluster(view, kFeltNames, {}, felt).headline ==
-        "1 of 1 brokers serve; clients cannot write to 2 of 3 partitions, no active controller");
+        "1 of 1 brokers serve; writes unavailable on 2 of 3 partitions, no active controller");
   CHECK(make_cluster(view, kFeltNames, {}, felt).brief_headline ==
-        "1 of 1 serve; no writes to 2 of 3 partitions");
+        "1 of 1 serve; writes unavailable: 2 of 3 partitions");
   const trace::View later = all_well(at_ms(35'000));
   CHECK(make_topics(later, kFeltNames, {}, felt).headline == "3 partitions");
   CHECK(make_cluster(later, kFeltNames, {}, felt).headline ==
@@ -117,23 +118,23 @@ TEST_CASE("partitions that take no writes come first, whatever the controller be
   // A reader's trouble is told without moving the partition up.
   const TopicsModel reading = make_topics(all_well(at_ms(41'000)), kFeltNames, {}, felt);
   CHECK(reading.headline == "3 partitions");
-  CHECK(reading.rows[0].felt == "billing reads nothing for 1 s (no leader)");
+  CHECK(reading.rows[0].felt == "reads of billing stalled for 1 s (no leader)");
 }
 
 TEST_CASE("the clients' lane tells of partitions together whose trouble is one") {
   const LaneHistory lane = make_felt_lane(Felt::read(kOutcome), RunClock());
   REQUIRE(lane.stays.size() == 3);
-  CHECK(lane.stays[0].text == "no writes: 2 partitions (under min ISR)");
+  CHECK(lane.stays[0].text == "writes unavailable: 2 partitions (under min ISR)");
   CHECK(lane.stays[0].from == at_ms(10'000));
   CHECK(lane.stays[0].to == at_ms(30'500));
   CHECK(lane.stays[0].more ==
         std::vector<std::string>{
-            "no writes to orders-0 for 20 s, 10.500 s to 30.500 s (under min ISR)",
-            "no writes to orders-1 for 20 s, 10.000 s to 30.000 s (under min ISR)"});
+            "writes unavailable on orders-0 for 20 s, 10.500 s to 30.500 s (under min ISR)",
+            "writes unavailable on orders-1 for 20 s, 10.000 s to 30.000 s (under min ISR)"});
   CHECK_FALSE(lane.stays[0].open);
   CHECK(lane.stays[1].kind == SpanKind::kNoReads);
-  CHECK(lane.stays[1].text == "no reads: orders-0 (no leader)");
-  CHECK(lane.stays[2].text == "no writes: orders-0 (no leader)");
+  CHECK(lane.stays[1].text == "reads stalled: orders-0 (no leader)");
+  CHECK(lane.stays[2].text == "writes unavailable: orders-0 (no leader)");
   CHECK(lane.stays[2].open);
 }
 
@@ -144,11 +145,11 @@ TEST_CASE("a long outage of one partition is not told as one of many") {
   }
   const LaneHistory lane = make_felt_lane(Felt(std::move(all)), RunClock());
   REQUIRE(lane.stays.size() == 3);
-  CHECK(lane.stays[0].text == "no writes: t-0 (no leader)");
-  CHECK(lane.stays[1].text == "no writes: 12 partitions (under min ISR)");
+  CHECK(lane.stays[0].text == "writes unavailable: t-0 (no leader)");
+  CHECK(lane.stays[1].text == "writes unavailable: 12 partitions (under min ISR)");
   CHECK(lane.stays[1].more.size() == 9);
   CHECK(lane.stays[1].more.back() == "and 4 more");
-  CHECK(lane.stays[2].text == "no writes: t-0 (no leader)");
+  CHECK(lane.stays[2].text == "writes unavailable: t-0 (no leader)");
   CHECK(lane.stays[2].from == at_ms(101'200));
 }
 
@@ -182,11 +183,13 @@ TEST_CASE("the timeline has the clients' lane after the faults, and what a parti
     CHECK(lanes[1].spans[0].x0 > 100);
     CHECK(lanes[1].spans[0].x1 < 600);
     REQUIRE(lanes[3].felt.size() == 2);
-    CHECK(lanes[3].felt[0].text == "no writes, under min ISR");
+    CHECK(lanes[3].felt[0].text == "writes unavailable, under min ISR");
     const std::string text = dump(made.value());
-    CHECK(text.find("no writes: 2 partitions (under min ISR): 10.000 s to 30.500 s (20 s)\n"
-                    "             no writes to orders-0 for 20 s") != std::string::npos);
-    CHECK(text.find("no writes, no leader: 54.500 s to the end, 60.000 s") != std::string::npos);
+    CHECK(
+        text.find("writes unavailable: 2 partitions (under min ISR): 10.000 s to 30.500 s (20 s)\n"
+                  "             writes unavailable on orders-0 for 20 s") != std::string::npos);
+    CHECK(text.find("writes unavailable, no leader: 54.500 s to the end, 60.000 s") !=
+          std::string::npos);
   }
 }
 

@@ -124,7 +124,7 @@ TEST_CASE("a stable group tells who has what, and how far it is read") {
   // Its first owner came 3.002 s after the first member: no trouble, and no sum counts it.
   CHECK(group.partitions[1].unread_in_all == Duration{});
   CHECK(group.partitions[1].assembly == milliseconds(3'002));
-  CHECK(group.assembly.starts_with("the group first assembled for 3 s"));
+  CHECK(group.assembly.starts_with("the first rebalance took 3 s"));
   CHECK(group.assembly.find("group.initial.rebalance.delay.ms") != std::string::npos);
   CHECK(group.partitions[1].committed == Offset(70));
   REQUIRE(group.partitions[1].cells.size() == 1);
@@ -227,11 +227,11 @@ TEST_CASE("a member that hangs has its partitions, and nobody reads them") {
   CHECK(hers.unread == seconds(8));
   CHECK_FALSE(group.partitions[0].unread);
   CHECK(group.told == kOrders1);
-  CHECK(group.told_headline == "nobody has read orders-1 for 8 s");
+  CHECK(group.told_headline == "reads of orders-1 have been stalled for 8 s");
   REQUIRE_FALSE(group.story.empty());
   CHECK(group.story.front().event == pause.hangs);
   CHECK(tells(group.advice,
-              "w2 hangs since 10.000 s; session.timeout.ms = 10000 ends this at 20.000 s"));
+              "w2 hangs since 10.000 s; session.timeout.ms = 10000 removes it at 20.000 s"));
 }
 
 TEST_CASE("a member that hangs beyond its session is out and does not know it") {
@@ -239,13 +239,14 @@ TEST_CASE("a member that hangs beyond its session is out and does not know it") 
   const auto index = pause.run.index();
   const GroupModel group = at(*index, pause.out);
   REQUIRE(group.members.size() == 2);
-  CHECK(group.members[1].doing == "is out of the group and does not know it: silent for 20 s");
+  CHECK(group.members[1].doing ==
+        "was removed from the group and does not know it: silent for 20 s");
   const GroupPartition& taken = group.partitions[1];
   CHECK(taken.owner == kFirst);
   CHECK_FALSE(taken.unread);
   CHECK(taken.unread_in_all == milliseconds(10'011));
   // It is told of without being chosen, since nothing else has waited as long.
-  CHECK(group.told_headline == "nobody read orders-1 for 10 s, until 20.011 s");
+  CHECK(group.told_headline == "reads of orders-1 stalled for 10 s, until 20.011 s");
   CHECK(at(*index, pause.woke).members[1].doing.ends_with("reads on in vain"));
 }
 

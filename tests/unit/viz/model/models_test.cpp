@@ -89,7 +89,7 @@ TEST_CASE("the cluster says who controls, who leads and who is down") {
   const ClusterModel faulty = make_cluster(view, kLabels);
   REQUIRE(faulty.links.size() == 1);
   CHECK(faulty.links[0].harm == LinkHarm::kCut);
-  CHECK(faulty.faults == std::vector<std::string>{"cut of b2,b3"});
+  CHECK(faulty.faults == std::vector<std::string>{"network partition of b2,b3"});
 }
 
 TEST_CASE("replica lanes tell committed, uncommitted and diverging records apart") {
@@ -149,7 +149,7 @@ TEST_CASE("faults of links are drawn between all pairs that they hit, one way wh
   fault.from = {0};
   fault.one_way = true;
   view.faults().push_back(fault);
-  const Labels labels(kNodes, {{kOrders, "orders"}}, {"cut", "+40 ms"});
+  const Labels labels(kNodes, {{kOrders, "orders"}}, {"network partition", "+40 ms"});
   const ClusterModel model = make_cluster(view, labels);
   // From broker-1 to every other server; clients have no box.
   REQUIRE(model.links.size() == 3);
@@ -173,11 +173,11 @@ TEST_CASE("the brief list of faults names few servers, and never others than tho
     view.faults().push_back(fault);
     return make_cluster(view, kLabels).brief_faults.front();
   };
-  CHECK(brief({1}, {0, 1, 2, 3}) == "cut b2 <-> all");
-  CHECK(brief({1}, {}) == "cut b2 <-> all");
-  CHECK(brief({1}, {0, 2}) == "cut b2 <-> all brokers");
-  CHECK(brief({1}, {0}) == "cut b2 <-> b1");
-  CHECK(brief({1}, {1}) == "cut b2 <-> b2");
+  CHECK(brief({1}, {0, 1, 2, 3}) == "network partition b2 <-> all");
+  CHECK(brief({1}, {}) == "network partition b2 <-> all");
+  CHECK(brief({1}, {0, 2}) == "network partition b2 <-> all brokers");
+  CHECK(brief({1}, {0}) == "network partition b2 <-> b1");
+  CHECK(brief({1}, {1}) == "network partition b2 <-> b2");
 }
 
 TEST_CASE("an empty cluster has models too") {

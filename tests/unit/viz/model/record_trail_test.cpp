@@ -79,8 +79,8 @@ TEST_CASE("a filter by a record lists its trail, and each line says what happene
         "MESSAGE Produce request 0 from p1\n"
         "APPEND wrote [0, 2) of orders-0, epoch 0, as leader\n"
         "APPEND wrote [0, 2) of orders-0, epoch 0\n"
-        "ANSWER high watermark of orders-0 to 2; answered that [0, 2) of orders-0 is stored\n"
-        "ACK heard that [0, 2) of orders-0 is stored\n"
+        "ANSWER high watermark of orders-0 to 2; acknowledged [0, 2) of orders-0\n"
+        "ACK got the ack for [0, 2) of orders-0\n"
         "HW high watermark of orders-0 to 2\n"
         "TRUNCATE truncated orders-0 from 2 to 1: the leader's epochs differ\n");
   CHECK_FALSE(model.more_before);

@@ -193,7 +193,7 @@ TEST_CASE("a snapshot knows the messages that are on their way") {
   CHECK(cluster.links[0].b == 0);
   CHECK(cluster.links[0].one_way);
   CHECK(cluster.messages.size() == 2);
-  CHECK(cluster.faults == std::vector<std::string>{"cut b2 -> b1"});
+  CHECK(cluster.faults == std::vector<std::string>{"network partition b2 -> b1"});
   CHECK(take(index->at(11))->view.faults().empty());
 }
 
@@ -208,7 +208,7 @@ TEST_CASE("the timeline shows what lasted, and messages as arcs") {
   CHECK(dump(model) ==
         "0.000 s to 0.040 s, 13 events\n"
         "faults        \n"
-        "           cut b2,b1: 0.003 s to 0.020 s (17 ms)  events 4 to 11\n"
+        "           network partition b2,b1: 0.003 s to 0.020 s (17 ms)  events 4 to 11\n"
         "           crash b1 at 0.006 s  event 6\n"
         "controller    \n"
         "           c1001 epoch 1: 0.002 s to the end, 0.040 s (38 ms)  events 3 to 13\n"
@@ -357,7 +357,7 @@ TEST_CASE("a violation is told with its meaning and its causes") {
         "  gone\n"
         "  expected: there\n"
         "  seen:     not there\n"
-        "  how it came about:\n"
+        "  chain of causes:\n"
         "        0.006 s  event 6        broker-1         crashed\n"
         "\n"
         "./logarium run scenarios/x.json --seed 0\n"
@@ -365,7 +365,7 @@ TEST_CASE("a violation is told with its meaning and its causes") {
         "./logarium view failure.run --at 9\n");
   trace::RunInfo going_on = hand_made();
   going_on.verdict = going_on.outcome = "";
-  CHECK(take(make_violations(going_on, RunClock(), "", "")).headline == "the run goes on");
+  CHECK(take(make_violations(going_on, RunClock(), "", "")).headline == "still running");
   trace::RunInfo damaged = hand_made();
   damaged.outcome = "{";
   CHECK_FALSE(make_violations(damaged, RunClock(), "", "").ok());
@@ -380,11 +380,11 @@ TEST_CASE("a partition that nobody may lead is told with its causes") {
     "node": "broker-1", "what": "the disk was wiped"}]}]})J";
   const ViolationsModel model = take(make_violations(info, RunClock(), "", ""));
   CHECK(dump(model) ==
-        "FAIL  1 partition that nobody may lead, as expected\n"
+        "FAIL  1 partition without an eligible leader, as expected\n"
         "\n"
-        "Explained unavailability: nobody may lead orders-0 since 0.006 s\n"
+        "Explained unavailability: orders-0 has no eligible leader since 0.006 s\n"
         "  its disk was emptied\n"
-        "  how it came about:\n"
+        "  chain of causes:\n"
         "        0.006 s  event 6        broker-1         the disk was wiped\n");
 }
 

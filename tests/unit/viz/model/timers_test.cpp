@@ -39,9 +39,9 @@ TEST_CASE("the end of a timer is told with its setting, and with its value where
   const Labels unknown({{"broker-1", "broker", NodeId(1)}}, {});
   const Note expired = note::SessionExpired{NodeId(1), BrokerEpoch(4)};
   CHECK(words_of(expired, known) ==
-        "b1 was not heard of for its session timeout (broker.session.timeout.ms, 9 s)");
+        "b1 sent no heartbeat within its session timeout (broker.session.timeout.ms, 9 s)");
   CHECK(words_of(expired, unknown) ==
-        "b1 was not heard of for its session timeout (broker.session.timeout.ms)");
+        "b1 sent no heartbeat within its session timeout (broker.session.timeout.ms)");
   CHECK(words_of(note::BatchFailed{kOrders0, 1, 2, 7}, known)
             .ends_with("(delivery.timeout.ms, 120 s)"));
   CHECK(words_of(note::QuorumRoleChanged{note::QuorumRole::kProspective, QuorumEpoch(3), NodeId(2)},
