@@ -59,6 +59,10 @@ std::string worded(const std::string& field, const std::string& value, const Lab
   if (field == "quorum.role") return picked(kRoles, value);
   if (field == "ended") return picked(kEnds, value);
   if (among(kFlags)) return value == "0" ? "no" : "yes";
+  if (Instant sent; field.ends_with(".sent")) {
+    const auto parsed = std::from_chars(value.data(), value.data() + value.size(), sent.ns);
+    return parsed.ec == std::errc() ? labels.clock().exact(sent) : value;
+  }
   if (!among(kNodes)) return value;
   std::int32_t id = 0;
   const auto [stop, failed] = std::from_chars(value.data(), value.data() + value.size(), id);

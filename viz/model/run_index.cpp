@@ -179,8 +179,10 @@ std::optional<Instant> RunIndex::State::find_ready() const {
     return on_time ? by_faults : story.ready;
   }
   if (by_faults) return by_faults;
-  if (story.simulated && story.simulated->ns > 0) return summary->end - *story.simulated;
-  return std::nullopt;
+  // A file that holds only the beginning of its run cannot be counted back from its end.
+  const Duration simulated = story.simulated.value_or(Duration{});
+  if (simulated.ns == 0 || simulated.ns > summary->end.ns) return std::nullopt;
+  return summary->end - simulated;
 }
 
 // The election that put a replica without the records in charge; an unclean one before others.

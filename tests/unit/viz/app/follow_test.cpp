@@ -49,7 +49,7 @@ TEST_CASE("a click on an event about a record and one key list all that happened
   }
   show.type("]");
   CHECK(show.state().event == rows.back().event);
-  CHECK(show.viewer.told().find("nothing more of record orders-0/") != std::string::npos);
+  CHECK(show.viewer.told().find("no later event for record orders-0/") != std::string::npos);
   show.type("[");
   CHECK(show.state().event == rows[rows.size() - 2].event);
 }

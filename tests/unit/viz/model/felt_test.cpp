@@ -186,7 +186,7 @@ TEST_CASE("the timeline has the clients' lane after the faults, and what a parti
     CHECK(lanes[3].felt[0].text == "writes unavailable, under min ISR");
     const std::string text = dump(made.value());
     CHECK(
-        text.find("writes unavailable: 2 partitions (under min ISR): 10.000 s to 30.500 s (20 s)\n"
+        text.find("writes unavailable: 2 partitions (under min ISR): 10.000 s to 30.500 s (21 s)\n"
                   "             writes unavailable on orders-0 for 20 s") != std::string::npos);
     CHECK(text.find("writes unavailable, no leader: 54.500 s to the end, 60.000 s") !=
           std::string::npos);

@@ -247,7 +247,7 @@ TEST_CASE("a member that hangs beyond its session is out and does not know it") 
   CHECK(taken.unread_in_all == milliseconds(10'011));
   // It is told of without being chosen, since nothing else has waited as long.
   CHECK(group.told_headline == "reads of orders-1 stalled for 10 s, until 20.011 s");
-  CHECK(at(*index, pause.woke).members[1].doing.ends_with("reads on in vain"));
+  CHECK(at(*index, pause.woke).members[1].doing.ends_with("still reads"));
 }
 
 TEST_CASE("a group that was stable when it was first seen has no first assembly") {

@@ -52,8 +52,8 @@ TEST_CASE("the outcome says when the cluster was ready") {
   CHECK(ten_events_with(R"({"simulated_s": 0.007})")->ready() == Instant{3'000'000});
 }
 
-TEST_CASE("a run that never became ready and a recording without an outcome keep their clock") {
-  for (const char* outcome : {R"({"simulated_s": 0.0})", ""}) {
+TEST_CASE("a run keeps its clock when it never became ready, or its file does not say when") {
+  for (const char* outcome : {R"({"simulated_s": 0.0})", R"({"simulated_s": 70})", ""}) {
     const std::unique_ptr<RunIndex> index = ten_events_with(outcome);
     CHECK_FALSE(index->ready());
     CHECK(index->labels().clock().text(index->end()) == "0.010");

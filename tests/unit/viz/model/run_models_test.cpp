@@ -230,7 +230,7 @@ TEST_CASE("the timeline shows what lasted, and messages as arcs") {
         "sent       Fetch request b2 -> b1, lost, at event 2 (lost)\n"
         "sent       BrokerHeartbeat request b2 -> c1001, 4 ms, at event 5, arrived at 7\n"
         "sent       BrokerHeartbeat response c1001 -> b2, 1 ms, at event 8, arrived at 9 "
-        "(under way)\n");
+        "(in flight)\n");
   const Lane& first = model.lanes[2];
   CHECK(first.id == "orders-0");
   CHECK(first.spans[0].x0 == 20);
