@@ -194,7 +194,7 @@ class TheWindow(unittest.TestCase):
         # All at once: each key waits until the one before has had its effect.
         display.do('key', '--delay', '0', 'g', '5', 's', 'Return')
         screen = display.settled()
-        self.assertLess(differing_share(self.painted(['seek 5s']), screen), SHARE)
+        self.assertLess(differing_share(self.painted(['seek +5s']), screen), SHARE)
         self.assertGreater(differing_share(self.painted(['seek 5']), screen), SHARE)
         for key in ('Home', 'v', 'w', 'w', 'w', 'w', 'w', 'w', 'Right', 'l'):
             display.do('key', key)
