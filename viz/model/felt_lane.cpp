@@ -24,7 +24,7 @@ struct Member {
 // Goes through all stretches in order of time, and tells of those together that go on together.
 class FeltTeller {
  public:
-  explicit FeltTeller(const Felt& felt) {
+  FeltTeller(const Felt& felt, RunClock clock) : clock_(clock) {
     for (const FeltPartition& partition : felt.partitions()) {
       for (const FeltStretch& stretch : partition.stretches) {
         turns_.push_back({stretch.from, all_.size(), true});
@@ -96,22 +96,23 @@ class FeltTeller {
     const auto most =
         std::max_element(reasons.begin(), reasons.end(),
                          [](const auto& a, const auto& b) { return a.second < b.second; });
-    out.text = fmt::format("no {}: {} ({})", writes ? "writes" : "reads",
+    out.text = fmt::format("{}: {} ({})", writes ? "writes unavailable" : "reads stalled",
                            partitions.size() == 1
                                ? *partitions.begin()
                                : counted(static_cast<std::int64_t>(partitions.size()), "partition"),
                            most->first);
     return out;
   }
-  static std::string line_of(const Member& member) {
+  [[nodiscard]] std::string line_of(const Member& member) const {
     const FeltStretch& stretch = *member.stretch;
-    return fmt::format(
-        "{}{} for {}, {} s to {} s ({})",
-        member.writes() ? "no writes to " : member.partition->reader + " reads nothing of ",
-        member.partition->partition, how_long(stretch.to - stretch.from), short_time(stretch.from),
-        short_time(stretch.to), stretch.why);
+    return fmt::format("{} {} for {}, {} s to {} s ({})",
+                       member.writes() ? "writes unavailable on"
+                                       : "reads of " + member.partition->reader + " stalled on",
+                       member.partition->partition, how_long(stretch.to - stretch.from),
+                       clock_.text(stretch.from), clock_.text(stretch.to), stretch.why);
   }
 
+  RunClock clock_;
   std::vector<Member> all_;
   std::vector<Turn> turns_;
   std::set<std::size_t> going_on_;
@@ -122,28 +123,28 @@ class FeltTeller {
 
 }  // namespace
 
-LaneHistory make_felt_lane(const Felt& felt) {
+LaneHistory make_felt_lane(const Felt& felt, RunClock clock) {
   LaneHistory lane;
   lane.id = "clients";
   lane.kind = LaneKind::kFelt;
-  lane.title = "clients";
-  lane.stays = FeltTeller(felt).tell();
+  lane.title = "client impact";
+  lane.stays = FeltTeller(felt, clock).tell();
   return lane;
 }
 
-void add_felt(const Felt& felt, History& history) {
+void add_felt(const Felt& felt, RunClock clock, History& history) {
   if (felt.empty()) return;
   const auto faults = std::find_if(history.lanes.begin(), history.lanes.end(),
                                    [](const auto& one) { return one.kind == LaneKind::kFaults; });
   const auto after = faults == history.lanes.end() ? faults : std::next(faults);
-  history.lanes.insert(after, make_felt_lane(felt));
+  history.lanes.insert(after, make_felt_lane(felt, clock));
   for (auto& [ref, lane] : history.partitions) {
     if (lane.stays.empty()) continue;
     for (const FeltStretch& one : felt.without_writes(lane.title)) {
       // A topic that was made again under its name has another lane.
       if (one.to < lane.stays.front().from || one.from > lane.stays.back().to) continue;
-      lane.felt.push_back(
-          {SpanKind::kNoWrites, 0, 0, one.from, one.to, one.open, 0, "no writes, " + one.why});
+      lane.felt.push_back({SpanKind::kNoWrites, 0, 0, one.from, one.to, one.open, 0,
+                           "writes unavailable, " + one.why});
     }
   }
 }

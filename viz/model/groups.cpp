@@ -64,7 +64,7 @@ class GroupMaker {
  private:
   // ---- the group
   [[nodiscard]] std::string headline() const {
-    if (state_ == nullptr) return "not there yet";
+    if (state_ == nullptr) return "does not exist yet";
     std::string out = state_->generation.value() < 0
                           ? std::string()
                           : fmt::format("generation {}, ", state_->generation.value());
@@ -111,7 +111,7 @@ class GroupMaker {
     if (before == nullptr) return out;
     const std::string was = before->text.substr(0, before->text.find(' '));
     if (before->kind == SpanKind::kReign && out.ends_with(" " + was)) return out;
-    return out + fmt::format(" ({} until {} s)", was, short_time(before->to));
+    return out + fmt::format(" ({} until {} s)", was, labels_.clock().text(before->to));
   }
 
   // ---- members
@@ -177,11 +177,11 @@ class GroupMaker {
     if (!node.up) {
       out.doing = "down for " + how_long(now_.time - node.since);
     } else if (outdated && silence != nullptr) {
-      out.doing = "is out of the group and does not know it: silent for " + since;
-      out.brief = "out, silent " + since;
+      out.doing = "was removed from the group and does not know it: silent for " + since;
+      out.brief = "removed, silent " + since;
     } else if (outdated) {
-      out.doing = "is out of the group, does not know it yet and reads on in vain";
-      out.brief = "out, reads in vain";
+      out.doing = "was removed from the group, but does not know it and still reads";
+      out.brief = "removed, still reads";
     } else if (silence != nullptr) {
       out.doing = "silent for " + since;
       out.brief = "silent " + since;
@@ -309,6 +309,7 @@ class GroupMaker {
   void add_generations() {
     out_.now = part(now_.time);
     out_.end = index_.end();
+    out_.clock = labels_.clock();
     const std::vector<run::Rebalance>& all = group_.rebalances.all();
     for (std::size_t i = 0; i < all.size(); ++i) {
       const run::Rebalance& one = all[i];
@@ -318,7 +319,7 @@ class GroupMaker {
       out_.generations.push_back(
           {GenerationKind::kRebalance, part(one.began), part(ended), one.first, "",
            fmt::format("rebalance of {} at {} s: {}", how_long(ended - one.began),
-                       short_time(one.began), reasons)});
+                       labels_.clock().text(one.began), reasons)});
       if (!over) continue;
       const Instant until = i + 1 < all.size() ? all[i + 1].began : index_.end();
       const bool stable = one.end == run::Rebalance::End::kStable;
@@ -359,16 +360,16 @@ class GroupMaker {
   [[nodiscard]] std::string headline_of(const GroupPartition& one, const ReadGap& gap) const {
     if (gap.at(now_.event)) {
       const std::string since = how_long(now_.time - gap.from);
-      if (one.owner) return fmt::format("nobody has read {} for {}", one.name, since);
+      if (one.owner) return fmt::format("reads of {} have been stalled for {}", one.name, since);
       return fmt::format("{} has had no owner for {}", one.name, since);
     }
     if (gap.before == nullptr) {
-      return one.name + " has had a reader ever since the group first assembled";
+      return one.name + " has had a reader since the first rebalance";
     }
     const std::string what =
-        gap.silence != nullptr ? "nobody read " + one.name : one.name + " had no owner";
+        gap.silence != nullptr ? "reads of " + one.name + " stalled" : one.name + " had no owner";
     return fmt::format("{} for {}, until {} s", what, how_long(gap.to - gap.from),
-                       short_time(gap.to));
+                       labels_.clock().text(gap.to));
   }
   void tell(std::optional<PartitionRef> selected) {
     const GroupPartition* of = told_of(selected);

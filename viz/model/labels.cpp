@@ -6,7 +6,6 @@
 #include <charconv>
 #include <set>
 
-#include "engine/base/time_text.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::viz {
@@ -49,8 +48,11 @@ Labels::Labels(std::vector<trace::NodeInfo> nodes, std::map<Uuid, std::string> t
 
 std::string Labels::what(std::uint32_t node) const {
   const trace::NodeInfo& info = nodes_[node];
-  if (info.kind == "combined") return fmt::format("broker and controller {}", info.id.value());
-  if (is_server(node)) return fmt::format("{} {}", info.kind, info.id.value());
+  if (is_server(node)) {
+    const std::string kind = info.kind == "combined" ? "broker and controller" : info.kind;
+    const std::string place = rack(node);
+    return fmt::format("{} {}{}", kind, info.id.value(), place.empty() ? "" : " in " + place);
+  }
   if (info.name == "admin") return "admin client";
   const std::size_t dash = std::min(info.name.rfind('-'), info.name.size());
   const std::string family = info.name.substr(0, dash);
@@ -59,6 +61,11 @@ std::string Labels::what(std::uint32_t node) const {
   }
   const auto found = clients_.find(family);
   return (found == clients_.end() ? "client " : found->second + " ") + info.name;
+}
+
+std::string Labels::rack(std::uint32_t node) const {
+  const auto at = racks_.find(nodes_[node].id);
+  return at == racks_.end() || !is_broker(node) ? std::string() : "rack " + at->second;
 }
 
 void Labels::keep_names_of_clients() {
@@ -136,8 +143,7 @@ std::string Labels::fault(std::int32_t fault, std::int32_t kind) const {
   if (fault >= 0 && static_cast<std::size_t>(fault) < faults_.size()) {
     return faults_[static_cast<std::size_t>(fault)];
   }
-  if (kind < 0 || kind >= static_cast<std::int32_t>(world::kFaultKinds)) return "?";
-  return std::string(world::fault_name(static_cast<world::FaultKind>(kind)));
+  return fault_kind_text(kind);
 }
 
 std::optional<PartitionRef> Labels::find_partition(std::string_view name,
@@ -155,16 +161,19 @@ std::optional<std::uint32_t> Labels::find_node(std::string_view name) const {
   return std::nullopt;
 }
 
-std::string exact_time(Instant time) { return in_seconds(time, 6) + " s"; }
-
-std::string short_time(Instant time) { return in_seconds(time); }
+std::string fault_kind_text(std::int32_t kind) {
+  if (kind < 0 || kind >= static_cast<std::int32_t>(world::kFaultKinds)) return "?";
+  const auto known = static_cast<world::FaultKind>(kind);
+  return std::string(known == world::FaultKind::kCut ? "network partition"
+                                                     : world::fault_name(known));
+}
 
 std::string how_long(Duration duration) {
   const std::int64_t unit = duration < milliseconds(1) ? 1'000
                             : duration < seconds(1)    ? 1'000'000
                                                        : 1'000'000'000;
   const std::int64_t step = unit > 1'000 && duration.ns < 10 * unit ? unit / 10 : unit;
-  return to_string(Duration{duration.ns / step * step});
+  return to_string(round_to(duration, Duration{step}));
 }
 
 std::string offset_text(Offset offset) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <list>
 
 #include "engine/base/ensure.hpp"
@@ -60,7 +61,6 @@ struct RunIndex::State {
   Story story;
   Labels labels;
   std::map<Uuid, int> min_isr;
-  std::optional<Instant> ready;
   History history;
   Felt felt;
   std::vector<Notable> notables;
@@ -71,7 +71,8 @@ struct RunIndex::State {
   Lately<std::uint64_t, SnapshotRef> snapshots{kSnapshotsKept};
 
   void read_story();
-  void find_ready();
+  [[nodiscard]] std::optional<Instant> ready_by_faults() const;
+  [[nodiscard]] std::optional<Instant> find_ready() const;
   void find_notables();
   [[nodiscard]] std::uint64_t cause_of_loss(const LossCard& card) const;
   [[nodiscard]] Result<Block> block(std::size_t chunk);
@@ -92,9 +93,8 @@ Result<std::unique_ptr<RunIndex>> RunIndex::open(const std::string& path) {
     remark = summary.error().message + "; the file was read from beginning to end instead";
   } else if (summary.value() == nullptr) {
     const std::string lacks = trace::lacks_of(source->format());
-    remark = lacks.empty()
-                 ? "the file has no index that tells all, and was read from beginning to end"
-                 : lacks + "; it was read from beginning to end";
+    remark = lacks.empty() ? "the file has no complete index, and was read from beginning to end"
+                           : lacks + "; it was read from beginning to end";
   }
   Result<std::unique_ptr<RunIndex>> out = make(source, summary ? summary.value() : nullptr);
   if (out) {
@@ -105,7 +105,8 @@ Result<std::unique_ptr<RunIndex>> RunIndex::open(const std::string& path) {
 }
 
 Result<std::unique_ptr<RunIndex>> RunIndex::make(std::shared_ptr<const trace::RunSource> source,
-                                                 std::shared_ptr<const trace::Summary> summary) {
+                                                 std::shared_ptr<const trace::Summary> summary,
+                                                 std::optional<Instant> ready) {
   if (summary == nullptr) {
     Result<std::shared_ptr<ScannedSource>> scanned = ScannedSource::scan(source);
     if (!scanned) return scanned.error();
@@ -114,10 +115,11 @@ Result<std::unique_ptr<RunIndex>> RunIndex::make(std::shared_ptr<const trace::Ru
   }
   auto state = std::make_unique<State>(std::move(source), std::move(summary));
   state->read_story();
-  state->find_ready();
-  state->history = make_history(*state->summary, state->labels, state->story, state->ready);
+  const RunClock clock(ready ? ready : state->find_ready());
+  state->labels.set_clock(clock);
+  state->history = make_history(*state->summary, state->labels, state->story, clock.ready());
   state->felt = Felt::read(state->source->info().outcome);
-  add_felt(state->felt, state->history);
+  add_felt(state->felt, clock, state->history);
   state->find_notables();
   return std::unique_ptr<RunIndex>(new RunIndex(std::move(state)));
 }
@@ -129,6 +131,7 @@ void RunIndex::State::read_story() {
   for (const FaultWords& fault : story.faults) faults.push_back(fault.label);
   labels = Labels(info.nodes, info.topics, std::move(faults));
   labels.name_settings(story.settings);
+  labels.name_racks(story.racks);
   for (const std::string& group : story.groups) labels.name_group(group);
   for (const auto& [name, kind] : story.clients) labels.name_clients(name, kind);
   for (const std::string& group : info.groups) labels.name_group(group);
@@ -152,19 +155,34 @@ void RunIndex::State::read_story() {
   }
 }
 
-// A fault that was planned for an instant and took effect tells when time began; else the end does.
-void RunIndex::State::find_ready() {
+// When the cluster was ready according to the first fault that was planned for an instant.
+std::optional<Instant> RunIndex::State::ready_by_faults() const {
   for (const trace::Event& event : summary->highlights) {
     for (const Note& note : event.notes) {
       const auto* began = note.get_if<note::FaultBegan>();
       if (began == nullptr || began->fault < 0) continue;
       const auto number = static_cast<std::size_t>(began->fault);
       if (number >= story.faults.size() || !story.faults[number].at) continue;
-      ready = event.time - *story.faults[number].at;
-      return;
+      return event.time - *story.faults[number].at;
     }
   }
-  if (story.simulated) ready = summary->end - *story.simulated;
+  return std::nullopt;
+}
+
+// The outcome is exact to the microsecond, and a fault that fired on time to the nanosecond: with
+// the latter, "+5s" is the very event of a fault planned for 5 s.
+std::optional<Instant> RunIndex::State::find_ready() const {
+  const std::optional<Instant> by_faults = ready_by_faults();
+  if (story.ready) {
+    const bool on_time =
+        by_faults && std::abs((*by_faults - *story.ready).ns) <= microseconds(1).ns;
+    return on_time ? by_faults : story.ready;
+  }
+  if (by_faults) return by_faults;
+  // A file that holds only the beginning of its run cannot be counted back from its end.
+  const Duration simulated = story.simulated.value_or(Duration{});
+  if (simulated.ns == 0 || simulated.ns > summary->end.ns) return std::nullopt;
+  return summary->end - simulated;
 }
 
 // The election that put a replica without the records in charge; an unclean one before others.
@@ -196,7 +214,7 @@ void RunIndex::State::find_notables() {
                           fmt::format("{} rebalances: {}", group.name, reasons_of(one, labels))});
     }
   }
-  const Result<ViolationsModel> verdict = make_violations(source->info(), "", "");
+  const Result<ViolationsModel> verdict = make_violations(source->info(), labels.clock(), "", "");
   if (verdict) {
     for (const ViolationCard& card : verdict.value().cards) {
       if (card.event == 0 || card.event > source->info().events) continue;
@@ -222,7 +240,7 @@ const Labels& RunIndex::labels() const { return state_->labels; }
 const trace::Summary& RunIndex::summary() const { return *state_->summary; }
 const std::string& RunIndex::remark() const { return state_->remark; }
 const Story& RunIndex::story() const { return state_->story; }
-std::optional<Instant> RunIndex::ready() const { return state_->ready; }
+std::optional<Instant> RunIndex::ready() const { return labels().clock().ready(); }
 Instant RunIndex::end() const { return state_->summary->end; }
 const std::map<Uuid, int>& RunIndex::min_isr() const { return state_->min_isr; }
 const std::vector<Notable>& RunIndex::notables() const { return state_->notables; }

@@ -41,6 +41,8 @@ std::string link_label(const Action& action) {
     case ActionKind::kDuplicate:
     case ActionKind::kReorder:
       return std::string(scenario::action_name(action.kind)) + share;
+    case ActionKind::kCut:
+      return "network partition";
     case ActionKind::kFilter:
       return "filter " + (action.api.empty() ? std::string("all") : action.api);
     case ActionKind::kBandwidth:
@@ -60,10 +62,9 @@ int min_isr_of(const scenario::ConfigMap& config, int otherwise) {
   return read;
 }
 
-std::optional<Duration> simulated_of(const std::string& outcome) {
-  const nlohmann::json json = nlohmann::json::parse(outcome, nullptr, false);
+std::optional<Duration> outcome_seconds(const nlohmann::json& json, const char* key) {
   if (!json.is_object()) return std::nullopt;
-  const auto found = json.find("simulated_s");
+  const auto found = json.find(key);
   if (found == json.end() || !found->is_number()) return std::nullopt;
   const double seconds_since = found->get<double>();
   if (!(seconds_since >= 0 && seconds_since < 1e9)) return std::nullopt;
@@ -105,11 +106,32 @@ Settings settings_of(const scenario::Model& model) {
   return out;
 }
 
+// As sim/scenario/build.cpp sets broker.rack: the last setting counts.
+std::string rack_of(const scenario::Cluster& cluster, NodeId broker) {
+  std::string out;
+  const auto take_from = [&out](const scenario::ConfigMap& config) {
+    if (const auto found = config.find("broker.rack"); found != config.end())
+      out = found->second.text;
+  };
+  take_from(cluster.config);
+  if (!cluster.racks.empty()) {
+    out = cluster.racks[static_cast<std::size_t>(broker.value() - 1) % cluster.racks.size()];
+  }
+  for (const scenario::BrokerOverride& one : cluster.per_broker) {
+    if (one.broker != broker.value()) continue;
+    take_from(one.config);
+    if (!one.rack.empty()) out = one.rack;
+  }
+  return out;
+}
+
 }  // namespace
 
 Story read_story(const trace::RunInfo& info) {
   Story out;
-  out.simulated = simulated_of(info.outcome);
+  const nlohmann::json outcome = nlohmann::json::parse(info.outcome, nullptr, false);
+  if (const auto ready = outcome_seconds(outcome, "ready_s")) out.ready = Instant{ready->ns};
+  out.simulated = outcome_seconds(outcome, "simulated_s");
   if (info.scenario.empty()) return out;
   const scenario::ReadResult read =
       scenario::read(info.scenario, info.scenario_name, scenario::Naming::kOpen);
@@ -119,6 +141,11 @@ Story read_story(const trace::RunInfo& info) {
   out.default_min_isr = min_isr_of(plan.model.cluster.config, 1);
   out.transactional_ids = scenario::transactional_ids(plan.model);
   out.settings = settings_of(plan.model);
+  for (const trace::NodeInfo& node : info.nodes) {
+    if (node.kind != "broker" && node.kind != "combined") continue;
+    const std::string rack = rack_of(plan.model.cluster, node.id);
+    if (!rack.empty()) out.racks[node.id] = rack;
+  }
   const auto is_client = [](const trace::NodeInfo& node) { return node.kind == "client"; };
   out.real_clients = plan.model.clients.empty() &&
                      std::count_if(info.nodes.begin(), info.nodes.end(), is_client) > 1;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/ids.hpp"
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
 #include "sim/trace/run_info.hpp"
@@ -19,7 +20,7 @@ namespace logarium::viz {
 // One fault of the schedule; faults are numbered in its order, from 0.
 struct FaultWords {
   std::string text;   // "cut from leader(orders-0) to all"
-  std::string label;  // on a link: "cut", "loss 10 %", "+40 ms"
+  std::string label;  // on a link: "network partition", "loss 10 %", "+40 ms"
   // Planned for an instant; since ready.
   std::optional<Duration> at;
   std::optional<Duration> lasts;
@@ -30,7 +31,8 @@ struct Story {
   std::vector<FaultWords> faults;
   std::map<std::string, int> min_isr;  // by topic, as the scenario creates it
   int default_min_isr = 1;
-  std::vector<std::string> groups;  // that its consumers are members of
+  std::map<NodeId, std::string> racks;  // of the brokers that have one
+  std::vector<std::string> groups;      // that its consumers are members of
   // Configs of their members as the scenario sets them, by group and name.
   std::map<std::string, std::map<std::string, std::string>> group_configs;
   // Kafka's settings by name, as its servers, producers and consumers have them: defaults, and what
@@ -39,7 +41,9 @@ struct Story {
   std::map<std::string, std::string> clients;  // kinds ("producer", ...), by their own names
   std::vector<std::string> transactional_ids;  // of its producers
   bool real_clients = false;  // a lab's: it has more clients than the admin, and the scenario none
-  // How long the run lasted since ready.
+  // From the run's outcome, to the microsecond: when the cluster was ready, which older files do
+  // not record, and how long the run lasted since then (0: it never was ready).
+  std::optional<Instant> ready;
   std::optional<Duration> simulated;
 };
 [[nodiscard]] Story read_story(const trace::RunInfo& info);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "sim/checkers/suite.hpp"
@@ -54,16 +55,16 @@ std::vector<std::string> texts_at(const Json& json, const char* key) {
   return out;
 }
 
-std::vector<CauseLine> causes_of(const Json& json) {
+std::vector<CauseLine> causes_of(const Json& json, RunClock clock) {
   std::vector<CauseLine> out;
   for (const Json& cause : list_at(json, "causes")) {
-    out.push_back({number_at(cause, "event"), short_time(time_at(cause)), text_at(cause, "node"),
+    out.push_back({number_at(cause, "event"), clock.text(time_at(cause)), text_at(cause, "node"),
                    text_at(cause, "what")});
   }
   return out;
 }
 
-ViolationCard card_of(const Json& json, const trace::RunInfo& info) {
+ViolationCard card_of(const Json& json, const trace::RunInfo& info, RunClock clock) {
   ViolationCard out;
   out.id = text_at(json, "id");
   out.name = text_at(json, "property");
@@ -72,7 +73,7 @@ ViolationCard card_of(const Json& json, const trace::RunInfo& info) {
   }
   out.event = number_at(json, "event");
   out.time = time_at(json);
-  out.time_text = short_time(out.time);
+  out.time_text = clock.text(out.time);
   out.node_name = text_at(json, "node");
   for (std::uint32_t i = 0; i < info.nodes.size(); ++i) {
     if (info.nodes[i].name == out.node_name) out.node = i;
@@ -80,28 +81,28 @@ ViolationCard card_of(const Json& json, const trace::RunInfo& info) {
   out.explanation = text_at(json, "explanation");
   out.expected = text_at(json, "expected");
   out.seen = text_at(json, "seen");
-  out.causes = causes_of(json);
+  out.causes = causes_of(json, clock);
   return out;
 }
 
-LossCard loss_of(const Json& json) {
+LossCard loss_of(const Json& json, RunClock clock) {
   return {text_at(json, "partition"),
           static_cast<std::int64_t>(number_at(json, "first")),
           static_cast<std::int64_t>(number_at(json, "records")),
           number_at(json, "event"),
-          short_time(time_at(json)),
+          clock.text(time_at(json)),
           text_at(json, "explanation"),
-          causes_of(json)};
+          causes_of(json, clock)};
 }
 
-UnavailableCard unavailable_of(const Json& json) {
-  return {text_at(json, "partition"), short_time(time_at(json, "since_s")),
-          text_at(json, "explanation"), causes_of(json)};
+UnavailableCard unavailable_of(const Json& json, RunClock clock) {
+  return {text_at(json, "partition"), clock.text(time_at(json, "since_s")),
+          text_at(json, "explanation"), causes_of(json, clock)};
 }
 
 std::string headline(const ViolationsModel& model) {
   const std::string expected = model.as_expected ? ", as expected" : "";
-  if (model.verdict.empty()) return "the run goes on";
+  if (model.verdict.empty()) return "still running";
   if (model.verdict == "fail") {
     const auto losses = static_cast<std::int64_t>(model.losses.size());
     const auto unavailable = static_cast<std::int64_t>(model.unavailable.size());
@@ -109,7 +110,7 @@ std::string headline(const ViolationsModel& model) {
       return fmt::format("FAIL  {}{}", counted(losses, "explained loss"), expected);
     }
     if (model.count == 0 && unavailable > 0) {
-      return fmt::format("FAIL  {} that nobody may lead{}", counted(unavailable, "partition"),
+      return fmt::format("FAIL  {} without an eligible leader{}", counted(unavailable, "partition"),
                          expected);
     }
     return fmt::format("FAIL  {}{}", counted(static_cast<std::int64_t>(model.count), "violation"),
@@ -127,7 +128,9 @@ std::vector<std::string> commands_of(const ViolationsModel& model, const trace::
     const std::string run = fmt::format("{} run {} --seed {}", scenario::program_command(),
                                         scenario::shell_word(scenario_path), info.seed);
     out.push_back(run);
-    out.push_back(run + " --record failure.run");
+    const std::string name =
+        model.verdict == "fail" ? "failure" : std::filesystem::path(scenario_path).stem().string();
+    out.push_back(run + " --record " + scenario::shell_word(name + ".run"));
   }
   if (!run_path.empty()) {
     const std::uint64_t event = model.cards.empty() ? info.events : model.cards.front().event;
@@ -138,7 +141,7 @@ std::vector<std::string> commands_of(const ViolationsModel& model, const trace::
 }
 
 void print_causes(const std::vector<CauseLine>& causes, std::string& out) {
-  if (!causes.empty()) out += "  how it came about:\n";
+  if (!causes.empty()) out += "  chain of causes:\n";
   for (const CauseLine& cause : causes) {
     out += fmt::format("    {:>9} s  event {:<8} {:<16} {}\n", cause.time_text, cause.event,
                        cause.node_name, cause.text);
@@ -147,7 +150,7 @@ void print_causes(const std::vector<CauseLine>& causes, std::string& out) {
 
 }  // namespace
 
-Result<ViolationsModel> make_violations(const trace::RunInfo& info,
+Result<ViolationsModel> make_violations(const trace::RunInfo& info, RunClock clock,
                                         const std::string& scenario_path,
                                         const std::string& run_path) {
   ViolationsModel model;
@@ -156,11 +159,15 @@ Result<ViolationsModel> make_violations(const trace::RunInfo& info,
     const Json json = Json::parse(info.outcome, nullptr, false);
     if (!json.is_object()) return Error{"the run's outcome cannot be read"};
     model.as_expected = flag_at(json, "as_expected");
-    for (const Json& one : list_at(json, "violations")) model.cards.push_back(card_of(one, info));
+    for (const Json& one : list_at(json, "violations")) {
+      model.cards.push_back(card_of(one, info, clock));
+    }
     model.count = std::max<std::uint64_t>(number_at(json, "violation_count"), model.cards.size());
-    for (const Json& one : list_at(json, "explained_losses")) model.losses.push_back(loss_of(one));
+    for (const Json& one : list_at(json, "explained_losses")) {
+      model.losses.push_back(loss_of(one, clock));
+    }
     for (const Json& one : list_at(json, "unavailable")) {
-      model.unavailable.push_back(unavailable_of(one));
+      model.unavailable.push_back(unavailable_of(one, clock));
     }
     model.reasons = texts_at(json, "reasons");
   }
@@ -190,7 +197,7 @@ std::string dump(const ViolationsModel& model) {
     print_causes(loss.causes, out);
   }
   for (const UnavailableCard& card : model.unavailable) {
-    out += fmt::format("\nExplained unavailability: nobody may lead {} since {} s\n  {}\n",
+    out += fmt::format("\nExplained unavailability: {} has no eligible leader since {} s\n  {}\n",
                        card.partition, card.since_text, card.explanation);
     print_causes(card.causes, out);
   }

@@ -8,6 +8,7 @@
 
 #include "engine/base/result.hpp"
 #include "sim/trace/run_info.hpp"
+#include "viz/model/run_clock.hpp"
 
 namespace logarium::viz {
 
@@ -58,7 +59,7 @@ struct ViolationsModel {
   std::vector<ViolationCard> cards;
   std::vector<LossCard> losses;
   std::vector<UnavailableCard> unavailable;
-  // Who knows the whole run adds "clients could not write to orders-3 for 41 s" (felt.hpp), and the
+  // Who knows the whole run adds "writes to orders-3 were unavailable for 41 s" (felt.hpp), and the
   // event at which that began.
   std::string felt;
   std::uint64_t felt_event = 0;
@@ -69,7 +70,7 @@ struct ViolationsModel {
 };
 
 // `scenario_path` is where the scenario lies, if known; else the commands name the run file.
-[[nodiscard]] Result<ViolationsModel> make_violations(const trace::RunInfo& info,
+[[nodiscard]] Result<ViolationsModel> make_violations(const trace::RunInfo& info, RunClock clock,
                                                       const std::string& scenario_path,
                                                       const std::string& run_path);
 [[nodiscard]] std::string dump(const ViolationsModel& model);
