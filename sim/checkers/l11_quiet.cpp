@@ -31,8 +31,9 @@ class QuietTail final : public CheckerOf<QuietTail> {
     } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       take(at, *committed);
     } else if (const auto* reset = note.get_if<note::PositionReset>()) {
-      // Members of a group begin anew after each rebalance.
-      const bool begins = reset->cause == note::ResetCause::kNoPosition;
+      // Members of a group begin anew after each rebalance, and seek back when they abort.
+      const bool begins =
+          reset->cause == note::ResetCause::kNoPosition || reset->cause == note::ResetCause::kSeek;
       if (!begins || state.groups().group_of(at.node) == nullptr) {
         times_[kResets].push_back(at.time);
       }

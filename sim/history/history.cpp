@@ -221,10 +221,9 @@ void append_ranges(const protocol::Batch& batch, Offset from, Offset next,
 }
 
 // A silence counts unless another producer was acknowledged while this one was stuck already.
-std::vector<Period> without_any_ack(const Partition& partition, const std::vector<Period>& waits,
-                                    Instant now) {
+std::vector<Period> without_any_ack(const Partition& partition, const Waiter& waiter, Instant now) {
   std::vector<Period> out;
-  for (const Period& wait : waits) {
+  for (const Period& wait : waiter.gaps(now)) {
     const auto add = [&](const Period& silence) {
       const Period both{std::max(silence.from, wait.from), std::min(silence.to, wait.to),
                         wait.open && silence.to >= wait.to};
@@ -235,7 +234,7 @@ std::vector<Period> without_any_ack(const Partition& partition, const std::vecto
     for (; silence != partition.silences.end() && silence->from < wait.to; ++silence) add(*silence);
     add({partition.acked, now});
   }
-  return out;
+  return joined(std::move(out));
 }
 
 }  // namespace logarium::history

@@ -204,8 +204,8 @@ class History {
 // The records of a batch within [from, next): one range, or several where compaction left gaps.
 void append_ranges(const protocol::Batch& batch, Offset from, Offset next, std::vector<Range>& out);
 
-// When the producer with these waits could not write and nobody else did either.
-[[nodiscard]] std::vector<Period> without_any_ack(const Partition& partition,
-                                                  const std::vector<Period>& waits, Instant now);
+// When the producer could not write and nobody else did either.
+[[nodiscard]] std::vector<Period> without_any_ack(const Partition& partition, const Waiter& waiter,
+                                                  Instant now);
 
 }  // namespace logarium::history

@@ -37,14 +37,16 @@ void Waiter::end_pending() {
 
 void Waiter::stop() { end_pending(); }
 
-std::vector<Period> Waiter::periods(Instant now) const {
+std::vector<Period> Waiter::gaps(Instant now) const {
   Waiter whole = *this;
   whole.stop();
   if (pending_ && pending_->to == now && !whole.over_.empty() && whole.over_.back().to == now) {
     whole.over_.back().open = true;
   }
-  return joined(std::move(whole.over_));
+  return std::move(whole.over_);
 }
+
+std::vector<Period> Waiter::periods(Instant now) const { return joined(gaps(now)); }
 
 std::vector<Period> joined(std::vector<Period> periods) {
   std::stable_sort(periods.begin(), periods.end(),

@@ -32,7 +32,9 @@ class Waiter {
   [[nodiscard]] bool waited_after(Instant time) const {
     return (pending_ && pending_->to > time) || (failing_ && failing_->to > time);
   }
-  // In order, each longer than kStall.
+  // Each is longer than kStall and has no success in it; one may begin where another ends.
+  [[nodiscard]] std::vector<Period> gaps(Instant now) const;
+  // The same, joined and in order.
   [[nodiscard]] std::vector<Period> periods(Instant now) const;
 
  private:

@@ -173,7 +173,7 @@ class ImpactFinder {
       const Party party{PartyKind::kWriter, writer, ref};
       Impact::Wait wait = wait_in(ref, client_name(run_, client), client);
       for (const Period& period : periods) add_period(wait, party, period);
-      for (const Period& period : history::without_any_ack(partition, periods, now_)) {
+      for (const Period& period : history::without_any_ack(partition, waiter, now_)) {
         wait.shared = wait.shared + period.length();
         outages.emplace_back(period, party);
       }

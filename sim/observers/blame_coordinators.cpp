@@ -116,6 +116,8 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
     if (elsewhere && !cause.via) cause.via = request.partition->ref;
   }
   if (cause.why == Why::kLinger) {
+    // A short one explains no wait that is reported.
+    if (milliseconds(config.linger_ms) * 4 < history::kStall) return {};
     cause.advice = shorter("linger.ms", Advice::Scope::kClient, config.linger_ms, 5);
   } else if (cause.why == Why::kRefused && cause.error == ErrorCode::kOutOfOrderSequenceNumber) {
     cause.why = Why::kOutOfSequence;
@@ -158,8 +160,11 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   const Cause cause = of_producer(producer, nullptr);
   const auto& made = *scene_.world.application(producer)->transaction_history();
   const bool own = is_vague(cause) || cause.why == Why::kLinger || cause.why == Why::kNoMetadata;
-  if (!own || made.last_error() == ErrorCode::kNone || !cause.advice.setting.empty()) return cause;
+  if (!own || !cause.advice.setting.empty()) return cause;
   const auto aborted = clues_.aborted_by.find(transaction_ref(made.transactional_id()));
+  const bool timed_out =
+      aborted != clues_.aborted_by.end() && aborted->second == note::TransactionCause::kTimedOut;
+  if (made.last_error() == ErrorCode::kNone && !timed_out) return cause;
   if (aborted == clues_.aborted_by.end()) return {Why::kRefused, {}, {}, made.last_error()};
   if (aborted->second == note::TransactionCause::kNewProducer) return {Why::kFenced};
   const client::ClientNode* node = library(producer);

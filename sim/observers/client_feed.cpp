@@ -226,7 +226,8 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
   } else if (write.outcome == history::Outcome::kUnanswered) {
     history_.waiter(id, result.partition).succeeded(since, now);
   } else if (placed) {
-    history_.waiter(id, result.partition).failed(since, now);
+    history::Waiter& waiter = history_.waiter(id, result.partition);
+    if (!history_.partitions().at(result.partition).deleted) waiter.failed(since, now);
   } else if (result.error == protocol::ErrorCode::kRequestTimedOut) {
     // It could have gone to any partition.
     for (const PartitionRef ref : history_.partitions_of(writer.topic)) {

@@ -43,11 +43,14 @@ class TheProgram(unittest.TestCase):
         def shown(at):
             return float(view(RUN, '--at=' + at, '--dump', 'metrics').stdout.split('\n')[0].split()[-2])
 
-        ready = -shown('0')
+        ready = shown('+0s')
         self.assertGreater(ready, 0.5)
-        self.assertAlmostEqual(shown('+3s'), 3, delta=0.05)
-        self.assertAlmostEqual(shown('3s'), 3 - ready, delta=0.05)
-        self.assertLessEqual(shown('-500ms'), -0.5)
+        self.assertEqual(shown('0'), 0)
+        self.assertAlmostEqual(shown('+3s'), ready + 3, delta=0.1)
+        self.assertAlmostEqual(shown('3s'), 3, delta=0.05)
+        self.assertLessEqual(shown('-500ms'), ready - 0.45)
+        on_screen = view(RUN, '--script', '-', script='seek +3s\ndump metrics\n').stdout
+        self.assertAlmostEqual(float(on_screen.split('\n')[0].split()[-2]), 3, delta=0.05)
         done = view(RUN, '--script', '-', script='seek 0\nexpect time 0.000000 s\n')
         self.assertEqual(done.returncode, 0, done.stderr)
 

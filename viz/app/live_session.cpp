@@ -93,7 +93,8 @@ class Simulator {
 
 class LiveSession final : public Session {
  public:
-  LiveSession(scenario::PlanRef plan, std::string text, std::string path) : path_(std::move(path)) {
+  LiveSession(scenario::PlanRef plan, std::string text, std::string path, RunClock::Prints prints)
+      : path_(std::move(path)), prints_(prints) {
     thread_ = std::thread([this, plan = std::move(plan), text = std::move(text)] {
       Simulator simulator(shared_, plan, text);
       simulator();
@@ -131,7 +132,7 @@ class LiveSession final : public Session {
     }
     if (now == nullptr || now == shown_) return false;
     Result<std::unique_ptr<RunIndex>> made =
-        RunIndex::make(now->run.source, now->run.summary, now->ready);
+        RunIndex::make(now->run.source, now->run.summary, now->ready, prints_);
     shown_ = std::move(now);
     if (!made) {
       trouble_ = made.error().message;
@@ -170,6 +171,7 @@ class LiveSession final : public Session {
  private:
   Shared shared_;
   std::string path_;
+  RunClock::Prints prints_;
   std::string no_path_;
   std::string trouble_;
   std::shared_ptr<const Published> shown_;
@@ -192,7 +194,7 @@ Result<std::unique_ptr<Session>> open_live(const std::string& scenario_path,
   const std::uint64_t seed = options.seed.value_or(static_cast<std::uint64_t>(read.model.seed));
   auto plan = std::make_shared<const scenario::Plan>(scenario::resolve(read.model, seed));
   auto session = std::make_unique<LiveSession>(
-      std::move(plan), scenario::file_as_utf8(scenario_path), scenario_path);
+      std::move(plan), scenario::file_as_utf8(scenario_path), scenario_path, options.prints);
   session->begin(options.to_end);
   return std::unique_ptr<Session>(std::move(session));
 }

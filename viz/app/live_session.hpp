@@ -12,6 +12,7 @@ namespace logarium::viz {
 struct LiveOptions {
   std::optional<std::uint64_t> seed;  // instead of the scenario's own
   bool to_end = false;                // run all of it before open_live() returns
+  RunClock::Prints prints = {};
 };
 
 // Fails on a scenario with mistakes; says where they are.

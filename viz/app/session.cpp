@@ -22,9 +22,9 @@ class Recorded final : public Session {
 
 }  // namespace
 
-Result<std::unique_ptr<Session>> open_recorded(const std::string& path,
-                                               const std::string& shown_as) {
-  Result<std::unique_ptr<RunIndex>> index = RunIndex::open(path);
+Result<std::unique_ptr<Session>> open_recorded(const std::string& path, const std::string& shown_as,
+                                               RunClock::Prints prints) {
+  Result<std::unique_ptr<RunIndex>> index = RunIndex::open(path, prints);
   if (!index) return index.error();
   std::shared_ptr<const RunIndex> shared = std::move(index.value());
   return std::unique_ptr<Session>(

@@ -45,6 +45,7 @@ class Session {
 // Fails on what is no run file that can be read. `shown_as` is what the commands that run it again
 // call the file; empty: its path.
 [[nodiscard]] Result<std::unique_ptr<Session>> open_recorded(const std::string& path,
-                                                             const std::string& shown_as = "");
+                                                             const std::string& shown_as = "",
+                                                             RunClock::Prints prints = {});
 
 }  // namespace logarium::viz

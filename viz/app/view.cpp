@@ -27,8 +27,9 @@ void complain(const std::string& message) {
 Result<std::unique_ptr<Session>> open(const ViewerOptions& options) {
   if (options.feed >= 0) return open_feed(options.feed);
   if (!std::ifstream(options.run)) return Error{options.run + ": cannot be read"};
-  if (is_run_file(options.run)) return open_recorded(options.run);
   LiveOptions live;
+  if (!options.dump.empty()) live.prints = RunClock::Prints::kFileTimes;
+  if (is_run_file(options.run)) return open_recorded(options.run, "", live.prints);
   // Pictures and texts are of the whole run.
   live.to_end = !options.shot.empty() || !options.dump.empty() || options.bench;
   return open_live(options.run, live);

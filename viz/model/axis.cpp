@@ -114,7 +114,7 @@ std::vector<RulerTick> make_ruler(const TimeWindow& window, float width, float a
     step = i % 3 == 1 ? step / 2 * 5 : step * 2;
   }
   const bool timed = window.axis == TimeAxis::kTime;
-  const std::int64_t zero = timed ? clock.zero().ns : 0;
+  const std::int64_t zero = timed ? clock.printed_zero().ns : 0;
   const std::int64_t to_first = ((zero - window.from) % step + step) % step;
   for (std::int64_t at = window.from + to_first; at <= window.to; at += step) {
     out.push_back(

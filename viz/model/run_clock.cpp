@@ -17,7 +17,7 @@ std::string RunClock::text(Instant time, int decimals) const {
   Duration step = seconds(1);
   for (int i = 0; i < decimals; ++i) step.ns /= 10;
   // Rounded first, so that an instant just before ready is not "-0.000".
-  const Duration shown = round_to(time - zero(), step);
+  const Duration shown = round_to(time - printed_zero(), step);
   return decimals == 0 ? std::to_string(shown.ns / step.ns) : in_seconds(shown, decimals);
 }
 

@@ -3,6 +3,7 @@
 // moment the cluster was ready, as scenarios and reports do, so start-up has negative times. Every
 // Instant in the viewer stays on the run file's clock.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -15,11 +16,17 @@ class RunClock {
   // The run file's own clock: for a run that never became ready, a live recording and an attached
   // cluster.
   RunClock() = default;
-  explicit RunClock(std::optional<Instant> ready) : ready_(ready) {}
+  // `--dump` is read by scripts, and prints times as `--at` takes them.
+  enum class Prints : std::uint8_t { kSinceReady, kFileTimes };
+  explicit RunClock(std::optional<Instant> ready, Prints prints = Prints::kSinceReady)
+      : ready_(ready), prints_(prints) {}
 
   [[nodiscard]] std::optional<Instant> ready() const { return ready_; }
-  // The instant that is shown as 0.
+  // The instant from which a time with a sign counts, and the one that is printed as 0.
   [[nodiscard]] Instant zero() const { return ready_.value_or(Instant{}); }
+  [[nodiscard]] Instant printed_zero() const {
+    return prints_ == Prints::kFileTimes ? Instant{} : zero();
+  }
 
   // "12.480": seconds, rounded to so many decimals. REQUIRES: `decimals` is from 0 to 9.
   [[nodiscard]] std::string text(Instant time, int decimals = 3) const;
@@ -28,6 +35,7 @@ class RunClock {
 
  private:
   std::optional<Instant> ready_;
+  Prints prints_ = Prints::kSinceReady;
 };
 
 // To the nearest multiple of `step`; a half goes away from zero.

@@ -83,7 +83,7 @@ RunIndex::~RunIndex() = default;
 
 // ---- opening ------------------------------------------------------------------------------------
 
-Result<std::unique_ptr<RunIndex>> RunIndex::open(const std::string& path) {
+Result<std::unique_ptr<RunIndex>> RunIndex::open(const std::string& path, RunClock::Prints prints) {
   Result<trace::RunFileReader> file = trace::RunFileReader::open(path);
   if (!file) return file.error();
   auto source = std::make_shared<trace::RunFileReader>(std::move(file).value());
@@ -96,7 +96,8 @@ Result<std::unique_ptr<RunIndex>> RunIndex::open(const std::string& path) {
     remark = lacks.empty() ? "the file has no complete index, and was read from beginning to end"
                            : lacks + "; it was read from beginning to end";
   }
-  Result<std::unique_ptr<RunIndex>> out = make(source, summary ? summary.value() : nullptr);
+  Result<std::unique_ptr<RunIndex>> out =
+      make(source, summary ? summary.value() : nullptr, {}, prints);
   if (out) {
     out.value()->state_->remark = remark;
     out.value()->state_->knows_groups = source->format() >= trace::kFormatWithGroups;
@@ -106,7 +107,8 @@ Result<std::unique_ptr<RunIndex>> RunIndex::open(const std::string& path) {
 
 Result<std::unique_ptr<RunIndex>> RunIndex::make(std::shared_ptr<const trace::RunSource> source,
                                                  std::shared_ptr<const trace::Summary> summary,
-                                                 std::optional<Instant> ready) {
+                                                 std::optional<Instant> ready,
+                                                 RunClock::Prints prints) {
   if (summary == nullptr) {
     Result<std::shared_ptr<ScannedSource>> scanned = ScannedSource::scan(source);
     if (!scanned) return scanned.error();
@@ -115,7 +117,7 @@ Result<std::unique_ptr<RunIndex>> RunIndex::make(std::shared_ptr<const trace::Ru
   }
   auto state = std::make_unique<State>(std::move(source), std::move(summary));
   state->read_story();
-  const RunClock clock(ready ? ready : state->find_ready());
+  const RunClock clock(ready ? ready : state->find_ready(), prints);
   state->labels.set_clock(clock);
   state->history = make_history(*state->summary, state->labels, state->story, clock.ready());
   state->felt = Felt::read(state->source->info().outcome);

@@ -38,12 +38,14 @@ using SnapshotRef = std::shared_ptr<const Snapshot>;
 class RunIndex {
  public:
   // A run file.
-  [[nodiscard]] static Result<std::unique_ptr<RunIndex>> open(const std::string& path);
+  [[nodiscard]] static Result<std::unique_ptr<RunIndex>> open(const std::string& path,
+                                                              RunClock::Prints prints = {});
   // Another source, a run that goes on for instance; `summary` is of the same events, or null: then
   // the source is read once. `ready`: when the cluster was ready, for a run without an outcome yet.
   [[nodiscard]] static Result<std::unique_ptr<RunIndex>> make(
       std::shared_ptr<const trace::RunSource> source,
-      std::shared_ptr<const trace::Summary> summary = nullptr, std::optional<Instant> ready = {});
+      std::shared_ptr<const trace::Summary> summary = nullptr, std::optional<Instant> ready = {},
+      RunClock::Prints prints = {});
   ~RunIndex();
 
   [[nodiscard]] const trace::RunInfo& info() const;
