@@ -25,9 +25,26 @@ bool same_cause(const Cause& a, const Cause& b) {
          (a.error == b.error || a.why == Why::kRetryBackoff);
 }
 
+// A timeout is named only if the cause ended with it, or would have with a shorter one. A backoff
+// is named only if it was a notable part of the wait.
+bool setting_decides(const Impact::Reason& reason, Duration wait) {
+  const Advice& advice = reason.cause.advice;
+  if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
+    return reason.lasted >= kStall || reason.lasted * 2 >= wait;
+  }
+  const bool too_short = reason.cause.why == Why::kTransactionTimeout || advice.setting == "transaction.max.timeout.ms";
+  if (!advice.setting.ends_with(".ms") || too_short) return reason.lasted * 2 >= kStall;
+  const Duration timeout = milliseconds(advice.value);
+  const Duration least = advice.other < advice.value ? milliseconds(advice.other) + kStall : timeout / 2;
+  // Coordinators look for transactions that have timed out every ten seconds.
+  const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
+  return reason.lasted >= std::min(least, timeout * 3 / 4) && reason.lasted <= timeout * 3 / 2 + late;
+}
+
 // Sums the phases of one stretch by their causes. Of each cause the last advice counts.
 std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   std::vector<Impact::Reason> out;
+  std::vector<Duration> hidden;  // `hiding` behind each of them
   Duration hiding;  // how long the causes after the present one lasted that end at their own time
   for (auto phase = phases.rbegin(); phase != phases.rend(); ++phase) {
     auto known = std::find_if(out.begin(), out.end(),
@@ -35,14 +52,15 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     if (known == out.end()) {
       known = out.insert(out.end(), Impact::Reason{});
       known->cause = phase->cause;
-      if (hiding > kStall) known->cause.advice = {};
+      hidden.push_back(hiding);
     }
     known->lasted = known->lasted + (phase->to - phase->from);
     if (row_of(phase->cause.why).time == WhyRow::Time::kHides)
       hiding = hiding + (phase->to - phase->from);
   }
-  for (Impact::Reason& reason : out) {
-    if (reason.lasted * 2 < kStall) reason.cause.advice = {};
+  for (std::size_t i = 0; i < out.size(); ++i) {
+    const bool is_hidden = hidden[i] > std::min(kStall, out[i].lasted / 2);
+    if (is_hidden || !setting_decides(out[i], phases.back().to - phases.front().from)) out[i].cause.advice = {};
   }
   std::reverse(out.begin(), out.end());
   return out;
@@ -154,8 +172,18 @@ class ImpactFinder {
     }
   }
 
+  // Records may have waited since before their partition existed.
+  [[nodiscard]] std::vector<Phase> phases_of(const Party& party, const Period& period) const {
+    const checkers::PartitionState* partition = run_.suite().state().find(party.partition);
+    const bool early = party.kind == PartyKind::kWriter && partition != nullptr && partition->placed > period.from && partition->placed < period.to;
+    if (!early) return run_.causes().phases(party, period);
+    std::vector<Phase> phases = run_.causes().phases(party, {partition->placed, period.to});
+    phases.insert(phases.begin(), {period.from, partition->placed, {Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition}});
+    return phases;
+  }
+
   void add_period(Impact::Wait& wait, const Party& party, const Period& period) const {
-    add_stretch(wait, run_.causes().phases(party, period), party.kind, period.open);
+    add_stretch(wait, phases_of(party, period), party.kind, period.open);
   }
 
   static void keep(Impact::Wait wait, std::vector<Impact::Wait>& list) {
@@ -189,7 +217,7 @@ class ImpactFinder {
       for (Instant to = one->first.from;
            one != outages.end() && (phases.empty() || one->first.from < to); ++one) {
         if (one->first.to <= to) continue;
-        for (const Phase& phase : run_.causes().phases(one->second, {to, one->first.to}))
+        for (const Phase& phase : phases_of(one->second, {to, one->first.to}))
           phases.push_back(phase);
         to = one->first.to;
         open = one->first.open;

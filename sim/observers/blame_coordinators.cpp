@@ -284,6 +284,8 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
             : shorter("metadata.max.age.ms", Advice::Scope::kClient,
                       std::min<std::int64_t>(config->client.metadata_max_age_ms, 12'000), 1000);
     cause.advice.value = config == nullptr ? 0 : config->client.metadata_max_age_ms;
+    // New metadata may come from this broker, too.
+    if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
   }
   if (cause.why == Why::kLeaderDown || cause.why == Why::kNoLeader) return cause;
   const checkers::TransactionLedger& ledger = scene_.state.transactions();
@@ -358,6 +360,8 @@ std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex m
   Cause cause = in_step(of_coordinator({member, blocker, nullptr, &config->client}, reader.group),
                         Cause::Step::kJoin);
   if (cause.why == Why::kUnknown) return std::nullopt;
+  // A JoinGroup has the rebalance timeout.
+  if (cause.advice.setting == "request.timeout.ms") cause.advice = {};
   if (cause.why == Why::kPartitioned) cause.advice = member_timeout(reader, member);
   return cause;
 }

@@ -48,7 +48,7 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kRetryBackoff, "retry backoff", "the client backs off after {error}", kAdds},
     {Why::kRefused, "error response", "requests fail with {error}", kHides},
     {Why::kOutOfSequence, "out of sequence",
-     "{node} refuses a batch with {error}, because a later one overtook it (KAFKA-15591)", kHides},
+     "{node} refuses the producer's oldest batch with {error}", kHides},
     {Why::kNoMetadata, "no metadata", "the client has not learned which broker to ask", kAdds},
     {Why::kNoProducerId, "no producer id", "the producer waits for its producer id", kAdds},
     {Why::kLinger, "linger", "the producer waits for its batch to fill", kAdds},
