@@ -10,7 +10,7 @@
 namespace logarium::run {
 namespace {
 
-std::string partitions_in(const Timeline::Entry& entry, const Outcome& outcome) {
+std::string partitions_in(const Milestones::Entry& entry, const Outcome& outcome) {
   constexpr std::size_t kTopicsShown = 2;
   std::map<std::string, std::vector<std::int32_t>> topics;
   for (const PartitionRef ref : entry.partitions)
@@ -23,8 +23,8 @@ std::string partitions_in(const Timeline::Entry& entry, const Outcome& outcome) 
   return fmt::format("{}", fmt::join(parts, " and "));
 }
 
-std::string text_of(const Timeline::Entry& entry, const Run& run, const Outcome& outcome) {
-  using Kind = Timeline::Entry::Kind;
+std::string text_of(const Milestones::Entry& entry, const Run& run, const Outcome& outcome) {
+  using Kind = Milestones::Entry::Kind;
   const std::string node = entry.node ? run.world().name(*entry.node) : "";
   const std::string partitions = partitions_in(entry, outcome);
   switch (entry.kind) {
@@ -68,21 +68,21 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
   std::vector<Happening> out;
   if (!outcome.ready) return out;
   const auto& faults = run.driver().realised();
-  for (std::size_t i = 0; i < faults.size() && i < Timeline::kEntriesMax; ++i) {
+  for (std::size_t i = 0; i < faults.size() && i < Milestones::kEntriesMax; ++i) {
     const Instant at = *outcome.ready + faults[i].at;
     const std::string text = text_of(faults[i], run);
     out.push_back({at, text, Happening::Kind::kFault});
     if (faults[i].lasted)
       out.push_back({at + *faults[i].lasted, "end of " + text, Happening::Kind::kFault});
   }
-  for (const Timeline::Entry& entry : run.timeline().entries())
+  for (const Milestones::Entry& entry : run.milestones().entries())
     out.push_back({entry.at, text_of(entry, run, outcome)});
   const std::optional<Instant> healed = run.driver().healed_at();
   if (healed && !faults.empty())
     out.push_back({*healed, "all faults end, and producers stop", Happening::Kind::kHeal});
   std::stable_sort(out.begin(), out.end(),
                    [](const auto& a, const auto& b) { return a.at < b.at; });
-  if (out.size() > Timeline::kEntriesMax) out.resize(Timeline::kEntriesMax);
+  if (out.size() > Milestones::kEntriesMax) out.resize(Milestones::kEntriesMax);
   return out;
 }
 

@@ -32,13 +32,16 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
     return reason.lasted >= kStall || reason.lasted * 2 >= wait;
   }
-  const bool too_short = reason.cause.why == Why::kTransactionTimeout || advice.setting == "transaction.max.timeout.ms";
+  const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
+                         advice.setting == "transaction.max.timeout.ms";
   if (!advice.setting.ends_with(".ms") || too_short) return reason.lasted * 2 >= kStall;
   const Duration timeout = milliseconds(advice.value);
-  const Duration least = advice.other < advice.value ? milliseconds(advice.other) + kStall : timeout / 2;
+  const Duration least =
+      advice.other < advice.value ? milliseconds(advice.other) + kStall : timeout / 2;
   // Coordinators look for transactions that have timed out every ten seconds.
   const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
-  return reason.lasted >= std::min(least, timeout * 3 / 4) && reason.lasted <= timeout * 3 / 2 + late;
+  return reason.lasted >= std::min(least, timeout * 3 / 4) &&
+         reason.lasted <= timeout * 3 / 2 + late;
 }
 
 // Sums the phases of one stretch by their causes. Of each cause the last advice counts.
@@ -60,7 +63,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   }
   for (std::size_t i = 0; i < out.size(); ++i) {
     const bool is_hidden = hidden[i] > std::min(kStall, out[i].lasted / 2);
-    if (is_hidden || !setting_decides(out[i], phases.back().to - phases.front().from)) out[i].cause.advice = {};
+    if (is_hidden || !setting_decides(out[i], phases.back().to - phases.front().from))
+      out[i].cause.advice = {};
   }
   std::reverse(out.begin(), out.end());
   return out;
@@ -139,7 +143,9 @@ class ImpactFinder {
     const bool of_clients = cause.why == Why::kOpenTransaction || cause.why == Why::kPendingOffsets;
     const std::string node = cause.node ? reason.node : of_clients ? "a producer" : "a broker";
     reason.text = fmt::format(fmt::runtime(row_of(cause.why).sentence), fmt::arg("node", node),
-                              fmt::arg("error", protocol::name_of(cause.error)));
+                              fmt::arg("error", cause.error == protocol::ErrorCode::kNone
+                                                    ? "a failed attempt"
+                                                    : protocol::name_of(cause.error)));
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;
     if (cause.via)
       reason.text =
@@ -175,10 +181,14 @@ class ImpactFinder {
   // Records may have waited since before their partition existed.
   [[nodiscard]] std::vector<Phase> phases_of(const Party& party, const Period& period) const {
     const checkers::PartitionState* partition = run_.suite().state().find(party.partition);
-    const bool early = party.kind == PartyKind::kWriter && partition != nullptr && partition->placed > period.from && partition->placed < period.to;
+    const bool early = party.kind == PartyKind::kWriter && partition != nullptr &&
+                       partition->placed > period.from && partition->placed < period.to;
     if (!early) return run_.causes().phases(party, period);
     std::vector<Phase> phases = run_.causes().phases(party, {partition->placed, period.to});
-    phases.insert(phases.begin(), {period.from, partition->placed, {Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition}});
+    phases.insert(phases.begin(),
+                  {period.from,
+                   partition->placed,
+                   {Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition}});
     return phases;
   }
 

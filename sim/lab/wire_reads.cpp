@@ -109,8 +109,8 @@ void WireReads::hear_membership(const Client& client, const Message& request) {
   };
   if (is<protocol::JoinGroupRequest>(request)) {
     const auto& asked = as<protocol::JoinGroupRequest>(request);
-    if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
     Membership& own = join(client, asked.group_id);
+    if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
     if (const auto wanted = protocol::decode_subscription(asked.protocols.front().metadata)) {
       own.topics = {wanted.value().topics.begin(), wanted.value().topics.end()};
     }
@@ -221,6 +221,8 @@ void WireReads::fetch(Ledger::Line line, const Client& client,
       const bool moved = to != before && to != fetching.next && to >= Offset(0);
       if (!moved || to > history().partitions().at(*ref).end) continue;
       const Hint hint = std::exchange(hints_[{client.node, *ref}], {});
+      // Nor is one below it, unless the client's group had come that far.
+      if (to < run_.suite().state().find(*ref)->ghost_start && hint.committed != to) continue;
       for (const history::ReaderId reader : fetching.readers) {
         history().reader(reader).read_committed = request.isolation_level == 1;
         history().positioned(reader, *ref, to,

@@ -1,6 +1,7 @@
 // Blame: from a client to the brokers.
 #include "sim/observers/blame.hpp"
 
+#include <fmt/format.h>  // DBG
 #include <algorithm>
 #include <bit>
 
@@ -17,6 +18,21 @@ using BlockerKind = client::Blocker::Kind;
 constexpr Duration kUnusual = milliseconds(200);
 // Kafka's clients back off for up to a second by default.
 constexpr std::int64_t kUsualBackoffMs = 1000;
+
+// A replica of the ISR that lacks what its leader has, however briefly.
+std::optional<NodeIndex> awaited_follower(const checkers::PartitionState* partition) {
+  const checkers::ReplicaState* leader =
+      partition && partition->leader ? partition->replica(*partition->leader) : nullptr;
+  if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
+  for (const NodeId id : partition->replicas) {
+    const checkers::ReplicaState* replica = partition->replica(id);
+    const bool awaited =
+        partition->in(partition->isr, id) || partition->in(leader->maximal_isr, id);
+    if (awaited && replica != nullptr && replica->log_end <= leader->high_watermark)
+      return replica->node;
+  }
+  return std::nullopt;
+}
 
 }  // namespace
 
@@ -212,6 +228,17 @@ Cause Blame::follow(const Request& request) const {
     return {Why::kThrottled};
   }
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
+  if (getenv("DBG") && at_client(request, broker).why <= Why::kUnknown)
+    fputs(
+        fmt::format("DBG {:.2f} {} kind {} role {} node {} err {} part {} ahead {}\n",
+                    static_cast<double>((scene_.world.now() - *scene_.driver.ready_at()).ns) / 1e9,
+                    scene_.world.name(request.client), static_cast<int>(blocker.kind),
+                    static_cast<int>(blocker.role), blocker.node ? blocker.node->value() : -1,
+                    static_cast<int>(blocker.error),
+                    request.partition ? request.partition->ref.partition.value() : -1,
+                    blocker.ahead.size())
+            .c_str(),
+        stderr);  // DBG
   return at_client(request, broker);
 }
 
@@ -250,6 +277,16 @@ std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) 
       return Cause{Why::kDeadConnection, broker, timeout_of(request, broker)};
     }
   }
+  for (const PartitionRef ref : request.blocker.ahead) {
+    const auto follower =
+        engaged && request.replicated ? awaited_follower(scene_.state.find(ref)) : std::nullopt;
+    if (follower)
+      return Cause{Why::kFollower,
+                   follower,
+                   {},
+                   {},
+                   ref == partition->ref ? std::nullopt : std::optional(ref)};
+  }
   return std::nullopt;
 }
 
@@ -283,6 +320,7 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
       break;
   }
   if (blocker.error == protocol::ErrorCode::kNone) {
+    if (blocker.kind == BlockerKind::kRetryBackoff) return {Why::kRetryBackoff};
     return {blocker.kind == BlockerKind::kLinger ? Why::kLinger : Why::kUnknown};
   }
   const bool long_pause = blocker.kind == BlockerKind::kRetryBackoff && config != nullptr &&

@@ -130,6 +130,14 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
   } else if (is_vague(cause)) {
     if (auto trouble = unfinished_transaction(client))
       return in_step(*trouble, Cause::Step::kTransaction);
+    // A leader asks the coordinator whether the partition is part of the transaction.
+    const PartitionState* state =
+        config.transactional_id.empty() ? nullptr : home(txn::kStateTopic, config.transactional_id);
+    const auto leader = request.partition ? leader_of(*request.partition) : std::nullopt;
+    const auto coordinator = state ? leader_of(*state) : std::nullopt;
+    if (leader && coordinator && leader != coordinator && silent(*leader, *coordinator)) {
+      return {Why::kUnverified, leader};
+    }
   }
   return cause;
 }
@@ -305,8 +313,7 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
   if (request.blocker.kind != client::Blocker::Kind::kResponse) {
     return {config == nullptr ? Why::kNoFetch : Why::kUnknown};
   }
-  if (config != nullptr && config->fetch_min_bytes <= 1 && config->fetch_max_wait_ms < 1000)
-    return cause;
+  // It has too little data, or the fetch is for other partitions and the next one waits behind it.
   return {Why::kFetchWait, leader_of(partition),
           config == nullptr ? Advice{}
                             : shorter("fetch.max.wait.ms", Advice::Scope::kClient,

@@ -52,7 +52,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kNoMetadata, "no metadata", "the client has not learned which broker to ask", kAdds},
     {Why::kNoProducerId, "no producer id", "the producer waits for its producer id", kAdds},
     {Why::kLinger, "linger", "the producer waits for its batch to fill", kAdds},
-    {Why::kFetchWait, "fetch wait", "{node} holds the fetch until it has enough data", kAdds},
+    {Why::kFetchWait, "fetch wait", "{node} holds the client's fetch until it has enough data",
+     kAdds},
     {Why::kNoFetch, "no fetch", "the client sends no fetch", kAdds},
     {Why::kPausedClient, "client paused", "{node} is paused", kHides},
     {Why::kRebalance, "group rebalancing", "the group is rebalancing", kAdds},
@@ -69,6 +70,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kTransactionTimeout, "transaction timed out",
      "the coordinator aborts transactions that take too long", kHides},
     {Why::kFenced, "fenced", "another producer has taken the transactional id", kHides},
+    {Why::kUnverified, "transaction not verified",
+     "{node} cannot reach the transaction coordinator", kHides},
 };
 
 }  // namespace

@@ -57,6 +57,7 @@ enum class Why : std::uint8_t {
   kPendingOffsets,
   kTransactionTimeout,
   kFenced,
+  kUnverified,
 };
 
 struct WhyRow {

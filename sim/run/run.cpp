@@ -38,7 +38,7 @@ Run::State::State(const State& other)
       group_costs(other.group_costs),
       feed(other.feed),
       causes(other.causes),
-      timeline(other.timeline),
+      milestones(other.milestones),
       real(other.real),
       rest(other.rest),
       unrest(other.unrest),
@@ -62,7 +62,7 @@ void Run::State::on_event(const world::EventView& event) {
   });
   feed.on_event(scene, event);
   causes.on_event(scene, event, hindrances.watches_quotas());
-  if (!event.effects->notes.empty()) timeline.on_event(scene, event);
+  if (!event.effects->notes.empty()) milestones.on_event(scene, event);
   if (causes.due(event.time)) look_at_waits();
 }
 

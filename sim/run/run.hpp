@@ -20,7 +20,7 @@
 #include "sim/observers/client_feed.hpp"
 #include "sim/observers/group_costs.hpp"
 #include "sim/observers/hindrances.hpp"
-#include "sim/observers/timeline.hpp"
+#include "sim/observers/milestones.hpp"
 #include "sim/run/rest.hpp"
 #include "sim/scenario/driver.hpp"
 
@@ -74,7 +74,7 @@ class Run {
   [[nodiscard]] const ClientFeed& clients() const { return state_->feed; }
   [[nodiscard]] const history::History& history() const { return state_->feed.history(); }
   [[nodiscard]] const CauseLog& causes() const { return state_->causes; }
-  [[nodiscard]] const Timeline& timeline() const { return state_->timeline; }
+  [[nodiscard]] const Milestones& milestones() const { return state_->milestones; }
   [[nodiscard]] const RestWatch& rest() const { return state_->rest; }
   // Why the run did not come to rest; empty when it did. Meaningful when over.
   [[nodiscard]] const std::string& unrest() const { return state_->unrest; }
@@ -101,7 +101,7 @@ class Run {
     GroupCosts group_costs;
     ClientFeed feed;
     CauseLog causes;
-    Timeline timeline;
+    Milestones milestones;
     RealClients* real = nullptr;
     RestWatch rest;
     std::string unrest;

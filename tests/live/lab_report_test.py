@@ -26,7 +26,7 @@ def test_report_tells_that_nothing_was_written():
         shop = lab.client()
         lab.fault(refusing('REQUEST_TIMED_OUT'))
         shop.produce(records(3), gets=TIMED_OUT)
-        says(lab.judge()['report'], 'NO record was acknowledged')
+        has(lab.judge(), verdict='inconclusive', reasons=['no record was acknowledged'])
         lab.fault(refusing('REQUEST_TIMED_OUT'))
         same(shop.outcome(shop.write(records(2, 3), acks=0)), CLOSED)
         says(lab.judge()['report'], '2 sent with acks=0 are not stored')

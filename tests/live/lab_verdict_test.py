@@ -22,6 +22,7 @@ except ImportError:
     sys.exit(labs.SKIPPED)
 
 LEADER = 'leader(orders-0)'
+NOTHING_ACKED = {'at most': {'acked': 0}}
 NO_DUPLICATES = {'at most': {'duplicates': 0}}
 
 
@@ -79,7 +80,7 @@ def test_each_record_counts_once_by_its_last_attempt():
         lab.wait({'high watermark': 'orders-0', 'at least': 55})
         verdict = lab.passes(acked=7, failed=8, unknown=16, filter=1, error_code=3)
         same(verdict['counts']['sent with acks=0'], 32)
-        says(verdict['report'], '8 refused with NOT_LEADER_OR_FOLLOWER')
+        says(verdict['report'], '8 records failed: NOT_LEADER_OR_FOLLOWER')
 
 
 def test_error_after_the_append_is_unknown_and_a_real_refusal_is_failed():
@@ -92,7 +93,7 @@ def test_error_after_the_append_is_unknown_and_a_real_refusal_is_failed():
         eventually(lambda: wire.ask(lab.ports[lab.leader()], 'Metadata', 1, Topics=None)['Topics']
                    [0]['Partitions'][0]['IsrNodes'] == [lab.leader()], 'the leader knows its ISR')
         shop.produce(records(3, 2), gets=NOT_ENOUGH_REPLICAS)
-        lab.passes(unknown=2, failed=3)
+        has(lab.verdict(NOTHING_ACKED)['counts'], acked=0, unknown=2, failed=3, lost=0)
 
 
 def test_client_that_leaves_before_its_reply_has_an_unknown_outcome():
@@ -104,7 +105,7 @@ def test_client_that_leaves_before_its_reply_has_an_unknown_outcome():
         has(lab.call('GET', '/verdict')['counts'], acked=0, unknown=3)
         shop.close()
         all_have_left(lab)
-        lab.passes(unknown=3)
+        has(lab.verdict(NOTHING_ACKED)['counts'], acked=0, unknown=3, failed=0, lost=0)
 
 
 def test_reply_that_was_unread_when_the_connection_ended_is_unknown():
@@ -114,7 +115,7 @@ def test_reply_that_was_unread_when_the_connection_ended_is_unknown():
         eventually(lambda: not shop.hears_nothing(leader), 'the reply')
         shop.close()
         all_have_left(lab)
-        lab.passes(unknown=3)
+        has(lab.verdict(NOTHING_ACKED)['counts'], acked=0, unknown=3, failed=0, lost=0)
 
 
 # ---- lost ---------------------------------------------------------------------------------------
@@ -288,7 +289,7 @@ def test_group_skips_what_it_commits_past_and_no_member_was_sent():
         verdict = lab.judge(expect={'at most': {'skipped': 0}})
         has(verdict, as_expected=False)
         has(verdict['counts'], skipped=4)
-        says(verdict['report'], 'group billing', 'from offset 3')
+        says(verdict['report'], 'group billing', 'first in orders-0 at offset 3')
         same([sorted(groups) for groups, in lines(lab, 'groups')],
              ([['audit', 'billing']] * 3 + [['audit']] * 3) * 2)
 
@@ -464,7 +465,7 @@ def test_tests_that_share_a_lab_have_verdicts_of_their_own():
                    {'label': 't7-once', **refusing('REQUEST_TIMED_OUT', topic='t7-orders')}])
         seven.produce(records(1), topic='t7-orders', gets=TIMED_OUT)
         own = {'topics': ['t7-*'], 'labels': ['t7-*'], 'unique': 'key'}
-        lab.verdict(**own)
+        same(lab.judge(**own)['reasons'], ['no record was acknowledged'])
         seven.produce(records(3, 1), topic='t7-orders')
         has(lab.verdict(**own)['counts'], acked=3, failed=1, lost=0, duplicates=0)
         has(lab.status('t8-never'), state='on')
@@ -517,7 +518,7 @@ def test_fault_that_never_fired_names_its_nearest_miss(case):
             has(verdict, verdict='pass' if optional else 'inconclusive', as_expected=optional)
             check(verdict['faults'][0]['nearest'], verdict['faults'])
             if not optional:
-                how = 'fired in vain' if 'move coordinator' in fault else 'never fired'
+                how = 'fired without effect' if 'move coordinator' in fault else 'never fired'
                 says(verdict['report'], how, nearest)
 
 

@@ -1,4 +1,4 @@
-// What clients feel of an outage: for how long nothing could be written or read, and why.
+// The client impact of an outage: for how long nothing could be written or read, and why.
 
 #include "sim/judge/impact.hpp"
 
@@ -43,11 +43,11 @@ Outcome outage_of_member(const std::string& fault, const std::string& why) {
       outage("", R"J({"at": "15s", ")J" + fault + R"J(": "members(g)[0]", "for": "30s"})J",
              R"(, {"consumer": {"name": "w", "group": "g", "topics": ["t"], "count": 2,
            "config": {"session.timeout.ms": 8000}}})");
-  const auto& reads = outcome.availability.unreadable;
+  const auto& reads = outcome.impact.unreadable;
   const auto found =
-      std::find_if(reads.begin(), reads.end(), [](const auto& one) { return one.reader == "g"; });
+      std::find_if(reads.begin(), reads.end(), [](const auto& one) { return one.who == "g"; });
   REQUIRE(found != reads.end());
-  CHECK(found->why == why);
+  CHECK(found->why() == why);
   CHECK(found->total > seconds(5));
   CHECK(found->total < seconds(12));
   return outcome;
@@ -57,11 +57,10 @@ Outcome outage_of_member(const std::string& fault, const std::string& why) {
 
 TEST_CASE("a run without faults has no time without writes or reads") {
   const Outcome outcome = outage("", "");
-  CHECK(outcome.availability.unwritable.empty());
-  CHECK(outcome.availability.unreadable.empty());
-  CHECK(outcome.availability.writes.records ==
-        static_cast<std::uint64_t>(outcome.counts.at("acked")));
-  CHECK(outcome.availability.writes.median < milliseconds(100));
+  CHECK(outcome.impact.unwritable.empty());
+  CHECK(outcome.impact.unreadable.empty());
+  CHECK(outcome.impact.writes.records == static_cast<std::uint64_t>(outcome.counts.at("acked")));
+  CHECK(outcome.impact.writes.p50 < milliseconds(100));
   CHECK(outcome.counts.at("seconds without writes") == 0);
 }
 
@@ -70,10 +69,10 @@ TEST_CASE(
   const Outcome outcome = outage(R"("min.insync.replicas": 2)",
                                  R"J({"at": "5s", "crash": "broker(1)", "for": "20s"},
           {"at": "5s", "crash": "broker(2)", "for": "20s"})J");
-  REQUIRE(outcome.availability.unwritable.size() == 2);
-  for (const AvailabilityReport::Partition& one : outcome.availability.unwritable) {
+  REQUIRE(outcome.impact.unwritable.size() == 2);
+  for (const Impact::Wait& one : outcome.impact.unwritable) {
     CHECK(one.topic == "t");
-    CHECK(one.why == "under min ISR");
+    CHECK(one.why() == "under min ISR");
     CHECK(one.total > seconds(19));
     CHECK(one.total < seconds(30));
   }
@@ -83,11 +82,11 @@ TEST_CASE(
 
 TEST_CASE("without its leader a partition is not read either, until another one is elected") {
   const Outcome outcome = outage("", R"J({"at": "5s", "crash": "leader(t-0)", "for": "25s"})J");
-  const auto& writes = outcome.availability.unwritable;
+  const auto& writes = outcome.impact.unwritable;
   const auto found = std::find_if(writes.begin(), writes.end(),
                                   [](const auto& one) { return one.partition == 0; });
   REQUIRE(found != writes.end());
-  CHECK(found->why == "leader down");
+  CHECK(found->why() == "leader down");
   // The controller waits for the end of the broker's session, 9 s.
   CHECK(found->total > seconds(7));
   CHECK(found->total < seconds(11));
@@ -103,9 +102,9 @@ TEST_CASE("a leader that is back at once, or hangs, is waited for until its sess
                                  std::string(fault) + "}]}";
     INFO(fault);
     const Outcome outcome = judged_run(acks_one);
-    REQUIRE(outcome.availability.unwritable.size() == 1);
-    CHECK(outcome.availability.unwritable.front().why == "leader down");
-    CHECK(outcome.availability.unwritable.front().setting == "broker.session.timeout.ms");
+    REQUIRE(outcome.impact.unwritable.size() == 1);
+    CHECK(outcome.impact.unwritable.front().why() == "leader down");
+    CHECK(outcome.impact.unwritable.front().setting() == "broker.session.timeout.ms");
   }
 }
 
@@ -115,36 +114,36 @@ TEST_CASE("a member that waits for the answer to its commit reads nothing, and t
         "clients": [{"producer": {"topic": "t"}},
                     {"consumer": {"group": "g", "topics": "t", "commit": "after processing"}}],
         "faults": [{"at": "10s", "pause": "coordinator(g)", "for": "20s"}]})J");
-  REQUIRE(outcome.availability.unreadable.size() == 1);
-  const AvailabilityReport::Partition& one = outcome.availability.unreadable.front();
-  CHECK(one.reader == "g");
-  CHECK(one.why == "waits for its commit");
+  REQUIRE(outcome.impact.unreadable.size() == 1);
+  const Impact::Wait& one = outcome.impact.unreadable.front();
+  CHECK(one.who == "g");
+  CHECK(one.why() == "waits for its commit");
   CHECK(one.total > seconds(5));
   CHECK(outcome.counts.at("seconds without reads") > 5);
 }
 
 TEST_CASE("a group that waits for a dead member's session cannot read what that had") {
   const Outcome outcome = outage_of_member("crash", "member died");
-  CHECK(outcome.availability.longest_unread > seconds(5));
+  CHECK(outcome.impact.longest_unread > seconds(5));
 }
 
 TEST_CASE("nobody reads what a member has that hangs, until its session ends") {
   const Outcome outcome = outage_of_member("pause", "member hangs");
   // What the member reads when it goes on, others have read long before.
-  CHECK(outcome.availability.end_to_end.longest < seconds(12));
+  CHECK(outcome.impact.end_to_end.max < seconds(12));
 }
 
 TEST_CASE("a record's way to its reader ends with the first one, not with who checks it later") {
   const std::string auditor = R"J(, {"consumer": {"assign": ["t"], "start": "45s"}})J";
   const Outcome outcome = outage("", "", auditor);
   CHECK(outcome.counts.at("consumed") > outcome.counts.at("acked"));
-  CHECK(outcome.availability.end_to_end.records ==
+  CHECK(outcome.impact.end_to_end.records ==
         static_cast<std::uint64_t>(outcome.counts.at("acked")));
-  CHECK(outcome.availability.end_to_end.longest < seconds(1));
+  CHECK(outcome.impact.end_to_end.max < seconds(1));
 }
 
 TEST_CASE("percentiles are near, the longest is exact") {
-  Latencies latencies;
+  history::Latencies latencies;
   CHECK(latencies.percentile(99) == Duration{});
   for (int i = 1; i <= 1'000; ++i) latencies.add(milliseconds(i));
   CHECK(latencies.count() == 1'000);
@@ -172,7 +171,7 @@ TEST_CASE("a fault that never strikes is told, and makes a strict run inconclusi
   const Outcome lax = judged("");
   CHECK(lax.verdict == Verdict::kPass);
   REQUIRE(lax.remarks.size() == 1);
-  CHECK(lax.remarks.front() == "the moment for this fault never came: crash broker(1)");
+  CHECK(lax.remarks.front() == "fault without effect: crash broker(1) (its trigger never came)");
   const Outcome strict = judged(R"("strict": true, )");
   CHECK(strict.verdict == Verdict::kInconclusive);
   CHECK(strict.reasons == lax.remarks);

@@ -3,7 +3,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "sim/report/report.hpp"
-#include "sim/run/count_words.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/model.hpp"
 #include "sim/world/types.hpp"
 
@@ -150,25 +150,17 @@ TEST_CASE("the JSON of a run has the names that scripts rely on") {
 }
 
 TEST_CASE("a report says in words what faults did") {
-  CHECK(effects_text({{"crash", 1}, {"cut", 17}, {"pause", 2}}) ==
-        "1 crash, 17 messages and connections cut off, 2 pauses of processes");
-  for (std::size_t kind = 0; kind < world::kFaultKinds; ++kind) {
-    const std::string name(fault_name(static_cast<world::FaultKind>(kind)));
-    CHECK(effects_text({{name, 2}}).starts_with("2 "));
-  }
+  Outcome outcome = failing();
+  outcome.fault_effects = {{"crash", 1}, {"cut", 17}, {"pause", 2}};
+  CHECK(to_text(outcome).find(
+            "1 crash, 17 messages and connections blocked, 2 pauses of processes") !=
+        std::string::npos);
 }
 
-TEST_CASE("a report says of what it counts elections, in the singular and the plural") {
-  CHECK(counts_text({{"elections", 1}, {"leader changes", 10}, {"acked", 5}, {"events", 7}}) ==
-        "5 acked, 1 election of the controller, 10 changes of partition leaders");
-  CHECK(counts_text({{"elections", 2}, {"leader changes", 1}, {"truncations", 0}}) ==
-        "2 elections of the controller, 1 change of a partition leader");
-}
-
-TEST_CASE("the acknowledged records of a report add up when a topic was deleted") {
-  CHECK(counts_text(
-            {{"acked", 7999}, {"acked read back", 5995}, {"acked in deleted topics", 2004}}) ==
-        "7999 acked, 5995 acked and read back after chaos, 2004 acked in topics deleted since");
+TEST_CASE("a count has words in the singular and the plural") {
+  CHECK(scenario::count_text("elections", 1) == "1 election of the controller");
+  CHECK(scenario::count_text("leader changes in orders", 10) ==
+        "10 changes of partition leaders in orders");
 }
 
 TEST_CASE("a report tells what an administrator was refused") {
@@ -188,15 +180,16 @@ TEST_CASE("a report tells what an administrator was refused") {
   }
 }
 
-TEST_CASE("every count has words of its own in a report, or is an effect of faults") {
-  for (const std::string& name : scenario::count_names()) {
-    INFO(name);
-    const bool effect = count_text(name, 2) == "2 effects of " + name;
-    bool fault = false;
-    for (std::size_t i = 0; i < world::kFaultKinds; ++i) {
-      fault = fault || world::fault_name(static_cast<world::FaultKind>(i)) == name;
-    }
-    CHECK(effect == fault);
+TEST_CASE("each kind of fault has its count, and no other count is an effect") {
+  std::size_t effects = 0;
+  for (const scenario::Count& count : scenario::all_counts())
+    effects += count.has(scenario::Count::kFaultEffect) ? 1U : 0U;
+  CHECK(effects == world::kFaultKinds);
+  for (std::size_t i = 0; i < world::kFaultKinds; ++i) {
+    const scenario::Count* count =
+        scenario::find_count(world::fault_name(static_cast<world::FaultKind>(i)));
+    REQUIRE(count != nullptr);
+    CHECK(count->has(scenario::Count::kFaultEffect));
   }
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// Timeline: what the cluster did after it was ready, in the few events that an operator would look
-// for. Changes of internal topics are left out: 50 partitions of one follow every broker.
+// Milestones: what the cluster did after it was ready, in the few events that an operator would
+// look for. Changes of internal topics are left out: 50 partitions of one follow every broker.
 
 #include <cstdint>
 #include <optional>
@@ -10,7 +10,7 @@
 
 namespace logarium::run {
 
-class Timeline {
+class Milestones {
  public:
   static constexpr std::size_t kEntriesMax = 1000;
   struct Entry {

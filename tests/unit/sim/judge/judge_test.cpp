@@ -7,6 +7,7 @@
 #include <string>
 
 #include "sim/report/report.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;
@@ -42,7 +43,8 @@ TEST_CASE("a calm run passes, comes to rest and counts by all names") {
   CHECK(outcome.as_expected);
   CHECK(outcome.simulated < seconds(10));
   CHECK(outcome.counts.at("acked") == outcome.counts.at("consumed"));
-  for (const std::string& name : scenario::count_names()) {
+  for (const scenario::Count& count : scenario::all_counts()) {
+    const std::string name(count.name);
     INFO(name);
     CHECK(outcome.counts.contains(name));
   }

@@ -1,4 +1,4 @@
-#include "sim/observers/timeline.hpp"
+#include "sim/observers/milestones.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -10,7 +10,7 @@
 namespace logarium::run {
 
 // The same change of several partitions within a second is one entry.
-void Timeline::add(const Scene& scene, Entry entry) {
+void Milestones::add(const Scene& scene, Entry entry) {
   if (!scene.driver.ready_at()) return;
   for (auto other = entries_.rbegin(); other != entries_.rend(); ++other) {
     if (entry.partitions.empty() || entry.at - other->at > seconds(1)) break;
@@ -25,8 +25,8 @@ void Timeline::add(const Scene& scene, Entry entry) {
   }
 }
 
-void Timeline::changed(const Scene& scene, const checkers::PartitionState& partition,
-                       bool unclean) {
+void Milestones::changed(const Scene& scene, const checkers::PartitionState& partition,
+                         bool unclean) {
   using Kind = Entry::Kind;
   if (partition.index >= partitions_.size()) partitions_.resize(partition.index + 1);
   Before now{true, partition.leader, partition.replicas};
@@ -50,7 +50,7 @@ void Timeline::changed(const Scene& scene, const checkers::PartitionState& parti
   }
 }
 
-void Timeline::on_event(const Scene& scene, const world::EventView& event) {
+void Milestones::on_event(const Scene& scene, const world::EventView& event) {
   constexpr NoteSet kOfBrokers =
       NoteSet::of<note::BrokerFenced, note::BrokerUnfenced, note::ControllerActive>();
   bool any = false;

@@ -1,0 +1,297 @@
+#!/usr/bin/env python3
+"""Incidents whose right answer is known: the figures, the cause and the setting that a run reports.
+Each expected figure follows from the scenario's own numbers. Finds the program in $LOGARIUM."""
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+PROGRAM = os.environ.get('LOGARIUM', 'build/release/bin/logarium')
+COMMITTED = {'isolation.level': 'read_committed'}
+
+
+def call(verb, scenario, *options):
+    with tempfile.TemporaryDirectory() as folder:
+        path = pathlib.Path(folder, 'case.json')
+        path.write_text(json.dumps({'name': 'case', 'topics': [{'name': 't'}], **scenario}))
+        return subprocess.run([PROGRAM, *verb, path, *options], capture_output=True, text=True,
+                              timeout=300, check=False)
+
+
+def run(*options, **scenario):
+    done = call(['run'], scenario, '--json', *options)
+    assert done.stdout, done.stderr
+    result = json.loads(done.stdout)
+    for one in result['records']['producers']:
+        assert one['sent'] == sum(one[k] for k in ('acknowledged', 'failed', 'unknown', 'pending'))
+    return result
+
+
+def producer(topic='t', **more):
+    return {'producer': {'topic': topic, **more}}
+
+
+def member(**more):
+    return {'consumer': {'group': 'g', 'topics': 't', **more}}
+
+
+def copier(**more):
+    return {'copier': {'group': 'app', 'from': 'in', 'to': 'out', **more}}
+
+
+def reader_in(result, name='g'):
+    return next(one for one in result['records']['consumers'] if one['reader'] == name)
+
+
+class Case(unittest.TestCase):
+    def wait(self, result, kind, least, most, why, setting=''):
+        """The longest wait of that kind."""
+        wait = result['availability'][kind][0]
+        self.assertTrue(least <= wait['total_s'] <= most, wait)
+        self.assertIn(why, wait['causes'][0]['why'], wait)
+        self.assertEqual(wait['causes'][0].get('setting', ''), setting, wait)
+        return wait['causes'][0]
+
+
+class Skips(Case):
+    def grown(self, start='latest', partitions=2, **expect):
+        return run(
+            clients=[producer(start='5s', keys={'uniform': [0, 999]},
+                              config={'metadata.max.age.ms': '2s'}),
+                     member(**{'from': start}, config={'metadata.max.age.ms': '30s'})],
+            faults=[{'at': '10s', 'add partitions': {'topic': 't', 'partitions': partitions}}],
+            expect={'at most': expect})
+
+    def test_a_group_begins_at_the_end_of_a_new_partition(self):
+        # From 11 s to 30 s at 100 records a second, of which the new partitions get their share.
+        for partitions in (2, 4):
+            result = self.grown(partitions=partitions, **{'skipped of group g': 0})
+            counts = result['counts']
+            self.assertFalse(result['as_expected'])
+            self.assertAlmostEqual(counts['skipped'], 1900 * (1 - 1 / partitions), delta=120)
+            self.assertEqual(counts['skipped'], counts['acked'] - counts['consumed'])
+            self.assertIn('auto.offset.reset=latest', str(reader_in(result)))
+
+    def test_from_the_earliest_it_skips_nothing(self):
+        self.assertTrue(self.grown('earliest', skipped=0)['as_expected'])
+
+    def test_records_before_a_group_came_are_not_skipped(self):
+        result = run(clients=[producer(), member(start='10s', **{'from': 'latest'})])
+        self.assertEqual(result['counts']['skipped'], 0)
+        self.assertAlmostEqual(reader_in(result)['before_start'], 1300, delta=50)
+
+    def test_deleted_records_overtake_a_group(self):
+        result = run(clients=[producer(), member()],
+                     faults=[{'at': '10s', 'crash': 'members(g)', 'for': '15s'},
+                             {'at': '22s', 'delete records': {'partition': 't-0', 'before': 2000}}])
+        counts = result['counts']
+        self.assertAlmostEqual(counts['skipped'], 1000, delta=20)
+        self.assertEqual(counts['skipped'],
+                         counts['acked'] - counts['consumed'] + counts['delivered twice'])
+        self.assertIn('offset out of range', str(reader_in(result)))
+
+
+class Waits(Case):
+    def test_a_group_without_a_coordinator_waits_from_its_start(self):
+        for duration, start in ((150, 10), (80, 10), (80, 30)):
+            result = run(
+                duration=f'{duration}s',
+                cluster={'config': {'offsets.topic.replication.factor': 1}},
+                topics=[{'name': 't', 'assignment': [[1, 3]]}],
+                clients=[producer(), member(group='ops', start=f'{start}s')],
+                faults=[{'at': '5s', 'crash': 'coordinator(ops)'}],
+                expect={'at most': {'seconds without reads': 5}})
+            self.assertFalse(result['as_expected'])
+            down = duration - 20 - start
+            self.wait(result, 'without_reads', down, down + 4, 'no coordinator',
+                      'offsets.topic.replication.factor')
+
+    def test_records_that_fail_do_not_end_an_outage(self):
+        impatient = {'delivery.timeout.ms': 1000, 'request.timeout.ms': 500}
+        for target, seconds in (('servers', 8), ('brokers', 12), ('leader(t-0)', 20)):
+            result = run(clients=[producer(config=impatient)],
+                         faults=[{'at': '5s', 'crash': target, 'for': f'{seconds}s'}])
+            self.assertGreater(result['counts']['failed'], 500)
+            outage = result['availability']['without_writes'][0]
+            self.assertEqual(outage['times'], 1)
+            self.assertGreater(outage['total_s'], min(seconds, 7))
+
+    def test_pending_offsets_hold_a_group_until_the_transaction_times_out(self):
+        for timeout in (120, 60, 40):
+            result = run(
+                duration=f'{timeout + 50}s', topics=[{'name': 'in'}, {'name': 'out'}],
+                clients=[producer('in', rate='20/s'),
+                         copier(name='first', **{
+                             'consumer config': {'session.timeout.ms': '10s'},
+                             'producer config': {'transaction.timeout.ms': f'{timeout}s'}}),
+                         copier(name='second', start='25s')],
+                faults=[{'at': '10s', 'label': 'drop',
+                         'filter': {'from': 'client(first-1)', 'api': 'EndTxn',
+                                    'messages': 'request', 'silent': True, 'count': 1}},
+                        {'when': {'fault': 'drop', 'fired': 1}, 'crash': 'client(first-1)'}])
+            self.wait(result, 'without_reads', timeout - 1, timeout + 11, 'pending offsets',
+                      'transaction.timeout.ms')
+
+    def test_a_transaction_that_always_times_out_loses_nothing(self):
+        for records, timeout in ((2000, 10), (600, 5), (500, 12)):
+            result = run(
+                duration='120s', topics=[{'name': 'in'}, {'name': 'out'}],
+                clients=[producer('in', rate='1000/s', records=records),
+                         copier(start='5s', processing={'per record': '50ms'}, **{
+                             'producer config': {'transaction.timeout.ms': f'{timeout}s'}}),
+                         {'consumer': {'assign': 'out', 'config': COMMITTED}}])
+            self.assertEqual(result['verdict'], 'inconclusive')
+            self.assertEqual(result['counts']['inputs lost'], 0)
+            self.assertEqual(result['counts']['inputs pending'], records)
+            self.wait(result, 'without_commits', 80, 900, 'timed out', 'transaction.timeout.ms')
+
+    def test_a_slow_disk_is_named(self):
+        for target, by in (('leader(t-0)', '1200ms'), ('leader(t-0)', '3s'),
+                           ('follower(t-0)[0]', '2s')):
+            result = run(clients=[producer()], faults=[
+                {'at': '5s', 'disk slow': {'target': target, 'by': by}, 'for': '30s'}])
+            cause = self.wait(result, 'without_writes', 8, 34, 'slow disk')
+            self.assertIn(cause['node'], result['timeline'][0]['what'])
+            self.assertFalse(result['availability']['without_acks'][0]['stuck'])
+
+    def test_requests_queue_behind_another_partitions(self):
+        # Broker 3 is no replica of the second partition, whose leader is healthy.
+        for fault in ('pause', 'crash', 'power loss'):
+            result = run(
+                topics=[{'name': 't', 'partitions': 2, 'assignment': [[1, 3], [1, 2]]}],
+                clients=[producer(keys={'uniform': [0, 99]})],
+                faults=[{'at': '5s', fault: 'broker(3)', 'for': '20s'}])
+            causes = {one['partition']: one['causes'][0]
+                      for one in result['availability']['without_writes']}
+            self.assertEqual(causes[1]['partition'], 't-0')
+            for cause in causes.values():
+                self.assertEqual((cause['node'], cause['setting']),
+                                 ('broker-3', 'broker.session.timeout.ms'))
+
+    def test_one_stuck_producer_is_no_outage(self):
+        for fault, why in (({'cut': {'from': 'client(odd-1)', 'to': 'servers'}}, 'not reached'),
+                           ({'error code': {'from': 'client(odd-1)', 'api': 'Produce',
+                                            'error': 'NOT_ENOUGH_REPLICAS'}}, 'NOT_ENOUGH')):
+            result = run(clients=[producer(), producer(name='odd')],
+                         faults=[{'at': '5s', 'for': '10s', **fault}])
+            self.assertEqual(result['counts']['seconds without writes'], 0)
+            self.wait(result, 'without_acks', 9, 20, why)
+            self.assertTrue(result['availability']['without_acks'][0]['stuck'])
+
+    def test_a_timeout_that_did_not_decide_is_not_named(self):
+        def crash(seconds):
+            return run(clients=[producer(keys={'uniform': [0, 99]}),
+                                member(count=2, static=True, config={'session.timeout.ms': '20s'})],
+                       duration='70s', topics=[{'name': 't', 'partitions': 2}],
+                       faults=[{'at': '10s', 'crash': 'members(g)[0]', 'for': f'{seconds}s'}])
+        self.wait(crash(3), 'without_reads', 2, 5, 'member died')
+        self.wait(crash(35), 'without_reads', 16, 24, 'member died', 'session.timeout.ms')
+
+
+class Convergence(Case):
+    def test_a_run_goes_on_until_a_stuck_producer_has_given_up(self):
+        for seed in (1, 2, 3):
+            result = run(
+                '--seed', str(seed), duration='80s',
+                cluster={'brokers': 6, 'racks': ['a', 'b', 'c']},
+                topics=[{'name': 't', 'partitions': 60, 'config': {'min.insync.replicas': 2}}],
+                clients=[producer(count=4, rate='400/s', **{'value size': '300B'})],
+                faults=[{'at': '10s', 'power loss': 'rack(a)', 'for': '40s'}])
+            self.assertEqual(result['verdict'], 'pass')
+            self.assertLess(result['counts']['seconds without writes'], 45)
+
+    def test_a_deadline_holds(self):
+        story = {'clients': [producer()], 'faults': [{'at': '1s', 'delete topic': 't'}]}
+        self.assertEqual(run(**story)['verdict'], 'pass')
+        hasty = run(**story, phases=[{'chaos': '5s'}, {'heal': 'all'}, {'quiesce': '5s'}])
+        self.assertEqual(hasty['verdict'], 'inconclusive')
+        self.assertIn('not converged at the deadline', hasty['reasons'][0])
+
+
+class Records(Case):
+    def retried(self, idempotent, fault):
+        config = {'enable.idempotence': idempotent, 'request.timeout.ms': 2000, 'linger.ms': 0}
+        result = run(clients=[producer(config=config), {'consumer': {'assign': 't'}}], faults=[
+            {'at': '1s', 'latency': {'api': 'Produce', 'messages': 'request', 'by': '30ms'}},
+            {'at': '5s', **fault}])
+        return result['counts']
+
+    def test_a_lost_response_stores_records_twice(self):
+        lost = {'filter': {'api': 'Produce', 'messages': 'response', 'count': 1}}
+        counts = self.retried(False, lost)
+        self.assertGreater(counts['stored twice'], 0)
+        self.assertEqual(counts['stored twice'], counts['consumed'] - counts['acked'])
+        self.assertEqual(counts['delivered twice'], 0)
+        self.assertEqual(self.retried(True, lost)['stored twice'], 0)
+
+    def test_a_refused_batch_is_overtaken(self):
+        refusal = {'error code': {'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS', 'count': 1}}
+        self.assertGreater(self.retried(False, refusal)['reordered'], 0)
+        self.assertEqual(self.retried(True, refusal)['reordered'], 0)
+
+    def test_a_member_that_dies_before_its_commit_gets_records_twice(self):
+        counts = run(clients=[producer(), member(config={'session.timeout.ms': '6s'})],
+                     faults=[{'at': '14s', 'crash': 'members(g)', 'for': '5s'}])['counts']
+        self.assertGreater(counts['delivered twice'], 0)
+        self.assertEqual(counts['delivered twice'], counts['consumed'] - counts['acked'])
+        self.assertEqual(counts['delivered twice without a rebalance'], 0)
+
+    def test_limits_can_be_narrowed(self):
+        def fits(name):
+            return run(topics=[{'name': 't'}, {'name': 'u'}],
+                       clients=[producer(name='a', records=10), producer('u', name='b', records=30)],
+                       expect={'at most': {name: 20}})['as_expected']
+        names = ('acked in t', 'acked of client a', 'acked in u', 'acked of client b-1', 'acked')
+        self.assertEqual([fits(name) for name in names], [True, True, False, False, False])
+
+    def test_a_limit_on_something_that_does_not_exist_is_refused(self):
+        for name in ('acked in x', 'skipped of group x', 'acked of client x', 'acked of group g'):
+            done = call(['run'], {'clients': [producer(), member()], 'expect': {'at most': {name: 0}}})
+            self.assertEqual(done.returncode, 3, name)
+
+
+class Pipelines(Case):
+    def fits(self, guarantee, times):
+        result = run(
+            topics=[{'name': 'in'}, {'name': 'out'}],
+            clients=[producer('in', keys={'uniform': [0, 999_999]}),
+                     copier(guarantee=guarantee, processing={'per record': '8ms'},
+                            **{'consumer config': {'session.timeout.ms': '6s'}})],
+            faults=[{'at': '5s', 'crash': 'members(app)', 'for': '1s'}],
+            expect={'outputs': [{'from': 'in', 'to': 'out', 'times': times}]})
+        return result['as_expected']
+
+    def test_each_guarantee_keeps_its_own_promise_only(self):
+        kinds = ('at most once', 'at least once', 'exactly once')
+        for guarantee in kinds:
+            for times in kinds:
+                with self.subTest(guarantee=guarantee, times=times):
+                    self.assertEqual(self.fits(guarantee, times), guarantee in (times, kinds[2]))
+
+
+class IdleFaults(Case):
+    def test_a_fault_that_hits_nothing_is_listed(self):
+        story = {'clients': [producer()], 'faults': [
+            {'at': '5s', 'for': '5s', 'latency': {'api': 'EndTxn', 'by': '1s'}},
+            {'at': '5s', 'for': '5s', 'latency': {'api': 'Produce', 'by': '1ms'}}]}
+        idle = run(**story)['faults_without_effect']
+        self.assertEqual(len(idle), 1)
+        self.assertIn('EndTxn', str(idle))
+        self.assertEqual(run(**story, strict=True)['verdict'], 'inconclusive')
+
+    def test_validate_warns_of_a_selection_that_cannot_match(self):
+        def said(**more):
+            fault = {'from': 'brokers', 'api': 'WriteTxnMarkers', 'by': '1s', **more}
+            done = call(['scenario', 'validate'],
+                        {'clients': [producer()], 'faults': [{'at': '5s', 'latency': fault}]})
+            return done.stdout + done.stderr
+        self.assertIn('can never match', said())
+        self.assertNotIn('can never match', said(to='brokers'))
+
+
+if __name__ == '__main__':
+    sys.exit(unittest.main())

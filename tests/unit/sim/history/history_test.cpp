@@ -1,0 +1,116 @@
+// Waits and accounting of histories that are written by hand, without a cluster.
+
+#include "sim/history/history.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+#include <vector>
+
+#include "sim/history/accounting.hpp"
+
+using namespace logarium;
+using namespace logarium::history;
+
+namespace {
+
+constexpr PartitionRef kOrders{Uuid{1, 2}, PartitionIndex(0)};
+
+Instant at_s(std::int64_t time) { return Instant{seconds(time).ns}; }
+
+Range offsets(std::int64_t from, std::int64_t next, std::int32_t epoch = 0) {
+  return {LeaderEpoch(epoch), Offset(from), Offset(next)};
+}
+
+// One writer, one reader and a log of single records that are known by their numbers.
+struct Story {
+  History history;
+  Log log;
+
+  Story() {
+    history.subscribed(history.add_reader({"g", "g", true}), {"orders"}, at_s(0));
+    history.created(kOrders, "orders");
+    REQUIRE(history.add_writer(0, "orders") == 0);
+  }
+  void ack(std::uint64_t record, std::int64_t offset) {
+    history.ended(kOrders, {.identity = record, .order = record, .base = Offset(offset)});
+  }
+  Accounts with_log(const std::vector<std::uint64_t>& records) {
+    for (const std::uint64_t record : records) {
+      const std::int64_t offset = std::ssize(log.stored);
+      log.stored.push_back({offsets(offset, offset + 1), record});
+    }
+    Accounts accounts = account(history, [this](PartitionRef) { return log; });
+    for (const ReaderAccount& one : accounts.readers) CHECK(one.fates() == one.acked + one.unacked);
+    return accounts;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a wait goes on through failures until the next success") {
+  Waiter waiter;
+  waiter.succeeded(at_s(1), at_s(1));
+  for (std::int64_t time = 2; time < 9; ++time) waiter.failed(at_s(time), at_s(time + 1));
+  waiter.succeeded(at_s(9), at_s(10));
+  const std::vector<Period> periods = waiter.periods(at_s(20));
+  REQUIRE(periods.size() == 1);
+  CHECK(periods[0].from == at_s(2));
+  CHECK(periods[0].to == at_s(10));
+  CHECK_FALSE(periods[0].open);
+}
+
+TEST_CASE("time without work after a failure is no wait") {
+  Waiter waiter;
+  waiter.failed(at_s(1), at_s(4));
+  waiter.succeeded(at_s(30), at_s(30));
+  REQUIRE(waiter.periods(at_s(40)).size() == 1);
+  CHECK(waiter.periods(at_s(40))[0].length() == seconds(3));
+}
+
+TEST_CASE("a producer that waits while another is acknowledged causes no outage") {
+  History history;
+  for (std::int64_t time = 1; time <= 10; ++time)
+    history.acknowledged(0, kOrders, at_s(time), at_s(time));
+  history.acknowledged(1, kOrders, at_s(2), at_s(10));
+  const Partition& partition = history.partitions().at(kOrders);
+  CHECK(partition.waiters.at(1).periods(at_s(10)).size() == 1);
+  CHECK(without_any_ack(partition, partition.waiters.at(1), at_s(10)).empty());
+}
+
+TEST_CASE("a record that replaced another at its offset is no repeat") {
+  Deliveries deliveries;
+  deliveries.add(offsets(0, 10), {}, Deliveries::Identity::kSure);
+  deliveries.add(offsets(5, 10, 1), {}, Deliveries::Identity::kSure);
+  CHECK(deliveries.repeats().without_change == 0);
+  deliveries.add(offsets(7, 12, 1), {}, Deliveries::Identity::kSure);
+  CHECK(deliveries.repeats().without_change == 3);
+  deliveries.add(offsets(0, 2), {.id = 1, .changes = 1}, Deliveries::Identity::kSureAfterChange);
+  CHECK(deliveries.repeats().after_change == 2);
+  deliveries.add(offsets(0, 1), {.id = 2, .changes = 1}, Deliveries::Identity::kSureAfterChange);
+  CHECK(deliveries.repeats().doubtful == 1);
+}
+
+TEST_CASE("the read-back finds what is lost, stored twice and reordered") {
+  Story story;
+  story.ack(1, 0);
+  story.ack(2, 3);
+  story.ack(3, 1);
+  story.ack(4, 2);
+  const WriterAccount writer = story.with_log({1, 3, 1, 2}).writers.at(0);
+  CHECK(writer.lost == 1);
+  CHECK(writer.stored_twice == 1);
+  CHECK(writer.reordered == 1);
+}
+
+TEST_CASE("each record that a reader was not given has one reason") {
+  Story story;
+  for (std::uint64_t record = 1; record <= 8; ++record)
+    story.ack(record, static_cast<std::int64_t>(record) - 1);
+  story.history.positioned(0, kOrders, Offset(2), Skip::kNoCommittedOffset, at_s(1));
+  story.history.delivered({}, kOrders, offsets(2, 4), at_s(2));
+  story.history.committed(0, kOrders, Offset(5));
+  const ReaderAccount reader = story.with_log({1, 2, 3, 4, 5, 6, 7, 8}).readers.at(0);
+  CHECK(reader.skipped_by[static_cast<std::size_t>(Skip::kNoCommittedOffset)] == 2);
+  CHECK(reader.delivered == 2);
+  CHECK(reader.skipped_by[static_cast<std::size_t>(Skip::kCommittedEarly)] == 1);
+  CHECK(reader.pending == 3);
+}
