@@ -1,5 +1,5 @@
 #pragma once
-// The settings of the transaction coordinator; docs/configs.md describes the configs behind them.
+// The settings of the transaction coordinator; see docs/reference/configs.md.
 
 #include <cstdint>
 

@@ -29,8 +29,9 @@ void move_to(Reading& reading, Offset to, Skip why) {
 
 // ---- partitions ---------------------------------------------------------------------------------
 
-void History::created(PartitionRef ref, const std::string& topic) {
+void History::created(PartitionRef ref, const std::string& topic, Instant now) {
   Partition& partition = partitions_[ref];
+  partition.created = now;
   partition.topic = topic;
   topics_[topic].push_back(ref);
   std::set<ReaderId> readers;

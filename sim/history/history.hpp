@@ -121,6 +121,7 @@ struct Reading {
 struct Partition {
   std::string topic;  // empty until it is named
   Offset end;         // of what is committed
+  Instant created{0};
   bool deleted = false, truncated = false;
   std::uint32_t leader_changes = 0;
   ChunkedVector<Write> writes;
@@ -135,7 +136,7 @@ class History {
  public:
   // ---- partitions -------------------------------------------------------------------------------
   // A reader that had subscribed before the partition existed should get all of its records.
-  void created(PartitionRef ref, const std::string& topic);
+  void created(PartitionRef ref, const std::string& topic, Instant now);
   void deleted(PartitionRef ref);
   void leader_changed(PartitionRef ref) { ++partitions_[ref].leader_changes; }
   void committed_up_to(PartitionRef ref, Offset end, Instant now);

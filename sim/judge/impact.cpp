@@ -47,7 +47,8 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
 // Sums the phases of one stretch by their causes. Of each cause the last advice counts.
 std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   std::vector<Impact::Reason> out;
-  std::vector<Duration> hidden;  // `hiding` behind each of them
+  std::vector<Duration> hidden;   // `hiding` behind each of them
+  std::vector<Duration> advised;  // for how long its advice applied
   Duration hiding;  // how long the causes after the present one lasted that end at their own time
   for (auto phase = phases.rbegin(); phase != phases.rend(); ++phase) {
     auto known = std::find_if(out.begin(), out.end(),
@@ -56,14 +57,19 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       known = out.insert(out.end(), Impact::Reason{});
       known->cause = phase->cause;
       hidden.push_back(hiding);
+      advised.emplace_back();
     }
     known->lasted = known->lasted + (phase->to - phase->from);
+    Duration& applied = advised[static_cast<std::size_t>(known - out.begin())];
+    if (phase->cause.advice.setting == known->cause.advice.setting)
+      applied = applied + (phase->to - phase->from);
     if (row_of(phase->cause.why).time == WhyRow::Time::kHides)
       hiding = hiding + (phase->to - phase->from);
   }
   for (std::size_t i = 0; i < out.size(); ++i) {
     const bool is_hidden = hidden[i] > std::min(kStall, out[i].lasted / 2);
-    if (is_hidden || !setting_decides(out[i], phases.back().to - phases.front().from))
+    if (is_hidden || advised[i] * 2 < out[i].lasted ||
+        !setting_decides(out[i], phases.back().to - phases.front().from))
       out[i].cause.advice = {};
   }
   std::reverse(out.begin(), out.end());
@@ -180,14 +186,14 @@ class ImpactFinder {
 
   // Records may have waited since before their partition existed.
   [[nodiscard]] std::vector<Phase> phases_of(const Party& party, const Period& period) const {
-    const checkers::PartitionState* partition = run_.suite().state().find(party.partition);
-    const bool early = party.kind == PartyKind::kWriter && partition != nullptr &&
-                       partition->placed > period.from && partition->placed < period.to;
-    if (!early) return run_.causes().phases(party, period);
-    std::vector<Phase> phases = run_.causes().phases(party, {partition->placed, period.to});
+    const Instant created = party.kind == PartyKind::kWriter
+                                ? run_.history().partitions().at(party.partition).created
+                                : period.from;
+    if (created <= period.from || created >= period.to) return run_.causes().phases(party, period);
+    std::vector<Phase> phases = run_.causes().phases(party, {created, period.to});
     phases.insert(phases.begin(),
                   {period.from,
-                   partition->placed,
+                   created,
                    {Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition}});
     return phases;
   }

@@ -19,6 +19,8 @@ namespace {
 
 // Steps of the world before sockets get their turn.
 constexpr int kStepsPerTurn = 2000;
+// While all servers are down nothing else wakes the lab to note what clients wait for.
+constexpr Duration kLongestSleep = milliseconds(250);
 // A broker with a new disk may lead only a little after it was unfenced.
 constexpr Duration kLeaderMayCome = seconds(3);
 
@@ -143,6 +145,7 @@ void Lab::catch_up() {
     if (due > now) now = real_now();
     if (due > now) {
       run_.world().run_until(now);
+      run_.look_at_waits();
       return;
     }
     if (steps >= kStepsPerTurn && due > run_.world().now()) return;
@@ -166,8 +169,9 @@ void Lab::advance() {
     return;
   }
   // A timer that fires too early finds nothing due; that is cheaper than moving it each time.
-  if (next_time() >= armed_for_) return;
-  armed_for_ = next_time();
+  const Instant next = std::min(next_time(), run_.world().now() + kLongestSleep);
+  if (next >= armed_for_) return;
+  armed_for_ = next;
   timer_.arm(origin_ + std::chrono::nanoseconds(armed_for_.ns), [this] {
     armed_for_ = kNever;
     advance();

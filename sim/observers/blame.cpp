@@ -1,7 +1,6 @@
 // Blame: from a client to the brokers.
 #include "sim/observers/blame.hpp"
 
-#include <fmt/format.h>  // DBG
 #include <algorithm>
 #include <bit>
 
@@ -228,17 +227,6 @@ Cause Blame::follow(const Request& request) const {
     return {Why::kThrottled};
   }
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
-  if (getenv("DBG") && at_client(request, broker).why <= Why::kUnknown)
-    fputs(
-        fmt::format("DBG {:.2f} {} kind {} role {} node {} err {} part {} ahead {}\n",
-                    static_cast<double>((scene_.world.now() - *scene_.driver.ready_at()).ns) / 1e9,
-                    scene_.world.name(request.client), static_cast<int>(blocker.kind),
-                    static_cast<int>(blocker.role), blocker.node ? blocker.node->value() : -1,
-                    static_cast<int>(blocker.error),
-                    request.partition ? request.partition->ref.partition.value() : -1,
-                    blocker.ahead.size())
-            .c_str(),
-        stderr);  // DBG
   return at_client(request, broker);
 }
 

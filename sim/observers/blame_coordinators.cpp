@@ -135,7 +135,8 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
         config.transactional_id.empty() ? nullptr : home(txn::kStateTopic, config.transactional_id);
     const auto leader = request.partition ? leader_of(*request.partition) : std::nullopt;
     const auto coordinator = state ? leader_of(*state) : std::nullopt;
-    if (leader && coordinator && leader != coordinator && silent(*leader, *coordinator)) {
+    if (leader && coordinator && leader != coordinator &&
+        scene_.world.obstacle(*leader, *coordinator) != world::Obstacle::kNone) {
       return {Why::kUnverified, leader};
     }
   }
@@ -314,10 +315,12 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
     return {config == nullptr ? Why::kNoFetch : Why::kUnknown};
   }
   // It has too little data, or the fetch is for other partitions and the next one waits behind it.
+  const bool tuned =
+      config != nullptr && (config->fetch_min_bytes > 1 || config->fetch_max_wait_ms >= 1000);
   return {Why::kFetchWait, leader_of(partition),
-          config == nullptr ? Advice{}
-                            : shorter("fetch.max.wait.ms", Advice::Scope::kClient,
-                                      config->fetch_max_wait_ms, 100)};
+          !tuned ? Advice{}
+                 : shorter("fetch.max.wait.ms", Advice::Scope::kClient, config->fetch_max_wait_ms,
+                           100)};
 }
 
 // ---- groups -------------------------------------------------------------------------------------

@@ -71,7 +71,7 @@ constexpr WhyRow kWhyRows[] = {
      "the coordinator aborts transactions that take too long", kHides},
     {Why::kFenced, "fenced", "another producer has taken the transactional id", kHides},
     {Why::kUnverified, "transaction not verified",
-     "{node} cannot reach the transaction coordinator", kHides},
+     "{node} waits for the transaction coordinator to verify the partition", kHides},
 };
 
 }  // namespace

@@ -82,7 +82,7 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
   const workload::Application* application = scene.world.application(event.node);
   if (application == nullptr) {
     if (event.effects->notes.empty()) return;
-    name_partitions(scene.state);
+    name_partitions(scene.state, event.time);
     for (const Note& note : event.effects->notes) on_server_note(scene, note);
     return;
   }
@@ -117,7 +117,7 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
 
 // ---- partitions ---------------------------------------------------------------------------------
 
-void ClientFeed::name_partitions(const checkers::ClusterState& state) {
+void ClientFeed::name_partitions(const checkers::ClusterState& state, Instant now) {
   const std::vector<checkers::PartitionState>& all = state.partitions();
   while (leaders_.size() < all.size()) {
     if (all[leaders_.size()].ref != kMetadataPartition) unnamed_.push_back(leaders_.size());
@@ -128,7 +128,7 @@ void ClientFeed::name_partitions(const checkers::ClusterState& state) {
     const checkers::PartitionState& partition = all[index];
     const std::string& topic = partition.promise.name;
     if (topic.empty() || partition.deleted) return partition.deleted;
-    if (!metadata::is_internal(topic)) history_.created(partition.ref, topic);
+    if (!metadata::is_internal(topic)) history_.created(partition.ref, topic, now);
     return true;
   });
 }
@@ -252,7 +252,8 @@ void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::W
   if (!queued.empty() || scene.world.paused(node)) return;
   // Without metadata its records have no partition yet.
   for (const PartitionRef ref : history_.partitions_of(history_.writers()[writer].topic)) {
-    history_.waiter(writer, ref).waits(std::max(oldest, scene.state.find(ref)->placed), now);
+    history_.waiter(writer, ref)
+        .waits(std::max(oldest, history_.partitions().at(ref).created), now);
   }
 }
 

@@ -51,7 +51,7 @@ class ClientFeed {
   };
 
   void on_server_note(const Scene& scene, const Note& note);
-  void name_partitions(const checkers::ClusterState& state);
+  void name_partitions(const checkers::ClusterState& state, Instant now);
 
   void count_sent(const workload::History& own, Client& client, Instant now);
   void on_answers(const Scene& scene, const world::EventView& event, Client& client);

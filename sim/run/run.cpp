@@ -148,6 +148,10 @@ void Run::add_foreign_member(const std::string& group, world::NodeIndex node) {
   state_->driver.add_foreign_member(group, node);
 }
 
+void Run::look_at_waits() {
+  if (!over() && state_->causes.due(world().now())) state_->look_at_waits();
+}
+
 void Run::conclude(std::string unrest) {
   State& state = *state_;
   if (std::exchange(state.over, true)) return;

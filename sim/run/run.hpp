@@ -59,6 +59,8 @@ class Run {
   // Not owned. REQUIRES: it outlives the run and its copies.
   void watch_real_clients(RealClients& clients) { state_->real = &clients; }
   [[nodiscard]] ClientFeed& clients() { return state_->feed; }
+  // Notes what clients wait for, if that is due. Real clients wait even while no event happens.
+  void look_at_waits();
   // Ends the run as it stands; `unrest`: what keeps it from being at rest, if anything.
   void conclude(std::string unrest);
 

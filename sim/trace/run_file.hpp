@@ -100,7 +100,7 @@ class RunFileReader final : public RunSource {
   std::unique_ptr<State> state_;
 };
 
-// Writes a run's events as rows into a new SQLite database; docs/run-files.md lists its tables.
+// Writes a run's events as rows into a new SQLite database (docs/reference/run-files.md).
 [[nodiscard]] Result<> export_rows(const RunFileReader& run, const std::string& path);
 
 }  // namespace logarium::trace

@@ -27,7 +27,7 @@ struct Story {
 
   Story() {
     history.subscribed(history.add_reader({"g", "g", true}), {"orders"}, at_s(0));
-    history.created(kOrders, "orders");
+    history.created(kOrders, "orders", at_s(0));
     REQUIRE(history.add_writer(0, "orders") == 0);
   }
   void ack(std::uint64_t record, std::int64_t offset) {
