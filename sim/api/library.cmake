@@ -14,7 +14,7 @@ target_include_directories(logarium_library INTERFACE
 target_compile_features(logarium_library INTERFACE cxx_std_17)
 set_target_properties(logarium_library PROPERTIES OUTPUT_NAME logarium EXPORT_NAME logarium
   LINKER_LANGUAGE CXX VERSION "${PROJECT_VERSION}"
-  SOVERSION "${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
+  SOVERSION 0.2)  # later versions keep the interface
 add_library(logarium::logarium ALIAS logarium_library)
 
 add_executable(logarium::program ALIAS logarium)

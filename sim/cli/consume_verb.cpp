@@ -50,7 +50,7 @@ std::string group_conflict(const ConsumeVerb& verb) {
   if (!verb.group) return "";
   if (verb.include && verb.exit_at_end) return "--exit-at-end: needs one TOPIC, not --include";
   if (verb.group->empty()) return "--group: a group has a name";
-  if (verb.partition) return "--partition: a group shares out the partitions by itself";
+  if (verb.partition) return "--partition: a group shares out the partitions by default";
   if (verb.offset != "latest" && verb.offset != "earliest") {
     return fmt::format(
         "--offset {}: a group reads on where it was; `logarium groups "

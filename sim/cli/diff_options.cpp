@@ -7,10 +7,11 @@ namespace logarium::cli {
 
 void add_diff(CLI::App& app, ChosenVerb& chosen) {
   const auto verb = std::make_shared<DiffVerb>();
-  CLI::App& diff = *app.add_subcommand("diff", "Show where two runs part, and what came of it");
+  CLI::App& diff =
+      *app.add_subcommand("diff", "Show the first divergence of two runs, and its effects");
   add_scenarios(diff, "A", verb->a, "Scenario or run file").required();
   add_scenarios(diff, "B", verb->b,
-                "The other one; by itself the same scenario, run by this program now");
+                "The other one; by default the same scenario, run by this program now");
   CLI::Option& seed = add_seed(diff, verb->seed, "Seed of what is run now");
   diff.add_option("--seeds", verb->seeds, "A seed for each: 7,8")->excludes(&seed);
   add_settings(diff, verb->settings);

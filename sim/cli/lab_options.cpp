@@ -19,7 +19,7 @@ void add_cluster_of_lab(CLI::App& app, LabVerb& verb) {
       ->allow_extra_args(false)
       ->excludes(&scenario);
   add_settings(app, verb.settings);
-  add_seed(app, verb.seed, "Of random targets and shares; by itself 1, or the scenario's",
+  add_seed(app, verb.seed, "Of random targets and shares; by default 1, or the scenario's",
            kWrittenSeedMax);
   app.add_flag("--clients", verb.clients,
                "Run the scenario's own clients, and end with its verdict")
@@ -32,10 +32,10 @@ void add_addresses_of_lab(CLI::App& app, LabVerb& verb) {
   app.add_option("--host", verb.host, "Where it listens; beyond loopback only with --token-file")
       ->capture_default_str();
   app.add_option("--advertised-host", verb.advertised_host,
-                 "What clients are told, where that is not --host");
-  app.add_option("--port", verb.port, "Of the first broker; by itself any free ports")
+                 "Host name that brokers advertise, if it is not --host");
+  app.add_option("--port", verb.port, "Of the first broker; by default any free ports")
       ->check(CLI::Range(0, 65'535));
-  app.add_option("--control-port", verb.control_port, "Of the control port; by itself a free one")
+  app.add_option("--control-port", verb.control_port, "Of the control port; by default a free one")
       ->check(CLI::Range(0, 65'535));
   app.add_option("--token-file", verb.token_file,
                  "Its first line must come with each request, as a Bearer token");
@@ -46,7 +46,7 @@ void add_addresses_of_lab(CLI::App& app, LabVerb& verb) {
 void add_lab(CLI::App& app, ChosenVerb& chosen, std::vector<std::string> command) {
   const auto verb = std::make_shared<LabVerb>();
   verb->command = std::move(command);
-  CLI::App& sub = *app.add_subcommand("lab", "Run a cluster for a test, which breaks when told to");
+  CLI::App& sub = *app.add_subcommand("lab", "Run a cluster with fault injection for a test");
   sub.footer(
       "It prints one line of JSON with \"bootstrap\" and \"control\", and ends when stdin closes.\n"
       "`lab ... -- COMMAND` runs the command with KAFKA_BOOTSTRAP_SERVERS and LOGARIUM_CONTROL "
@@ -61,7 +61,7 @@ void add_lab(CLI::App& app, ChosenVerb& chosen, std::vector<std::string> command
                  "Write below this directory what `replay` and `view` show");
   sub.add_flag("--detach", verb->detach, "Go on in the background, whatever becomes of stdin");
   sub.add_option("--idle", verb->idle, "End when nobody has asked for so long; with --detach 10m");
-  sub.add_flag("--verbose", verb->verbose, "Tell on stderr what faults and servers do");
+  sub.add_flag("--verbose", verb->verbose, "Log faults and server events to stderr");
   sub.add_flag_callback(
       "--json", [verb] { verb->format = Format::kJson; },
       "Print the last verdict as JSON on stdout");

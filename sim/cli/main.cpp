@@ -85,7 +85,7 @@ void add_serve(CLI::App& app, Verbs& verbs) {
            ->check(CLI::Range(0, 65'535))
            ->capture_default_str();
   serve.add_option("--data", verbs.serve.data,
-                   "Data directory; by itself a temporary one, removed at the end");
+                   "Data directory; by default a temporary one, removed at the end");
   CLI::Option& config =
       *serve
            .add_option("--config", verbs.serve.configs,
@@ -103,7 +103,7 @@ void add_serve(CLI::App& app, Verbs& verbs) {
       ->check(CLI::IsMember({"any", "zero"}))
       ->capture_default_str();
   serve.add_option("--record", verbs.serve.record,
-                   "Write what every node is told below this directory, for `replay`");
+                   "Record every node's inputs in this directory, for `replay`");
   serve.add_flag("--view", verbs.serve.view,
                  "Show the cluster in the viewer, with all that its nodes do");
   CLI::Option* metrics =
@@ -138,7 +138,7 @@ void add_scenario(CLI::App& app, Verbs& verbs) {
     return verb;
   };
   CLI::App& list = add("list", "List the scenarios below a folder", ScenarioVerb::What::kList);
-  add_scenarios(list, "FOLDER", verbs.scenario.paths, "Folders; by itself: scenarios");
+  add_scenarios(list, "FOLDER", verbs.scenario.paths, "Folders; by default scenarios");
   add_json(list, verbs.scenario.format);
   const auto add_files = [&](CLI::App& verb) {
     add_scenarios(verb, "FILE", verbs.scenario.paths, "Scenario files").required();
@@ -185,7 +185,7 @@ void add_documents(CLI::App& app, Verbs& verbs) {
   });
 
   CLI::App& protocol = *app.add_subcommand("protocol", "Describe the wire messages");
-  protocol.add_option("API", verbs.protocol.api, "Name or key; by itself: all");
+  protocol.add_option("API", verbs.protocol.api, "Name or key; by default all");
   add_json(protocol, verbs.protocol.format);
   protocol.callback(
       [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::protocol(verbs.protocol); }; });
@@ -207,7 +207,7 @@ void add_trace(CLI::App& app, Verbs& verbs) {
   CLI::App& show = add("show", "The cluster at one instant", TraceVerb::What::kShow);
   show.add_option(
       "--at", verbs.trace.at,
-      "Event (8412), time (12.48s), or a scenario's time (+12.48s after ready); by itself: "
+      "Event (8412), time (12.48s), or a scenario's time (+12.48s after ready); by default "
       "the end");
   show.add_flag("--exact", verbs.trace.exact,
                 "Also what that event did in full, by running the scenario again");
@@ -241,7 +241,7 @@ void add_replay(CLI::App& app, Verbs& verbs) {
 
 void add_bench(CLI::App& app, Verbs& verbs) {
   CLI::App& bench = *app.add_subcommand("bench", "Measure the program against its goals");
-  bench.add_option("GOAL", verbs.bench.goals, "G1, G2, G4, G5, G6; by itself: all");
+  bench.add_option("GOAL", verbs.bench.goals, "G1, G2, G4, G5, G6; by default all");
   add_json(bench, verbs.bench.format);
   CLI::App& live = *bench.add_subcommand(
       "live", "Measure a live cluster beside others (librdkafka's mock cluster, kfake, Kafka)");
@@ -251,11 +251,11 @@ void add_bench(CLI::App& app, Verbs& verbs) {
   live.add_option("--scale", verbs.bench_live.scale, "Per cent of the usual amount of records")
       ->check(CLI::Range(1, 10'000))
       ->capture_default_str();
-  live.add_option("--peers", verbs.bench_live.peers, "mock, kfake, kafka; by itself: all")
+  live.add_option("--peers", verbs.bench_live.peers, "mock, kfake, kafka; by default all")
       ->delimiter(',');
   add_json(live, verbs.bench_live.format);
   CLI::App& groups = *bench.add_subcommand(
-      "groups", "Measure a large consumer group, beside Kafka's where that is installed");
+      "groups", "Measure a large consumer group, compared with Apache Kafka if that is installed");
   const auto add_count = [&groups](const char* name, int& count, const char* help) {
     groups.add_option(name, count, help)->check(CLI::Range(1, 100'000))->capture_default_str();
   };
@@ -267,7 +267,7 @@ void add_bench(CLI::App& app, Verbs& verbs) {
   add_json(groups, verbs.bench_groups.format);
   CLI::App& hunt = *bench.add_subcommand(
       "hunt", "Switch each rule of the protocol off, and measure how soon sweeps catch it");
-  hunt.add_option("RULE", verbs.bench_hunt.rules, "Names of rules; by itself: all");
+  hunt.add_option("RULE", verbs.bench_hunt.rules, "Names of rules; by default all");
   hunt.add_option("--scenarios", verbs.bench_hunt.folder, "Folder of the scenarios that hunt")
       ->capture_default_str();
   hunt.add_option("--seconds", verbs.bench_hunt.seconds, "Processor time for each rule")
@@ -302,11 +302,11 @@ void add_topics(CLI::App& app, Verbs& verbs) {
   };
   CLI::App& create = add("create", "Create a topic", TopicsVerb::What::kCreate);
   create.add_option("NAME", verbs.topics.topic, "Topic")->required();
-  create.add_option("--partitions", verbs.topics.partitions, "By itself: the cluster's default")
+  create.add_option("--partitions", verbs.topics.partitions, "By default the cluster's default")
       ->check(CLI::Range(1, 1'000'000));
   create
       .add_option("--replication-factor", verbs.topics.replication_factor,
-                  "By itself: the cluster's default")
+                  "By default the cluster's default")
       ->check(CLI::Range(1, 32'767));
   create
       .add_option("--config", verbs.topics.configs, "NAME=VALUE of a topic config; may be repeated")
@@ -315,7 +315,7 @@ void add_topics(CLI::App& app, Verbs& verbs) {
   add("list", "Print the names of all topics", TopicsVerb::What::kList);
   CLI::App& describe = add("describe", "Print leaders, replicas and ISR of a topic's partitions",
                            TopicsVerb::What::kDescribe);
-  describe.add_option("NAME", verbs.topics.topic, "Topic; by itself: all");
+  describe.add_option("NAME", verbs.topics.topic, "Topic; by default all");
   describe.add_flag("--if-exists", verbs.topics.if_exists, "It may be missing");
   CLI::App& remove = add("delete", "Delete a topic", TopicsVerb::What::kDelete);
   remove.add_option("NAME", verbs.topics.topic, "Topic")->required();
@@ -370,7 +370,7 @@ void add_groups(CLI::App& app, Verbs& verbs) {
   add("list", "Print the names of all groups", GroupsVerb::What::kList);
   CLI::App& describe =
       add("describe", "Print how far a group has read, and who reads", GroupsVerb::What::kDescribe);
-  describe.add_option("GROUP", verbs.groups.group, "Group; by itself: all");
+  describe.add_option("GROUP", verbs.groups.group, "Group; by default all");
   const auto show = [&](const char* name, GroupsVerb::Show what, const char* help) {
     return describe.add_flag_callback(
         name, [&verbs, what] { verbs.groups.show = what; }, help);
@@ -381,7 +381,7 @@ void add_groups(CLI::App& app, Verbs& verbs) {
                         GroupsVerb::What::kResetOffsets);
   reset.add_option("GROUP", verbs.groups.group, "Group")->required();
   reset.add_option("--topic", verbs.groups.topic,
-                   "TOPIC or TOPIC:PARTITION[,PARTITION]; by itself: all that it has read");
+                   "TOPIC or TOPIC:PARTITION[,PARTITION]; by default all that it has read");
   reset.add_flag("--execute", verbs.groups.execute, "Do it; else it is only shown");
   add_reset_targets(reset, verbs.groups);
   CLI::App& remove = add("delete", "Delete a group and its offsets", GroupsVerb::What::kDelete);
@@ -393,11 +393,11 @@ void add_produce(CLI::App& app, Verbs& verbs) {
   CLI::App& produce = *app.add_subcommand("produce", "Write lines of stdin to a topic as records");
   add_cluster(produce, verb.cluster);
   produce.add_option("TOPIC", verb.topic, "Topic")->required();
-  produce.add_option("--partition", verb.partition, "By itself: by the key, or sticky")
+  produce.add_option("--partition", verb.partition, "By default by the key, or sticky")
       ->check(CLI::Range(0, 2'147'483'647));
   produce.add_option("--key-separator", verb.key_separator,
-                     "What stands between key and value; by itself there are no keys");
-  produce.add_flag("--raw", verb.raw, "Cut at line feeds, and take all other bytes as they are");
+                     "What stands between key and value; by default there are no keys");
+  produce.add_flag("--raw", verb.raw, "Split at line feeds, and take all other bytes as they are");
   produce.add_option("--acks", verb.acks, "all, 1 or 0")
       ->check(CLI::IsMember({"all", "-1", "1", "0"}))
       ->capture_default_str();
@@ -407,7 +407,7 @@ void add_produce(CLI::App& app, Verbs& verbs) {
   produce.add_flag_function(
       "--idempotence,!--no-idempotence",
       [&verb](std::int64_t count) { verb.idempotence = count > 0; },
-      "Whether retries are told apart; by itself: with --acks all");
+      "Idempotent producer; by default with --acks all");
   add_text(produce, "--transactional-id", verb.transactional_id,
            "Write all lines in one transaction; a failure or Ctrl-C aborts it");
   produce.add_option("--set", verb.settings, "NAME=VALUE of a producer config; may be repeated")
@@ -428,7 +428,7 @@ void add_consume(CLI::App& app, Verbs& verbs) {
       "With --group, in place of TOPIC: all topics whose names match this expression");
   consume.add_option("--group", verb.group,
                      "Read as a member of this consumer group, which goes on where it was");
-  consume.add_option("--partition", verb.partition, "By itself: all")
+  consume.add_option("--partition", verb.partition, "By default all")
       ->check(CLI::Range(0, 2'147'483'647));
   CLI::Option& offset =
       *consume
@@ -441,7 +441,7 @@ void add_consume(CLI::App& app, Verbs& verbs) {
   consume.add_flag("--exit-at-end", verb.exit_at_end, "End at what is the end now");
   consume
       .add_option("--idle-timeout-ms", verb.idle_timeout_ms,
-                  "Fail when no record came for so long; by itself: --timeout-ms with "
+                  "Fail when no record came for so long; by default --timeout-ms with "
                   "--exit-at-end, else never")
       ->check(CLI::PositiveNumber);
   consume

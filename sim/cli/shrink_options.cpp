@@ -11,12 +11,13 @@ void add_shrink(CLI::App& app, ChosenVerb& chosen) {
   CLI::App& shrink = *app.add_subcommand(
       "shrink", "Make the smallest scenario that still fails as one seed of another does");
   add_scenarios(shrink, "SCENARIO", verb->scenario, "Scenario file").required();
-  add_seed(shrink, verb->seed, "The seed that fails; by itself the scenario's own",
+  add_seed(shrink, verb->seed, "The seed that fails; by default the scenario's own",
            kWrittenSeedMax);
-  shrink.add_option("--property", verb->property,
-                    "The property that the small one is to violate, such as R3; by itself the one "
-                    "that the scenario expects, else the first");
-  shrink.add_option("--out", verb->out, "Scenario file to write; by itself it goes to stdout");
+  shrink.add_option(
+      "--property", verb->property,
+      "The property that the minimised scenario must violate, such as R3; by default the one "
+      "that the scenario expects, else the first");
+  shrink.add_option("--out", verb->out, "Scenario file to write; by default it goes to stdout");
   shrink.add_option("--seconds", verb->seconds, "Time that it may take; the best by then is kept")
       ->check(CLI::Range(1, 86'400))
       ->capture_default_str();

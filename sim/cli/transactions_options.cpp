@@ -18,8 +18,8 @@ CLI::Option& add_partitions(CLI::App& app, ReplicaScope& scope, const char* topi
 }
 
 void add_replicas(CLI::App& app, ReplicaScope& scope) {
-  add_partitions(app, scope, "By itself: all topics");
-  app.add_option("--broker-id", scope.broker, "Ask this broker's replicas; by itself: the leaders")
+  add_partitions(app, scope, "By default all topics");
+  app.add_option("--broker-id", scope.broker, "Ask this broker's replicas; by default the leaders")
       ->check(CLI::Range(0, 2'147'483'647));
 }
 
@@ -38,7 +38,9 @@ void add_list_filters(CLI::App& list, TransactionsVerb& verb) {
 
 void add_abort_targets(CLI::App& abort, TransactionsVerb& verb) {
   CLI::Option& topic = add_partitions(abort, verb.scope, "Where a transaction hangs");
-  abort.add_option("--start-offset", verb.start_offset, "Its first offset, as find-hanging tells")
+  abort
+      .add_option("--start-offset", verb.start_offset,
+                  "Its first offset, as find-hanging prints it")
       ->check(from_zero())
       ->needs(&topic);
   abort.add_flag("--force", verb.force, "Also when it does not hang; this may tear it")
@@ -69,7 +71,7 @@ void add_transactions(CLI::App& app, ChosenVerb& chosen) {
   add_list_filters(add("list", "Print all transactional ids with their states", What::kList),
                    *verb);
   add_text(add("describe", "Print what the coordinator knows of a transaction", What::kDescribe),
-           "ID,--transactional-id", verb->id, "Transactional id; by itself: all");
+           "ID,--transactional-id", verb->id, "Transactional id; by default all");
   add_replicas(add("describe-producers", "Print the producers that partitions know",
                    What::kDescribeProducers),
                verb->scope);
