@@ -58,8 +58,8 @@ TEST_CASE("aborted records are neither losses nor waits") {
   CHECK(outcome.counts.at("aborted transfers") > 10);
   CHECK(outcome.counts.at("acked") - outcome.counts.at("acked read back") ==
         2 * outcome.counts.at("aborted transfers"));
-  CHECK(outcome.availability.unreadable.empty());
-  CHECK(outcome.availability.uncommitted.empty());
+  CHECK(outcome.impact.unreadable.empty());
+  CHECK(outcome.impact.uncommitted.empty());
 }
 
 TEST_CASE("readers wait behind a dead producer's transaction, and its balances are restored") {
@@ -69,9 +69,9 @@ TEST_CASE("readers wait behind a dead producer's transaction, and its balances a
   CHECK(outcome.verdict == Verdict::kPass);
   CHECK(outcome.counts.at("unknown transactions") == 1);
   CHECK(outcome.counts.at("duplicates") == 0);
-  REQUIRE(outcome.availability.unreadable.size() == 1);
-  CHECK(outcome.availability.unreadable[0].why == "behind an open transaction");
-  CHECK(outcome.availability.unreadable[0].setting == "transaction.timeout.ms");
+  REQUIRE(outcome.impact.unreadable.size() == 1);
+  CHECK(outcome.impact.unreadable[0].why() == "behind an open transaction");
+  CHECK(outcome.impact.unreadable[0].setting() == "transaction.timeout.ms");
   const world::NodeIndex node = whole.driver().roster().by_name.at("transfers-1");
   const auto& audits = whole.world().application(node)->transaction_history()->audits();
   REQUIRE(audits.size() == 2);
@@ -81,16 +81,16 @@ TEST_CASE("readers wait behind a dead producer's transaction, and its balances a
 TEST_CASE("nobody commits while the coordinator is dead, and the report says why") {
   const Outcome outcome =
       judge(banks(R"J({"at": "2s", "crash": "transaction coordinator(transfers-1)"})J", "1m"));
-  REQUIRE(outcome.availability.uncommitted.size() == 2);
-  CHECK(outcome.availability.uncommitted[0].why == "__transaction_state: leader down");
+  REQUIRE(outcome.impact.uncommitted.size() == 2);
+  CHECK(outcome.impact.uncommitted[0].why() == "__transaction_state: leader down");
   CHECK(outcome.counts.at("seconds without commits") > 5);
 }
 
 TEST_CASE("a transaction timeout that brokers refuse makes a run inconclusive") {
   const Outcome outcome = judge(banks("", "1h"));
   CHECK(outcome.verdict == Verdict::kInconclusive);
-  REQUIRE_FALSE(outcome.availability.uncommitted.empty());
-  CHECK(outcome.availability.uncommitted[0].setting == "transaction.max.timeout.ms");
+  REQUIRE_FALSE(outcome.impact.uncommitted.empty());
+  CHECK(outcome.impact.uncommitted[0].setting() == "transaction.max.timeout.ms");
 }
 
 TEST_CASE("a copier that dies before it hears of its commit has processed those inputs once") {

@@ -6,7 +6,6 @@
 
 #include "sim/judge/judge.hpp"
 #include "sim/report/report.hpp"
-#include "sim/run/skipped.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;
@@ -145,17 +144,4 @@ TEST_CASE("an expired session of a member begins a rebalance") {
   const Outcome outcome =
       shop_outcome(R"J({"at": "10s", "expire": "client(worker-1)"})J", kBilledShop);
   CHECK(outcome.counts.at("rebalances") > usual);
-}
-
-TEST_CASE("ranges of offsets join where they touch") {
-  OffsetRanges offsets;
-  offsets.add(Offset(10), Offset(20));
-  offsets.add(Offset(30), Offset(40));
-  offsets.add(Offset(25), Offset(25));
-  CHECK(offsets.ranges().size() == 2);
-  CHECK(offsets.contains(Offset(19)));
-  CHECK_FALSE(offsets.contains(Offset(20)));
-  offsets.add(Offset(5), Offset(30));
-  REQUIRE(offsets.ranges().size() == 1);
-  CHECK(offsets.ranges().at(Offset(5)) == Offset(40));
 }

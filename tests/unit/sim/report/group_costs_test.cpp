@@ -9,7 +9,7 @@
 #include <string>
 
 #include "sim/judge/judge.hpp"
-#include "sim/report/report.hpp"
+#include "sim/report/sections.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;
@@ -167,13 +167,15 @@ TEST_CASE("of many rebalances a report shows the longest and says how many more 
     one.waited_for = "worker-9";
     one.waited = milliseconds(i);
   }
-  const std::string text = to_text({group}, Instant{});
+  Outcome outcome;
+  outcome.groups = {group};
+  const std::string text = groups_text(outcome);
   CHECK(text.find("15 shorter ones; --json lists them") != std::string::npos);
   CHECK(text.find("    3.000 s      9.000 s") != std::string::npos);
   CHECK(text.find("   25.000 s      0.025 s") != std::string::npos);
   CHECK(text.find("   16.000 s") == std::string::npos);
   CHECK(text.find("session expired: worker-7, and 1 more reason\n") != std::string::npos);
-  CHECK(to_text(std::vector<GroupReport>(), Instant{}).empty());
+  CHECK(groups_text(Outcome{}).empty());
 }
 
 TEST_CASE("where coordinators do not tell generations a completed rebalance is over") {
