@@ -173,7 +173,9 @@ void History::delivered(const Delivery& delivery, PartitionRef ref, const Range&
   if (delivery.consumed) reading.consumed[delivery.client] += range.next - range.from;
   reading.start = std::min(reading.start.value_or(range.from), range.from);
   reading.reached = std::max(reading.reached, range.next);
-  reading.next = std::max(reading.next, range.next);
+  // Records that it has had before are no progress.
+  if (range.next <= reading.next) return;
+  reading.next = range.next;
   end_wait(reading, now);
   begin_wait(partition, reading, now);
 }

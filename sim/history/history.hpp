@@ -82,6 +82,13 @@ struct Reader {
   bool read_committed = false;
   std::vector<ClientId> clients = {};
   std::uint32_t rebalances = 0;
+  // Polls that came later than max.poll.interval.ms allows. The wire does not show them.
+  struct LatePolls {
+    std::int64_t count = 0;
+    Duration longest, limit;
+    bool lately = false;  // the last one that followed records was late
+  };
+  LatePolls late_polls = {};
 };
 
 // Why a reader's position passed records that it was not given.

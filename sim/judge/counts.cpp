@@ -379,6 +379,13 @@ Counter::Counts Counter::all() const {
 
 std::int64_t Counter::margin_of(const scenario::CountName& name) const {
   if (!evidence_.real_clients) return 0;
+  if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks") {
+    Duration longest;
+    for (const auto& [topic, wait] : evidence_.doubtful_waits) {
+      if (has_topic(name, topic) && touches(name, topic)) longest = std::max(longest, wait);
+    }
+    return whole_seconds(longest);
+  }
   Counts counts = within(name);
   if (!name.count->doubtful.empty()) return counts[std::string(name.count->doubtful)];
   if (name.count != scenario::find_count("duplicates")) return 0;

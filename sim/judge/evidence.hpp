@@ -28,6 +28,8 @@ struct Evidence {
     std::int64_t committed = 0, aborted = 0;
   };
   std::map<history::ClientId, Transactions> transactions;
+  // By topic: for how long a writer could not connect, of which nothing shows that it had work.
+  std::map<std::string, Duration> doubtful_waits;
   std::vector<std::string> doubts;  // each makes the run inconclusive
   std::vector<std::string> remarks;
 

@@ -33,6 +33,7 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
     return reason.lasted >= kStall || reason.lasted * 2 >= wait;
   }
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
+                         reason.cause.why == Why::kLatePolls ||
                          advice.setting == "transaction.max.timeout.ms";
   if (!advice.setting.ends_with(".ms") || too_short) return reason.lasted * 2 >= kStall;
   const Duration timeout = milliseconds(advice.value);
@@ -63,7 +64,11 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     Duration& applied = advised[static_cast<std::size_t>(known - out.begin())];
     if (phase->cause.advice.setting == known->cause.advice.setting)
       applied = applied + (phase->to - phase->from);
-    if (row_of(phase->cause.why).time == WhyRow::Time::kHides)
+    // A short request timeout only rounds the wait up.
+    const Advice& advice = phase->cause.advice;
+    const bool rounds = advice.setting == "request.timeout.ms" &&
+                        milliseconds(advice.value) * 2 <= phases.back().to - phases.front().from;
+    if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds)
       hiding = hiding + (phase->to - phase->from);
   }
   for (std::size_t i = 0; i < out.size(); ++i) {

@@ -7,6 +7,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/catalogue.hpp"
@@ -156,6 +157,14 @@ void add_remarks(Outcome& outcome, const Run& run) {
   for (std::string& member : members_that_stopped(run.world(), run.driver())) {
     outcome.remarks.push_back(std::move(member));
   }
+  for (const history::Reader& reader : run.history().readers()) {
+    const history::Reader::LatePolls& late = reader.late_polls;
+    if (late.count == 0) continue;
+    outcome.remarks.push_back(fmt::format(
+        "members of {} exceeded max.poll.interval.ms={} in {} {}; the longest took {} s",
+        printable(reader.name), late.limit.whole_ms(), late.count,
+        late.count == 1 ? "poll" : "polls", in_seconds(late.longest, 1)));
+  }
   for (std::string& notice : scenario::notices(model)) {
     outcome.remarks.push_back(std::move(notice));
   }
@@ -284,8 +293,9 @@ std::vector<std::string> too_much(const Outcome& outcome, const Run& run) {
   std::vector<std::string> out;
   for (const auto& [name, most] : run.plan().model.expect.at_most) {
     if (const std::int64_t seen = outcome.counts.at(name); seen > most) {
-      out.push_back(fmt::format("expected at most {}, saw {}", scenario::count_text(name, most),
-                                seen_text(name, seen)));
+      const std::string_view where = outcome.lab && name == "duplicates" ? " in the log" : "";
+      out.push_back(fmt::format("expected at most {}{}, saw {}", scenario::count_text(name, most),
+                                where, seen_text(name, seen)));
     }
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {

@@ -70,7 +70,10 @@ void check_anomaly(Outcome& outcome, const Run& run, const Anomaly& anomaly) {
   if (anomaly.kind == Anomaly::Kind::kLost) {
     // The checkers of the servers tell how a record was lost; this tells when none of them did.
     const bool deleted = run.history().partitions().at(anomaly.partition).deleted;
-    if (outcome.violation_count > 0 || !outcome.explained.empty() || deleted) return;
+    const bool unavailable =
+        std::any_of(outcome.unavailable.begin(), outcome.unavailable.end(),
+                    [&anomaly](const auto& one) { return one.partition == anomaly.partition; });
+    if (outcome.violation_count > 0 || !outcome.explained.empty() || deleted || unavailable) return;
     return add_violation(
         outcome, run,
         {checkers::kLostWrite,

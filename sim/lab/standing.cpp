@@ -108,6 +108,12 @@ void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence&
 void add_left_undone(const Lab& lab, run::Evidence& evidence) {
   add_groups(lab.run(), evidence.topics, evidence.remarks);
   add_open_transactions(lab.run(), evidence.topics, evidence.remarks);
+  for (const auto& [key, commits] : lab.feed().reads().refused_commits()) {
+    evidence.remarks.push_back(fmt::format(
+        "group {} refused {} offset commit{} with {}: it had gone on without the member, as after "
+        "max.poll.interval.ms or session.timeout.ms",
+        printable(key.first), commits, commits == 1 ? "" : "s", protocol::name_of(key.second)));
+  }
   for (const std::string& id : lab.feed().reads().ambiguous()) {
     evidence.remarks.push_back(fmt::format(
         "several groups read one topic with the client.id \"{}\", so each is credited with the "

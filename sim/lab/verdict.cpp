@@ -75,6 +75,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
     return lab.ledger().stored(partition, entry);
   };
   evidence.transactions = lab.ledger().totals().transactions;
+  evidence.doubtful_waits = lab.feed().doubtful_waits();
   add_duplicates(fates, judging, evidence);
   add_faults(lab.faults(), judging, evidence);
   std::vector<std::string> topics;

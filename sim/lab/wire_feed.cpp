@@ -12,6 +12,8 @@ using BlockerKind = client::Blocker::Kind;
 
 // A client that has not written to a partition for so long is taken to have no work for it.
 constexpr Duration kStillWriting = seconds(5);
+// Records that were made within a shorter time are one burst, and no stream.
+constexpr std::int64_t kStreamMs = 300;
 // librdkafka backs off for up to 10 s, plus jitter.
 constexpr Duration kLongestReconnect = seconds(15);
 
@@ -26,7 +28,8 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
   const Instant now = run_.world().now();
   // Its reconnect backoff was part of the wait.
   for (auto& [ref, writing] : peer.writing) {
-    const bool continues = writing.unreachable_since && now - writing.last < kLongestReconnect;
+    const bool continues =
+        writing.unreachable_since && writing.has_work && now - writing.last < kLongestReconnect;
     if (!peer.lines.empty() || !continues) continue;
     history().waiter(writing.writer, ref).failed(*writing.unreachable_since, now);
   }
@@ -62,7 +65,10 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   reads_.closed(line);
   const bool timed_out = !own.asked.empty() && own.asked.front().overdue < run_.world().now();
   if (!by_client || timed_out || !peer.lines.empty()) return;
-  peer.writing.clear();
+  for (const auto& [ref, writing] : std::exchange(peer.writing, {})) {
+    Duration& doubt = doubts_[{writing.writer, ref}];
+    doubt = doubt + writing.in_doubt(kNever);
+  }
   reads_.left(client);
 }
 
@@ -79,6 +85,44 @@ Instant WireFeed::waits_since(const Attempt& attempt) const {
   return made >= *run_.driver().ready_at() ? made : attempt.sent;
 }
 
+Duration WireFeed::Writing::in_doubt(Instant until) const {
+  if (!unreachable_since || has_work) return {};
+  const Duration time = std::min(last, until) - *unreachable_since;
+  return time > history::kStall ? time : Duration{};
+}
+
+std::map<std::string, Duration> WireFeed::doubtful_waits() const {
+  auto all = doubts_;
+  for (const auto& [client, peer] : peers_) {
+    for (const auto& [ref, writing] : peer.writing) {
+      Duration& doubt = all[{writing.writer, ref}];
+      doubt = doubt + writing.in_doubt(kNever);
+    }
+  }
+  std::map<std::string, Duration> out;
+  for (const auto& [key, doubt] : all) {
+    Duration& longest = out[run_.history().writers()[key.first].topic];
+    longest = std::max(longest, doubt);
+  }
+  return out;
+}
+
+void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant since) {
+  const Instant now = run_.world().now();
+  Writing& writing = peers_[attempt.client->node].writing[attempt.partition];
+  Duration& doubt = doubts_[{writer, attempt.partition}];
+  doubt = doubt + writing.in_doubt(since);
+  const bool streams = writing.records > 0 && now - writing.last <= kStillWriting;
+  const protocol::Batch& batch = attempt.batch;
+  writing = {
+      .writer = writer,
+      .last = now,
+      .error = static_cast<protocol::ErrorCode>(attempt.error),
+      .records = (streams ? writing.records : 0) + batch.record_count,
+      .first_ms = streams ? writing.first_ms : std::max<std::int64_t>(batch.base_timestamp, 0),
+      .last_ms = std::max<std::int64_t>(batch.max_timestamp, 0)};
+}
+
 void WireFeed::end_attempts(Ledger::Entry entry) {
   const Instant now = run_.world().now();
   for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
@@ -87,9 +131,7 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
     const NodeIndex client = attempt.client->node;
     const history::WriterId writer = history().add_writer(client.value(), *attempt.topic);
     const Instant since = waits_since(attempt);
-    peers_[client].writing.insert_or_assign(
-        attempt.partition,
-        Writing{writer, now, {}, static_cast<protocol::ErrorCode>(attempt.error)});
+    follow(attempt, writer, since);
     if (attempt.outcome == Attempt::Outcome::kAcked) {
       history().acknowledged(writer, attempt.partition, since, now);
       history().writer(writer).latency.add(now - since,
@@ -126,10 +168,17 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
   if (now - writing.last > kStillWriting || history.partitions().at(ref).deleted) return;
   if (!cannot_connect(client, ref)) return;
   if (!writing.unreachable_since || now - writing.last > history::kStall) {
+    Duration& doubt = doubts_[{writing.writer, ref}];
+    doubt = doubt + writing.in_doubt(kNever);
+    const std::int64_t span_ms = writing.last_ms - writing.first_ms;
+    const bool streams = writing.records >= 3 && span_ms >= kStreamMs;
+    const std::int64_t silent_ms = (now - writing.last).whole_ms();
+    writing.has_work = streams && (now - writing.last <= history::kStall ||
+                                   silent_ms / 3 <= span_ms / writing.records);
     writing.unreachable_since = now;
   }
   writing.last = now;
-  history.waiter(writing.writer, ref).waits(*writing.unreachable_since, now);
+  if (writing.has_work) history.waiter(writing.writer, ref).waits(*writing.unreachable_since, now);
 }
 
 void WireFeed::look(history::History& history) {

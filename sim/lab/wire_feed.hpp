@@ -26,6 +26,8 @@ class WireFeed final : public run::RealClients {
   void closed(Ledger::Line line, bool by_client);
 
   [[nodiscard]] const WireReads& reads() const { return reads_; }
+  // See Evidence::doubtful_waits.
+  [[nodiscard]] std::map<std::string, Duration> doubtful_waits() const;
   [[nodiscard]] Instant waits_since(const Attempt& attempt) const;
 
   void look(history::History& history) override;
@@ -50,6 +52,12 @@ class WireFeed final : public run::RealClients {
     Instant last;  // when an attempt ended, or it was last seen to wait
     std::optional<Instant> unreachable_since = {};
     protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
+    // The records that it has sent without a long pause, and their first and last timestamps.
+    std::int64_t records = 0, first_ms = 0, last_ms = 0;
+    bool has_work = false;  // it was writing steadily when the leader became unreachable
+
+    // The time without a connection before `until`, unless it is known to be a wait.
+    [[nodiscard]] Duration in_doubt(Instant until) const;
   };
   struct Peer {
     std::map<Ledger::Line, Line> lines;  // that are open
@@ -58,6 +66,7 @@ class WireFeed final : public run::RealClients {
 
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
   void end_attempts(Ledger::Entry entry);
+  void follow(const Attempt& attempt, history::WriterId writer, Instant since);
   void look_at_leader(history::History& history, NodeIndex client, PartitionRef ref,
                       Writing& writing);
   [[nodiscard]] std::optional<NodeIndex> leader_of(PartitionRef ref) const;
@@ -68,7 +77,8 @@ class WireFeed final : public run::RealClients {
   const Ledger& ledger_;
   WireReads reads_{run_};
   std::map<NodeIndex, Peer> peers_;
-  std::map<Ledger::Line, const Client*> clients_;  // of open lines
+  std::map<std::pair<history::WriterId, PartitionRef>, Duration> doubts_;  // that are over
+  std::map<Ledger::Line, const Client*> clients_;                          // of open lines
 };
 
 }  // namespace logarium::lab

@@ -319,12 +319,18 @@ history::ReaderId WireReads::committer(const Client& client, const std::string& 
 template <class Request, class Response>
 void WireReads::hear_commit(const Client& client, const Request& request,
                             const Response& response) {
+  using protocol::ErrorCode;
   std::set<PartitionRef> accepted;
+  std::set<ErrorCode> errors;
   for (const auto& topic : response.topics) {
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (ref && one.error_code == protocol::ErrorCode::kNone) accepted.insert(*ref);
+      errors.insert(one.error_code);
     }
+  }
+  for (const ErrorCode error : {ErrorCode::kUnknownMemberId, ErrorCode::kIllegalGeneration}) {
+    if (errors.contains(error)) ++refused_[{request.group_id, error}];
   }
   for (const auto& topic : request.topics) {
     for (const auto& one : topic.partitions) {

@@ -37,6 +37,9 @@ class WireReads {
   [[nodiscard]] protocol::ErrorCode last_error(NodeIndex client, PartitionRef ref) const;
   // Client ids whose fetches fit more than one group.
   [[nodiscard]] const std::set<std::string>& ambiguous() const { return ambiguous_; }
+  // Commits from members that their group had removed or left behind, by group and error.
+  using Refused = std::map<std::pair<std::string, protocol::ErrorCode>, std::int64_t>;
+  [[nodiscard]] const Refused& refused_commits() const { return refused_; }
 
  private:
   // One partition on one line.
@@ -85,6 +88,7 @@ class WireReads {
   std::map<NodeIndex, history::ReaderId> alone_;
   std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
   std::set<std::string> ambiguous_;
+  Refused refused_;
 };
 
 }  // namespace logarium::lab

@@ -233,8 +233,18 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   if (!reader.joins) return of_consumer(id, NodeIndex(reader.clients.front()), partition);
   const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
   const checkers::GroupPartition* shared = group == nullptr ? nullptr : group->find(ref);
-  if (shared == nullptr || shared->owners.empty()) return of_group(reader, partition);
-  return of_consumer(id, shared->owners.back().node, partition);
+  const Cause cause = shared == nullptr || shared->owners.empty()
+                          ? of_group(reader, partition)
+                          : of_consumer(id, shared->owners.back().node, partition);
+  // The rebalances, and the work on the same records once more, follow from the late polls.
+  const history::Reader::LatePolls& late = reader.late_polls;
+  const bool follows =
+      cause.why == Why::kBusy || cause.why == Why::kRebalance || cause.why == Why::kSlowMember;
+  if (!late.lately || !follows) return cause;
+  return {Why::kLatePolls,
+          {},
+          {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
+           2 * late.longest.whole_ms()}};
 }
 
 Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,

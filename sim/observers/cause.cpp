@@ -61,6 +61,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kMemberDied, "member died", "{node} is gone, and nobody has taken over", kHides},
     {Why::kMemberHangs, "member hangs", "{node} is paused, and nobody has taken over", kHides},
     {Why::kMemberStopped, "member stopped", "{node} has stopped after {error}", kHides},
+    {Why::kLatePolls, "late polls", "members poll too late and leave the group before they commit",
+     kHides},
     {Why::kUnassigned, "partition not assigned", "the group has not noticed the partition yet",
      kHides},
     {Why::kOpenTransaction, "behind an open transaction",

@@ -58,6 +58,7 @@ enum class Why : std::uint8_t {
   kTransactionTimeout,
   kFenced,
   kUnverified,
+  kLatePolls,
 };
 
 struct WhyRow {

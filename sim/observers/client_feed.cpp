@@ -93,6 +93,9 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
   if (client.reader) {
     const auto* given = event.input == nullptr ? nullptr : std::get_if<CommandInput>(event.input);
     if (given != nullptr) on_command(scene, *given->command, *client.reader);
+    if (given != nullptr && static_cast<const client::ClientCommand&>(*given->command).kind ==
+                                client::CommandKind::kPoll)
+      on_poll(scene, event.node, client);
     // A member that ends gives up its last poll, not one that this event brings.
     const workload::GroupHistory* member = application->group_history();
     if (member != nullptr && member->abandoned().size() > client.abandoned) {
@@ -289,6 +292,20 @@ void ClientFeed::on_command(const Scene& scene, const Command& command, history:
   history_.subscribed(reader, topics, now);
 }
 
+void ClientFeed::on_poll(const Scene& scene, NodeIndex node, Client& client) {
+  const std::optional<Instant> since = std::exchange(client.processes_since, std::nullopt);
+  history::Reader& reader = history_.reader(*client.reader);
+  if (!since || !reader.joins) return;
+  const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(node));
+  if (library == nullptr || library->setup() == nullptr) return;
+  const Duration limit =
+      milliseconds(std::get<ConsumerConfig>(library->setup()->config).max_poll_interval_ms);
+  const Duration took = scene.world.now() - *since;
+  history::Reader::LatePolls& late = reader.late_polls;
+  late.lately = took > limit;
+  if (late.lately) late = {late.count + 1, std::max(late.longest, took), limit, true};
+}
+
 void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& note,
                                 Client& client) {
   const history::ReaderId reader = *client.reader;
@@ -312,6 +329,7 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
   } else if (note.is<note::ProcessEnded>()) {
     client.without_offset.clear();
     client.commits_since.reset();
+    client.processes_since.reset();
     history_.commit_waiter(node.value()).stop();
   }
 }
@@ -337,6 +355,7 @@ void ClientFeed::follow_commits(const Scene& scene, const world::EventView& even
 void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollResult& result,
                         Client& client) {
   client.last_poll.clear();
+  if (!result.batches.empty()) client.processes_since = scene.world.now();
   const history::History::Delivery delivery{*client.reader, node.value()};
   for (const client::PolledBatch& batch : result.batches) {
     ranges_.clear();

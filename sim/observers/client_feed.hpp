@@ -48,6 +48,7 @@ class ClientFeed {
     std::vector<std::pair<PartitionRef, history::Range>> last_poll;
     std::set<PartitionRef> without_offset;  // its coordinator had none to tell
     std::optional<Instant> commits_since;
+    std::optional<Instant> processes_since;  // the records of its last poll
   };
 
   void on_server_note(const Scene& scene, const Note& note);
@@ -60,6 +61,7 @@ class ClientFeed {
   void polled(const Scene& scene, NodeIndex node, const client::PollResult& result, Client& client);
   void measure_end_to_end(const workload::History& own, Client& client, Instant now);
   void on_command(const Scene& scene, const Command& command, history::ReaderId reader);
+  void on_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);
   void follow_commits(const Scene& scene, const world::EventView& event, Client& client);
   void look_at_producer(const Scene& scene, NodeIndex node, history::WriterId writer);

@@ -96,17 +96,16 @@ struct GroupCosts::Folder {
   }
 
   void operator()(const note::OffsetCommitted& n) const {
-    Group& of = group(n.group);
-    Partition& partition = of.partitions[n.partition];
-    // Between two commits a lag only grows, so it is greatest just before one.
-    if (partition.committed) {
-      const std::int64_t lag = records_from(state, n.partition, *partition.committed);
-      if (lag > of.lag.records) of.lag = {lag, n.partition};
-    }
-    partition.committed = n.offset;
+    move_offset(group(n.group), n.partition, n.offset);
   }
   void operator()(const note::OffsetForgotten& n) const {
-    group(n.group).partitions[n.partition].committed.reset();
+    move_offset(group(n.group), n.partition, std::nullopt);
+  }
+  // While the committed offset stands a lag only grows, so it is greatest just before a change.
+  void move_offset(Group& of, PartitionRef ref, std::optional<Offset> to) const {
+    const std::optional<Offset> from = std::exchange(of.partitions[ref].committed, to);
+    const std::int64_t lag = from ? records_from(state, ref, *from) : 0;
+    if (lag > of.lag.records) of.lag = {lag, ref};
   }
   // Where a member begins when nothing is committed yet.
   void operator()(const note::PositionReset& n) const {

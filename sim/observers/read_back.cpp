@@ -3,6 +3,24 @@
 #include <algorithm>
 
 namespace logarium::run {
+namespace {
+
+// The replica whose uncommitted records count: the last leader or, while nobody leads, the one with
+// the longest log.
+const checkers::ReplicaState* with_tail(const checkers::PartitionState& partition) {
+  const auto office = partition.leaders.find(partition.office);
+  const checkers::ReplicaState* found =
+      office == partition.leaders.end() ? nullptr : partition.replica(office->second);
+  if (partition.leader) return found;
+  for (const NodeId id : partition.replicas) {
+    const checkers::ReplicaState* replica = partition.replica(id);
+    if (replica != nullptr && (found == nullptr || replica->log_end > found->log_end))
+      found = replica;
+  }
+  return found;
+}
+
+}  // namespace
 
 history::Log read_back(const checkers::ClusterState& state, const ClientFeed& feed,
                        PartitionRef ref, const SplitBatch& split) {
@@ -36,9 +54,7 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
                                                   : Kind::kUndecided,
         log.stored);
   }
-  const auto office = partition->leaders.find(partition->office);
-  if (const auto* leader =
-          office == partition->leaders.end() ? nullptr : partition->replica(office->second)) {
+  if (const checkers::ReplicaState* leader = with_tail(*partition)) {
     const checkers::LogEntries& own = leader->entries;
     for (std::size_t i = checkers::entries_below(own, partition->ghost_end); i < own.size(); ++i) {
       add(own[i], Kind::kUndecided, log.stored);

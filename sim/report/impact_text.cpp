@@ -154,7 +154,7 @@ std::string impact_text(const Outcome& outcome) {
 std::string experiments_text(const Outcome& outcome) {
   if (!outcome.experiments) return {};
   std::string out = "\nExperiments\n";
-  if (outcome.experiments->empty()) out += "  the report names no setting to try\n";
+  if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";
   for (const Experiment& one : *outcome.experiments) {
     const std::string after = one.after == Duration{} ? "at most 1 s" : brief(one.after);
     out += fmt::format("  with {}={}: {}\n", one.setting, one.to,

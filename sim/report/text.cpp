@@ -188,6 +188,11 @@ std::string head_text(const Outcome& outcome) {
   for (const std::string& reason : outcome.reasons) out += "  " + reason + "\n";
   if (const auto lost = outcome.counts.find("lost"); lost != outcome.counts.end())
     out += lost_text(lost->second);
+  if (const auto skipped = outcome.counts.find("skipped");
+      skipped != outcome.counts.end() && skipped->second > 0) {
+    out += fmt::format("  consumers SKIPPED {} {}\n", skipped->second,
+                       skipped->second == 1 ? "record" : "records");
+  }
   if (outcome.lab)
     return out + fmt::format("  seed {}, {} s\n", outcome.seed, in_seconds(outcome.simulated, 1));
   return out + fmt::format("  seed {}, digest {}, {} events, {} s simulated in {} s\n",

@@ -69,10 +69,7 @@ std::string waits_text(const world::World& world, const checkers::ClusterState& 
   if (found == nullptr) return {};
   const std::string waited = to_string(world.now() - found->changed);
   if (found->state == note::GroupState::kPreparingRebalance) {
-    return fmt::format(
-        "; for {} it has waited for members to rejoin (one that died counts until its "
-        "session.timeout.ms)",
-        waited);
+    return fmt::format("; for {} it has waited for members to rejoin", waited);
   }
   if (found->state == note::GroupState::kCompletingRebalance) {
     return fmt::format("; for {} it has waited for its leader's assignment", waited);

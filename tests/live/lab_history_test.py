@@ -195,6 +195,28 @@ def test_writer_that_gives_records_up_still_waits(case):
         check(seconds - 1 < told < felt + 2, f'{told} s, and the application waited for {felt} s')
 
 
+def test_writer_that_has_finished_is_not_said_to_wait():
+    with Lab() as lab:
+        shop = lab.client()
+        shop.ask(lab.leader() % 3 + 1, 'ApiVersions', 2)
+        shop.produce(records(20))
+        lab.fault({'label': 'kill', 'crash': 'leader(orders-0)', 'for': '3s'})
+        lab.wait({'broker unfenced': 'any'}, after='kill')
+        has(lab.judge(expect={'at most': {'seconds without writes': 2}}), verdict='inconclusive')
+        has(lab.verdict({'at most': {'seconds without writes': 60}})['counts'],
+            seconds_without_writes=0)
+
+
+def test_commit_of_a_removed_member_is_noted():
+    with Lab() as lab:
+        billing = lab.client('billing-1')
+        lab.client().produce(records(1))
+        stranger = billing.join() | {'MemberId': 'gone'}
+        offsets = [{'Name': 'orders', 'Partitions': [{'CommittedOffset': 1}]}]
+        billing.ask_coordinator('billing', 'OffsetCommit', 5, Topics=offsets, **stranger)
+        says(lab.judge()['remarks'], 'refused 1 offset commit with UNKNOWN_MEMBER_ID')
+
+
 def test_reader_waits_behind_an_open_transaction():
     with Lab() as lab:
         billing = member(lab, auto_offset_reset='earliest')

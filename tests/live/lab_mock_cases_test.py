@@ -34,7 +34,7 @@ def test_produce_fails_when_its_retries_are_spent():
         shop.send(1)
         shop.client.flush(PATIENCE_S)
         same(shop.told, [KafkaError.KAFKA_STORAGE_ERROR])
-        lab.passes(failed=1, error_code=2)
+        has(lab.verdict({'at least': {'failed': 1}})['counts'], acked=0, failed=1, error_code=2)
 
 
 def test_produce_times_out_while_its_reply_is_late():

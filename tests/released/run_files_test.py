@@ -4,20 +4,35 @@ told."""
 
 import json
 import os
+import re
 import sys
 import tempfile
 import unittest
 
 import contents
-from samples import SKIPPED, VIEWER, missing_values, unpack, versions
+from samples import SKIPPED, VIEWER, missing_values, run, unpack, versions
 
 
-def lost_facts(old, new):
-    return [
-        f'{fact}: {count} times, now {new.get(fact, 0)}'
-        for fact, count in old.items()
-        if new.get(fact, 0) < count
-    ]
+TIME = re.compile(r'(?<![\w.])(\d+\.\d{3,6}(?![\w.])|\d+(?:\.\d+)?(?= [mu]?s\b))')
+
+
+def cut_forms(time):
+    """Released versions cut times that are now rounded: "4 s" may have been "3.9 s"."""
+    digits = len(time.partition('.')[2])
+    return {contents.fact(f'{float(time) - 10 ** -n:.{n}f}') for n in {digits, digits or 1}}
+
+
+def lost_facts(old, dump):
+    """Only a time may differ, and only by rounding up its last digit."""
+    new, times = contents.facts_of(dump), TIME.findall(dump)
+    missing = dict(old)
+    for fact in sorted(old, key=lambda one: float(one) if re.fullmatch(r'\d+(\.\d+)?', one) else 0):
+        rounded = [contents.fact(time) for time in times if fact in cut_forms(time)]
+        for source, most in [(fact, old[fact]), *((one, 1) for one in rounded)]:
+            taken = min(missing[fact], new.get(source, 0), most)
+            missing[fact] -= taken
+            new[source] = new.get(source, 0) - taken
+    return [f'{fact}: {count} of {old[fact]} lost' for fact, count in missing.items() if count]
 
 
 class RunFiles(unittest.TestCase):
@@ -32,16 +47,15 @@ class RunFiles(unittest.TestCase):
                     path = unpack(file, folder) if file.suffix == '.gz' else file
                     told = json.loads((version / 'contents' / f'{name}.json').read_text())
                     columns = {table: rows['columns'] for table, rows in told['rows'].items()}
-                    self.compare(told, contents.of_run_file(path, folder, columns))
+                    self.compare(told, contents.of_run_file(path, folder, columns), path)
 
-    def compare(self, old, new):
+    def compare(self, old, new, path):
         for part in ('info', 'show', 'rows'):
             self.assertEqual(missing_values(old[part], new[part]), [], part)
         for at, panels in old['panels'].items():
             for panel, facts in panels.items():
-                self.assertEqual(
-                    lost_facts(facts, new['panels'][at][panel]), [], f'{panel} at event {at}'
-                )
+                dump = run(path, '--at', at, '--dump', panel, program=VIEWER)
+                self.assertEqual(lost_facts(facts, dump), [], f'{panel} at event {at}')
 
 
 if __name__ == '__main__':

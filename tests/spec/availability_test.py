@@ -95,7 +95,7 @@ class Availability(unittest.TestCase):
     def test_records_that_still_wait_at_the_end_are_told(self):
         held = {
             'name': 'held',
-            'duration': '30s',
+            'phases': [{'chaos': '20s'}, {'heal': 'all'}, {'quiesce': '10s'}],
             'topics': [{'name': 'orders'}],
             'clients': [{'producer': {'topic': 'orders', 'rate': '50/s', 'value size': '10KiB'}}],
             'faults': [
@@ -110,8 +110,7 @@ class Availability(unittest.TestCase):
             scenario.write_text(json.dumps(held))
             self.assertRegex(
                 run('run', scenario),
-                r'no writes for 2[67]\.\d+ s, from 3\.0 s on, not over at the end: '
-                r'orders-0 \(throttled by a quota\)',
+                r'orders-0: unavailable for 2[67]\.\d s from 3\.[01] s.* end\n.*throttled by a quota',
             )
 
 

@@ -4,7 +4,7 @@
    Each command runs with bash in a folder that looks like the root of the checkout and is thrown
    away, `./logarium` being the program in $LOGARIUM (without it: build/release/bin/logarium), and
    its stdout must be what is shown; progress and complaints on stderr are not. Two things are
-   masked on both sides: wall-clock times ("simulated seconds in 0.254 s", "wall_s": 0.3), and,
+   masked on both sides: wall-clock times ("s simulated in 0.254 s", "wall_s": 0.3), and,
    where a shown line is "...", any number of lines. Backslash-newline continues a command.
 2. Scenarios. A block marked `json` that has a "name" must pass `scenario validate`.
 3. Tables. Between `<!-- table: properties -->` and `<!-- end -->` stands what the program itself
@@ -43,7 +43,7 @@ TABLE = re.compile(r"(<!-- table: ([\w-]+) -->\n)(.*?)(<!-- end -->)", re.S)
 SHOWN_FILE = re.compile(r"(<!-- file: (\S+) -->\n```\w*\n)(.*?)(^```)", re.M | re.S)
 MACHINE_PATH = re.compile(r"(?<![\w.])/(?:work|home|root|Users|mnt|tmp/\w)[\w/.-]*")
 WALL_TIMES = [
-    (re.compile(r"(simulated seconds in )\d+\.\d+( s)"), r"\1#\2"),
+    (re.compile(r"(s simulated in )\d+\.\d+( s)"), r"\1#\2"),
     (re.compile(r'("wall_s": )\d+(?:\.\d+)?(?:e-?\d+)?'), r"\1#"),
 ]
 SECONDS_MAX = 300
@@ -266,9 +266,9 @@ PLANTED = [  # a document, and a word of the complaint that it must cause; None:
     ("```console\n$ seq 9\n1\n...\n9\n```", None),
     ("```console\n$ seq 9\n1\n...\n8\n```", "prints"),
     ("```console\n$ echo a \\\n  b\na b\n$ echo c\nc\n```", None),
-    ("```console\n$ echo 5 simulated seconds in 0.254 s\n5 simulated seconds in 1.000 s\n```",
+    ("```console\n$ echo 5 s simulated in 0.254 s\n5 s simulated in 1.000 s\n```",
      None),
-    ("```console\n$ echo 5 simulated seconds in 0.254 s\n6 simulated seconds in 0.254 s\n```",
+    ("```console\n$ echo 5 s simulated in 0.254 s\n6 s simulated in 0.254 s\n```",
      "prints"),
     ("```console\n$ ./logarium --version | sed 's/ .*//'\nlogarium\n```", None),
     ("```console\n$ ./logarium --version | sed 's/ .*//'\nlogorium\n```", "prints"),

@@ -13,7 +13,7 @@ ROOT = Path(__file__).resolve().parents[2]
 WHOLE = Path(os.environ.get("LOGARIUM") or ROOT / "build/release/bin/logarium").resolve()
 SMALL = WHOLE.with_name("logarium-run")
 SCENARIO = ROOT / "tests/released/ee2e459/small.json"
-WALL_TIME = re.compile(r"simulated seconds in [\d.]+ s")
+WALL_TIME = re.compile(r"s simulated in [\d.]+ s")
 
 
 def result_of(program, arguments):

@@ -84,6 +84,15 @@ class Skips(Case):
         self.assertEqual(result['counts']['skipped'], 0)
         self.assertAlmostEqual(reader_in(result)['before_start'], 1300, delta=50)
 
+    def test_offsets_expire_while_a_group_is_down(self):
+        result = run(
+            duration='130s', cluster={'config': {'offsets.retention.minutes': 1,
+                                                 'offsets.retention.check.interval.ms': 1000}},
+            clients=[producer(rate='20/s', start='8s'), member(**{'from': 'latest'})],
+            faults=[{'at': '20s', 'leave': 'members(g)', 'for': '80s'}])
+        self.assertAlmostEqual(reader_in(result)['skip_reasons']['offsets expired'], 1660, delta=20)
+        self.assertAlmostEqual(result['counts']['greatest lag'], 1200, delta=40)
+
     def test_deleted_records_overtake_a_group(self):
         result = run(clients=[producer(), member()],
                      faults=[{'at': '10s', 'crash': 'members(g)', 'for': '15s'},
@@ -181,6 +190,21 @@ class Waits(Case):
             self.assertEqual(result['counts']['seconds without writes'], 0)
             self.wait(result, 'without_acks', 9, 20, why)
             self.assertTrue(result['availability']['without_acks'][0]['stuck'])
+
+    def test_members_that_poll_too_late_make_no_progress(self):
+        # A poll of 500 records takes 15 s.
+        def slow(members, limit):
+            return run(duration='90s', clients=[
+                producer(rate='300/s', records=600),
+                member(start='5s', count=members, commit='after processing',
+                       processing={'per record': '30ms'}, config={'max.poll.interval.ms': limit})])
+        for members in (1, 2):
+            result = slow(members, 10_000)
+            self.assertEqual(result['verdict'], 'inconclusive')
+            self.wait(result, 'without_reads', 60, 900, 'late polls', 'max.poll.interval.ms')
+        patient = slow(1, 20_000)
+        self.assertEqual(patient['verdict'], 'pass')
+        self.assertNotIn('max.poll', str(patient['remarks']))
 
     def test_a_timeout_that_did_not_decide_is_not_named(self):
         def crash(seconds):

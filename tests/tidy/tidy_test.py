@@ -121,7 +121,7 @@ PLANTED = [
     ('(zlib)', {'engine/base/a.cpp': '#include <zlib.h>\n'}),
     ('(system)', {'engine/raft/a.cpp': '#include <sys/socket.h>\n'}),
     ('(system)', {'engine/raft/a.cpp': '#include <vendored/thing.hpp>\n'}),
-    ('too heavy for a header', {'sim/run/a.hpp': HEADER + '#include <nlohmann/json.hpp>\n'}),
+    ('too heavy for a header', {'sim/report/a.hpp': HEADER + '#include <nlohmann/json.hpp>\n'}),
     # Determinism: each word names its replacement.
     ('instead: time comes in', {'engine/raft/a.cpp': 'const auto t = std::chrono::seconds(1);\n'}),
     ('instead: time comes in', {'sim/world/a.cpp': 'const auto t = time(nullptr);\n'}),

@@ -59,7 +59,8 @@ std::string worded(const std::string& field, const std::string& value, const Lab
   if (field == "quorum.role") return picked(kRoles, value);
   if (field == "ended") return picked(kEnds, value);
   if (among(kFlags)) return value == "0" ? "no" : "yes";
-  if (Instant sent; field.ends_with(".sent")) {
+  if (Instant sent;
+      field.ends_with(".sent") && labels.clock().prints() == RunClock::Prints::kSinceReady) {
     const auto parsed = std::from_chars(value.data(), value.data() + value.size(), sent.ns);
     return parsed.ec == std::errc() ? labels.clock().exact(sent) : value;
   }

@@ -22,6 +22,7 @@ class RunClock {
       : ready_(ready), prints_(prints) {}
 
   [[nodiscard]] std::optional<Instant> ready() const { return ready_; }
+  [[nodiscard]] Prints prints() const { return prints_; }
   // The instant from which a time with a sign counts, and the one that is printed as 0.
   [[nodiscard]] Instant zero() const { return ready_.value_or(Instant{}); }
   [[nodiscard]] Instant printed_zero() const {

@@ -118,9 +118,9 @@ TEST_CASE("a duration is exact where that is short, and otherwise rounded to one
   CHECK(to_string(Duration{std::numeric_limits<std::int64_t>::min()}) == "-9223372036.9 s");
 }
 
-TEST_CASE("seconds in a column are cut to their decimals") {
-  CHECK(in_seconds(Instant{12'345'678'901}) == "12.345");
-  CHECK(in_seconds(Instant{12'345'678'901}, 6) == "12.345678");
+TEST_CASE("seconds in a column are rounded to their decimals") {
+  CHECK(in_seconds(Instant{12'345'678'901}) == "12.346");
+  CHECK(in_seconds(Instant{12'345'678'901}, 6) == "12.345679");
   CHECK(in_seconds(Duration{}) == "0.000");
   CHECK(in_seconds(milliseconds(-1500)) == "-1.500");
 }

@@ -170,10 +170,10 @@ TEST_CASE("of many rebalances a report shows the longest and says how many more 
   Outcome outcome;
   outcome.groups = {group};
   const std::string text = groups_text(outcome);
-  CHECK(text.find("15 shorter ones; --json lists them") != std::string::npos);
-  CHECK(text.find("    3.000 s      9.000 s") != std::string::npos);
-  CHECK(text.find("   25.000 s      0.025 s") != std::string::npos);
-  CHECK(text.find("   16.000 s") == std::string::npos);
+  CHECK(text.find("14 shorter ones; --json lists them") != std::string::npos);
+  CHECK(text.find("  3.0 s       9.000 s") != std::string::npos);
+  CHECK(text.find(" 25.0 s       0.025 s") != std::string::npos);
+  CHECK(text.find(" 16.0 s") == std::string::npos);
   CHECK(text.find("session expired: worker-7, and 1 more reason\n") != std::string::npos);
   CHECK(groups_text(Outcome{}).empty());
 }

@@ -170,7 +170,7 @@ TEST_CASE("a run tells of a fault whose moment never came, and not of those that
              { "after": "never", "delay": "1s", "restart": "broker(1)" })json",
       R"({ "at least": { "acked": 90 } })");
   REQUIRE(outcome.remarks.size() == 1);
-  CHECK(outcome.remarks.front() == "the moment for this fault never came: never");
+  CHECK(outcome.remarks.front() == "fault without effect: never (its trigger never came)");
 }
 
 TEST_CASE("a run is not over before those who read at the end have begun") {
@@ -245,7 +245,7 @@ TEST_CASE("a partition that nobody may lead any more is explained by what its re
     CHECK(found.causes.front().text == "broker-2 stopped uncleanly");
     CHECK(found.causes[4].text == "the disk of broker-1 was wiped");
     CHECK(found.causes.back().text == "nobody is left in the ISR");
-    CHECK(to_text(outcome).find("Explained unavailability: nobody may lead orders-0 since") !=
+    CHECK(to_text(outcome).find("Explained unavailability: no replica may lead orders-0 since") !=
           std::string::npos);
     CHECK(to_json(outcome).find("\"unavailable\": [\n    {\n      \"partition\": \"orders-0\"") !=
           std::string::npos);

@@ -47,9 +47,7 @@ Outcome failing() {
 
 constexpr std::string_view kReport =
     R"(truncate-to-high-watermark: fail, expected pass
-  seed 21, digest 0123456789abcdef, 83155 events, 56.362 simulated seconds in 0.066 s
-  27499 acked
-  what the faults did: 2 crashes
+  seed 21, digest 0123456789abcdef, 83155 events, 56.4 s simulated in 0.1 s
 
 R20  in-sync replicas do not cut committed records
   A member of the ISR never truncates below what was committed.
@@ -57,10 +55,10 @@ R20  in-sync replicas do not cut committed records
   broker-3, a member of the ISR, cut committed records of orders-0
   expected: to keep everything below 1002
   seen:     truncated from 1002 to 999
-  how it came about:
+  causes:
         2.547 s  event 6229     broker-1         broker-1 stopped uncleanly
 
-Times count from when the cluster was ready; the viewer and JSON add 1.000 s to them.
+Faults   2 crashes
 
 The last events before the first violation, R20 in event 11424:
      11.344 s  event 11420    broker-2         became leader
@@ -107,7 +105,7 @@ TEST_CASE("a report begins with what was lost, and tells the violation that cost
   outcome.violations.push_back(loss);
   outcome.violation_count = 3;
   const std::string text = to_text(outcome);
-  CHECK(text.find(" s\n  4019 acknowledged records LOST\n  27499 acked\n") != std::string::npos);
+  CHECK(text.find("pass\n  4019 acknowledged records LOST\n") != std::string::npos);
   const std::size_t first = text.find("records 199 to 201 are gone");
   CHECK(first < text.find("broker-3, a member of the ISR, cut committed records"));
   CHECK(text.find("the leader waits for too few") == std::string::npos);
@@ -151,7 +149,7 @@ TEST_CASE("the JSON of a run has the names that scripts rely on") {
 
 TEST_CASE("a report says in words what faults did") {
   Outcome outcome = failing();
-  outcome.fault_effects = {{"crash", 1}, {"cut", 17}, {"pause", 2}};
+  outcome.counts = {{"crash", 1}, {"cut", 17}, {"pause", 2}};
   CHECK(to_text(outcome).find(
             "1 crash, 17 messages and connections blocked, 2 pauses of processes") !=
         std::string::npos);
