@@ -120,7 +120,8 @@ void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant 
       .error = static_cast<protocol::ErrorCode>(attempt.error),
       .records = (streams ? writing.records : 0) + batch.record_count,
       .first_ms = streams ? writing.first_ms : std::max<std::int64_t>(batch.base_timestamp, 0),
-      .last_ms = std::max<std::int64_t>(batch.max_timestamp, 0)};
+      .last_ms = std::max<std::int64_t>(batch.max_timestamp, 0),
+      .unacked = attempt.outcome != Attempt::Outcome::kAcked};
 }
 
 void WireFeed::end_attempts(Ledger::Entry entry) {
@@ -173,8 +174,9 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
     const std::int64_t span_ms = writing.last_ms - writing.first_ms;
     const bool streams = writing.records >= 3 && span_ms >= kStreamMs;
     const std::int64_t silent_ms = (now - writing.last).whole_ms();
-    writing.has_work = streams && (now - writing.last <= history::kStall ||
-                                   silent_ms / 3 <= span_ms / writing.records);
+    writing.has_work = now - writing.last <= history::kStall
+                           ? streams || writing.unacked
+                           : streams && silent_ms / 3 <= span_ms / writing.records;
     writing.unreachable_since = now;
   }
   writing.last = now;

@@ -175,7 +175,7 @@ def test_application_that_resends_is_in_doubt():
 def test_writer_that_gives_records_up_still_waits(case):
     target, seconds = case
     with Lab() as lab:
-        lab.fault({'when': {'high watermark': 'orders-0', 'at least': 5}, 'crash': target,
+        lab.fault({'when': {'high watermark': 'orders-0', 'at least': 10}, 'crash': target,
                    'for': f'{seconds}s'})
         shop = confluent_kafka.Producer(
             config(lab, 'shop', message_timeout_ms=1000, reconnect_backoff_max_ms=500))
@@ -184,7 +184,9 @@ def test_writer_that_gives_records_up_still_waits(case):
         def recovered():
             shop.produce('orders', str(time.time()), on_delivery=lambda error, _: (
                 error or acked.append(time.monotonic())))
-            shop.poll(0.1)
+            due = time.monotonic() + 0.1
+            while time.monotonic() < due:
+                shop.poll(0.01)
             return len(acked) > 1 and acked[-1] - acked[0] > seconds
         eventually(recovered, 'an acknowledgement after the outage')
         shop.flush(PATIENCE_S)

@@ -151,7 +151,7 @@ TEST_CASE("a report says in words what faults did") {
   Outcome outcome = failing();
   outcome.counts = {{"crash", 1}, {"cut", 17}, {"pause", 2}};
   CHECK(to_text(outcome).find(
-            "1 crash, 17 messages and connections blocked, 2 pauses of processes") !=
+            "1 crash, 2 pauses of processes, 17 messages and connections blocked") !=
         std::string::npos);
 }
 
