@@ -267,14 +267,16 @@ class Records(Case):
     def test_limits_can_be_narrowed(self):
         def fits(name):
             return run(topics=[{'name': 't'}, {'name': 'u'}],
-                       clients=[producer(name='a', records=10), producer('u', name='b', records=30)],
+                       clients=[producer(name='a', records=10),
+                                producer('u', name='b', records=30)],
                        expect={'at most': {name: 20}})['as_expected']
         names = ('acked in t', 'acked of client a', 'acked in u', 'acked of client b-1', 'acked')
         self.assertEqual([fits(name) for name in names], [True, True, False, False, False])
 
     def test_a_limit_on_something_that_does_not_exist_is_refused(self):
         for name in ('acked in x', 'skipped of group x', 'acked of client x', 'acked of group g'):
-            done = call(['run'], {'clients': [producer(), member()], 'expect': {'at most': {name: 0}}})
+            done = call(['run'], {'clients': [producer(), member()],
+                                  'expect': {'at most': {name: 0}}})
             self.assertEqual(done.returncode, 3, name)
 
 
