@@ -110,7 +110,8 @@ class Availability(unittest.TestCase):
             scenario.write_text(json.dumps(held))
             self.assertRegex(
                 run('run', scenario),
-                r'orders-0: unavailable for 2[67]\.\d s from 3\.[01] s to the end.*\n.*throttled by a quota',
+                r'orders-0: unavailable for 2[67]\.\d s from 3\.[01] s to the end.*\n'
+                r'.*throttled by a quota',
             )
 
 
