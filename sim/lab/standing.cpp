@@ -7,6 +7,7 @@
 #include "engine/base/note_group.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/metadata/partition.hpp"
+#include "engine/protocol/api_key.hpp"
 #include "sim/lab/lab.hpp"
 
 namespace logarium::lab {
