@@ -4,7 +4,6 @@
 
 using namespace logarium;
 using namespace logarium::explore;
-using run::CheckedRun;
 using run::to_annotations;
 using run::to_junit;
 
