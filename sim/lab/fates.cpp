@@ -168,7 +168,7 @@ void Fates::add_records(std::span<const Sending> sendings) {
       Record& record = records_[index];
       const Sequence before = sequence_of(attempt_of(record.last), record.last.index);
       record.renumbered = record.renumbered || before != sequence;
-      // A transaction that is made again has its own order.
+      // A retried transaction has its own order.
       if (before != sequence && attempt.batch.is_transactional()) record.first = sending;
       record.last = sending;
       sequenced.erase(before);
