@@ -6,6 +6,7 @@ import os
 import subprocess
 import threading
 
+import wire
 from serving import PATIENCE_S, Failure, check, eventually, kcat
 
 PARTITIONS = 4
@@ -97,6 +98,19 @@ def coordinator_of(cluster, group):
     return cluster.leaders(OFFSETS_TOPIC)[value % 50]
 
 
+def committed(cluster, group, topic):
+    """The sum of the group's committed offsets; negative or 0 while it has no coordinator."""
+    port = cluster.ports.get(coordinator_of(cluster, group))
+    try:
+        answer = port and wire.ask(
+            port, 'OffsetFetch', 5, GroupId=group,
+            Topics=[{'Name': topic, 'PartitionIndexes': list(range(PARTITIONS))}])
+    except ConnectionRefusedError:  # The metadata still names the killed node.
+        return 0
+    topics = answer['Topics'] if answer else []
+    return sum(one['CommittedOffset'] for entry in topics for one in entry['Partitions'])
+
+
 class Story:
     """A group of two, later one, later a third member, that reads all that is written meanwhile."""
 
@@ -135,11 +149,17 @@ class Story:
             self.records.write()
             eventually(lambda: all_read(self.records, *self.members),
                        'it reads on under another coordinator')
+            # Reading needs no coordinator. A member that is closed before it has found the new one,
+            # or after its session has expired meanwhile, cannot commit.
+            eventually(lambda: committed(self.cluster, self.group, self.topic) >=
+                       len(self.records.written), 'it commits to another coordinator')
         finally:
             self.cluster.restart(self.victim)
             self.cluster.await_in_sync(self.topic, PARTITIONS)
 
     def resumed(self):
+        self.records.write()
+        eventually(lambda: all_read(self.records, *self.members), 'it reads before it leaves')
         self.members[1].leave()
         before = set(self.records.written)
         self.records.write()
