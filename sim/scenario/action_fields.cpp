@@ -21,103 +21,104 @@ constexpr std::array<std::string_view, 2> kElectionWords = {"preferred", "unclea
 
 // In the order of ActionKind.
 constexpr std::array<ChoiceInfo, kActionKinds> kKinds = {{
-    {"crash", "The process dies; its machine and page cache live on.", "target"},
-    {"power loss", "The machine dies; what is not synced or written back is lost, or torn.",
-     "target"},
+    {"crash", "Kills the process; the machine and its page cache survive.", "target"},
+    {"power loss",
+     "Powers the machine off; data that is not synced or written back is lost or torn.", "target"},
     {"restart", "Starts a process that is down; a running one is shut down gracefully first.",
      "target"},
-    {"stop", "Asks for a controlled shutdown (SIGTERM); `for` counts from that signal.", "target"},
-    {"wipe", "The process dies and its disk is emptied.", "target"},
-    {"pause", "The process stands still (SIGSTOP).", "target"},
-    {"resume", "A paused process goes on.", "target"},
-    {"slow node", "Each input costs so many times the usual time.", "target"},
-    {"cut", "Nothing passes between the nodes."},
-    {"loss", "A share of the messages is lost."},
-    {"latency", "A share of the messages, or of those of an API, takes longer."},
-    {"duplicate", "A share of the messages comes twice; needs datagram."},
-    {"reorder", "A share of the messages overtakes others, across connections only with tcp."},
-    {"bandwidth", "The links carry no more than a limit."},
-    {"filter", "Messages of an API are dropped; with tcp their connection is reset."},
-    {"reset", "Connections between the nodes are reset once."},
-    {"disk slow", "Every operation takes so many times longer, or longer `by` a time.", "target"},
-    {"disk full", "Writes fail for want of space.", "target"},
-    {"disk error", "A share of the operations fails.", "target"},
-    {"bit rot", "One bit of a file flips.", "target"},
-    {"clock offset", "The wall clock is wrong by so much."},
-    {"clock drift", "Both clocks run faster (or slower)."},
+    {"stop", "Starts a controlled shutdown (SIGTERM); `for` counts from that signal.", "target"},
+    {"wipe", "Kills the process and erases its disk.", "target"},
+    {"pause", "Suspends the process (SIGSTOP).", "target"},
+    {"resume", "Resumes a paused process.", "target"},
+    {"slow node", "Multiplies the processing time of each input by a factor.", "target"},
+    {"cut", "Network partition: blocks all traffic between the nodes."},
+    {"loss", "Packet loss: drops a share of the messages."},
+    {"latency", "Delays a share of the messages, optionally of one API."},
+    {"duplicate", "Delivers a share of the messages twice; needs datagram mode."},
+    {"reorder", "Reorders a share of the messages; in tcp mode only across connections."},
+    {"bandwidth", "Limits the bandwidth of the links."},
+    {"filter", "Drops messages of an API; in tcp mode this resets their connection."},
+    {"reset", "Resets the connections between the nodes once."},
+    {"disk slow", "Slows every disk operation by a `factor`, or `by` a duration.", "target"},
+    {"disk full", "Writes fail because the disk is full.", "target"},
+    {"disk error", "A share of the disk operations fails.", "target"},
+    {"bit rot", "Flips one bit in a file.", "target"},
+    {"clock offset", "Clock skew: offsets the wall clock."},
+    {"clock drift", "The wall clock and the monotonic clock run faster or slower."},
     {"clock step", "The wall clock jumps."},
-    {"error code", "Servers answer requests of an API with an error instead of handling them."},
-    {"expire", "A deadline comes now: of a session, of a transaction, or of retention.", "target"},
-    {"end", "Ends the labelled fault that goes on.", "fault"},
-    {"heal", "Ends faults at these nodes and starts them when they are down.", "target"},
-    {"join", "Starts members of a group: who has left it, then new ones.", "group"},
-    {"leave", "Members leave their group in order and stop; they stay away.", "target"},
-    {"subscribe", "Members of a group read other topics from now on."},
-    {"move leader", "Has a leader elected: the one named, the preferred one, or an unclean one.",
+    {"error code", "Servers return an error to requests of an API instead of handling them."},
+    {"expire", "Expires a session, a transaction or a topic's retention immediately.", "target"},
+    {"end", "Ends the active fault with this label.", "fault"},
+    {"heal", "Ends the faults on these nodes and starts those that are down.", "target"},
+    {"join", "Starts members of a group: first those that left it, then new ones.", "group"},
+    {"leave", "Members leave their group gracefully and stop; they do not restart.", "target"},
+    {"subscribe", "Changes the subscription of group members."},
+    {"move leader", "Triggers a leader election: of the named broker, preferred or unclean.",
      "partition"},
-    {"move coordinator", "Has another broker elected as the coordinator of a group.", "group"},
+    {"move coordinator", "Moves a group's coordinator to another broker.", "group"},
     {"reassign", "Moves a partition to other brokers."},
     {"change config", "Changes configs of a topic."},
     {"create topic", "Creates a topic."},
     {"delete topic", "Deletes a topic.", "topic"},
-    {"add partitions", "Gives a topic more partitions."},
+    {"add partitions", "Adds partitions to a topic."},
     {"delete records", "Deletes a partition's records before an offset.", "partition"},
     {"remove broker", "Unregisters a broker.", "target"},
     {"set quota", "Sets or removes quotas of a client or a user."},
-    {"throttle replication", "Limits how fast replicas of a topic catch up."},
+    {"throttle replication", "Limits the rate at which replicas of a topic catch up."},
 }};
 
 void target_field(Action& a, Visitor& v) {
   v.texts({"target", "Nodes.", Need::kRequired}, a.target, TextKind::kTarget);
 }
 void link_fields(Action& a, Visitor& v) {
-  v.texts({"from", "One side; without it all nodes."}, a.from, TextKind::kTarget);
-  v.texts({"to", "The other side; without it all nodes."}, a.to, TextKind::kTarget);
-  v.word({"ways", "Both ways, or only from `from` to `to`."}, words(a.ways, kWaysWords));
+  v.texts({"from", "One side; by default all nodes."}, a.from, TextKind::kTarget);
+  v.texts({"to", "The other side; by default all nodes."}, a.to, TextKind::kTarget);
+  v.word({"ways", "Both directions, or only from `from` to `to`."}, words(a.ways, kWaysWords));
 }
 void share_field(Action& a, Visitor& v) {
-  v.number({"share", "Of the messages or operations."}, a.share, kAboveZeroShare);
+  v.number({"share", "Share of the messages or operations that is affected."}, a.share,
+           kAboveZeroShare);
 }
 void by_field(Action& a, Visitor& v, const NumberRule& rule) {
-  v.number({"by", "How much.", Need::kRequired}, a.by, rule);
+  v.number({"by", "The amount of time.", Need::kRequired}, a.by, rule);
 }
 void partition_field(Action& a, Visitor& v) {
-  v.text({"partition", "Which partition.", Need::kRequired}, a.partition, TextKind::kPartition);
+  v.text({"partition", "The partition.", Need::kRequired}, a.partition, TextKind::kPartition);
 }
 void topic_field(Action& a, Visitor& v) {
-  v.text({"topic", "Which topic.", Need::kRequired}, a.topic, TextKind::kTopic);
+  v.text({"topic", "The topic.", Need::kRequired}, a.topic, TextKind::kTopic);
 }
 
 // The same for filter, latency and error code, beside `from`, `to`, `share` and `api`.
 void selection_fields(Action& a, Visitor& v) {
-  v.number({"count", "At most so many messages; 0: no limit."}, a.count,
+  v.number({"count", "Maximum number of affected messages; 0: no limit."}, a.count,
            {Unit::kCount, 0, 1'000'000});
-  v.number({"nth", "Begins with this match; those before it pass."}, a.nth,
+  v.number({"nth", "The first match to affect; earlier matches pass."}, a.nth,
            {Unit::kCount, 1, 1'000'000'000});
   v.text({"versions", "Only these versions of the API: \"9..12\"."}, a.versions, TextKind::kFree);
-  v.text({"topic", "Only what is about this topic."}, a.topic, TextKind::kTopic);
-  v.text({"partition", "Only what is about this partition."}, a.partition, TextKind::kPartition);
-  v.text({"group", "Only what is about this consumer group."}, a.group, TextKind::kFree);
+  v.text({"topic", "Only messages for this topic."}, a.topic, TextKind::kTopic);
+  v.text({"partition", "Only messages for this partition."}, a.partition, TextKind::kPartition);
+  v.text({"group", "Only messages for this consumer group."}, a.group, TextKind::kFree);
 }
 
 void error_fields(Action& a, Visitor& v) {
   v.text({"api", "Kafka's name of the API.", Need::kRequired}, a.api, TextKind::kApi);
   v.text({"error", "Kafka's name of the error.", Need::kRequired}, a.error, TextKind::kError);
-  v.texts({"target", "The servers; without it all."}, a.target, TextKind::kTarget);
+  v.texts({"target", "The servers; by default all."}, a.target, TextKind::kTarget);
   v.texts({"to", "The same as `target`."}, a.to, TextKind::kTarget);
-  v.texts({"from", "Whose requests; without it anybody's."}, a.from, TextKind::kTarget);
-  v.number({"share", "Of the requests."}, a.share, kAboveZeroShare);
+  v.texts({"from", "The senders of the requests; by default all."}, a.from, TextKind::kTarget);
+  v.number({"share", "Share of the requests that is affected."}, a.share, kAboveZeroShare);
   selection_fields(a, v);
-  v.flag({"handled", "The request is carried out all the same."}, a.handled);
+  v.flag({"handled", "The server still executes the request."}, a.handled);
 }
 
 void expire_fields(Action& a, Visitor& v) {
-  v.texts({"target", "Brokers or members of groups, whose sessions end."}, a.target,
+  v.texts({"target", "Brokers or group members whose sessions expire."}, a.target,
           TextKind::kTarget);
   v.text({"transaction", "A transactional id whose transaction times out."}, a.transaction,
          TextKind::kFree);
   v.text({"retention", "A topic whose old records are deleted."}, a.topic, TextKind::kTopic);
-  v.number({"by", "Of retention: as if so much more time had passed."}, a.by,
+  v.number({"by", "For `retention`: acts as if this much more time had passed."}, a.by,
            {Unit::kDuration, 0, seconds(86'400 * 36'500LL).ns});
 }
 
@@ -129,7 +130,7 @@ void network_fields(ActionKind kind, Action& a, Visitor& v) {
   link_fields(a, v);
   if (kind == ActionKind::kCut || kind == ActionKind::kReset) return;
   if (kind == ActionKind::kBandwidth) {
-    v.number({"limit", "Of each link.", Need::kRequired}, a.limit,
+    v.number({"limit", "Bandwidth of each link.", Need::kRequired}, a.limit,
              {Unit::kByteRate, 1, std::int64_t{1} << 50});
     return;
   }
@@ -137,34 +138,35 @@ void network_fields(ActionKind kind, Action& a, Visitor& v) {
   if (kind == ActionKind::kLatency || kind == ActionKind::kReorder) by_field(a, v, kAddedDelay);
   if (!selects_messages(kind)) return;
   v.texts({"target", "The same as `to`."}, a.target, TextKind::kTarget);
-  v.text({"api", "Kafka's name of the API; without it any."}, a.api, TextKind::kApi);
+  v.text({"api", "Kafka's name of the API; by default any."}, a.api, TextKind::kApi);
   v.word({"messages", "Requests, responses, or both."}, words(a.messages, kMessageWords));
   selection_fields(a, v);
   if (kind != ActionKind::kFilter) return;
-  v.flag({"silent", "No reset: the connection stays, and nothing more comes through."}, a.silent);
+  v.flag({"silent", "No reset: the connection stays open but delivers nothing more."}, a.silent);
 }
 
 void disk_fields(ActionKind kind, Action& a, Visitor& v) {
   target_field(a, v);
   if (kind == ActionKind::kDiskSlow) {
-    v.number({"factor", "How many times longer."}, a.factor, kFactor);
-    v.number({"by", "So much longer, in place of a factor."}, a.by,
+    v.number({"factor", "Slowdown factor."}, a.factor, kFactor);
+    v.number({"by", "Added latency, instead of a factor."}, a.by,
              {Unit::kDuration, 0, seconds(600).ns});
   }
   if (kind == ActionKind::kDiskError) {
     share_field(a, v);
-    v.texts({"operations", "write, read, sync, other; without it all."}, a.operations,
+    v.texts({"operations", "write, read, sync, other; by default all."}, a.operations,
             TextKind::kFree);
   }
   if (kind == ActionKind::kDiskError || kind == ActionKind::kBitRot) {
-    v.text({"path", "Files whose path begins so; without it all."}, a.path, TextKind::kFree);
+    v.text({"path", "Path prefix of the affected files; by default all files."}, a.path,
+           TextKind::kFree);
   }
 }
 
 void clock_fields(ActionKind kind, Action& a, Visitor& v) {
   target_field(a, v);
   if (kind == ActionKind::kClockDrift) {
-    v.number({"drift", "How much faster.", Need::kRequired}, a.drift,
+    v.number({"drift", "Drift rate; a positive one is faster.", Need::kRequired}, a.drift,
              {Unit::kDrift, -500'000, 500'000});
   } else {
     by_field(a, v, kWallChange);
@@ -173,31 +175,33 @@ void clock_fields(ActionKind kind, Action& a, Visitor& v) {
 
 void member_fields(ActionKind kind, Action& a, Visitor& v) {
   if (kind == ActionKind::kJoin) {
-    v.text({"group", "Which group; new members are as the first client that names it.",
-            Need::kRequired},
-           a.group, TextKind::kName);
-    v.number({"members", "How many."}, a.members, {Unit::kCount, 1, kJoiningMax});
+    v.text(
+        {"group", "The group; new members copy the first client that names it.", Need::kRequired},
+        a.group, TextKind::kName);
+    v.number({"members", "Number of members."}, a.members, {Unit::kCount, 1, kJoiningMax});
     return;
   }
   target_field(a, v);
   if (kind != ActionKind::kSubscribe) return;
-  v.texts({"topics", "All that they read from now on.", Need::kRequired}, a.topics,
+  v.texts({"topics", "The complete new subscription.", Need::kRequired}, a.topics,
           TextKind::kTopic);
 }
 
 void quota_fields(QuotaWish& q, Visitor& v) {
   constexpr NumberRule kBytes{Unit::kByteRate, 0, std::int64_t{1} << 40};
   constexpr NumberRule kWhole{Unit::kCount, 0, 1'000'000};
-  v.text({"client.id", "Whose quotas; <default>: of each client without its own."}, q.client_id,
+  v.text({"client.id", "The client id; <default>: each client without its own quota."}, q.client_id,
          TextKind::kFree);
-  v.text({"user", "ANONYMOUS, who all clients are, or <default>."}, q.user, TextKind::kFree);
-  v.number({"producer_byte_rate", "At each broker; 0 removes the quota."}, q.producer_byte_rate,
+  v.text({"user", "ANONYMOUS (the user of all clients) or <default>."}, q.user, TextKind::kFree);
+  v.number({"producer_byte_rate", "Limit per broker; 0 removes the quota."}, q.producer_byte_rate,
            kBytes);
-  v.number({"consumer_byte_rate", "At each broker; 0 removes the quota."}, q.consumer_byte_rate,
+  v.number({"consumer_byte_rate", "Limit per broker; 0 removes the quota."}, q.consumer_byte_rate,
            kBytes);
-  v.number({"request_percentage", "1 allows 100 requests a second at each broker; 0 removes it."},
-           q.request_percentage, kWhole);
-  v.number({"controller_mutation_rate", "Partitions made or deleted a second; 0 removes it."},
+  v.number(
+      {"request_percentage", "1 allows 100 requests per second and broker; 0 removes the quota."},
+      q.request_percentage, kWhole);
+  v.number({"controller_mutation_rate",
+            "Partitions created or deleted per second; 0 removes the quota."},
            q.controller_mutation_rate, kWhole);
 }
 
@@ -205,28 +209,28 @@ void admin_fields(ActionKind kind, Action& a, Visitor& v) {
   switch (kind) {
     case ActionKind::kMoveLeader:
       partition_field(a, v);
-      v.word({"election", "preferred: the first replica; unclean: any that lives."},
+      v.word({"election", "preferred: the first replica; unclean: any live replica."},
              words(a.election, kElectionWords));
       new_leader_field(a, v);
       return;
     case ActionKind::kMoveCoordinator:
-      v.text({"group", "Which group.", Need::kRequired}, a.group, TextKind::kFree);
+      v.text({"group", "The consumer group.", Need::kRequired}, a.group, TextKind::kFree);
       new_leader_field(a, v);
       return;
     case ActionKind::kReassign:
       partition_field(a, v);
-      v.integers({"replicas", "Its brokers from now on.", Need::kRequired}, a.replicas);
+      v.integers({"replicas", "The new replica assignment.", Need::kRequired}, a.replicas);
       return;
     case ActionKind::kChangeConfig:
       topic_field(a, v);
-      v.config({"config", "What changes.", Need::kRequired}, a.config, ConfigKind::kTopic);
+      v.config({"config", "The configs to change.", Need::kRequired}, a.config, ConfigKind::kTopic);
       return;
     case ActionKind::kCreateTopic:
       a.new_topic.fields(v);
       return;
     case ActionKind::kAddPartitions:
       topic_field(a, v);
-      v.integer({"partitions", "The new total.", Need::kRequired}, a.partitions,
+      v.integer({"partitions", "The new partition count.", Need::kRequired}, a.partitions,
                 {Unit::kCount, 1, 100'000});
       return;
     case ActionKind::kDeleteRecords:
@@ -239,7 +243,7 @@ void admin_fields(ActionKind kind, Action& a, Visitor& v) {
       return;
     case ActionKind::kThrottleReplication:
       topic_field(a, v);
-      v.number({"limit", "Of each broker, for all throttled topics; 0 frees this topic.",
+      v.number({"limit", "Rate per broker, for all throttled topics; 0 unthrottles this topic.",
                 Need::kRequired},
                a.limit, {Unit::kByteRate, 0, std::int64_t{1} << 40});
       return;
@@ -302,7 +306,7 @@ void Action::fields_of(int which, Visitor& v) {
     target_field(*this, v);
   } else if (k == ActionKind::kSlowNode) {
     target_field(*this, v);
-    v.number({"factor", "How many times longer."}, factor, kFactor);
+    v.number({"factor", "Slowdown factor."}, factor, kFactor);
   } else if (is_link(k)) {
     network_fields(k, *this, v);
   } else if (k >= ActionKind::kDiskSlow && k <= ActionKind::kBitRot) {

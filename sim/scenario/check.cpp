@@ -24,7 +24,7 @@ void check_cluster(const Model& model, Findings& findings) {
   if (cluster.roles == RolesKind::kCombined &&
       cluster.controllers.greatest() > cluster.brokers.least()) {
     findings.add_at("cluster.roles",
-                    "with combined roles there can be no more controllers than brokers");
+                    "with combined roles, there cannot be more controllers than brokers");
   }
   for (std::size_t i = 0; i < cluster.per_broker.size(); ++i) {
     if (cluster.per_broker[i].broker <= cluster.brokers.greatest()) continue;
@@ -41,7 +41,7 @@ void check_topics(const Model& model, const Names& names, Findings& findings) {
     const std::string path = fmt::format("topics[{}]", i);
     if (!seen.insert(model.topics[i].name).second) {
       findings.add_at(path + ".name",
-                      fmt::format("topic \"{}\" is already there", model.topics[i].name));
+                      fmt::format("topic \"{}\" is defined twice", model.topics[i].name));
     }
     check_topic(model.topics[i], path, names, findings);
   }
@@ -52,9 +52,10 @@ void check_producer(const Client& client, const std::string& at, const Names& na
   names.topic(client.topic, at + ".topic", findings);
   const bool fits = !client.keys || client.keys->shape == Number::Shape::kZipf ||
                     (client.keys->shape == Number::Shape::kUniform && client.keys->low == 0);
-  if (!fits) findings.add_at(at + ".keys", "keys are {\"zipf\": n} or {\"uniform\": [0, n]}");
+  if (!fits)
+    findings.add_at(at + ".keys", "\"keys\" must be {\"zipf\": n} or {\"uniform\": [0, n]}");
   if (!client.keys && client.tombstones.high > 0) {
-    findings.add_at(at + ".tombstones", "a tombstone needs a key: give \"keys\", too");
+    findings.add_at(at + ".tombstones", "a tombstone needs a key; add \"keys\"");
   }
 }
 
@@ -69,7 +70,7 @@ void check_member_configs(const Client& client, const std::string& at, Findings&
   const auto clash = [&](bool given, std::string_view key, std::string_view config) {
     if (!given || !client.config.contains(std::string(config))) return;
     findings.add_at(fmt::format("{}.{}", config_path(client, at), config),
-                    fmt::format("\"{}\" says it already", key));
+                    fmt::format("\"{}\" already sets this config; remove one of them", key));
   };
   clash(true, "group", "group.id");
   clash(!client.assignors.empty(), "assignor", "partition.assignment.strategy");
@@ -81,8 +82,8 @@ void check_member_configs(const Client& client, const std::string& at, Findings&
   if (const auto parsed = parse_consumer_config(protocol);
       !client.assignors.empty() && parsed && parsed.value().has_newer_protocol()) {
     findings.add_at(at + ".assignor",
-                    "with \"group.protocol\": \"consumer\" the coordinator shares partitions out: "
-                    "leave this out, or set the config group.remote.assignor");
+                    "with \"group.protocol\": \"consumer\" the coordinator assigns the partitions; "
+                    "remove this key, or set the config group.remote.assignor");
   }
   clash(client.is_static, "static", "group.instance.id");
   clash(client.commit != CommitKind::kAutomatic || !client.commit_picks.empty(), "commit",
@@ -90,24 +91,24 @@ void check_member_configs(const Client& client, const std::string& at, Findings&
   clash(client.kind == ClientKind::kCopier, "guarantee", "enable.auto.commit");
   if (client.config.contains("group.instance.id") && client.count.greatest() > 1) {
     findings.add_at(config_path(client, at) + ".group.instance.id",
-                    "each member needs its own: \"static\": true gives it");
+                    "each member needs its own id; use \"static\": true");
   }
 }
 
 void check_member(const Client& client, const std::string& at, const Names& names,
                   Findings& findings) {
   if (!client.assign.empty()) {
-    findings.add_at(at + ".assign",
-                    "a group gives its members their partitions; name \"topics\", or leave out "
-                    "\"group\"");
+    findings.add_at(
+        at + ".assign",
+        "a group assigns the partitions of its members; use \"topics\", or remove \"group\"");
   } else if (client.topics.empty()) {
-    findings.add_at(at, "the key \"topics\" is missing: what the group reads");
+    findings.add_at(at, "the key \"topics\" is missing; it lists the group's subscription");
   }
   for (std::size_t i = 0; i < client.topics.size(); ++i) {
     const std::string here = fmt::format("{}.topics[{}]", at, i);
     names.topic(client.topics[i], here, findings);
     if (std::count(client.topics.begin(), client.topics.end(), client.topics[i]) > 1) {
-      findings.add_at(here, "a topic comes twice");
+      findings.add_at(here, "a topic is listed twice");
     }
   }
   check_member_configs(client, at, findings);
@@ -119,7 +120,7 @@ void check_consumer(const Client& client, const std::string& at, const Names& na
   for (const std::string_view key : {"topics", "assignor", "static", "commit", "processing"}) {
     const std::string here = fmt::format("{}.{}", at, key);
     if (!findings.known(here)) continue;
-    findings.add_at(here, fmt::format("\"{}\" goes with \"group\"{}", key,
+    findings.add_at(here, fmt::format("\"{}\" requires \"group\"{}", key,
                                       key == "topics" ? "; without one use \"assign\"" : ""));
   }
   if (client.assign.empty() && client.topics.empty()) {
@@ -155,11 +156,11 @@ void check_clients(const Model& model, const Names& names, Findings& findings) {
     check_client(client, path, names, findings);
     if (client.start.least() >= model.duration.greatest()) {
       findings.add_at(fmt::format("{}.{}.start", path, kind_name(client.kind)),
-                      fmt::format("the run is over at {}",
+                      fmt::format("the client would never start: the run ends at {}",
                                   unit_words(Unit::kDuration, model.duration.greatest())));
     }
     if (client.name == "broker" || client.name == "controller" || client.name == "admin") {
-      findings.add_at(path, fmt::format("the name \"{}\" belongs to servers", client.name));
+      findings.add_at(path, fmt::format("the name \"{}\" is reserved", client.name));
     }
     if (!client.name.empty() && !taken.emplace(client.name, path).second) {
       findings.add_at(
@@ -184,8 +185,9 @@ void check_strictly(const Model& model, Findings& findings) {
     if (!cut) continue;
     findings.add_at(
         fmt::format("faults[{}].for", i),
-        fmt::format("chaos ends after {} of it; that needs a duration of {}, or \"optional\": true",
-                    to_string(cut->left), to_string(cut->needed)));
+        fmt::format(
+            "chaos ends {} into this fault; set \"duration\" to {}, or add \"optional\": true",
+            to_string(cut->left), to_string(cut->needed)));
   }
 }
 
@@ -195,7 +197,7 @@ void check_phases(const Model& model, Findings& findings) {
     const int kind = static_cast<int>(model.phases[i].kind);
     if (kind <= last) {
       findings.add_at(fmt::format("phases[{}]", i),
-                      "phases come once each, in the order chaos, heal, quiesce");
+                      "each phase may occur once, in the order chaos, heal, quiesce");
     }
     last = kind;
   }
@@ -216,9 +218,11 @@ void check_proof(const Model& model, Findings& findings) {
   if (model.expect.verdict != "fail: " + model.proves) {
     findings.add_at(
         "proves",
-        fmt::format("what proves {0} has \"verdict\": \"fail: {0}\" in \"expect\"", model.proves));
+        fmt::format("a scenario that proves {0} needs \"verdict\": \"fail: {0}\" in \"expect\"",
+                    model.proves));
   } else if (rules_switched_off(model).empty()) {
-    findings.add_at("proves", "what proves a property switches off a rule in \"rules\"");
+    findings.add_at("proves",
+                    "a scenario that proves a property must switch off a rule in \"rules\"");
   }
 }
 
@@ -233,8 +237,7 @@ void check_read_back(const Model& model, Findings& findings) {
   const std::int64_t start = Duration{end + milliseconds(1).ns - 1}.whole_ms();
   findings.add_at(
       "expect.read back",
-      fmt::format("add a consumer that starts when chaos has ended, with \"start\": \"{}\", "
-                  "for what is wanted",
+      fmt::format("this needs a consumer that starts after chaos; add one with \"start\": \"{}\"",
                   unit_text(Unit::kDuration, milliseconds(start).ns)));
 }
 

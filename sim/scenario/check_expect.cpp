@@ -75,7 +75,7 @@ void check_outputs(const Model& model, Findings& findings) {
     for (const std::string& topic : pipeline.to) {
       if (std::find(pipeline.from.begin(), pipeline.from.end(), topic) == pipeline.from.end())
         continue;
-      findings.add_at(path, fmt::format("\"{}\" is an input of this pipeline, too", topic));
+      findings.add_at(path, fmt::format("\"{}\" is also an input of this pipeline", topic));
     }
   }
 }

@@ -31,16 +31,17 @@ void check_topic(const Topic& topic, const std::string& path, const Names& names
                  Findings& findings) {
   if (!topic.assignment.empty()) {
     if (topic.partitions != Number::constant(static_cast<std::int64_t>(topic.assignment.size()))) {
-      findings.add_at(path + ".assignment",
-                      fmt::format("{} partitions are assigned; \"partitions\" must say the same",
-                                  topic.assignment.size()));
+      findings.add_at(
+          path + ".assignment",
+          fmt::format("{} partitions are assigned; \"partitions\" must be the same number",
+                      topic.assignment.size()));
     }
     for (std::size_t p = 0; p < topic.assignment.size(); ++p) {
       std::set<std::int64_t> seen;
       const std::string here = fmt::format("{}.assignment[{}]", path, p);
       for (const std::int64_t id : topic.assignment[p]) {
         names.broker(id, here, findings);
-        if (!seen.insert(id).second) findings.add_at(here, "a broker comes twice");
+        if (!seen.insert(id).second) findings.add_at(here, "a broker is listed twice");
       }
       if (topic.assignment[p].size() != topic.assignment[0].size()) {
         findings.add_at(here, "all partitions must have the same number of replicas");
@@ -50,7 +51,7 @@ void check_topic(const Topic& topic, const std::string& path, const Names& names
   }
   if (topic.replication_factor.greatest() > names.brokers_least()) {
     findings.add_at(path + ".replication.factor",
-                    fmt::format("{} replicas need as many brokers; there are {}",
+                    fmt::format("replication factor {} is larger than the number of brokers ({})",
                                 topic.replication_factor.greatest(), names.brokers_least()));
   }
 }
@@ -63,7 +64,7 @@ void check_error_code(const Action& a, const std::string& at, Findings& findings
   if (api != nullptr && !protocol::has_error_response(api->key)) {
     findings.add_at(
         at + ".api",
-        fmt::format("no server answers {}, so there is no answer to put an error in", api->name));
+        fmt::format("no server handles {}, so no response can carry the error", api->name));
   }
   const std::vector<std::string>& servers = receivers_of(a);
   for (std::size_t i = 0; i < servers.size(); ++i) {
@@ -72,7 +73,7 @@ void check_error_code(const Action& a, const std::string& at, Findings& findings
     const TargetKind kind = parsed.target->kind;
     if (kind != TargetKind::kClient && kind != TargetKind::kClients) continue;
     findings.add_at(fmt::format("{}.{}[{}]", at, a.to.empty() ? "target" : "to", i),
-                    "a client answers no requests; name servers such as \"brokers\"");
+                    "clients do not handle requests; name servers such as \"brokers\"");
   }
 }
 
@@ -93,11 +94,12 @@ void check_selection(const Action& a, const std::string& at, const Names& names,
     findings.add_at(at + ".target", "\"to\" and \"target\" mean the same; give one of them");
   }
   if (!a.topic.empty() && !a.partition.empty()) {
-    findings.add_at(at + ".topic", "\"partition\" names its topic already");
+    findings.add_at(at + ".topic", "\"partition\" already includes the topic");
   }
   if (!a.versions.empty() && !parse_versions(a.versions)) {
-    findings.add_at(at + ".versions",
-                    fmt::format("\"{}\" are no versions such as \"9..12\" or \"9\"", a.versions));
+    findings.add_at(
+        at + ".versions",
+        fmt::format("\"{}\" is not a version range such as \"9..12\" or \"9\"", a.versions));
   }
   if (!a.group.empty()) names.group(a.group, at + ".group", findings);
   const protocol::ApiEntry* api = a.api.empty() ? nullptr : protocol::find_api(a.api);
@@ -105,21 +107,22 @@ void check_selection(const Action& a, const std::string& at, const Names& names,
   const auto key = static_cast<std::int16_t>(api->key);
   if ((!a.topic.empty() || !a.partition.empty()) && !world::names_partitions(key)) {
     findings.add_at(at + (a.topic.empty() ? ".partition" : ".topic"),
-                    fmt::format("this does not go with {}, but with {}", api->name,
+                    fmt::format("this key is not supported for {}, only for {}", api->name,
                                 apis_that(world::names_partitions)));
   }
   if (!a.group.empty() && !world::names_groups(key)) {
-    findings.add_at(at + ".group", fmt::format("this does not go with {}, but with {}", api->name,
-                                               apis_that(world::names_groups)));
+    findings.add_at(at + ".group", fmt::format("this key is not supported for {}, only for {}",
+                                               api->name, apis_that(world::names_groups)));
   }
 }
 
 void check_expire(const Action& a, const std::string& at, const Names& names, Findings& findings) {
   const int given =
       (a.target.empty() ? 0 : 1) + (a.transaction.empty() ? 0 : 1) + (a.topic.empty() ? 0 : 1);
-  if (given != 1) findings.add_at(at, "there must be one of target, transaction and retention");
+  if (given != 1)
+    findings.add_at(at, "exactly one of \"target\", \"transaction\" and \"retention\" is required");
   if (findings.known(at + ".by") && a.topic.empty()) {
-    findings.add_at(at + ".by", "\"by\" goes with retention");
+    findings.add_at(at + ".by", "\"by\" requires \"retention\"");
   }
   const std::string problem = a.transaction.empty() ? "" : names.transaction_problem(a.transaction);
   if (!problem.empty()) findings.add_at(at + ".transaction", problem);
@@ -127,7 +130,7 @@ void check_expire(const Action& a, const std::string& at, const Names& names, Fi
 
 void check_quota(const QuotaWish& q, const std::string& at, Findings& findings) {
   if (q.user.empty() && q.client_id.empty()) {
-    findings.add_at(at, "\"client.id\" or \"user\" must say whose quota it is");
+    findings.add_at(at, "a quota needs \"client.id\" or \"user\"");
   }
   if (!q.user.empty() && q.user != "ANONYMOUS" && q.user != "<default>") {
     findings.add_at(at + ".user",
@@ -144,7 +147,7 @@ void check_alternatives(const Action& a, const std::string& at, Findings& findin
   const auto exclude = [&](std::string_view one, std::string_view other) {
     const std::string here = fmt::format("{}.{}", at, other);
     if (!findings.known(fmt::format("{}.{}", at, one)) || !findings.known(here)) return;
-    findings.add_at(here, fmt::format("\"{}\" and \"{}\" exclude each other", one, other));
+    findings.add_at(here, fmt::format("\"{}\" and \"{}\" cannot be used together", one, other));
   };
   if (a.kind == ActionKind::kDiskSlow) exclude("factor", "by");
   if (a.kind == ActionKind::kMoveLeader) exclude("election", "to");
@@ -185,9 +188,8 @@ void check_action(const Action& a, const std::string& path, const Model& model, 
   const bool datagram = network.mode == NetworkMode::kDatagram || !network.mode_picks.empty();
   const bool needs_datagram = a.kind == ActionKind::kDuplicate && !datagram;
   if (needs_datagram) {
-    findings.add_at(at,
-                    "a TCP connection never gives a message twice; \"network\": "
-                    "{\"mode\": \"datagram\"} does");
+    findings.add_at(
+        at, "TCP never delivers a message twice; use \"network\": {\"mode\": \"datagram\"}");
   }
   if (a.from.empty() && a.to.empty() &&
       (a.kind == ActionKind::kCut || a.kind == ActionKind::kReset)) {
@@ -199,7 +201,7 @@ void check_action(const Action& a, const std::string& path, const Model& model, 
   for (std::size_t i = 0; i < a.replicas.size(); ++i) {
     names.broker(a.replicas[i], fmt::format("{}.replicas[{}]", at, i), findings);
     if (std::count(a.replicas.begin(), a.replicas.end(), a.replicas[i]) > 1) {
-      findings.add_at(fmt::format("{}.replicas[{}]", at, i), "a broker comes twice");
+      findings.add_at(fmt::format("{}.replicas[{}]", at, i), "a broker is listed twice");
     }
   }
   static constexpr std::array<std::string_view, 4> kOperations = {"write", "read", "sync", "other"};
@@ -208,7 +210,7 @@ void check_action(const Action& a, const std::string& path, const Model& model, 
       continue;
     }
     findings.add_at(fmt::format("{}.operations[{}]", at, i),
-                    fmt::format("\"{}\" is none of write, read, sync, other", a.operations[i]));
+                    fmt::format("\"{}\" is not one of write, read, sync, other", a.operations[i]));
   }
   if (a.kind == ActionKind::kCreateTopic) check_topic(a.new_topic, at, names, findings);
 }
@@ -250,21 +252,21 @@ int triggers_of(const Fault& fault) {
 void check_trigger(const Fault& fault, const std::string& path, const Names& names,
                    Findings& findings) {
   if (triggers_of(fault) > 1) {
-    findings.add_at(path, "there must be one trigger: at, every, after or when");
+    findings.add_at(path, "a fault needs exactly one trigger: at, every, after or when");
   }
   if (!fault.after.empty()) names.label(fault.after, path + ".after", findings);
   if (findings.known(path + ".delay") && fault.after.empty() && !fault.when) {
-    findings.add_at(path + ".delay", "\"delay\" goes with after and when");
+    findings.add_at(path + ".delay", "\"delay\" requires \"after\" or \"when\"");
   }
   if (findings.known(path + ".times") && !fault.every) {
-    findings.add_at(path + ".times", "\"times\" goes with every");
+    findings.add_at(path + ".times", "\"times\" requires \"every\"");
   }
   const ActionKind kind = fault.action.kind;
   if ((fault.lasts || fault.until) && !can_last(kind)) {
     const std::string_view key = fault.lasts ? "for" : "until";
     findings.add_at(
         fmt::format("{}.{}", path, key),
-        fmt::format("\"{}\" is over at once; it takes no \"{}\"", action_name(kind), key));
+        fmt::format("\"{}\" has no duration, so it does not take \"{}\"", action_name(kind), key));
   }
   if (fault.when) check_when(*fault.when, path + ".when", names, findings);
   if (fault.until) check_when(*fault.until, path + ".until", names, findings);
@@ -275,11 +277,9 @@ void check_moment(const Fault& fault, const std::string& path, const Model& mode
                   Findings& findings) {
   const std::int64_t end = course_of(model).chaos.greatest();
   if (!fault.at || fault.at->least() < end) return;
-  findings.add_at(
-      path + ".at",
-      fmt::format("faults strike during chaos, which ends at {}; \"phases\" or a longer "
-                  "\"duration\" change that",
-                  unit_words(Unit::kDuration, end)));
+  findings.add_at(path + ".at", fmt::format("faults fire only during chaos, which ends at {}; "
+                                            "change \"phases\" or increase \"duration\"",
+                                            unit_words(Unit::kDuration, end)));
 }
 
 }  // namespace
@@ -291,7 +291,7 @@ void check_when(const When& when, const std::string& path, const Names& names, F
   const auto only_with = [&](std::string_view key, bool fits, std::string_view with) {
     const std::string here = fmt::format("{}.{}", path, key);
     if (fits || !findings.known(here)) return;
-    findings.add_at(here, fmt::format("\"{}\" goes with {}", key, with));
+    findings.add_at(here, fmt::format("\"{}\" applies only to {}", key, with));
   };
   only_with("size", when.what == when_isr(), "isr");
   only_with("at least", when.what == when_high_watermark(), "high watermark");
@@ -300,10 +300,10 @@ void check_when(const When& when, const std::string& path, const Names& names, F
   }
   const bool transaction = when.what == static_cast<int>(note_index<note::TransactionChanged>());
   only_with("becomes", transaction || when.becomes == TransactionWish::kAny, "transaction state");
-  only_with("on", when.what < when_isr() || when.what == when_request(), "what a node says");
+  only_with("on", when.what < when_isr() || when.what == when_request(), "notes and requests");
   only_with("from", when.what == when_request(), "request");
   only_with("fired", when.what == when_fault(), "fault");
-  only_with("nth", when.what != when_fault(), "what happens; a fault takes \"fired\"");
+  only_with("nth", when.what != when_fault(), "other conditions; for a fault use \"fired\"");
 }
 
 void check_fault(const Fault& fault, const std::string& path, const Model& model,
@@ -320,7 +320,7 @@ void check_circles(const Model& model, Findings& findings) {
     if (label.empty()) continue;
     if (!by_label.emplace(label, &model.faults[i]).second) {
       findings.add_at(fmt::format("faults[{}].label", i),
-                      fmt::format("the label \"{}\" is taken", label));
+                      fmt::format("the label \"{}\" is already in use", label));
     }
   }
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
@@ -333,7 +333,7 @@ void check_circles(const Model& model, Findings& findings) {
     }
     if (steps > model.faults.size()) {
       findings.add_at(fmt::format("faults[{}].after", i),
-                      "this waits for itself: the faults' \"after\" form a circle");
+                      "this fault waits for itself: the \"after\" keys form a cycle");
     }
   }
 }

@@ -33,9 +33,10 @@ void check_producer_configs(const Client& client, const std::string& at, Finding
   if (id == config.end()) return;
   const std::string here = at + ".producer config.transactional.id";
   if (!is_transactional(client)) {
-    findings.add_at(here, "transactional.id goes with \"guarantee\": \"exactly once\"");
+    findings.add_at(here, "transactional.id requires \"guarantee\": \"exactly once\"");
   } else if (id->second.text.empty() || id->second.number || !id->second.pick.empty()) {
-    findings.add_at(here, "this must be one name; without it each node has its own name as id");
+    findings.add_at(here,
+                    "this must be a single name; by default each node uses its own name as id");
   }
 }
 
@@ -44,10 +45,12 @@ void check_transfers(const Client& client, const std::string& at, const Names& n
   names.topic(client.topic, at + ".topic", findings);
   if (!reads_committed(client)) {
     findings.add_at(at + ".consumer config.isolation.level",
-                    "balances are restored with read_committed");
+                    "a \"transfers\" client must restore its balances with read_committed");
   }
   if (client.config.contains("group.id")) {
-    findings.add_at(at + ".consumer config.group.id", "balances are restored without a group");
+    findings.add_at(
+        at + ".consumer config.group.id",
+        "a \"transfers\" client restores its balances without a group; remove group.id");
   }
 }
 
@@ -70,7 +73,8 @@ void check_copier(const Model& model, const Client& client, const std::string& a
   if (client.topics.size() != 1) return findings.add_at(at + ".from", "a copier reads one topic");
   names.topic(client.topics.front(), at + ".from", findings);
   if (copies_in_circle(model, client)) {
-    findings.add_at(at + ".to", "its outputs would become its inputs, and be copied for ever");
+    findings.add_at(at + ".to",
+                    "the output topic is also the input topic, so records would be copied forever");
   }
   for (const std::string_view key : {"aborts", "rewind", "restart after"}) {
     const std::string here = fmt::format("{}.{}", at, key);
@@ -78,7 +82,7 @@ void check_copier(const Model& model, const Client& client, const std::string& a
                      : key == "rewind" ? !client.rewind
                                        : client.restart_after != Client{}.restart_after;
     if (is_transactional(client) || !set) continue;
-    findings.add_at(here, fmt::format("\"{}\" goes with \"guarantee\": \"exactly once\"", key));
+    findings.add_at(here, fmt::format("\"{}\" requires \"guarantee\": \"exactly once\"", key));
   }
   const auto differs = [&client](const Client& other) {
     return other.group == client.group &&
@@ -103,11 +107,10 @@ void check_twins(const Model& model, Findings& findings) {
     const bool alike = a.kind == b.kind && a.topic == b.topic && a.accounts == b.accounts &&
                        a.balance == b.balance;
     if (alike || !told.insert(node.client).second) continue;
-    findings.add_at(
-        path_of_client(model, node.client),
-        fmt::format("it shares the transactional.id \"{}\" with clients[{}]; twins need "
-                    "the same kind, topic, accounts and balance",
-                    node.id, other));
+    findings.add_at(path_of_client(model, node.client),
+                    fmt::format("it shares the transactional.id \"{}\" with clients[{}]; both need "
+                                "the same kind, topic, accounts and balance",
+                                node.id, other));
   }
 }
 
@@ -126,7 +129,8 @@ void check_counted(const Model& model, const std::map<std::string, std::int64_t>
       const std::string missing = uncounted_outputs(model, client);
       if (!missing.empty()) findings.add_at(here, missing);
     }
-    if (!any) findings.add_at(here, "this is counted in the topic that a \"copier\" writes to");
+    if (!any)
+      findings.add_at(here, "this count needs a \"copier\", and applies only to its output topic");
   }
 }
 
@@ -138,7 +142,7 @@ void check_transactions(const Model& model, const Names& names, Findings& findin
     const std::string at = path_of_client(model, i);
     if (client.kind == ClientKind::kProducer && client.config.contains(kIdConfig)) {
       findings.add_at(at + ".config.transactional.id",
-                      "a \"producer\" makes no transactions; \"transfers\" and \"copier\" do");
+                      "a \"producer\" does not use transactions; use \"transfers\" or \"copier\"");
     }
     if (client.kind == ClientKind::kProducer || client.kind == ClientKind::kConsumer) continue;
     check_producer_configs(client, at, findings);

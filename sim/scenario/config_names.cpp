@@ -150,16 +150,16 @@ std::optional<ConfigOwner> owner_of(std::string_view name) {
 
 std::string misplaced(ConfigKind given_to, std::string_view name) {
   if (is_topic_key(name)) {
-    return fmt::format(
-        "{} is no config but a key of a topic: it stands beside the topic's \"name\"", name);
+    return fmt::format("{} is a topic key, not a config; put it next to the topic's \"name\"",
+                       name);
   }
   const ConfigEntry* topic = find_topic_config(name);
   const bool servers_name = topic != nullptr && topic->name != name;
   if (given_to == ConfigKind::kTopic && servers_name) {
-    return fmt::format("{} is what brokers call it: a topic's config has {}", name, topic->name);
+    return fmt::format("{} is the broker config; the topic config is {}", name, topic->name);
   }
   if (given_to == ConfigKind::kServer && topic != nullptr && topic->server_name != name) {
-    return fmt::format("{} is a config of topics; for all of them the brokers' config has {}", name,
+    return fmt::format("{} is a topic config; the broker config for its default is {}", name,
                        topic->server_name);
   }
   const std::optional<ConfigOwner> owner =

@@ -27,7 +27,7 @@ constexpr Count kAllCounts[] = {
     {"sent with acks=0", "sent with acks=0", "sent with acks=0", kOfWriters},
     {"failed", "failed", "failed", kOfWriters},
     {"unknown", "with an unknown outcome", "with an unknown outcome", kOfWriters},
-    {"failed and read", "failed and read all the same", "failed and read all the same",
+    {"failed and read", "reported as failed but read", "reported as failed but read",
      kOfWriters | kPerTopic | kSimulated},
     {"stored twice", "record stored twice", "records stored twice", kOfWriters, Count::kNumber,
      "possibly stored twice"},
@@ -55,25 +55,25 @@ constexpr Count kAllCounts[] = {
     {"aborted transactions", "aborted transaction", "aborted transactions", Count::kByClient},
     {"fenced transactions", "transaction of a fenced producer", "transactions of fenced producers",
      Count::kByClient | kSimulated},
-    {"unknown transactions", "transaction with an unknown end", "transactions with an unknown end",
-     Count::kByClient | kSimulated},
+    {"unknown transactions", "transaction with an unknown outcome",
+     "transactions with an unknown outcome", Count::kByClient | kSimulated},
     {"committed transfers", "committed transfer", "committed transfers",
      Count::kByClient | kSimulated},
     {"aborted transfers", "aborted transfer", "aborted transfers", Count::kByClient | kSimulated},
     {"inputs lost", "input lost", "inputs lost", kOfCopies},
-    {"inputs doubled", "input doubled", "inputs doubled", kOfCopies},
+    {"inputs doubled", "input duplicated", "inputs duplicated", kOfCopies},
     {"inputs pending", "input pending", "inputs pending", kOfCopies},
     {"seconds without commits", "second without commits", "seconds without commits",
      Count::kByClient | kSimulated, Count::kSeconds},
     {"seconds without offset commits", "second without offset commits",
      "seconds without offset commits", kOfGroup | Count::kByClient | kSimulated, Count::kSeconds},
-    {"missed deletions", "deletion that a reader never learned of",
-     "deletions that a reader never learned of", kSimulated | kCluster},
+    {"missed deletions", "deletion missed by a consumer", "deletions missed by a consumer",
+     kSimulated | kCluster},
     {"lost", "acknowledged record lost", "acknowledged records lost", kOfWriters | kPerTopic},
     {"explained losses", "record in explained losses", "records in explained losses",
      Count::kByTopic},
     {"faults", "fault", "faults"},
-    {"elections", "election of the controller", "elections of the controller"},
+    {"elections", "controller election", "controller elections"},
     {"controller changes", "change of the active controller", "changes of the active controller",
      kCluster},
     {"votes refused", "vote for a controller refused", "votes for a controller refused"},
@@ -122,21 +122,22 @@ constexpr Count kAllCounts[] = {
     {"crash", "crash", "crashes", kEffect},
     {"power loss", "power loss", "power losses", kEffect},
     {"pause", "pause of a process", "pauses of processes", kEffect},
-    {"wipe", "disk emptied", "disks emptied", kEffect},
+    {"wipe", "disk wiped", "disks wiped", kEffect},
     {"slow node", "input handled late", "inputs handled late", kEffect},
     {"cut", "message or connection blocked", "messages and connections blocked", kEffect},
     {"loss", "message lost", "messages lost", kEffect},
     {"delay", "message delayed", "messages delayed", kEffect},
-    {"duplicate", "message doubled", "messages doubled", kEffect},
-    {"reorder", "message overtaken", "messages overtaken", kEffect},
-    {"bandwidth", "message held up by a narrow link", "messages held up by narrow links", kEffect},
+    {"duplicate", "message duplicated", "messages duplicated", kEffect},
+    {"reorder", "message reordered", "messages reordered", kEffect},
+    {"bandwidth", "message delayed by a bandwidth limit", "messages delayed by bandwidth limits",
+     kEffect},
     {"filter", "message filtered out", "messages filtered out", kEffect},
     {"connection reset", "connection reset", "connections reset", kEffect},
     {"disk slow", "slow disk operation", "slow disk operations", kEffect},
     {"disk full", "write refused by a full disk", "writes refused by full disks", kEffect},
     {"disk error", "failed disk operation", "failed disk operations", kEffect},
     {"bit rot", "bit flipped on a disk", "bits flipped on disks", kEffect},
-    {"clock", "step at a wrong clock", "steps at a wrong clock", kEffect},
+    {"clock", "event with a skewed clock", "events with a skewed clock", kEffect},
     {"error code", "request answered with an injected error",
      "requests answered with injected errors", kEffect},
 };
@@ -155,7 +156,7 @@ std::string narrowings_of(const Count& count) {
   if (count.has(Count::kByTopic)) ways.emplace_back("\"in TOPIC\"");
   if (count.has(Count::kByGroup)) ways.emplace_back("\"of group GROUP\"");
   if (count.has(Count::kByClient)) ways.emplace_back("\"of client CLIENT\"");
-  if (ways.empty()) return "it is counted for the whole cluster";
+  if (ways.empty()) return "it applies only to the whole cluster";
   return fmt::format("it takes {}", fmt::join(ways, " or "));
 }
 
@@ -195,7 +196,7 @@ Result<CountName> parse_count_name(std::string_view name) {
                           (out.client.empty() ? 0U : Count::kByClient);
   if ((out.count->traits & wanted) == wanted) return out;
   return Error{
-      fmt::format("\"{}\" cannot be narrowed like this: {}", name, narrowings_of(*out.count))};
+      fmt::format("\"{}\" does not support this qualifier: {}", name, narrowings_of(*out.count))};
 }
 
 bool counts_time(std::string_view name) {

@@ -102,7 +102,7 @@ std::string fault_text(const Model& model, const Fault& fault) {
   if (fault.lasts) out += ", for " + in_words(*fault.lasts, Unit::kDuration);
   if (fault.until) out += ", until " + when_text(*fault.until);
   if (const std::optional<CutShort> cut = cut_short(model, fault)) {
-    out += fmt::format(" (chaos ends after {} of it; all of it needs a duration of {})",
+    out += fmt::format(" (chaos ends {} into this fault; the full fault needs a duration of {})",
                        to_string(cut->left), to_string(cut->needed));
   }
   if (fault.chance != Number::constant(1'000'000)) {
@@ -138,7 +138,7 @@ std::string topic_text(const Topic& topic) {
   std::string out =
       fmt::format("{}, partitions {}", topic.name, in_words(topic.partitions, Unit::kCount));
   if (topic.assignment.empty()) {
-    out += fmt::format(", replicas {}", in_words(topic.replication_factor, Unit::kCount));
+    out += fmt::format(", replication factor {}", in_words(topic.replication_factor, Unit::kCount));
   } else {
     out += fmt::format(" on brokers {}", fmt::join(topic.assignment, ", "));
   }
@@ -176,20 +176,20 @@ std::string client_text(const Client& client) {
   const std::string name = client_name(client);
   const std::string count = in_words(client.count, Unit::kCount);
   if (produces) {
-    std::string load = fmt::format("{} in all, values of {}", in_words(client.rate, Unit::kRate),
+    std::string load = fmt::format("{} in total, values of {}", in_words(client.rate, Unit::kRate),
                                    in_words(client.value_size, Unit::kBytes));
     if (client.keys) load += ", keys " + in_words(*client.keys, Unit::kCount);
     if (client.records != Number::constant(0)) {
-      load += fmt::format(", {} records each at most", in_words(client.records, Unit::kCount));
+      load += fmt::format(", at most {} records each", in_words(client.records, Unit::kCount));
     }
     return fmt::format("{} x {} to {}, {}{}", count, name, client.topic, load, config);
   }
   const std::string_view from = client.from == ReadFrom::kEarliest ? "the beginning" : "the end";
   if (client.group.empty()) {
-    return fmt::format("{} x {} of {} from {}{}", count, name, fmt::join(client.assign, ", "), from,
-                       config);
+    return fmt::format("{} x {} reading {} from {}{}", count, name, fmt::join(client.assign, ", "),
+                       from, config);
   }
-  return fmt::format("{} x {} in group {}, of {} from {}{}{}", count, name, client.group,
+  return fmt::format("{} x {} in group {}, reading {} from {}{}{}", count, name, client.group,
                      fmt::join(client.topics, ", "), from, member_text(client), config);
 }
 
@@ -206,12 +206,12 @@ void add_expect(std::string& out, const Expect& expect) {
                                     limits_text("at least: ", expect.at_least),
                                     limits_text("at most: ", expect.at_most)};
   if (!expect.happened.empty()) {
-    lines.push_back(fmt::format("these happen: {}", fmt::join(expect.happened, ", ")));
+    lines.push_back(fmt::format("must happen: {}", fmt::join(expect.happened, ", ")));
   }
   if (expect.read_back != ReadBack::kAny) {
     lines.emplace_back("every acknowledged record is read back at the end");
   }
-  if (expect.topics_may_be_refused) lines.emplace_back("the cluster may refuse to make topics");
+  if (expect.topics_may_be_refused) lines.emplace_back("the cluster may refuse to create topics");
   std::erase_if(lines, [](const std::string& line) { return line.empty(); });
   for (std::size_t i = 0; i < lines.size(); ++i) {
     out += fmt::format("{:<9} {}\n", i == 0 ? "expect" : "", lines[i]);
@@ -257,10 +257,10 @@ std::string explain(const Model& model) {
   for (const Client& client : model.clients) section("client", client_text(client));
   for (const Fault& fault : model.faults) section("fault", fault_text(model, fault));
   if (model.budget == BudgetKind::kKeep) {
-    section("budget", "faults that lose more than the protocol promises to bear are left out");
+    section("budget", "faults that exceed the fault budget are skipped");
   }
   const Course course = course_of(model);
-  section("course", fmt::format("chaos for {}, heal {}, at rest within {}",
+  section("phases", fmt::format("chaos for {}, heal {}, converge within {}",
                                 in_words(course.chaos, Unit::kDuration),
                                 course.heal == HealKind::kAll ? "all" : "a quorum",
                                 in_words(course.quiesce_within, Unit::kDuration)));

@@ -115,7 +115,7 @@ std::string_view kind_text(Value::Kind kind) {
     case Value::Kind::kNumber:
       return "a number";
     case Value::Kind::kText:
-      return "a text";
+      return "a string";
     case Value::Kind::kList:
       return "a list";
     case Value::Kind::kObject:

@@ -43,7 +43,7 @@ class Parser {
 
   bool document() {
     if (!value(out_.value, 0) || !skip_blanks()) return false;
-    return rest_.empty() || malformed("something follows the end of the value");
+    return rest_.empty() || malformed("unexpected text follows the value");
   }
 
  private:
@@ -54,7 +54,7 @@ class Parser {
   }
   bool malformed(std::string_view why) {
     return refuse(place_,
-                  fmt::format("this is no JSON: {}", rest_.empty() ? "it ends too early" : why));
+                  fmt::format("invalid JSON: {}", rest_.empty() ? "unexpected end of input" : why));
   }
 
   void advance(std::size_t bytes) {
@@ -105,7 +105,7 @@ class Parser {
     bool plain = true;
     while (!take_any(quotes.closing)) {
       if (rest_.empty() || rest_[0] == '\n' || rest_[0] == '\r') {
-        return refuse(start, "this text has no closing quote on its line");
+        return refuse(start, "this string has no closing quote on its line");
       }
       const std::string_view next = rest_.substr(0, rest_[0] == '\\' ? 2 : 1);
       strict += next == "\\'" ? "'" : next == "\"" ? "\\\"" : next == "\t" ? "\\t" : next;
@@ -118,7 +118,7 @@ class Parser {
     }
     const auto decoded = nlohmann::json::parse(strict + '"', nullptr, false);
     if (!decoded.is_string()) {
-      return refuse(start, "this text is not UTF-8, or has an unknown escape; write \\ as \\\\");
+      return refuse(start, "this string is not UTF-8, or has an unknown escape; write \\ as \\\\");
     }
     out = decoded.get<std::string>();
     return true;
@@ -158,7 +158,7 @@ class Parser {
       out = whole.ok ? Value::of(whole.value) : Value::of(text);
     } else if (text != "null") {
       return refuse(start,
-                    fmt::format("this is no JSON: {} is no value; a text needs quotes", text));
+                    fmt::format("invalid JSON: {} is not a value; a string needs quotes", text));
     }
     return true;
   }
@@ -175,10 +175,10 @@ class Parser {
       }
     }
     if (!keys.insert(out.key).second) {
-      return refuse(out.place, fmt::format("the key \"{}\" comes twice in this object", out.key));
+      return refuse(out.place, fmt::format("the key \"{}\" occurs twice in this object", out.key));
     }
     if (!skip_blanks()) return false;
-    if (!take(":")) return malformed("a colon is missing here; a key with blanks needs quotes");
+    if (!take(":")) return malformed("a colon is missing here; a key with spaces needs quotes");
     if (!value(out.value, depth)) return false;
     object.members.push_back(std::move(out));
     return true;

@@ -42,13 +42,13 @@ constexpr std::array<std::string_view, 1> kProfileWords = {"kafka-4"};
 
 constexpr std::array<ChoiceInfo, 4> kClientKinds = {
     {{"producer", "Sends records at a rate."},
-     {"consumer", "Reads partitions: those it names, or its group's."},
+     {"consumer", "Reads assigned partitions, or reads as a member of a group."},
      {"transfers", "Moves money between its accounts, in transactions."},
      {"copier", "A member of a group that writes one output for each input."}}};
 constexpr std::array<ChoiceInfo, 3> kPhaseKinds = {
-    {{"chaos", "Faults happen for so long.", "for"},
-     {"heal", "Ends what goes on: all faults, or only so many that a quorum works.", "what"},
-     {"quiesce", "Producers stop; all must come to rest by the deadline.", "within"}}};
+    {{"chaos", "Faults fire during this phase.", "for"},
+     {"heal", "Ends all active faults, or only enough for a working quorum.", "what"},
+     {"quiesce", "Producers stop; the cluster must converge by the deadline.", "within"}}};
 
 constexpr std::size_t kWhens = kNoteKinds + 5;
 
@@ -57,12 +57,13 @@ const std::array<ChoiceInfo, kWhens>& when_kinds() {
   static const std::array<ChoiceInfo, kWhens> table = [] {
     std::array<ChoiceInfo, kWhens> out;
     for (std::size_t i = 0; i < kNoteKinds; ++i) {
-      out[i] = {note_name(i), "A node said this of the partition or group, or of itself.", "of"};
+      out[i] = {note_name(i), "A node reported this about the partition, the group or itself.",
+                "of"};
     }
-    out[kNoteKinds] = {"isr", "The partition's committed ISR has a size.", "of"};
+    out[kNoteKinds] = {"isr", "The partition's committed ISR has a given size.", "of"};
     out[kNoteKinds + 1] = {"high watermark", "The leader's high watermark reaches an offset.",
                            "of"};
-    out[kNoteKinds + 2] = {"group", "A consumer group gets into a state.", "of"};
+    out[kNoteKinds + 2] = {"group", "A consumer group enters a state.", "of"};
     out[kNoteKinds + 3] = {"request", "A request of this API arrives at a server.", "of"};
     out[kNoteKinds + 4] = {"fault", "The fault with this label has fired.", "of"};
     return out;
@@ -83,49 +84,50 @@ void subject_field(When& when, int what, Visitor& v) {
 }
 
 void assignment_fields(Client& c, Visitor& v) {
-  v.texts({"assignor", "How the group shares partitions out, the preferred way first."},
-          c.assignors, TextKind::kAssignor);
+  v.texts({"assignor", "Partition assignment strategies, in order of preference."}, c.assignors,
+          TextKind::kAssignor);
   v.flag({"static", "Static members: group.instance.id is the name of the node."}, c.is_static);
 }
 
 // Of a client that has a producer and a consumer.
 void application_fields(Client& c, Visitor& v) {
-  v.number({"aborts", "Share of its transactions that it aborts when all is sent."}, c.aborts,
+  v.number({"aborts", "Share of transactions that it aborts after sending all records."}, c.aborts,
            kShareRule);
-  v.number({"restart after", "Pause before a fenced client makes a new producer."}, c.restart_after,
-           kWork);
-  v.number({"count", "How many clients; each has its name as transactional.id, unless one is set."},
+  v.number({"restart after", "Delay before a fenced client creates a new producer."},
+           c.restart_after, kWork);
+  v.number({"count", "Number of clients; transactional.id is by default the name of each."},
            c.count, {Unit::kCount, 1, 1000});
-  v.number({"start", "After ready."}, c.start, kTime);
+  v.number({"start", "Start time, counted from ready."}, c.start, kTime);
   v.config({"producer config", "Kafka's producer configs."}, c.producer_config,
            ConfigKind::kProducer);
   v.config({"consumer config", "Kafka's consumer configs."}, c.config, ConfigKind::kConsumer);
 }
 
 void transfers_fields(Client& c, Visitor& v) {
-  v.text({"topic", "Where the balances are stored.", Need::kRequired}, c.topic, TextKind::kTopic);
-  v.integer({"accounts", "How many each transactional.id owns."}, c.accounts,
-            {Unit::kCount, 2, 100'000});
-  v.integer({"balance", "Of each account at first."}, c.balance, kZeroOrMore);
-  v.number({"rate", "Transfers at most, of all `count` together."}, c.rate,
+  v.text({"topic", "The topic that stores the balances.", Need::kRequired}, c.topic,
+         TextKind::kTopic);
+  v.integer({"accounts", "Accounts per transactional.id."}, c.accounts, {Unit::kCount, 2, 100'000});
+  v.integer({"balance", "Initial balance of each account."}, c.balance, kZeroOrMore);
+  v.number({"rate", "Maximum transfer rate of all `count` clients together."}, c.rate,
            {Unit::kRate, 1, 1'000'000LL * 3600});
-  v.number({"transactions", "At most so many transfers per client; 0: no limit."}, c.records,
+  v.number({"transactions", "Maximum number of transfers per client; 0: no limit."}, c.records,
            kZeroOrMore);
-  v.number({"pause", "Between the two records of a transfer."}, c.pause, kWork);
-  v.number({"value size", "Of its records."}, c.value_size, {Unit::kBytes, 8, 16 << 20});
+  v.number({"pause", "Delay between the two records of a transfer."}, c.pause, kWork);
+  v.number({"value size", "Size of each record's value."}, c.value_size,
+           {Unit::kBytes, 8, 16 << 20});
   application_fields(c, v);
 }
 
 void copier_fields(Client& c, Visitor& v) {
   v.text({"group", "Consumer group; its members share the inputs.", Need::kRequired}, c.group,
          TextKind::kName);
-  v.texts({"from", "The topic of the inputs.", Need::kRequired}, c.topics, TextKind::kTopic);
-  v.text({"to", "The topic of the outputs.", Need::kRequired}, c.topic, TextKind::kTopic);
+  v.texts({"from", "The input topic.", Need::kRequired}, c.topics, TextKind::kTopic);
+  v.text({"to", "The output topic.", Need::kRequired}, c.topic, TextKind::kTopic);
   v.word({"guarantee", "Offsets are committed before the outputs, after them, or with them."},
          words(c.guarantee, kGuaranteeWords));
   v.flag({"rewind", "Whether it reads the inputs of an aborted transaction again."}, c.rewind);
   assignment_fields(c, v);
-  v.object({"processing", "How long it works before it sends an output."}, bound(c.processing));
+  v.object({"processing", "Processing time before it sends an output."}, bound(c.processing));
   application_fields(c, v);
 }
 
@@ -136,39 +138,45 @@ std::string_view kind_name(ClientKind kind) {
 }
 
 void BrokerOverride::fields(Visitor& v) {
-  v.integer({"broker", "Its number, from 1.", Need::kRequired}, broker, {Unit::kCount, 1, 1000});
-  v.text({"rack", "Its rack."}, rack, TextKind::kName);
-  v.config({"config", "Its configs beyond those of all servers."}, config, ConfigKind::kServer);
+  v.integer({"broker", "The broker's id, from 1.", Need::kRequired}, broker,
+            {Unit::kCount, 1, 1000});
+  v.text({"rack", "The broker's rack."}, rack, TextKind::kName);
+  v.config({"config", "Configs that override the cluster's for this broker."}, config,
+           ConfigKind::kServer);
 }
 
 void Cluster::fields(Visitor& v) {
-  v.number({"brokers", "How many; they are broker(1), broker(2), ..."}, brokers,
+  v.number({"brokers", "Number of brokers: broker(1), broker(2), ..."}, brokers,
            {Unit::kCount, 1, 100});
   v.number({"controllers", "Voters of the metadata quorum; controller(1001), ..."}, controllers,
            {Unit::kCount, 1, 15});
-  v.word({"roles", "Processes of their own for controllers, or in the first brokers."},
+  v.word({"roles", "Controllers run as separate processes, or in the first brokers."},
          words(roles, kRoleWords));
-  v.texts({"racks", "Names of racks; brokers are put into them in turn."}, racks, TextKind::kName);
-  v.config({"config", "Kafka's server configs, of all servers."}, config, ConfigKind::kServer);
-  v.list({"per broker", "What differs at single brokers."}, bound(per_broker));
+  v.texts({"racks", "Rack names; brokers are assigned to them round-robin."}, racks,
+          TextKind::kName);
+  v.config({"config", "Kafka's server configs, for all servers."}, config, ConfigKind::kServer);
+  v.list({"per broker", "Overrides for individual brokers."}, bound(per_broker));
   v.flag({"elr", "Eligible leader replicas (KIP-966)."}, elr);
 }
 
 void Link::fields(Visitor& v) {
-  v.texts({"from", "Senders; known before the start.", Need::kRequired}, from, TextKind::kTarget);
-  v.texts({"to", "Receivers; known before the start.", Need::kRequired}, to, TextKind::kTarget);
-  v.number({"latency", "One way, drawn per message."}, latency, kLatency);
-  v.number({"loss", "Of messages; with tcp each costs a retransmission."}, loss, kShareRule);
-  v.number({"bandwidth", "0B/s: no limit."}, bandwidth, kBandwidth);
+  v.texts({"from", "Senders; must be known before the run starts.", Need::kRequired}, from,
+          TextKind::kTarget);
+  v.texts({"to", "Receivers; must be known before the run starts.", Need::kRequired}, to,
+          TextKind::kTarget);
+  v.number({"latency", "One-way latency, drawn per message."}, latency, kLatency);
+  v.number({"loss", "Share of messages lost; in tcp mode each loss causes a retransmission."}, loss,
+           kShareRule);
+  v.number({"bandwidth", "Bandwidth of the link; 0B/s: no limit."}, bandwidth, kBandwidth);
 }
 
 void Tcp::fields(Visitor& v) {
   constexpr NumberRule kTimer{Unit::kDuration, milliseconds(1).ns, seconds(86'400).ns};
   constexpr NumberRule kTries{Unit::kCount, 1, 127};
   v.number({"retransmit timeout",
-            "Wait for the first retransmission; it doubles each time (net.ipv4.tcp_rto_min_us)."},
+            "Timeout of the first retransmission; it doubles each time (net.ipv4.tcp_rto_min_us)."},
            retransmit_timeout, kTimer);
-  v.number({"retransmit timeout max", "Longest such wait (net.ipv4.tcp_rto_max_ms)."},
+  v.number({"retransmit timeout max", "Maximum retransmission timeout (net.ipv4.tcp_rto_max_ms)."},
            retransmit_timeout_max, kTimer);
   v.number({"retries", "Retransmissions before a connection fails (net.ipv4.tcp_retries2)."},
            retries, kTries);
@@ -185,60 +193,60 @@ void Tcp::fields(Visitor& v) {
 
 void Network::fields(Visitor& v) {
   v.word({"mode",
-          "tcp: ordered, nothing vanishes singly. datagram: beyond what Kafka's transport "
-          "does."},
+          "tcp: ordered and reliable per connection. datagram: also faults that Kafka's transport "
+          "rules out."},
          words(mode, kModeWords, &mode_picks));
-  v.number({"latency", "One way, drawn per message."}, latency, kLatency);
-  v.number({"loss", "Of messages; with tcp each costs a retransmission."}, loss, kShareRule);
-  v.number({"bandwidth", "Of each link; 0B/s: no limit."}, bandwidth, kBandwidth);
-  v.list({"links", "Links that differ."}, bound(links));
-  v.object({"tcp", "The timers of TCP on all machines."}, bound(tcp));
+  v.number({"latency", "One-way latency, drawn per message."}, latency, kLatency);
+  v.number({"loss", "Share of messages lost; in tcp mode each loss causes a retransmission."}, loss,
+           kShareRule);
+  v.number({"bandwidth", "Bandwidth of each link; 0B/s: no limit."}, bandwidth, kBandwidth);
+  v.list({"links", "Overrides for individual links."}, bound(links));
+  v.object({"tcp", "TCP timers of all machines."}, bound(tcp));
 }
 
 void Disk::fields(Visitor& v) {
-  v.number({"write latency", "Per write, into the page cache."}, write_latency, kLatency);
-  v.number({"read latency", "Per read."}, read_latency, kLatency);
-  v.number({"sync latency", "Per sync."}, sync_latency, kLatency);
-  v.number({"capacity", "Of each server's disk."}, capacity,
+  v.number({"write latency", "Latency of a write to the page cache."}, write_latency, kLatency);
+  v.number({"read latency", "Latency of a read."}, read_latency, kLatency);
+  v.number({"sync latency", "Latency of a sync (fsync)."}, sync_latency, kLatency);
+  v.number({"capacity", "Capacity of each server's disk."}, capacity,
            {Unit::kBytes, 1 << 20, std::int64_t{1} << 50});
   v.flag({"torn", "A power loss may tear unfinished writes."}, torn);
   v.number({"writeback after",
-            "A file that has been dirty for so long is written back (vm.dirty_expire_centisecs)."},
+            "Time after which a dirty file is written back (vm.dirty_expire_centisecs)."},
            writeback_after, kTime);
   v.number({"writeback interval",
-            "Time between checks for such files; 0s: never (vm.dirty_writeback_centisecs)."},
+            "Time between checks for dirty files; 0s: never (vm.dirty_writeback_centisecs)."},
            writeback_interval, kTime);
 }
 
 void Clocks::fields(Visitor& v) {
   constexpr std::int64_t kDay = seconds(86'400).ns;
-  v.number({"offset", "Of each server's wall clock, drawn per server."}, offset,
+  v.number({"offset", "Offset of each server's wall clock, drawn per server."}, offset,
            {Unit::kDuration, -400 * kDay, 400 * kDay, Draws::kPerNode});
-  v.number({"drift", "Of each server's clocks, drawn per server."}, drift,
+  v.number({"drift", "Drift of each server's clocks, drawn per server."}, drift,
            {Unit::kDrift, -100'000, 100'000, Draws::kPerNode});
 }
 
 void RuleSwitches::fields(Visitor& v) {
-  v.texts({"off", "Rules of the protocol that do not hold (logarium rules)."}, off,
-          TextKind::kRule);
+  v.texts({"off", "Protocol rules to switch off (see `logarium rules`)."}, off, TextKind::kRule);
   v.word({"truncation", "How followers truncate; high-watermark is Kafka before KIP-101."},
          words(truncation, kTruncationWords));
 }
 
 void Topic::fields(Visitor& v) {
-  v.text({"name", "Its name.", Need::kRequired}, name, TextKind::kName);
-  v.number({"partitions", "How many."}, partitions, {Unit::kCount, 1, 100'000});
-  v.number({"replication.factor", "Copies of each partition."}, replication_factor,
+  v.text({"name", "Topic name.", Need::kRequired}, name, TextKind::kName);
+  v.number({"partitions", "Number of partitions."}, partitions, {Unit::kCount, 1, 100'000});
+  v.number({"replication.factor", "Number of replicas of each partition."}, replication_factor,
            {Unit::kCount, 1, 32});
-  v.integer_lists({"assignment", "Brokers of each partition; the first is preferred as leader."},
+  v.integer_lists({"assignment", "Replicas of each partition; the first is the preferred leader."},
                   assignment);
   v.config({"config", "Kafka's topic configs."}, config, ConfigKind::kTopic);
 }
 
 void Processing::fields(Visitor& v) {
-  v.number({"per record", "Of each record."}, per_record, kWork);
-  v.number({"per poll", "Of each poll that gave records."}, per_poll, kWork);
-  v.number({"more per minute", "How much `per poll` grows in a minute of the member's life."},
+  v.number({"per record", "Processing time per record."}, per_record, kWork);
+  v.number({"per poll", "Processing time per poll that returned records."}, per_poll, kWork);
+  v.number({"more per minute", "Increase of `per poll` for each minute that the member has run."},
            more_per_minute, {Unit::kDuration, 0, seconds(3600).ns});
 }
 
@@ -248,19 +256,22 @@ void Client::fields_of(int which, Visitor& v) {
   if (which == static_cast<int>(ClientKind::kTransfers)) return transfers_fields(*this, v);
   if (which == static_cast<int>(ClientKind::kCopier)) return copier_fields(*this, v);
   if (produces) {
-    v.text({"topic", "Where it sends.", Need::kRequired}, topic, TextKind::kTopic);
-    v.number({"count", "How many clients."}, count, {Unit::kCount, 1, 1000});
-    v.number({"rate", "Records, of all `count` together."}, rate,
+    v.text({"topic", "The topic to write to.", Need::kRequired}, topic, TextKind::kTopic);
+    v.number({"count", "Number of clients."}, count, {Unit::kCount, 1, 1000});
+    v.number({"rate", "Record rate of all `count` clients together."}, rate,
              {Unit::kRate, 1, 100'000'000LL * 3600});
-    v.word({"spacing", "Records at equal distances, or at random ones."},
+    v.word({"spacing", "Sends records at even or at random intervals."},
            words(spacing, kSpacingWords));
-    v.number({"records", "At most so many per client; 0: no limit."}, records, kZeroOrMore);
-    v.number({"value size", "Of its records."}, value_size, {Unit::kBytes, 8, 16 << 20});
-    v.number({"keys", "A record's key: {\"zipf\": n}, or {\"uniform\": [0, n]}; without it none."},
-             keys, {Unit::kCount, 0, 1'000'000, Draws::kPerRecord});
-    v.number({"tombstones", "Share of its records that have no value, and so delete their key."},
-             tombstones, {Unit::kShare, 0, 1'000'000});
-    v.number({"start", "After ready."}, start, kTime);
+    v.number({"records", "Maximum number of records per client; 0: no limit."}, records,
+             kZeroOrMore);
+    v.number({"value size", "Size of each record's value."}, value_size,
+             {Unit::kBytes, 8, 16 << 20});
+    v.number(
+        {"keys", "A record's key: {\"zipf\": n}, or {\"uniform\": [0, n]}; by default no key."},
+        keys, {Unit::kCount, 0, 1'000'000, Draws::kPerRecord});
+    v.number({"tombstones", "Share of records that are tombstones (null value)."}, tombstones,
+             {Unit::kShare, 0, 1'000'000});
+    v.number({"start", "Start time, counted from ready."}, start, kTime);
     v.config({"config", "Kafka's producer configs."}, config, ConfigKind::kProducer);
     return;
   }
@@ -268,16 +279,18 @@ void Client::fields_of(int which, Visitor& v) {
           TextKind::kPartition);
   v.text({"group", "Consumer group; its members share the partitions of `topics`."}, group,
          TextKind::kName);
-  v.texts({"topics", "What a member of a group reads."}, topics, TextKind::kTopic);
+  v.texts({"topics", "The topics that a group member subscribes to."}, topics, TextKind::kTopic);
   assignment_fields(*this, v);
-  v.word({"commit", "When a member commits; automatic: its client does, by its configs."},
+  v.word({"commit",
+          "When a member commits offsets; automatic: auto commit, by the consumer's configs."},
          words(commit, kCommitWords, &commit_picks));
-  v.object({"processing", "How long a member works on what a poll gave it."}, bound(processing));
-  v.word({"from", "Where it starts to read; in a group, where nothing is committed."},
+  v.object({"processing", "Time that a member takes to process the records of a poll."},
+           bound(processing));
+  v.word({"from", "Start position; in a group, it applies if there is no committed offset."},
          words(from, kFromWords));
-  v.number({"count", "How many clients; each reads all of `assign`, or is a member of `group`."},
+  v.number({"count", "Number of clients; each reads all of `assign`, or is a member of `group`."},
            count, {Unit::kCount, 1, 1000});
-  v.number({"start", "After ready."}, start, kTime);
+  v.number({"start", "Start time, counted from ready."}, start, kTime);
   v.config({"config", "Kafka's consumer configs."}, config, ConfigKind::kConsumer);
 }
 
@@ -294,20 +307,19 @@ void When::fields(Visitor& v) {
             [](void* w, int i) { static_cast<When*>(w)->what = i; },
             [](void* w, int i, Visitor& inner) { subject_field(*static_cast<When*>(w), i, inner); },
             []() -> std::shared_ptr<void> { return std::make_shared<When>(); }});
-  v.texts({"on", "Only what these nodes say."}, on, TextKind::kTarget);
-  v.number({"nth", "The how-manieth time; batches, not records, for \"appended\"."}, nth,
+  v.texts({"on", "Only events on these nodes."}, on, TextKind::kTarget);
+  v.number({"nth", "Fires on the nth occurrence; \"appended\" counts batches, not records."}, nth,
            kOneOrMore);
-  v.number({"size", "Of isr: when it has exactly so many members."}, size, {Unit::kCount, 0, 32});
-  v.number({"at least", "Of high watermark: when it has reached this offset."}, at_least,
-           kZeroOrMore);
-  v.word({"state", "Of group: when it is in this state."}, words(state, kGroupWords));
-  v.number({"generation", "Of group: when it has reached this generation."}, generation,
-           kZeroOrMore);
-  v.number({"members", "Of group: when it has exactly so many members."}, members,
+  v.number({"size", "For `isr`: the exact number of members."}, size, {Unit::kCount, 0, 32});
+  v.number({"at least", "For `high watermark`: the offset to reach."}, at_least, kZeroOrMore);
+  v.word({"state", "For `group`: the state."}, words(state, kGroupWords));
+  v.number({"generation", "For `group`: the generation to reach."}, generation, kZeroOrMore);
+  v.number({"members", "For `group`: the exact number of members."}, members,
            {Unit::kCount, 0, 1000});
-  v.texts({"from", "Of request: only from these nodes."}, from, TextKind::kTarget);
-  v.number({"fired", "Of fault: when it has fired so often."}, fired, kOneOrMore);
-  v.word({"becomes", "Of transaction state: only this one."}, words(becomes, kTransactionWords));
+  v.texts({"from", "For `request`: only requests from these nodes."}, from, TextKind::kTarget);
+  v.number({"fired", "For `fault`: the number of times that it has fired."}, fired, kOneOrMore);
+  v.word({"becomes", "For `transaction state`: only this state."},
+         words(becomes, kTransactionWords));
 }
 
 int when_isr() { return static_cast<int>(kNoteKinds); }
@@ -319,37 +331,41 @@ int when_fault() { return static_cast<int>(kNoteKinds + 4); }
 void Fault::fields(Visitor& v) {
   v.text({"label", "A name for `after`, `end` and targets (\"label.target\")."}, label,
          TextKind::kName);
-  v.number({"at", "Trigger: so long after ready."}, at, kTime);
-  v.number({"every", "Trigger: again and again; a distribution is drawn anew each time."}, every,
-           {Unit::kDuration, milliseconds(1).ns, std::int64_t{1} << 60});
-  v.text({"after", "Trigger: the fault with this label has been applied."}, after,
-         TextKind::kLabel);
-  v.object({"when", "Trigger: something happened in the run."}, bound(when));
-  v.number({"delay", "Between the trigger and the fault."}, delay, kTime);
-  v.number({"times", "Of every: at most so often."}, times, kOneOrMore);
-  v.number({"for", "Then it ends by itself; a crashed node is started again."}, lasts, kTime);
-  v.object({"until", "Then it ends; as `when`, counted from its strike."}, bound(until));
-  v.number({"chance", "That this fault is in the run at all, drawn once."}, chance, kShareRule);
-  v.flag({"optional", "Of a strict scenario: it may never strike, or be cut short."}, optional);
+  v.number({"at", "Trigger: a time, counted from ready."}, at, kTime);
+  v.number({"every", "Trigger: an interval; a distribution is drawn again for each repetition."},
+           every, {Unit::kDuration, milliseconds(1).ns, std::int64_t{1} << 60});
+  v.text({"after", "Trigger: the fault with this label has fired."}, after, TextKind::kLabel);
+  v.object({"when", "Trigger: an event or state in the run."}, bound(when));
+  v.number({"delay", "Delay between the trigger and the fault."}, delay, kTime);
+  v.number({"times", "For `every`: the maximum number of repetitions."}, times, kOneOrMore);
+  v.number({"for", "Duration of the fault; a crashed node restarts after it."}, lasts, kTime);
+  v.object({"until", "Condition that ends the fault; like `when`, counted from when it fires."},
+           bound(until));
+  v.number({"chance", "Probability that the run includes this fault, drawn once."}, chance,
+           kShareRule);
+  v.flag({"optional", "In a strict scenario: allows the fault to never fire or to be cut short."},
+         optional);
   action.fields(v);
 }
 
 void Phase::fields(Visitor& v) {
-  v.choice({kPhaseKinds, this,
-            [](const void* p) { return static_cast<int>(static_cast<const Phase*>(p)->kind); },
-            [](void* p, int i) { static_cast<Phase*>(p)->kind = static_cast<PhaseKind>(i); },
-            [](void* p, int i, Visitor& inner) {
-              Phase& phase = *static_cast<Phase*>(p);
-              if (i == static_cast<int>(PhaseKind::kChaos)) {
-                inner.number({"for", "How long.", Need::kRequired}, phase.lasts, kTime);
-              } else if (i == static_cast<int>(PhaseKind::kHeal)) {
-                inner.word({"what", "Everything, or a random quorum.", Need::kRequired},
-                           words(phase.heal, kHealWords));
-              } else {
-                inner.number({"within", "The deadline.", Need::kRequired}, phase.within, kTime);
-              }
-            },
-            []() -> std::shared_ptr<void> { return std::make_shared<Phase>(); }});
+  v.choice(
+      {kPhaseKinds, this,
+       [](const void* p) { return static_cast<int>(static_cast<const Phase*>(p)->kind); },
+       [](void* p, int i) { static_cast<Phase*>(p)->kind = static_cast<PhaseKind>(i); },
+       [](void* p, int i, Visitor& inner) {
+         Phase& phase = *static_cast<Phase*>(p);
+         if (i == static_cast<int>(PhaseKind::kChaos)) {
+           inner.number({"for", "Duration of the phase.", Need::kRequired}, phase.lasts, kTime);
+         } else if (i == static_cast<int>(PhaseKind::kHeal)) {
+           inner.word({"what", "Heals all nodes, or a random quorum.", Need::kRequired},
+                      words(phase.heal, kHealWords));
+         } else {
+           inner.number({"within", "Time allowed for convergence.", Need::kRequired}, phase.within,
+                        kTime);
+         }
+       },
+       []() -> std::shared_ptr<void> { return std::make_shared<Phase>(); }});
 }
 
 void Outputs::fields(Visitor& v) {
@@ -358,7 +374,7 @@ void Outputs::fields(Visitor& v) {
   v.texts({"from", "The input topics.", Need::kRequired}, from, TextKind::kName);
   v.texts({"to", "The output topics, such as a result and a dead-letter topic.", Need::kRequired},
           to, TextKind::kName);
-  v.word({"times", "How often the key of each input record must occur in them together."},
+  v.word({"times", "How often each input key must occur across the output topics."},
          words(times, kTimes));
 }
 
@@ -366,11 +382,11 @@ void Expect::fields(Visitor& v) {
   v.text(
       {"verdict", "pass, explained loss, pass or explained loss, or fail: with a property's id."},
       verdict, TextKind::kVerdict);
-  v.counts({"at least", "Counts that must be reached, or the run is inconclusive."}, at_least);
-  v.counts({"at most", "Counts that must not be passed."}, at_most);
-  v.texts({"happened", "Notes that must have come, or labels of faults that must have applied."},
-          happened, TextKind::kFree);
-  v.word({"read back", "Whether all that was acknowledged must be read after chaos."},
+  v.counts({"at least", "Lower limits of counts; below one, the run is inconclusive."}, at_least);
+  v.counts({"at most", "Upper limits of counts."}, at_most);
+  v.texts({"happened", "Notes that must occur, or labels of faults that must fire."}, happened,
+          TextKind::kFree);
+  v.word({"read back", "Whether all acknowledged records must be read after chaos."},
          words(read_back, kReadBackWords));
   v.flag(
       {"topics may be refused",
@@ -381,33 +397,35 @@ void Expect::fields(Visitor& v) {
 }
 
 void Model::fields(Visitor& v) {
-  v.text({"$schema", "For editors."}, schema, TextKind::kFree);
-  v.text({"name", "The scenario's name, as that of its file.", Need::kRequired}, name,
+  v.text({"$schema", "The JSON Schema, for editors."}, schema, TextKind::kFree);
+  v.text({"name", "The scenario's name, the same as its file name.", Need::kRequired}, name,
          TextKind::kName);
-  v.text({"story", "What happens and what must hold, in sentences."}, story, TextKind::kFree);
-  v.integer({"seed", "Of all random choices, unless the command line gives another."}, seed,
+  v.text({"story", "Description of the scenario and its expectations."}, story, TextKind::kFree);
+  v.integer({"seed", "Seed of all random choices; --seed overrides it."}, seed,
             {Unit::kCount, 0, std::int64_t{1} << 62});
-  v.number({"duration", "Of the run after ready, with all its phases."}, duration,
+  v.number({"duration", "Duration of the run from ready, including all phases."}, duration,
            {Unit::kDuration, seconds(1).ns, seconds(86'400).ns});
-  v.word({"profile", "The era of the protocol."}, words(profile, kProfileWords));
-  v.text({"proves", "The property that it violates with its rules off, and only then."}, proves,
+  v.word({"profile", "The generation of Kafka's protocol to simulate."},
+         words(profile, kProfileWords));
+  v.text({"proves", "The property that is violated only with the scenario's rules off."}, proves,
          TextKind::kProperty);
-  v.flag({"wire", "Messages are encoded and decoded on their way."}, wire);
+  v.flag({"wire", "Serialises and parses every message."}, wire);
   v.flag(
-      {"strict", "A fault that never strikes makes the run inconclusive; one cut short is wrong."},
+      {"strict",
+       "A fault that never fires makes the run inconclusive; one that is cut short is an error."},
       strict);
   v.object({"cluster", "Servers."}, bound(cluster));
   v.object({"network", "Links."}, bound(network));
   v.object({"disk", "Disks of all servers."}, bound(disk));
   v.object({"clocks", "Clocks of all servers."}, bound(clocks));
-  v.object({"rules", "Rules of the protocol that are switched."}, bound(rules));
-  v.list({"topics", "Created before time counts."}, bound(topics));
+  v.object({"rules", "Switches for protocol rules."}, bound(rules));
+  v.list({"topics", "Topics, created before the scenario's time starts."}, bound(topics));
   v.list({"clients", "Producers, consumers, transfers and copiers."}, bound(clients));
-  v.list({"faults", "What goes wrong, and what an administrator does."}, bound(faults));
-  v.word({"budget", "keep: no fault that loses more than the protocol promises to bear."},
+  v.list({"faults", "Failures and admin operations to inject."}, bound(faults));
+  v.word({"budget", "keep: skips faults that exceed the fault budget of acks=all."},
          words(budget, kBudgetWords));
   v.list({"phases", "chaos, heal, quiesce, in this order."}, bound(phases));
-  v.object({"expect", "What the run must come to."}, bound(expect));
+  v.object({"expect", "Expectations for the run."}, bound(expect));
 }
 
 }  // namespace logarium::scenario

@@ -15,7 +15,7 @@ std::string hint(std::string_view name, const std::vector<std::string>& names) {
   const std::string near = nearest_name(name, names);
   if (!near.empty()) return fmt::format("; did you mean \"{}\"?", near);
   if (names.empty() || names.size() > 12) return "";
-  return fmt::format("; there are {}", fmt::join(names, ", "));
+  return fmt::format("; valid values are {}", fmt::join(names, ", "));
 }
 
 template <class Map>
@@ -85,14 +85,15 @@ std::string Names::partition_problem(const std::string& topic, std::int64_t part
     return fmt::format("there is no topic \"{}\"{}", topic, hint(topic, keys_of(topics_)));
   }
   if (partition < found->second) return {};
-  return fmt::format("topic {} has the partitions 0 to {}", topic, found->second - 1);
+  return fmt::format("topic {} has partitions 0 to {}", topic, found->second - 1);
 }
 
 void Names::partition(const std::string& text, const std::string& path, Findings& findings) const {
   const auto parsed = parse_partition(text);
-  const std::string problem = parsed ? partition_problem(parsed->topic, parsed->partition)
-                                     : fmt::format("\"{}\" is no partition such as \"orders-0\"{}",
-                                                   text, hint(text, keys_of(topics_)));
+  const std::string problem = parsed
+                                  ? partition_problem(parsed->topic, parsed->partition)
+                                  : fmt::format("\"{}\" is not a partition such as \"orders-0\"{}",
+                                                text, hint(text, keys_of(topics_)));
   if (!problem.empty()) findings.add_at(path, problem);
 }
 
@@ -136,7 +137,7 @@ bool Names::names_members(const Target& target) const {
 
 void Names::broker(std::int64_t id, const std::string& path, Findings& findings) const {
   if (id >= 1 && id <= brokers_) return;
-  findings.add_at(path, fmt::format("there is no broker {}; they are 1 to {}", id, brokers_));
+  findings.add_at(path, fmt::format("there is no broker {}; the ids are 1 to {}", id, brokers_));
 }
 
 std::string Names::client_problem(const std::string& pattern) const {
@@ -165,11 +166,11 @@ std::string Names::problem_of(const Target& target, WhenKnown known) const {
       return partition_problem(target.topic, target.partition);
     case TargetKind::kBroker:
       if (target.id >= 1 && target.id <= brokers_) return {};
-      return fmt::format("there is no broker {}; they are 1 to {}", target.id, brokers_);
+      return fmt::format("there is no broker {}; the ids are 1 to {}", target.id, brokers_);
     case TargetKind::kController: {
       const std::int64_t first = combined_ ? 1 : 1001;
       if (target.id < 0 || (target.id >= first && target.id < first + controllers_)) return {};
-      return fmt::format("there is no controller {}; they are {} to {}", target.id, first,
+      return fmt::format("there is no controller {}; the ids are {} to {}", target.id, first,
                          first + controllers_ - 1);
     }
     case TargetKind::kRack:

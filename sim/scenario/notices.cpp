@@ -41,7 +41,7 @@ void add_min_isr(const Model& model, std::vector<std::string>& out) {
     }
     if (!wanted || *wanted <= replicas) continue;
     out.push_back(fmt::format(
-        "min.insync.replicas={} counts as {} for {}, which has no more replicas (as in Kafka)",
+        "min.insync.replicas={} is capped at {} for {}, its replication factor (as in Kafka)",
         *wanted, replicas, printable(topic.name)));
   }
 }
@@ -52,9 +52,9 @@ void add_cuts(const Model& model, std::vector<std::string>& out) {
     if (action.kind != ActionKind::kCut || action.from.empty() || action.from != action.to) {
       continue;
     }
-    out.push_back(
-        action_text(action) +
-        ": cuts these nodes from each other; without \"to\" they are cut from all others");
+    out.push_back(action_text(action) +
+                  ": partitions these nodes from each other; omit \"to\" to isolate them from all "
+                  "other nodes");
   }
 }
 
@@ -74,7 +74,7 @@ void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
   const bool on_demand = model.cluster.config.contains("auto.create.topics.enable");
   if (!given || on_demand || brokers_make_topics(model)) return;
   out.emplace_back(
-      "default.replication.factor changes nothing: each topic has its \"replication.factor\"");
+      "default.replication.factor has no effect: each topic sets its own \"replication.factor\"");
 }
 
 void add_quotas_of_nobody(const Model& model, std::vector<std::string>& out) {
@@ -90,7 +90,7 @@ void add_quotas_of_nobody(const Model& model, std::vector<std::string>& out) {
     const Client& first = model.clients.front();
     const auto own = first.config.find("client.id");
     const bool named = own != first.config.end();
-    out.push_back(fmt::format("no client has the id \"{}\" of a quota; ids are such as {}",
+    out.push_back(fmt::format("no client has the quota's client.id \"{}\"; client ids look like {}",
                               printable(id),
                               named ? printable(own->second.text) : client_name(first) + "-1"));
   }

@@ -146,7 +146,7 @@ void Reader::texts(const Field& f, std::vector<std::string>& member, TextKind ki
     read_text(here, member.emplace_back(), kind);
     return;
   }
-  if (!expect(here, Value::Kind::kList, "a text or a list of texts")) return;
+  if (!expect(here, Value::Kind::kList, "a string or a list of strings")) return;
   if (here.value->items.empty()) wrong(here, "this list is empty");
   for (std::size_t i = 0; i < here.value->items.size(); ++i) {
     read_text(item(here, i), member.emplace_back(), kind);
@@ -173,7 +173,7 @@ bool Reader::read_word(const Here& here, const WordBound& member, int& chosen) {
     return bare_letters(name) == bare_letters(here.value->text);
   });
   if (found == names.end()) {
-    wrong(here, fmt::format("\"{}\" is none of {}", here.value->text, allowed));
+    wrong(here, fmt::format("\"{}\" is not one of {}", here.value->text, allowed));
     return false;
   }
   chosen = static_cast<int>(found - names.begin());
@@ -191,7 +191,7 @@ void Reader::word(const Field& f, const WordBound& member) {
   member.picks->clear();
   const auto& keys = here.value->members;
   if (keys.size() != 1 || keys[0].key != "pick" || keys[0].value.items.empty()) {
-    wrong(here, "a choice of words is {\"pick\": [...]}");
+    wrong(here, "a random choice must be written as {\"pick\": [...]}");
     if (!keys.empty()) findings_.add(keys[0].place, here.path, "\"pick\" takes a list of words");
     return;
   }
@@ -249,8 +249,9 @@ void Reader::choice(const ChoiceBound& member) {
     const json::Member* here = frame.object->find(info.name);
     if (here == nullptr) continue;
     if (chosen != nullptr) {
-      findings_.add(here->place, frame.path,
-                    fmt::format("\"{}\" and \"{}\" exclude each other", chosen->key, here->key));
+      findings_.add(
+          here->place, frame.path,
+          fmt::format("\"{}\" and \"{}\" cannot be used together", chosen->key, here->key));
       return;
     }
     chosen = here;

@@ -44,8 +44,9 @@ std::string property_problem(std::string_view id) {
   const std::vector<std::string> ids = property_ids();
   if (std::find(ids.begin(), ids.end(), id) != ids.end()) return {};
   const std::string near = nearest_hint(id, ids);
-  return fmt::format("there is no property \"{}\"{}", id,
-                     near.empty() ? fmt::format("; there are {}", fmt::join(ids, ", ")) : near);
+  return fmt::format(
+      "there is no property \"{}\"{}", id,
+      near.empty() ? fmt::format("; valid values are {}", fmt::join(ids, ", ")) : near);
 }
 
 std::string verdict_problem(std::string_view text) {
@@ -53,7 +54,7 @@ std::string verdict_problem(std::string_view text) {
   const std::vector<std::string> known = verdicts();
   if (std::find(known.begin(), known.end(), text) != known.end()) return {};
   return fmt::format(
-      "\"{}\" is none of \"pass\", \"explained loss\", \"pass or explained loss\", \"fail: R3\"",
+      "\"{}\" is not one of \"pass\", \"explained loss\", \"pass or explained loss\", \"fail: R3\"",
       text);
 }
 
@@ -67,7 +68,8 @@ std::string text_problem(std::string_view text, TextKind kind) {
     case TextKind::kTopic:
     case TextKind::kPartition:
       if (is_name(text)) return {};
-      return fmt::format("\"{}\" is no name: letters, digits, '.', '_' and '-' are allowed", text);
+      return fmt::format(
+          "\"{}\" is not a valid name: only letters, digits, '.', '_' and '-' are allowed", text);
     case TextKind::kTarget:
       return parse_target(text).error;
     case TextKind::kRule: {
@@ -86,7 +88,7 @@ std::string text_problem(std::string_view text, TextKind kind) {
     }
     case TextKind::kError: {
       const std::optional<protocol::ErrorCode> code = protocol::find_error(text);
-      if (code == protocol::ErrorCode::kNone) return "\"NONE\" is no error";
+      if (code == protocol::ErrorCode::kNone) return "\"NONE\" is not an error";
       if (code) return {};
       std::vector<std::string> names;
       for (const std::string_view name : protocol::error_names()) names.emplace_back(name);
@@ -98,7 +100,7 @@ std::string text_problem(std::string_view text, TextKind kind) {
       const std::string near = nearest_hint(text, names);
       return fmt::format(
           "there is no assignor \"{}\"{}", text,
-          near.empty() ? fmt::format("; there are {}", fmt::join(names, ", ")) : near);
+          near.empty() ? fmt::format("; valid values are {}", fmt::join(names, ", ")) : near);
     }
     case TextKind::kProperty:
       return property_problem(text);
@@ -149,7 +151,7 @@ std::vector<std::string> verdicts() {
 std::string_view text_kind_example(TextKind kind) {
   switch (kind) {
     case TextKind::kFree:
-      return "a text";
+      return "a string";
     case TextKind::kName:
       return "a name";
     case TextKind::kTarget:
@@ -217,7 +219,7 @@ bool Reader::read_amount(const Here& here, std::int64_t& member, const NumberRul
   const std::int64_t value = parsed.value;
   if (value < rule.least || value > rule.greatest) {
     const bool low = value < rule.least;
-    wrong(here, fmt::format("{} is too {}: {} {} is allowed", unit_words(rule.unit, value),
+    wrong(here, fmt::format("{} is too {}: it must be {} {}", unit_words(rule.unit, value),
                             low ? "small" : "large",
                             unit_words(rule.unit, low ? rule.least : rule.greatest),
                             low ? "or more" : "or less"));
@@ -273,7 +275,7 @@ bool Reader::read_distribution(const Here& here, Number& member, const NumberRul
       "{\"uniform\": [low, high]}, {\"exponential\": {\"mean\": ..., \"max\": ...}}, "
       "{\"pick\": [...]} or {\"zipf\": n}";
   if (here.value->members.size() != 1) {
-    wrong(here, fmt::format("a distribution has one key: {}", kShapes));
+    wrong(here, fmt::format("a distribution must have exactly one key: {}", kShapes));
     return false;
   }
   const json::Member& only = here.value->members.front();
@@ -308,7 +310,7 @@ bool Reader::read_distribution(const Here& here, Number& member, const NumberRul
     return read_amount(inner, member.high, {Unit::kCount, 1, 1'000'000, rule.draws});
   }
   findings_.add(only.place, here.path,
-                fmt::format("unknown distribution \"{}\"; there are {}", only.key, kShapes));
+                fmt::format("unknown distribution \"{}\"; valid values are {}", only.key, kShapes));
   return false;
 }
 
@@ -396,7 +398,7 @@ void Reader::read_config_value(const Here& here, std::string_view name, ConfigVa
   } else if (picks) {
     for (const Value& one : value.members[0].value.items) {
       const auto text_of_one = text_of(one);
-      if (!text_of_one) return wrong(here, "pick takes texts, numbers, true or false here");
+      if (!text_of_one) return wrong(here, "pick takes strings, numbers, true or false here");
       member.pick.push_back(*text_of_one);
     }
     if (member.pick.empty()) return wrong(here, "pick needs at least one value");
@@ -412,7 +414,7 @@ void Reader::read_config_value(const Here& here, std::string_view name, ConfigVa
     candidates = {std::to_string(member.number->least()),
                   std::to_string(member.number->greatest())};
   } else {
-    return wrong(here, "this must be a text, a number, true, false or a distribution");
+    return wrong(here, "this must be a string, a number, true, false or a distribution");
   }
   for (const std::string& candidate : candidates) {
     const std::string problem = config_problem(kind, name, candidate);
@@ -436,7 +438,8 @@ std::string config_problem(ConfigKind kind, std::string_view name, const std::st
   // Checkers know a record by the batch that it came in; a leader that packs it anew hides it.
   if (of_topic && name == "compression.type" && value != "producer") {
     return "config compression.type is \"" + value +
-           "\"; in a simulation allowed is producer (records are known by their batch's bytes)";
+           "\"; a simulation supports only producer (it identifies records by the bytes of their "
+           "batch)";
   }
   if (of_topic) topic.fields(reader);
   if (kind == ConfigKind::kProducer) producer.fields(reader);
@@ -451,9 +454,10 @@ std::string config_problem(ConfigKind kind, std::string_view name, const std::st
     const std::string of_unit = unit_problem(name, value);
     return end.error().message + (of_unit.empty() ? "" : "; " + of_unit);
   }
-  if (name == "internal.segment.bytes") return "in a scenario segment.bytes itself may be small";
-  if (is_of_servers(name)) return fmt::format("the simulation itself decides about {}", name);
-  return has_no_effect(name) ? fmt::format("config {} of Kafka has no effect in a simulation", name)
+  if (name == "internal.segment.bytes")
+    return "use segment.bytes; a scenario allows small values for it";
+  if (is_of_servers(name)) return fmt::format("{} cannot be set: the simulator controls it", name);
+  return has_no_effect(name) ? fmt::format("Kafka's config {} has no effect in a simulation", name)
                              : end.error().message;
 }
 

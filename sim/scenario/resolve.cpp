@@ -147,7 +147,7 @@ Plan resolve(const Model& model, std::uint64_t seed) {
   plan.model = model;
   const Random random = Random(seed).derive("scenario");
   Course course = course_of(model);
-  Random phases = random.derive("course");
+  Random phases = random.derive("phases");
   plan.chaos = {course.chaos.draw(phases)};
   plan.heal = course.heal;
   plan.quiesce_within = {course.quiesce_within.draw(phases)};

@@ -40,8 +40,7 @@ ReadResult failed(const std::string& file, std::string message) {
 ReadResult not_unicode(const std::string& file, std::string_view text) {
   const std::string_view good = text.substr(0, utf8_prefix(text));
   const std::size_t line = good.rfind('\n') + 1;  // 0 on the first one
-  ReadResult out = failed(
-      file, "here is a letter that is not written in UTF-8; let the editor save the file as UTF-8");
+  ReadResult out = failed(file, "this character is not valid UTF-8; save the file as UTF-8");
   out.problems.front().line = static_cast<int>(std::count(good.begin(), good.end(), '\n')) + 1;
   out.problems.front().column = static_cast<int>(good.size() - line) + 1;
   return out;
@@ -78,9 +77,10 @@ ReadResult read_file(const std::string& path, Naming naming) {
   const std::filesystem::path file(path);
   if (!std::filesystem::exists(file, failure))
     return failed(path, "there is no such file" + near_in_library(path));
-  if (!std::filesystem::is_regular_file(file, failure)) return failed(path, "this is no file");
+  if (!std::filesystem::is_regular_file(file, failure))
+    return failed(path, "this is not a regular file");
   if (std::filesystem::file_size(file, failure) > kFileBytesMax) {
-    return failed(path, "the file is larger than 16 MiB; this is no scenario");
+    return failed(path, "the file is larger than 16 MiB, the limit for a scenario");
   }
   std::ifstream in(file, std::ios::binary);
   const std::uintmax_t size = std::filesystem::file_size(file, failure);
@@ -88,12 +88,12 @@ ReadResult read_file(const std::string& path, Naming naming) {
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (failure || !in) return failed(path, "the file cannot be read");
   if (text.starts_with("SQLite format 3")) {
-    return failed(path, "this is a run file and no scenario; `logarium view` shows it");
+    return failed(path, "this is a run file, not a scenario; open it with `logarium view`");
   }
   const std::optional<std::string> unicode = unicode_text(text);
   constexpr std::string_view kControls("\0\x01\x02\x03\x04\x05\x06\x0E\x0F\x10\x11\x12", 12);
   if ((unicode ? *unicode : text).find_first_of(kControls) != std::string::npos) {
-    return failed(path, "this is no text, and so neither a scenario nor a run file");
+    return failed(path, "this is a binary file, neither a scenario nor a run file");
   }
   if (!unicode) return not_unicode(path, text);
   return read(*unicode, path, naming);

@@ -147,10 +147,10 @@ std::string never_matches(const Model& model, const Action& action) {
   if (onward && (both || action.messages != MessageKind::kResponse)) return {};
   if (back && (both || action.messages != MessageKind::kRequest)) return {};
   const bool open_side = link && (from.some == 0) != (to.some == 0);
-  return fmt::format("{} requests go {}{}", api->name, route.words,
-                     open_side ? ", and a side that is left out means all OTHER nodes; give both "
-                                 "\"from\" and \"to\""
-                               : "");
+  return fmt::format(
+      "{} requests go {}{}", api->name, route.words,
+      open_side ? ", and an omitted side means all OTHER nodes; give both \"from\" and \"to\""
+                : "");
 }
 
 }  // namespace logarium::scenario

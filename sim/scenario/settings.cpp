@@ -29,18 +29,18 @@ std::string without_use(const Model& model, const Setting& setting) {
   if (of_new_topics && !brokers_make_topics(model)) {
     const std::string_view key = name == "num.partitions" ? "partitions" : "replication.factor";
     return fmt::format(
-        "changes nothing: every topic of a scenario has its own {0}; use topic:{0}={1}", key,
+        "has no effect: every topic of a scenario has its own {0}; use topic:{0}={1}", key,
         setting.value);
   }
   const bool of_groups =
       name.starts_with("group.") || name.starts_with("offsets.") || name.starts_with("offset.");
   if (of_groups && std::none_of(model.clients.begin(), model.clients.end(), is_member)) {
-    return "changes nothing: the scenario has no consumer group";
+    return "has no effect: the scenario has no consumer group";
   }
   const bool of_transactions =
       name.starts_with("transaction") || name.starts_with("logarium.transaction.");
   if (of_transactions && !has_transactions(model)) {
-    return "changes nothing: no client of the scenario makes transactions";
+    return "has no effect: no client of the scenario uses transactions";
   }
   return {};
 }
@@ -72,7 +72,7 @@ class Setter {
     }
     if (changed_ || (same == SameValue::kFine && shadow_.empty())) return Ok{};
     return wrong(shadow_.empty()
-                     ? fmt::format("changes nothing: {} is {} already", setting_.name, value_)
+                     ? fmt::format("has no effect: {} is already {}", setting_.name, value_)
                      : shadow_);
   }
 
@@ -97,7 +97,7 @@ class Setter {
                          owner->whom, owner->scope, setting_.name, setting_.value);
     }
     if (has_no_effect(setting_.name)) {
-      return fmt::format("{} is a config of Kafka that has no effect here", setting_.name);
+      return fmt::format("{} is a Kafka config that has no effect here", setting_.name);
     }
     std::vector<std::string> names = {"partitions", "replication.factor"};
     for (const ConfigKind kind :
@@ -143,7 +143,7 @@ class Setter {
     if (!shadowed && shadow_.empty()) return;
     changed_ = changed;
     if (!shadow_.empty() || setting_.scope != SettingScope::kBroker) return;
-    shadow_ = fmt::format("changes nothing: every topic sets {0} itself; use topic:{0}={1}",
+    shadow_ = fmt::format("has no effect: every topic sets {0} itself; use topic:{0}={1}",
                           of_topic->name, setting_.value);
   }
   [[nodiscard]] bool every_topic_sets(const std::string& name) const {
@@ -159,7 +159,7 @@ class Setter {
     const char* const end = value_.data() + value_.size();
     const auto [stop, error] = std::from_chars(value_.data(), end, number);
     if (error != std::errc() || stop != end) {
-      problem_ = fmt::format("\"{}\" is no whole number", value_);
+      problem_ = fmt::format("\"{}\" is not a whole number", value_);
       return;
     }
     bool placed = true;  // all of them by the scenario itself
@@ -175,7 +175,7 @@ class Setter {
       key = Number::constant(number);
     }
     if (!matched_ && setting_.of.empty()) unfit_ = "the scenario has no topic";
-    if (matched_ && placed) shadow_ = "changes nothing: the topic's \"assignment\" decides it";
+    if (matched_ && placed) shadow_ = "has no effect: the topic's \"assignment\" decides it";
   }
 
   void topics() {
@@ -216,17 +216,17 @@ class Setter {
     if (!meant) return;
     if (is_member_config(setting_.name) && !is_member(one)) {
       unfit_ =
-          fmt::format("changes nothing: {} is for members of a consumer group, and {} is in none",
+          fmt::format("has no effect: {} is for members of a consumer group, and {} is in none",
                       setting_.name, client_name(one));
       return;
     }
     if (setting_.name == "transaction.timeout.ms" && !is_transactional(one)) {
-      unfit_ = fmt::format("changes nothing: {} makes no transactions", client_name(one));
+      unfit_ = fmt::format("has no effect: {} does not use transactions", client_name(one));
       return;
     }
     const bool isolation = setting_.name == "isolation.level";
     if (isolation && one.kind == ClientKind::kTransfers) {
-      unfit_ = "changes nothing: balances are restored with read_committed";
+      unfit_ = "has no effect: balances are restored with read_committed";
       return;
     }
     put(config, kind, setting_.name,
@@ -281,8 +281,8 @@ Result<Setting> parse_setting(std::string_view text) {
 std::string meaning_of(std::string_view setting) {
   const Result<Setting> parsed = parse_setting(std::string(setting) + "=");
   const std::string name = parsed ? parsed.value().name : std::string(setting);
-  if (name == "partitions") return "How many partitions a topic has.";
-  if (name == "replication.factor") return "How many brokers have a copy of each partition.";
+  if (name == "partitions") return "Number of partitions of a topic.";
+  if (name == "replication.factor") return "Number of replicas of each partition.";
   if (const ConfigEntry* topic = find_topic_config(name)) return topic->meaning;
   for (const ConfigKind kind :
        {ConfigKind::kServer, ConfigKind::kProducer, ConfigKind::kConsumer}) {

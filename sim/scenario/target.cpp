@@ -106,11 +106,11 @@ ParsedTarget unknown(std::string_view text, std::string_view word) {
 std::string take_argument(const Word& word, std::string_view text, Target& out) {
   switch (word.argument) {
     case Argument::kNone:
-      return fmt::format("{} takes nothing in parentheses", word.name);
+      return fmt::format("{} takes no argument", word.name);
     case Argument::kPartition: {
       const auto partition = parse_partition(text);
       if (!partition) {
-        return fmt::format("{}(...) names a partition such as \"orders-0\", not \"{}\"", word.name,
+        return fmt::format("{}(...) takes a partition such as \"orders-0\", not \"{}\"", word.name,
                            text);
       }
       out.topic = partition->topic;
@@ -134,7 +134,7 @@ std::string take_argument(const Word& word, std::string_view text, Target& out) 
     case Argument::kTarget: {
       std::string inner(text);
       if (text == "broker" || text == "controller" || text == "server") inner = "any " + inner;
-      if (text.substr(0, 6) == "random") return "random(...) cannot hold another random(...)";
+      if (text.substr(0, 6) == "random") return "random(...) cannot contain another random(...)";
       ParsedTarget parsed = parse_target(inner);
       if (!parsed.target) return parsed.error;
       out.inner.push_back(std::move(*parsed.target));
@@ -203,7 +203,7 @@ ParsedTarget parse_target(std::string_view text) {
     const auto number = open == std::string_view::npos
                             ? std::nullopt
                             : parse_count(rest.substr(open + 1, rest.size() - open - 2));
-    if (!number) return wrong(fmt::format("\"{}\" ends in no index such as [1]", text));
+    if (!number) return wrong(fmt::format("\"{}\" does not end in an index such as [1]", text));
     index = static_cast<std::size_t>(*number);
     rest = rest.substr(0, open);
   }
@@ -220,7 +220,7 @@ ParsedTarget parse_target(std::string_view text) {
     }
     if (open == std::string_view::npos) {
       const bool bare = word.argument == Argument::kNone || word.argument == Argument::kMaybeNumber;
-      if (!bare) return wrong(fmt::format("{} needs something in parentheses", name));
+      if (!bare) return wrong(fmt::format("{} needs an argument in parentheses", name));
       return {std::move(target), {}};
     }
     if (!rest.ends_with(')')) return wrong(fmt::format("\"{}\" has no closing parenthesis", text));

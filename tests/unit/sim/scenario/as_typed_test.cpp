@@ -126,7 +126,7 @@ TEST_CASE("comments, a byte order mark and line ends do not move the place of an
             .starts_with("x.json:3:10: \"1.5\" is not a whole number"));
   CHECK(reading_of("{\"name\": \"x\"\n /* open") == "x.json:2:2: this comment has no closing */");
   CHECK(reading_of("{\"name\": \"x\n}") ==
-        "x.json:1:10: this text has no closing quote on its line");
+        "x.json:1:10: this string has no closing quote on its line");
   CHECK(reading_of("{\"name\": \"x\",,}").starts_with("x.json:1:14: "));
   CHECK(reading_of("{\"seed\": 1,000}").find("a number with commas") != std::string::npos);
   CHECK_FALSE(json::parse("[1,000]").ok);

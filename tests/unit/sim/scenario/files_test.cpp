@@ -83,7 +83,7 @@ TEST_CASE("a scenario in another encoding is refused with the place of its first
   std::ofstream(path, std::ios::binary) << "{ \"name\": \"cafe\",\n  \"story\": \"Caf\xe9.\" }";
   const std::string problems = problems_of(read_file(path));
   std::remove(path.c_str());
-  CHECK(problems.starts_with(path + ":2:16: here is a letter that is not written in UTF-8"));
+  CHECK(problems.starts_with(path + ":2:16: this character is not valid UTF-8"));
 }
 
 TEST_CASE("a scenario that was written reads as the same model") {
@@ -106,7 +106,7 @@ TEST_CASE("an explanation tells times in words, and a written scenario tells the
   REQUIRE(read.ok());
   const std::string told = explain(read.model);
   CHECK(told.find("at 1.25 s: latency from brokers, by 1.5 ms, for 120 s") != std::string::npos);
-  CHECK(told.find("chaos for 13.3 s, heal all, at rest within 6.7 s") != std::string::npos);
+  CHECK(told.find("chaos for 13.3 s, heal all, converge within 6.7 s") != std::string::npos);
   const std::string written = write(read.model);
   CHECK(written.find("\"1250ms\"") != std::string::npos);
   CHECK(written.find("\"1500us\"") != std::string::npos);
@@ -211,7 +211,7 @@ TEST_CASE("the snippets of docs/reference/faults.md show every action once at le
 TEST_CASE("a file that is not there is a problem, not a crash") {
   CHECK(problems_of(read_file("scenarios/no-such.json")) ==
         "scenarios/no-such.json:1:1: there is no such file\n");
-  CHECK(problems_of(read_file("scenarios")) == "scenarios:1:1: this is no file\n");
+  CHECK(problems_of(read_file("scenarios")) == "scenarios:1:1: this is not a regular file\n");
 }
 
 TEST_CASE("what means something else than it seems to is noticed") {
@@ -228,11 +228,11 @@ TEST_CASE("what means something else than it seems to is noticed") {
   CHECK(noticed("3", from_a).empty());
   CHECK(noticed(R"j({"pick": [2, 4]})j", R"j({"from": "rack(a)", "to": "rack(b)"})j").empty());
   CHECK(noticed("4", from_a) ==
-        std::vector<std::string>{"min.insync.replicas=4 counts as 3 for t, which has no more "
-                                 "replicas (as in Kafka)"});
+        std::vector<std::string>{
+            "min.insync.replicas=4 is capped at 3 for t, its replication factor (as in Kafka)"});
   const auto same = noticed("2", R"j({"from": "rack(a)", "to": "rack(a)"})j");
   REQUIRE(same.size() == 1);
-  CHECK(same.front().find("cuts these nodes from each other") != std::string::npos);
+  CHECK(same.front().find("partitions these nodes from each other") != std::string::npos);
 }
 
 TEST_CASE("an explanation says what is expected, and each choice once") {
@@ -245,9 +245,11 @@ TEST_CASE("an explanation says what is expected, and each choice once") {
   REQUIRE(problems_of(result).empty());
   const std::string told = explain(result.model);
   CHECK(told.find("3 or 5 controllers") != std::string::npos);
-  CHECK(told.find("expect    verdict pass\n          at least: acked 5\n"
-                  "          at most: failed 0\n          these happen: broker fenced\n"
-                  "          the cluster may refuse to make topics\n") != std::string::npos);
+  CHECK(
+      told.find(
+          "expect    verdict pass\n          at least: acked 5\n          at most: failed 0\n      "
+          "    must happen: broker fenced\n          the cluster may refuse to create topics\n") !=
+      std::string::npos);
 }
 
 TEST_CASE("a config of Kafka without effect is refused as such") {
@@ -257,9 +259,9 @@ TEST_CASE("a config of Kafka without effect is refused as such") {
       "clients": [{"producer": {"topic": "users", "config": {"client.dns.lookup": "x"}}}]})",
                                  "test");
   const std::string told = problems_of(result);
-  CHECK(told.find("config num.network.threads of Kafka has no effect in a simulation") !=
+  CHECK(told.find("Kafka's config num.network.threads has no effect in a simulation") !=
         std::string::npos);
-  CHECK(told.find("config client.dns.lookup of Kafka has no effect") != std::string::npos);
+  CHECK(told.find("Kafka's config client.dns.lookup has no effect") != std::string::npos);
   CHECK(told.find("there is no config num.partition; the nearest is num.partitions") !=
         std::string::npos);
 }

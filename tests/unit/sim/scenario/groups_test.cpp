@@ -55,8 +55,8 @@ TEST_CASE("a member of a group says what its group reads, and how it works") {
   }
   SECTION("and an explanation tells it in one line") {
     CHECK(says(explain(result.model),
-               "3 x consumer in group billing, of orders, payments from the beginning, static, "
-               "assignor cooperative-sticky, commit after processing, processing"));
+               "3 x consumer in group billing, reading orders, payments from the beginning, "
+               "static, assignor cooperative-sticky, commit after processing, processing"));
   }
 }
 
@@ -65,19 +65,19 @@ TEST_CASE("a mistake about a group is told by its cause") {
   CHECK(group_problem(member) == "fine");
   CHECK(says(group_problem(R"J("group": "billing")J"), "\"topics\" is missing"));
   CHECK(says(group_problem(R"J("group": "billing", "assign": "orders")J"),
-             "a group gives its members their partitions"));
-  CHECK(says(group_problem(R"J("topics": "orders")J"), "\"topics\" goes with \"group\""));
+             "a group assigns the partitions of its members"));
+  CHECK(says(group_problem(R"J("topics": "orders")J"), "\"topics\" requires \"group\""));
   CHECK(says(group_problem(R"J("assign": "orders", "static": true)J"),
-             "\"static\" goes with \"group\""));
+             "\"static\" requires \"group\""));
   CHECK(says(group_problem(R"J("count": 2)J"), "missing: assign, group"));
   CHECK(says(group_problem(R"J("group": "billing", "topics": "order")J"),
              "did you mean \"orders\"?"));
   CHECK(says(group_problem(R"J("group": "billing", "topics": ["orders", "orders"])J"),
-             "a topic comes twice"));
+             "a topic is listed twice"));
   CHECK(says(group_problem(member + R"J(, "assignor": "roundrobbin")J"),
              "did you mean \"roundrobin\"?"));
   CHECK(says(group_problem(member + R"J(, "assignor": "fair")J"),
-             "there are range, roundrobin, sticky, cooperative-sticky"));
+             "valid values are range, roundrobin, sticky, cooperative-sticky"));
 }
 
 TEST_CASE("when members commit may be drawn with the seed") {
@@ -163,11 +163,11 @@ TEST_CASE("a fault may wait for a state of a group, or for what is said of it") 
         "fine");
   CHECK(says(when(R"J("group": "biling", "state": "stable")J"), "did you mean \"billing\"?"));
   CHECK(says(when(R"J("group": "any")J"), "needs the name of a consumer group"));
-  CHECK(says(when(R"J("group": "billing", "state": "calm")J"), "is none of"));
-  CHECK(says(when(R"J("isr": "orders-0", "members": 1)J"), "\"members\" goes with group"));
+  CHECK(says(when(R"J("group": "billing", "state": "calm")J"), "is not one of"));
+  CHECK(says(when(R"J("isr": "orders-0", "members": 1)J"), "\"members\" applies only to group"));
   CHECK(when(R"J("rebalance started": "billing")J") == "fine");
   CHECK(says(when(R"J("rebalance started": "orders-0")J"), "there is no consumer group"));
   CHECK(when(R"J("offset committed": "billing")J") == "fine");
   CHECK(when(R"J("offset committed": "orders-0")J") == "fine");
-  CHECK(says(when(R"J("appended": "billing")J"), "is no partition"));
+  CHECK(says(when(R"J("appended": "billing")J"), "is not a partition"));
 }

@@ -37,15 +37,16 @@ TEST_CASE("a quota that could limit nobody is a mistake") {
   const auto with_quota = [](const std::string& keys) {
     return with_fault(R"J({"at": "1s", "set quota": {)J" + keys + "}}");
   };
-  CHECK(names_cause(with_quota(R"J("request_percentage": 1)J"), "whose quota"));
+  CHECK(names_cause(with_quota(R"J("request_percentage": 1)J"),
+                    "a quota needs \"client.id\" or \"user\""));
   CHECK(names_cause(with_quota(R"J("user": "alice", "request_percentage": 1)J"), "ANONYMOUS"));
   CHECK(names_cause(with_quota(R"J("client.id": "a")J"), "a quota is missing"));
 }
 
 TEST_CASE("what is missing from the JSON is named") {
-  CHECK(names_cause("{ \"name\" \"x\" }", "this is no JSON: a colon is missing"));
+  CHECK(names_cause("{ \"name\" \"x\" }", "invalid JSON: a colon is missing"));
   CHECK(names_cause("{ \"name\": \"x\"\n \"seed\": 1 }", "a comma or } is missing"));
-  CHECK(names_cause("{ \"name\": x }", "a text needs quotes"));
+  CHECK(names_cause("{ \"name\": x }", "a string needs quotes"));
 }
 
 TEST_CASE("a number that is not whole, and a text for an object, are answered with an example") {
@@ -63,7 +64,7 @@ TEST_CASE("a fault that chaos cuts short is told, and wrong in a strict scenario
   CHECK(found->left == seconds(30));
   CHECK(found->needed == seconds(120));
   CHECK(explain(lax.model).find("needs a duration of 120 s") != std::string::npos);
-  CHECK(names_cause(with_fault(cut, R"("strict": true, )"), "needs a duration of 120 s"));
+  CHECK(names_cause(with_fault(cut, R"("strict": true, )"), "set \"duration\" to 120 s"));
   const std::string optional =
       R"J({"at": "10s", "crash": "broker(1)", "for": "90s", "optional": true})J";
   CHECK(scenario::read(with_fault(optional, R"("strict": true, )"), "x.json").ok());
@@ -85,10 +86,12 @@ TEST_CASE("a config at the wrong place is sent to the right one") {
   CHECK(names_cause(cluster(R"("acks": "all")"),
                     "acks is a config of producers: it belongs in a producer's \"config\""));
   CHECK(names_cause(cluster(R"("session.timeout.ms": 9000)"), "a config of consumers"));
-  CHECK(names_cause(cluster(R"("replication.factor": 5)"), "beside the topic's \"name\""));
-  CHECK(names_cause(cluster(R"("retention.ms": 5)"), "the brokers' config has log.retention.ms"));
-  CHECK(names_cause(cluster(R"("node.id": 5)"), "the simulation itself decides about node.id"));
-  CHECK(names_cause(topic(R"("log.retention.ms": 5)"), "a topic's config has retention.ms"));
+  CHECK(names_cause(cluster(R"("replication.factor": 5)"), "next to the topic's \"name\""));
+  CHECK(names_cause(cluster(R"("retention.ms": 5)"),
+                    "the broker config for its default is log.retention.ms"));
+  CHECK(
+      names_cause(cluster(R"("node.id": 5)"), "node.id cannot be set: the simulator controls it"));
+  CHECK(names_cause(topic(R"("log.retention.ms": 5)"), "the topic config is retention.ms"));
   CHECK(names_cause(topic(R"("broker.session.timeout.ms": 5)"), "a config of brokers"));
   CHECK(names_cause(client("producer", R"("min.insync.replicas": 2)"), "a config of topics"));
   CHECK(names_cause(client("producer", R"("session.timeout.ms": 2)"), "a config of consumers"));
@@ -120,7 +123,7 @@ TEST_CASE("defaults that no topic is made with are noticed") {
   };
   const std::vector<std::string> told = noticed(R"J({"at": "5s", "crash": "broker(1)"})J");
   REQUIRE(told.size() == 1);
-  CHECK(told.front().starts_with("default.replication.factor changes nothing"));
+  CHECK(told.front().starts_with("default.replication.factor has no effect"));
   CHECK(noticed(R"J({"at": "5s", "delete topic": "t"})J").empty());
 }
 

@@ -122,7 +122,7 @@ void check_file(const std::string& path) {
     });
     const ReadResult twice = read(doubled.text, "doubled");
     REQUIRE(twice.problems.size() == 1);
-    CHECK(twice.problems[0].message.find("comes twice") != std::string::npos);
+    CHECK(twice.problems[0].message.find("occurs twice") != std::string::npos);
 
     const Mutant retyped = mutate(root, n, retype);
     const ReadResult other = read(retyped.text, "retyped");

@@ -76,7 +76,7 @@ TEST_CASE("a missing key is an error at the object that lacks it") {
 
 TEST_CASE("a key that comes twice is refused where it comes again") {
   CHECK(first_problem("{\"name\": \"x\",\n \"name\": \"y\"}") ==
-        "2:2: the key \"name\" comes twice in this object");
+        "2:2: the key \"name\" occurs twice in this object");
 }
 
 TEST_CASE("nesting deeper than 64 levels is refused, however deep it is") {
@@ -134,9 +134,9 @@ TEST_CASE("causes that wait for each other are refused") {
   const std::string circle = with_faults(
       R"J({"label": "a", "after": "b", "crash": "broker(1)"},
 {"label": "b", "after": "a", "restart": "broker(1)"})J");
-  CHECK(contains(first_problem(circle), "circle"));
+  CHECK(contains(first_problem(circle), "form a cycle"));
   const std::string itself = with_faults(R"J({"label": "a", "after": "a", "crash": "broker(1)"})J");
-  CHECK(contains(first_problem(itself), "circle"));
+  CHECK(contains(first_problem(itself), "form a cycle"));
 }
 
 TEST_CASE("what would come when it is too late is refused") {
@@ -144,7 +144,7 @@ TEST_CASE("what would come when it is too late is refused") {
     return first_problem(with_faults(R"J({"at": ")J" + time + R"J(", "crash": "broker(1)"})J"));
   };
   CHECK(at("39s") == "fine");  // of 60 s the last 20 are for coming to rest
-  CHECK(contains(at("40s"), "faults strike during chaos, which ends at 40 s"));
+  CHECK(contains(at("40s"), "faults fire only during chaos, which ends at 40 s"));
   // A third of an odd duration is told as people would say it.
   CHECK(contains(first_problem(R"J({"name": "x", "duration": "20s",
       "faults": [{"at": "14s", "crash": "broker(1)"}]})J"),
@@ -155,7 +155,7 @@ TEST_CASE("what would come when it is too late is refused") {
                          time + "\"}}]}");
   };
   CHECK(start("59s") == "fine");
-  CHECK(contains(start("60s"), "the run is over at 60 s"));
+  CHECK(contains(start("60s"), "the run ends at 60 s"));
 }
 
 TEST_CASE("a target that cannot be is refused with what would be right") {
@@ -181,11 +181,11 @@ TEST_CASE("a fault has one trigger and one action, and no key that says nothing"
                "one trigger"));
   CHECK(contains(first_problem(with_faults(R"J({"at": "1s"})J")), "one of these keys is missing"));
   CHECK(contains(first_problem(with_faults(R"J({"at": "1s", "crash": "all", "pause": "all"})J")),
-                 "exclude each other"));
+                 "cannot be used together"));
   CHECK(contains(first_problem(with_faults(R"J({"at": "1s", "delay": "1s", "crash": "all"})J")),
-                 "goes with after and when"));
+                 "requires \"after\" or \"when\""));
   CHECK(contains(first_problem(with_faults(R"J({"at": "1s", "for": "1s", "restart": "all"})J")),
-                 "is over at once"));
+                 "has no duration"));
 }
 
 TEST_CASE("an injected error needs an API that a server answers, an error's name and servers") {
@@ -199,12 +199,13 @@ TEST_CASE("an injected error needs an API that a server answers, an error's name
   CHECK(contains(inject(R"J("api": "Produce", "error": "NOT_LEADER_OR_FOLOWER")J" + rest),
                  "3:47: there is no error \"NOT_LEADER_OR_FOLOWER\"; did you mean "
                  "\"NOT_LEADER_OR_FOLLOWER\"?"));
-  CHECK(contains(inject(R"J("api": "Produce", "error": "NONE")J" + rest), "\"NONE\" is no error"));
+  CHECK(contains(inject(R"J("api": "Produce", "error": "NONE")J" + rest),
+                 "\"NONE\" is not an error"));
   CHECK(contains(inject(R"J("api": "Envelope", "error": "REQUEST_TIMED_OUT")J" + rest),
-                 "3:29: no server answers Envelope"));
+                 "3:29: no server handles Envelope"));
   CHECK(inject(R"J("api": "Fetch", "error": "REQUEST_TIMED_OUT")J") == "fine");
   CHECK(contains(inject(R"J("api": "Fetch", "error": "REQUEST_TIMED_OUT", "target": "clients")J"),
-                 "a client answers no requests"));
+                 "clients do not handle requests"));
   CHECK(first_problem(with_faults(R"J({"every": "1s", "times": 3, "for": "1s", "error code":
       {"api": "Fetch", "error": "REQUEST_TIMED_OUT", "target": "leader(orders-0)"}})J")) == "fine");
 }
@@ -218,8 +219,9 @@ TEST_CASE("an expected verdict is one that a run can have, of a property that th
   }
   CHECK(expect("fail: R99") == "2:12: there is no property \"R99\"; did you mean \"R9\"?");
   CHECK(contains(expect("fail: Q6"), "2:12: there is no property \"Q6\""));
-  CHECK(contains(expect("fail: Z1"), "2:12: there is no property \"Z1\"; there are R1, R2, "));
-  CHECK(contains(expect("fine"), "2:12: \"fine\" is none of \"pass\", "));
+  CHECK(
+      contains(expect("fail: Z1"), "2:12: there is no property \"Z1\"; valid values are R1, R2, "));
+  CHECK(contains(expect("fine"), "2:12: \"fine\" is not one of \"pass\", "));
 }
 
 TEST_CASE("several mistakes are reported at once, in the order of the file") {
@@ -241,7 +243,7 @@ TEST_CASE("who wants all read back is told how to add a reader") {
   CHECK(contains(first_problem(R"J({"name": "x", "duration": "60s",
       "phases": [{"chaos": "40s"}, {"quiesce": "20s"}],
       "expect": {"read back": "all acked"}})J"),
-                 "add a consumer that starts when chaos has ended, with \"start\": \"40s\""));
+                 "needs a consumer that starts after chaos; add one with \"start\": \"40s\""));
 }
 
 TEST_CASE(
@@ -253,12 +255,12 @@ TEST_CASE(
   CHECK(proof(R"("proves": "Q1", "expect": {"verdict": "fail: Q1"}, )" + off) == "fine");
   CHECK(proof(R"("proves": "L11", "expect": {"verdict": "fail: L11"}, )" + off) == "fine");
   CHECK(contains(proof(R"("proves": "Z1", "expect": {"verdict": "fail: Q1"}, )" + off),
-                 "2:1: there is no property \"Z1\"; there are R1, R2, "));
+                 "2:1: there is no property \"Z1\"; valid values are R1, R2, "));
   CHECK(contains(proof(R"("proves": "Q1", "expect": {"verdict": "fail: Q2"}, )" + off),
                  "\"verdict\": \"fail: Q1\""));
   CHECK(contains(proof(R"("proves": "Q1", )" + off), "\"verdict\": \"fail: Q1\""));
   CHECK(contains(proof(R"("proves": "Q1", "expect": {"verdict": "fail: Q1"})"),
-                 "switches off a rule"));
+                 "must switch off a rule"));
 }
 
 TEST_CASE("with its rules on a scenario switches nothing off and expects to pass") {

@@ -101,8 +101,9 @@ TEST_CASE("partitions and replicas of topics are set like configs") {
   CHECK(one.topics[0].partitions == Number::constant(1));
   CHECK(one.topics[1].partitions == Number::constant(4));
   CHECK(refused("replication.factor=3").find("is 3 already") != std::string::npos);
-  CHECK(refused("replication.factor=5").find("need as many brokers") != std::string::npos);
-  CHECK(refused("partitions=many").find("no whole number") != std::string::npos);
+  CHECK(refused("replication.factor=5").find("larger than the number of brokers") !=
+        std::string::npos);
+  CHECK(refused("partitions=many").find("not a whole number") != std::string::npos);
   CHECK(refused("topic:c:partitions=4").find("no topic \"c\"") != std::string::npos);
   CHECK(refused("broker:partitions=4").find("use topic:partitions=4") != std::string::npos);
 }

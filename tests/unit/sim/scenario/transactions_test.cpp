@@ -51,19 +51,21 @@ TEST_CASE("only a scenario with transactions has their topic") {
 
 TEST_CASE("mistakes in transactional clients are told") {
   refused(with_clients(R"({"producer": {"topic": "a", "config": {"transactional.id": "x"}}})"),
-          "makes no transactions");
+          "does not use transactions");
   refused(with_clients(copier(R"(, "producer config": {"acks": {"pick": ["all", "1"]}})")),
           "acks=all");
-  refused(with_clients(copier(R"(, "producer config": {"transactional.id": ""})")), "one name");
-  refused(with_clients(copier(R"(, "guarantee": "at most once", "aborts": "1%")")), "goes with");
+  refused(with_clients(copier(R"(, "producer config": {"transactional.id": ""})")),
+          "a single name");
+  refused(with_clients(copier(R"(, "guarantee": "at most once", "aborts": "1%")")),
+          "requires \"guarantee\"");
   refused(with_clients(copier(R"(, "consumer config": {"enable.auto.commit": true})")),
-          "says it already");
-  refused(with_clients(R"({"copier": {"group": "g", "from": "a", "to": "a"}})"), "for ever");
+          "already sets this config");
+  refused(with_clients(R"({"copier": {"group": "g", "from": "a", "to": "a"}})"), "forever");
   refused(with_clients(copier("") + R"(, {"consumer": {"group": "g", "topics": "a"}})"),
           "must be copiers");
   refused(with_clients(copier(R"(, "producer config": {"transactional.id": "transfers-2"})") + "," +
                        kTransfers),
-          "twins need");
+          "both need");
   refused(with_clients(copier(""), R"("expect": {"at most": {"inputs lost": 0}})"),
           "read_committed");
 }
@@ -77,7 +79,7 @@ TEST_CASE("faults name transactional ids that there are") {
   refused(with_fault(R"("when": {"transaction answered": "a-0"}, "crash": "brokers")"),
           "no transactional id");
   refused(with_fault(R"("when": {"appended": "a-0", "becomes": "ongoing"}, "crash": "brokers")"),
-          "goes with transaction state");
+          "applies only to transaction state");
 }
 
 TEST_CASE("a setting reaches the producer and the consumer of one client") {
