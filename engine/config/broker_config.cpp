@@ -9,17 +9,17 @@ namespace {
 
 void quorum_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "controller.quorum.election.timeout.ms", c.controller_quorum_election_timeout_ms,
-        kPositive, "How long a voter waits without a leader before it stands for election.");
+        kPositive, "How long a voter waits without a leader before it starts an election.");
   field(v, "controller.quorum.fetch.timeout.ms", c.controller_quorum_fetch_timeout_ms, kPositive,
-        "How long a follower goes without a successful fetch before it stands for election.");
+        "How long a follower goes without a successful fetch before it starts an election.");
   field(v, "controller.quorum.election.backoff.max.ms", c.controller_quorum_election_backoff_max_ms,
-        kPositive, "Longest pause after a lost election.");
+        kPositive, "Maximum backoff after a lost election.");
   field(v, "controller.quorum.append.linger.ms", c.controller_quorum_append_linger_ms, kNonNegative,
         "How long the quorum leader gathers records before it writes them.");
   field(v, "controller.quorum.request.timeout.ms", c.controller_quorum_request_timeout_ms,
         kPositive, "Timeout of requests between quorum members.");
   field(v, "controller.quorum.retry.backoff.ms", c.controller_quorum_retry_backoff_ms, kPositive,
-        "Pause before a failed quorum request is repeated.");
+        "Backoff before a failed quorum request is retried.");
   field(v, "metadata.max.idle.interval.ms", c.metadata_max_idle_interval_ms, kNonNegative,
         "Idle time after which the controller writes a NoOp record; 0 for never.");
   field(v, "metadata.log.max.record.bytes.between.snapshots",
@@ -35,8 +35,8 @@ void quorum_fields(BrokerConfig& c, FieldVisitor& v) {
         "Age beyond which old metadata segments and snapshots are deleted.");
   field(v, "logarium.quorum.first.election.ms", c.logarium_quorum_first_election_ms,
         kMinusOneOrMore,
-        "What voter number k (by id, from 0) waits k times for a leader at its start before it "
-        "asks for votes; -1 for the usual timeouts.");
+        "At startup, voter number k (by id, from 0) waits k times this long for a leader before it "
+        "requests votes; -1 for the usual timeouts.");
 }
 
 void lifecycle_fields(BrokerConfig& c, FieldVisitor& v) {
@@ -47,39 +47,38 @@ void lifecycle_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "initial.broker.registration.timeout.ms", c.initial_broker_registration_timeout_ms,
         kPositive, "How long a starting broker tries to register before it gives up.");
   field(v, "controlled.shutdown.enable", c.controlled_shutdown_enable,
-        "Whether a stopping broker first hands its leaderships over.");
+        "Whether a stopping broker first transfers its partition leadership.");
   field(v, "logarium.lifecycle.retry.backoff.ms", c.logarium_lifecycle_retry_backoff_ms, kPositive,
-        "First pause before a registration or heartbeat that did not reach the active controller "
-        "is repeated; it doubles up to broker.heartbeat.interval.ms.");
+        "Initial backoff before retrying a registration or heartbeat that did not reach the active "
+        "controller; it doubles up to broker.heartbeat.interval.ms.");
   field(v, "logarium.registration.replace.silent", c.logarium_registration_replace_silent,
-        "Whether a broker may register anew although its former incarnation's session is not over, "
-        "as long as the active controller has not heard of that one.");
+        "Whether a broker may register again before the session of its previous incarnation "
+        "expires, if the active controller has not heard from that incarnation.");
   field(v, "logarium.quick.restart.enable", c.logarium_quick_restart_enable,
         "Whether a graceful shutdown ends the broker's session at once. With false, as in Kafka, "
         "the restarted broker registers only after broker.session.timeout.ms. `serve` and `lab` "
-        "begin with true.");
+        "default to true.");
   field(v, "broker.rack", c.broker_rack, kAnyText, "The broker's rack; empty for none.");
 }
 
 void replication_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "default.replication.factor", c.default_replication_factor, Range{1, 32},
-        "Replicas of a topic whose creation names no number.");
-  field(v, "num.partitions", c.num_partitions, kPositive,
-        "Partitions of a topic whose creation names no number.");
+        "Default replication factor of new topics.");
+  field(v, "num.partitions", c.num_partitions, kPositive, "Default partition count of new topics.");
   field(v, "num.replica.fetchers", c.num_replica_fetchers, Range{1, 255},
-        "Fetchers per leader to follow.");
+        "Number of replica fetchers per source broker.");
   field(v, "replica.lag.time.max.ms", c.replica_lag_time_max_ms, kPositive,
         "How long a follower may lag behind before it leaves the ISR.");
   field(v, "replica.fetch.wait.max.ms", c.replica_fetch_wait_max_ms, kNonNegative,
-        "How long a leader holds a follower's fetch that finds nothing.");
+        "How long a leader holds a follower's fetch while there is no new data.");
   field(v, "replica.fetch.min.bytes", c.replica_fetch_min_bytes, kNonNegative,
-        "Bytes for which a leader answers a follower's fetch at once.");
+        "Minimum bytes for a leader to answer a follower's fetch without waiting.");
   field(v, "replica.fetch.max.bytes", c.replica_fetch_max_bytes, kNonNegative,
-        "Bytes a follower asks for per partition.");
+        "Maximum bytes that a follower fetches per partition.");
   field(v, "replica.fetch.response.max.bytes", c.replica_fetch_response_max_bytes, kNonNegative,
-        "Bytes a follower asks for per fetch.");
+        "Maximum bytes that a follower fetches per request.");
   field(v, "replica.fetch.backoff.ms", c.replica_fetch_backoff_ms, kNonNegative,
-        "Pause of a partition or fetcher after an error.");
+        "Backoff of a partition or fetcher after an error.");
   field(v, "replica.socket.timeout.ms", c.replica_socket_timeout_ms, kPositive,
         "Timeout of a follower's requests.");
   field(v, "replica.high.watermark.checkpoint.interval.ms",
@@ -90,7 +89,7 @@ void replication_fields(BrokerConfig& c, FieldVisitor& v) {
               "org.apache.kafka.common.replica.LeaderSelector"},
         "Which replica a consumer may fetch from (KIP-392); empty for the leader.");
   field(v, "auto.leader.rebalance.enable", c.auto_leader_rebalance_enable,
-        "Whether the controller moves leaderships back to preferred replicas.");
+        "Whether the controller moves leadership back to preferred replicas.");
   field(v, "leader.imbalance.check.interval.seconds", c.leader_imbalance_check_interval_seconds,
         kPositive, "Seconds between checks for leaders that are not preferred.");
   field(v, "leader.imbalance.per.broker.percentage", c.leader_imbalance_per_broker_percentage,
@@ -98,15 +97,15 @@ void replication_fields(BrokerConfig& c, FieldVisitor& v) {
         "Percent of a broker's preferred partitions that may stay with other leaders. Kafka 4 has "
         "no such config and acts as with 0.");
   field(v, "unclean.leader.election.interval.ms", c.unclean_leader_election_interval_ms, kPositive,
-        "Time between checks for leaderless partitions that may elect uncleanly.");
+        "Time between checks for leaderless partitions that allow an unclean election.");
 }
 
 void serving_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "auto.create.topics.enable", c.auto_create_topics_enable,
-        "Whether asking for an unknown topic creates it.");
+        "Whether a metadata request for an unknown topic creates it.");
   field(v, "delete.topic.enable", c.delete_topic_enable, "Whether topics may be deleted.");
   field(v, "fetch.max.bytes", c.fetch_max_bytes, Range{1024, 0x7fffffff},
-        "Most bytes in one fetch response.");
+        "Maximum bytes in one fetch response.");
   field(v, "max.incremental.fetch.session.cache.slots", c.max_incremental_fetch_session_cache_slots,
         kNonNegative, "Fetch sessions that a broker keeps (KIP-227).");
   field(v, "queued.max.requests", c.queued_max_requests, kPositive,
@@ -114,11 +113,11 @@ void serving_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "socket.request.max.bytes", c.socket_request_max_bytes, kPositive,
         "Largest request that is accepted.");
   field(v, "connections.max.idle.ms", c.connections_max_idle_ms, kMinusOneOrMore,
-        "Silence after which a live server closes a connection; -1 for never.");
+        "Idle time after which a live server closes a connection; -1 for never.");
   field(v, "logarium.kafka.ranges.enable", c.logarium_kafka_ranges_enable,
         Words{"true|false|except-segment-bytes"},
         "Whether configs in requests and in a server's file must be within Kafka's ranges, where "
-        "those here are wider. `serve` begins with except-segment-bytes.");
+        "Logarium's are wider. `serve` defaults to except-segment-bytes.");
   field(v, "log.flush.offset.checkpoint.interval.ms", c.log_flush_offset_checkpoint_interval_ms,
         kPositive, "Time between writes of the recovery points to disk.");
   field(v, "log.flush.start.offset.checkpoint.interval.ms",
@@ -129,72 +128,74 @@ void serving_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "log.initial.task.delay.ms", c.log_initial_task_delay_ms, kNonNegative,
         "Time from start to the first of the log's periodic tasks.");
   field(v, "log.dir.failure.timeout.ms", c.log_dir_failure_timeout_ms, kPositive,
-        "How long a broker with a failed directory may fail to tell the controller.");
+        "How long a broker may try to report a failed log directory to the controller.");
   field(v, "log.cleaner.enable", c.log_cleaner_enable,
         "Whether logs whose cleanup.policy has compact are compacted.");
   field(v, "log.cleaner.backoff.ms", c.log_cleaner_backoff_ms, kNonNegative,
         "How long the cleaner waits when no log is worth compacting.");
   field(v, "log.cleaner.dedupe.buffer.size", c.log_cleaner_dedupe_buffer_size,
         Range{1024 * 1024, kAny.high},
-        "Most memory for the keys of one pass, at 24 bytes each; the rest waits for the next one.");
+        "Maximum memory for the keys of one cleaner pass, at 24 bytes each; further keys wait for "
+        "the next pass.");
   field(v, "producer.id.expiration.ms", c.producer_id_expiration_ms, kPositive,
-        "Idle time after which a producer's state is forgotten.");
+        "Idle time after which a producer's state expires.");
   field(v, "producer.id.expiration.check.interval.ms", c.producer_id_expiration_check_interval_ms,
         kPositive, "Time between checks for idle producers.");
   field(v, "logarium.log.directory", c.logarium_log_directory, kAnyText,
         "Folder of the partitions below the node's data directory; empty for that directory "
         "itself.");
   field(v, "logarium.log.advertised.directory", c.logarium_log_advertised_directory, kAnyText,
-        "The path that clients are told as log.dirs; a live broker tells its real one.");
+        "The path reported to clients as log.dirs; a live broker reports its real one.");
   field(v, "logarium.log.tail.bytes", c.logarium_log_tail_bytes, kNonNegative,
         "Bytes of a partition's newest batches that are served from memory.");
   field(v, "logarium.log.tail.unreplicated.bytes", c.logarium_log_tail_unreplicated_bytes,
         kNonNegative,
-        "The same for batches above the high watermark, where that is more than the former.");
+        "Bytes of batches above the high watermark that are served from memory, if more than "
+        "logarium.log.tail.bytes.");
 }
 
 void group_fields(BrokerConfig& c, FieldVisitor& v) {
   field(v, "group.min.session.timeout.ms", c.group_min_session_timeout_ms, kPositive,
-        "Shortest session that a member of a group may ask for.");
+        "Minimum session timeout that a group member may request.");
   field(v, "group.max.session.timeout.ms", c.group_max_session_timeout_ms, kPositive,
-        "Longest session that a member of a group may ask for.");
+        "Maximum session timeout that a group member may request.");
   field(v, "group.initial.rebalance.delay.ms", c.group_initial_rebalance_delay_ms, kNonNegative,
         "How long a new group waits for more members before its first rebalance.");
-  field(v, "group.max.size", c.group_max_size, kPositive, "Most members of one group.");
+  field(v, "group.max.size", c.group_max_size, kPositive, "Maximum number of members in a group.");
   field(v, "group.consumer.session.timeout.ms", c.group_consumer_session_timeout_ms, kPositive,
-        "How long a member of a group of the newer protocol may be silent before it is expelled.");
+        "Time without a heartbeat after which a member of a KIP-848 group is removed.");
   field(v, "group.consumer.heartbeat.interval.ms", c.group_consumer_heartbeat_interval_ms,
-        kPositive, "How often such members are asked to send a heartbeat.");
+        kPositive, "Heartbeat interval of the members of KIP-848 groups.");
   field(v, "group.consumer.min.session.timeout.ms", c.group_consumer_min_session_timeout_ms,
-        kPositive, "Shortest such session that a group's own configs may ask for.");
+        kPositive, "Minimum consumer.session.timeout.ms in a group's config.");
   field(v, "group.consumer.max.session.timeout.ms", c.group_consumer_max_session_timeout_ms,
-        kPositive, "Longest such session that a group's own configs may ask for.");
+        kPositive, "Maximum consumer.session.timeout.ms in a group's config.");
   field(v, "group.consumer.min.heartbeat.interval.ms", c.group_consumer_min_heartbeat_interval_ms,
-        kPositive, "Shortest such interval that a group's own configs may ask for.");
+        kPositive, "Minimum consumer.heartbeat.interval.ms in a group's config.");
   field(v, "group.consumer.max.heartbeat.interval.ms", c.group_consumer_max_heartbeat_interval_ms,
-        kPositive, "Longest such interval that a group's own configs may ask for.");
+        kPositive, "Maximum consumer.heartbeat.interval.ms in a group's config.");
   field(v, "group.consumer.max.size", c.group_consumer_max_size, kPositive,
-        "Most members of one such group.");
+        "Maximum number of members in a KIP-848 group.");
   field(v, "group.consumer.assignors", c.group_consumer_assignors,
         Words{"uniform,range|range,uniform|uniform|range"},
-        "How such groups divide partitions: the first, unless members ask for another.");
+        "Assignors for KIP-848 groups; the first is used unless members request another.");
   field(v, "group.consumer.migration.policy", c.group_consumer_migration_policy,
         Words{"bidirectional|upgrade|downgrade|disabled"},
-        "Whether a group may change its protocol while members are there.");
+        "Whether a group may change its protocol while it has members.");
   field(v, "offset.metadata.max.bytes", c.offset_metadata_max_bytes, kNonNegative,
-        "Longest text that a client may store with an offset.");
+        "Maximum size of the metadata of a committed offset.");
   field(v, "offsets.commit.timeout.ms", c.offsets_commit_timeout_ms, kPositive,
         "How long committed offsets may wait for the replicas of the offsets topic.");
   field(v, "offsets.load.buffer.size", c.offsets_load_buffer_size, kPositive,
-        "Bytes that a new coordinator reads at once of its partition of the offsets topic.");
+        "Bytes that a new coordinator reads at a time from its partition of the offsets topic.");
   field(v, "offsets.retention.minutes", c.offsets_retention_minutes, kPositive,
         "How long the offsets of a group without members are kept.");
   field(v, "offsets.retention.check.interval.ms", c.offsets_retention_check_interval_ms, kPositive,
-        "Time between checks for offsets to forget.");
+        "Time between checks for expired offsets.");
   field(v, "offsets.topic.num.partitions", c.offsets_topic_num_partitions, kPositive,
         "Partitions of the offsets topic when it is created.");
   field(v, "offsets.topic.replication.factor", c.offsets_topic_replication_factor, kPositive,
-        "Replicas of the offsets topic when it is created.");
+        "Replication factor of the offsets topic when it is created.");
   field(v, "offsets.topic.segment.bytes", c.offsets_topic_segment_bytes, kPositive,
         "segment.bytes of the offsets topic when it is created.");
 }
@@ -204,23 +205,22 @@ void transaction_fields(BrokerConfig& c, FieldVisitor& v) {
         "Whether a broker asks the coordinator before it appends the first batch of a transaction "
         "(KIP-890).");
   field(v, "transaction.max.timeout.ms", c.transaction_max_timeout_ms, kPositive,
-        "Longest transaction.timeout.ms that a producer may ask for.");
+        "Maximum transaction.timeout.ms that a producer may request.");
   field(v, "transactional.id.expiration.ms", c.transactional_id_expiration_ms, kPositive,
-        "How long a transactional id without transactions is remembered.");
+        "How long a transactional id without transactions is kept.");
   field(v, "transaction.abort.timed.out.transaction.cleanup.interval.ms",
         c.transaction_abort_timed_out_transaction_cleanup_interval_ms, kPositive,
-        "Time between checks for transactions that took too long.");
+        "Time between checks for timed-out transactions.");
   field(v, "transaction.remove.expired.transaction.cleanup.interval.ms",
         c.transaction_remove_expired_transaction_cleanup_interval_ms, kPositive,
-        "Time between checks for transactional ids to forget.");
+        "Time between checks for expired transactional ids.");
   field(v, "transaction.state.log.load.buffer.size", c.transaction_state_log_load_buffer_size,
         kPositive,
-        "Bytes that a new coordinator reads at once of its partition of "
-        "__transaction_state.");
+        "Bytes that a new coordinator reads at a time from its partition of __transaction_state.");
   field(v, "transaction.state.log.num.partitions", c.transaction_state_log_num_partitions,
         kPositive, "Partitions of __transaction_state when it is created.");
   field(v, "transaction.state.log.replication.factor", c.transaction_state_log_replication_factor,
-        kPositive, "Replicas of __transaction_state when it is created.");
+        kPositive, "Replication factor of __transaction_state when it is created.");
   field(v, "transaction.state.log.min.isr", c.transaction_state_log_min_isr, kPositive,
         "min.insync.replicas of __transaction_state when it is created.");
   field(v, "transaction.state.log.segment.bytes", c.transaction_state_log_segment_bytes, kPositive,

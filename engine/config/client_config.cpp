@@ -97,7 +97,7 @@ std::optional<Error> check_promises(const Properties& given) {
                  "\"; only PLAINTEXT is supported"};
   }
   if (given.contains("bootstrap.servers")) {
-    return Error{"config bootstrap.servers: the servers are given apart from the configs"};
+    return Error{"config bootstrap.servers cannot be set here; the servers are given separately"};
   }
   return std::nullopt;
 }
@@ -152,24 +152,24 @@ std::optional<Error> settle_idempotence(ProducerConfig& config, const Properties
 }  // namespace
 
 void ClientConfig::fields(FieldVisitor& v) {
-  field(v, "client.id", client_id, kAnyText, "Name under which a client's requests run.");
+  field(v, "client.id", client_id, kAnyText, "Client name that is sent with each request.");
   field(v, "request.timeout.ms", request_timeout_ms, kNonNegative,
-        "How long a client waits for the answer to a request.");
+        "How long a client waits for the response to a request.");
   field(v, "retry.backoff.ms", retry_backoff_ms, kNonNegative,
-        "Pause before the first repetition of a failed request.");
+        "Backoff before the first retry of a failed request.");
   field(v, "retry.backoff.max.ms", retry_backoff_max_ms, kNonNegative,
-        "Longest pause before a repetition; pauses double, give or take 20 %.");
+        "Maximum retry backoff; the backoff doubles, with 20 % jitter.");
   field(v, "reconnect.backoff.ms", reconnect_backoff_ms, kNonNegative,
-        "Pause before the first new attempt to connect.");
-  field(v, "reconnect.backoff.max.ms", reconnect_backoff_max_ms, kNonNegative,
-        "Longest pause before an attempt to connect. If only reconnect.backoff.ms is set, that is "
-        "the maximum, too.");
+        "Backoff before the first attempt to reconnect.");
+  field(
+      v, "reconnect.backoff.max.ms", reconnect_backoff_max_ms, kNonNegative,
+      "Maximum reconnect backoff. If only reconnect.backoff.ms is set, that is the maximum, too.");
   field(v, "socket.connection.setup.timeout.ms", socket_connection_setup_timeout_ms, kPositive,
         "How long the first attempt to connect may take.");
   field(v, "socket.connection.setup.timeout.max.ms", socket_connection_setup_timeout_max_ms,
         kPositive, "How long an attempt to connect may take after repeated failures.");
   field(v, "metadata.max.age.ms", metadata_max_age_ms, kPositive,
-        "Age at which metadata is asked for anew without a cause.");
+        "Age at which metadata is refreshed even if nothing has changed.");
   field(v, "metadata.recovery.strategy", metadata_recovery_strategy, kAnyText,
         "What a client does when it reaches no known broker: rebootstrap (it returns to the "
         "bootstrap servers, KIP-899) or none.");
@@ -198,21 +198,22 @@ std::vector<std::string> ClientConfig::warnings() const {
 
 void ProducerConfig::fields(FieldVisitor& v) {
   client.fields(v);
-  field(v, "acks", acks, Words{"all|-1|0|1"}, "Which replicas have a record before it counts.");
+  field(v, "acks", acks, Words{"all|-1|0|1"},
+        "Which replicas must store a record before it is acknowledged.");
   field(v, "enable.idempotence", enable_idempotence,
         "Whether sequence numbers keep retries from duplicating or reordering records.");
-  field(v, "retries", retries, Range{0, 2'147'483'647}, "How often a batch is sent again.");
+  field(v, "retries", retries, Range{0, 2'147'483'647}, "Maximum number of retries of a batch.");
   field(v, "max.in.flight.requests.per.connection", max_in_flight_requests_per_connection,
-        kPositive, "Requests to one broker that may wait for their answers.");
+        kPositive, "Maximum number of unanswered requests to one broker.");
   field(v, "batch.size", batch_size, kNonNegative, "Bytes at which a batch is full.");
   field(v, "linger.ms", linger_ms, kNonNegative, "How long a batch waits for more records.");
   field(v, "buffer.memory", buffer_memory, kNonNegative,
-        "Bytes of records that may wait for sending; beyond it the application is held.");
+        "Bytes of records that may wait for sending; beyond it the application blocks.");
   field(v, "max.block.ms", max_block_ms, kNonNegative,
         "How long a record may wait for memory or metadata.");
   field(v, "delivery.timeout.ms", delivery_timeout_ms, kNonNegative,
-        "How long after it was given a record ends in success or failure.");
-  field(v, "max.request.size", max_request_size, kNonNegative, "Most bytes in one request.");
+        "Time limit for reporting a record's success or failure after it is sent.");
+  field(v, "max.request.size", max_request_size, kNonNegative, "Maximum bytes in one request.");
   field(v, "compression.type", compression_type, Words{"none|gzip|snappy|lz4|zstd"},
         "Codec of the batches.");
   field(v, "partitioner.ignore.keys", partitioner_ignore_keys,
@@ -222,10 +223,10 @@ void ProducerConfig::fields(FieldVisitor& v) {
         "(KIP-794).");
   field(v, "partitioner.availability.timeout.ms", partitioner_availability_timeout_ms,
         Range{0, 0x7fffffff},
-        "How long a broker may take no request before such records avoid it; 0 for no limit.");
+        "How long a broker may accept no request before records without a key avoid it; 0 for no "
+        "limit.");
   field(v, "transactional.id", transactional_id, kAnyText,
-        "Name under which a producer's transactions go on after a restart; empty for no "
-        "transactions.");
+        "Id that identifies a transactional producer across restarts; empty for no transactions.");
   field(v, "transaction.timeout.ms", transaction_timeout_ms, kPositive,
         "How long a transaction may be open before its coordinator aborts it.");
   field(v, "logarium.partitioner", logarium_partitioner, Words{"sticky|round-robin"},
@@ -243,48 +244,47 @@ std::int16_t ProducerConfig::acks_number() const {
 void ConsumerConfig::fields(FieldVisitor& v) {
   client.fields(v);
   field(v, "auto.offset.reset", auto_offset_reset, Words{"latest|earliest|none"},
-        "Where reading goes on when the position is missing or out of range.");
+        "Where the consumer resumes when its offset is missing or out of range.");
   field(v, "isolation.level", isolation_level, Words{"read_uncommitted|read_committed"},
         "Whether records of open and aborted transactions are read.");
-  field(v, "max.poll.records", max_poll_records, kPositive, "Most records in one poll.");
+  field(v, "max.poll.records", max_poll_records, kPositive,
+        "Maximum number of records in one poll.");
   field(v, "fetch.min.bytes", fetch_min_bytes, kNonNegative,
-        "Bytes for which a broker answers a fetch at once.");
+        "Minimum bytes for a broker to answer a fetch without waiting.");
   field(v, "fetch.max.wait.ms", fetch_max_wait_ms, kNonNegative,
-        "How long a broker holds a fetch that finds too little.");
-  field(v, "fetch.max.bytes", fetch_max_bytes, kNonNegative, "Bytes asked for per fetch.");
+        "How long a broker holds a fetch that has less than fetch.min.bytes.");
+  field(v, "fetch.max.bytes", fetch_max_bytes, kNonNegative, "Maximum bytes to fetch per request.");
   field(v, "max.partition.fetch.bytes", max_partition_fetch_bytes, kNonNegative,
-        "Bytes asked for per partition.");
+        "Maximum bytes to fetch per partition.");
   field(v, "default.api.timeout.ms", default_api_timeout_ms, kNonNegative,
-        "How long a call may take that names no timeout.");
+        "Timeout of calls that do not specify one.");
   field(v, "client.rack", client_rack, kAnyText,
         "The client's rack, for KIP-392 and KIP-881; empty for none.");
   field(v, "check.crcs", check_crcs, "Whether the checksums of fetched batches are verified.");
   field(v, "allow.auto.create.topics", allow_auto_create_topics,
-        "Whether asking for an unknown topic may create it.");
+        "Whether a metadata request for an unknown topic may create it.");
   field(v, "group.id", group_id, kAnyText, "The consumer group; empty for none.");
   field(v, "group.instance.id", group_instance_id, kAnyText,
         "Name of a static member, which keeps its partitions over a restart; empty for none.");
-  field(
-      v, "group.protocol", group_protocol, kAnyText,
-      "How the group shares out partitions: classic (its members do) or consumer (the coordinator "
-      "does, KIP-848).");
+  field(v, "group.protocol", group_protocol, kAnyText,
+        "How the group assigns partitions: classic (its members do) or consumer (the coordinator "
+        "does, KIP-848).");
   field(
       v, "group.remote.assignor", group_remote_assignor, kAnyText,
       "With group.protocol=consumer: the coordinator's assignor, e.g. uniform or range; empty for "
       "the coordinator's choice.");
   field(v, "partition.assignment.strategy", partition_assignment_strategy, kAnyText,
-        "How partitions are shared out, the preferred way first: range, roundrobin, sticky, "
-        "cooperative-sticky.");
+        "Assignors in order of preference: range, roundrobin, sticky, cooperative-sticky.");
   field(v, "session.timeout.ms", session_timeout_ms, kPositive,
-        "Silence after which the group does without a member.");
+        "Time without a heartbeat after which a member is removed from its group.");
   field(v, "heartbeat.interval.ms", heartbeat_interval_ms, kPositive,
         "Time between a member's heartbeats.");
   field(v, "max.poll.interval.ms", max_poll_interval_ms, kPositive,
-        "Longest time between two polls, after which a member leaves its group.");
+        "Maximum time between two polls; a member that exceeds it leaves its group.");
   field(v, "enable.auto.commit", enable_auto_commit,
-        "Whether positions are committed without being told to.");
+        "Whether the consumer commits its offsets automatically.");
   field(v, "auto.commit.interval.ms", auto_commit_interval_ms, kNonNegative,
-        "Time between these commits.");
+        "Time between automatic offset commits.");
 }
 
 void ConsumerConfig::describe(StateVisitor& v) const { describe_config(*this, v); }
@@ -340,7 +340,7 @@ std::optional<Error> check_member(const ConsumerConfig& config) {
                                    [&name](const AssignorName& one) { return one.name == name; });
     if (known) continue;
     return Error{"config partition.assignment.strategy: \"" + name +
-                 "\" is none of range, roundrobin, sticky, cooperative-sticky"};
+                 "\" is not one of range, roundrobin, sticky, cooperative-sticky"};
   }
   if (config.assignors().empty()) {
     return Error{"config partition.assignment.strategy names no assignor"};
@@ -371,9 +371,9 @@ std::vector<std::string> ConsumerConfig::assignors() const {
 
 void AdminConfig::fields(FieldVisitor& v) {
   client.fields(v);
-  field(v, "retries", retries, Range{0, 2'147'483'647}, "How often a call is repeated.");
+  field(v, "retries", retries, Range{0, 2'147'483'647}, "Maximum number of retries of a call.");
   field(v, "default.api.timeout.ms", default_api_timeout_ms, kNonNegative,
-        "How long a call may take in all.");
+        "Timeout of a call, including retries.");
 }
 
 void AdminConfig::describe(StateVisitor& v) const { describe_config(*this, v); }

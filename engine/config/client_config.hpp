@@ -124,7 +124,7 @@ enum class ClientRole : std::uint8_t { kProducer, kConsumer };
 
 // What a message about INVALID_SESSION_TIMEOUT ends with.
 inline constexpr std::string_view kSessionBounds =
-    "; the broker's group.min.session.timeout.ms and group.max.session.timeout.ms say which "
-    "session.timeout.ms it takes";
+    "; the broker's group.min.session.timeout.ms and group.max.session.timeout.ms limit "
+    "session.timeout.ms";
 
 }  // namespace logarium

@@ -29,9 +29,9 @@ Result<> check(std::int64_t value, const Bounds& bounds) {
 
 void GroupConfig::fields(FieldVisitor& v) {
   field(v, "consumer.session.timeout.ms", consumer_session_timeout_ms, kPositive,
-        "How long a member of the group may be silent before it is expelled.");
+        "Time without a heartbeat after which a member is removed from the group.");
   field(v, "consumer.heartbeat.interval.ms", consumer_heartbeat_interval_ms, kPositive,
-        "How often members of the group are asked to send a heartbeat.");
+        "Heartbeat interval of the group's members.");
 }
 
 GroupConfig group_defaults(const BrokerConfig& broker) {

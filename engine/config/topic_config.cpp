@@ -78,14 +78,13 @@ void TopicConfig::fields(FieldVisitor& v) {
   Table t{v};
   t("cleanup.policy", "log.cleanup.policy", cleanup_policy,
     Words{"|delete|compact|compact,delete|delete,compact"},
-    "What happens to old records: deleted by time and size, or compacted by key; nothing: they "
-    "stay.");
+    "Whether old records are deleted by time and size, or compacted by key; empty keeps them.");
   t("compression.type", "compression.type", compression_type,
     Words{"producer|uncompressed|gzip|snappy|lz4|zstd"},
     "Codec of stored batches; producer keeps what the producer chose.");
   t("message.timestamp.type", "log.message.timestamp.type", message_timestamp_type,
     Words{"CreateTime|LogAppendTime"},
-    "Whether a record's time is the producer's or the leader's.");
+    "Whether a record's timestamp is set by the producer or by the leader.");
   t("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms",
     message_timestamp_before_max_ms, kNonNegative,
     "How far a record's timestamp may lie before the broker's clock.");
@@ -95,7 +94,7 @@ void TopicConfig::fields(FieldVisitor& v) {
   t("max.message.bytes", "message.max.bytes", max_message_bytes, kNonNegative,
     "Largest record batch that is accepted.");
   t("min.insync.replicas", "min.insync.replicas", min_insync_replicas, Range{1, 32},
-    "Size of the ISR below which acks=all is refused and the high watermark stands still.");
+    "Size of the ISR below which acks=all is refused and the high watermark does not advance.");
   t("unclean.leader.election.enable", "unclean.leader.election.enable",
     unclean_leader_election_enable,
     "Whether a replica outside ISR and ELR may lead, losing acknowledged records.");
@@ -104,7 +103,7 @@ void TopicConfig::fields(FieldVisitor& v) {
   t("segment.ms", "log.roll.ms", segment_ms, kPositive,
     "Age at which the log starts a new segment.");
   t("segment.jitter.ms", "log.roll.jitter.ms", segment_jitter_ms, kNonNegative,
-    "Largest random part taken off segment.ms.");
+    "Maximum random jitter subtracted from segment.ms.");
   t("segment.index.bytes", "log.index.size.max.bytes", segment_index_bytes, Range{4, 0x7fffffff},
     "Size at which an index is full and the segment rolls.");
   t("index.interval.bytes", "log.index.interval.bytes", index_interval_bytes, kNonNegative,
@@ -122,11 +121,11 @@ void TopicConfig::fields(FieldVisitor& v) {
   t("delete.retention.ms", "log.cleaner.delete.retention.ms", delete_retention_ms, kNonNegative,
     "How long a tombstone survives compaction.");
   t("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms", min_compaction_lag_ms,
-    kNonNegative, "How long a record stays out of compaction.");
+    kNonNegative, "Minimum time before a record may be compacted.");
   t("max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms", max_compaction_lag_ms, kPositive,
-    "After how long a record must be compacted.");
+    "Maximum time before a record must be compacted.");
   t("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio", min_cleanable_dirty_ratio,
-    kAnyText, "Share of a log that is not compacted from which on it is; a number from 0 to 1.");
+    kAnyText, "Uncompacted share of a log at which compaction starts; a number from 0 to 1.");
 }
 
 void TopicConfig::describe(StateVisitor& v) const { describe_config(*this, v); }
