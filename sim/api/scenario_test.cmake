@@ -6,8 +6,8 @@
 function(logarium_add_scenario_test name scenario)
   cmake_parse_arguments(PARSE_ARGV 2 arg "" "SEEDS" "")
   if(arg_UNPARSED_ARGUMENTS OR arg_KEYWORDS_MISSING_VALUES)
-    message(FATAL_ERROR "logarium_add_scenario_test(${name}): after the scenario comes nothing or "
-      "SEEDS FROM..TO, and not: ${ARGN}")
+    message(FATAL_ERROR "logarium_add_scenario_test(${name}): the scenario may be followed only by "
+      "SEEDS FROM..TO, not by: ${ARGN}")
   endif()
   get_property(library GLOBAL PROPERTY LOGARIUM_SCENARIOS)
   get_filename_component(file "${scenario}" ABSOLUTE BASE_DIR "${CMAKE_CURRENT_SOURCE_DIR}")

@@ -199,9 +199,9 @@ void ClusterAsker::ask_eligible() {
 void ClusterAsker::tell_reached(bool reached) {
   if (std::exchange(reached_, reached) == reached) return;
   const std::string trouble =
-      fmt::format("no answer from the cluster at {}; trying again", bootstrap_);
+      fmt::format("no response from the cluster at {}; trying again", bootstrap_);
   feed_.trouble(reached ? "" : trouble + " since " + in_seconds(now()) + " s");
-  callbacks_.on_reached(reached ? "the cluster answers again" : trouble);
+  callbacks_.on_reached(reached ? "the cluster responds again" : trouble);
 }
 
 // All replicas on one broker: where their logs begin and end, and what leaders have committed.

@@ -76,14 +76,12 @@ class AttachedView {
         fmt::format("within {} ms (--timeout-ms)", options_.cluster.timeout_ms);
     const std::string& where = options_.cluster.bootstrap;
     if (reach.answered) {
-      fail(ExitCode::kNotAsExpected,
-           fmt::format("the cluster at {} did not tell all about itself {}; is that the port of a "
-                       "controller?",
-                       where, within));
+      fail(ExitCode::kNotAsExpected, fmt::format("the cluster at {} did not return its full "
+                                                 "metadata {}; is that the port of a controller?",
+                                                 where, within));
     } else if (reach.connected) {
       fail(ExitCode::kNotAsExpected,
-           fmt::format("{} took the connection but gave no answer of a Kafka broker {}", where,
-                       within));
+           fmt::format("{} accepted the connection but sent no Kafka response {}", where, within));
     } else {
       fail(ExitCode::kNotAsExpected,
            fmt::format("cannot reach {} {}; --attach takes HOST:PORT of a running broker", where,
@@ -143,7 +141,7 @@ Result<AttachOptions> parse_attach(const std::vector<std::string>& words) {
     }
   }
   if (out.cluster.bootstrap.empty()) {
-    if (timeout || !out.settings.empty()) return Error{"--timeout-ms and --set go with --attach"};
+    if (timeout || !out.settings.empty()) return Error{"--timeout-ms and --set require --attach"};
     return out;
   }
   if (timeout) {

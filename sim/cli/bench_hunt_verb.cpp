@@ -51,12 +51,12 @@ ExitCode bench_hunt(const BenchHuntVerb& verb) {
   options.seconds = verb.seconds;
   options.jobs = verb.jobs > 0 ? verb.jobs : std::max(1U, std::thread::hardware_concurrency());
   if (verb.format == Format::kText) {
-    print("Processor time until a scenario fails because the rule is off.\n\n");
+    print("CPU time until a scenario fails because the rule is off.\n\n");
     options.found = [](const explore::Quarry& quarry) { print(to_text(quarry)); };
   }
   const explore::Hunt hunt = explore::hunt(hunters, options);
   if (!hunt.complete) {
-    complain("bench hunt: the system refuses to start worker processes");
+    complain("bench hunt: cannot start worker processes");
     return ExitCode::kOwnFailure;
   }
   const std::string text =

@@ -21,11 +21,10 @@ ExitCode drive(const std::string& verb, const std::vector<std::string>& options)
   const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", failure);
   const std::string driver = (self.parent_path() / "live_bench").string();
   if (failure || ::access(driver.c_str(), X_OK) != 0) {
-    complain(
-        fmt::format("{0}: there is no {1}; in a checkout `./logarium {0}` builds it. By hand: "
-                    "install librdkafka-dev, run "
-                    "cmake again, then `cmake --build BUILD --target live_bench`",
-                    verb, driver));
+    complain(fmt::format(
+        "{0}: there is no {1}; in a checkout `./logarium {0}` builds it. To build it manually, "
+        "install librdkafka-dev, run cmake again, then `cmake --build BUILD --target live_bench`",
+        verb, driver));
     return ExitCode::kOwnFailure;
   }
   std::vector<std::string> words{driver, self.string()};

@@ -42,8 +42,8 @@ ExitCode bench(const BenchVerb& verb) {
   const std::vector<std::string>& known = explore::goal_names();
   for (const std::string& goal : verb.goals) {
     if (std::find(known.begin(), known.end(), goal) != known.end()) continue;
-    complain(
-        fmt::format("bench: there is no goal \"{}\"; there are {}", goal, fmt::join(known, ", ")));
+    complain(fmt::format("bench: there is no goal \"{}\"; the goals are {}", goal,
+                         fmt::join(known, ", ")));
     return ExitCode::kBadInput;
   }
   const scenario::ReadResult read =
@@ -55,12 +55,12 @@ ExitCode bench(const BenchVerb& verb) {
   explore::GoalOptions options;
   options.goals = verb.goals;
   if (verb.format == Format::kText) {
-    print("Processor time of one core, median of 3 runs, all checkers on.\n\n");
+    print("CPU time of one core, median of 3 runs, all checkers on.\n\n");
     options.found = [](const explore::GoalLine& line) { print(goal_text(line) + "\n"); };
   }
   const auto report = explore::measure_goals(read.model, options);
   if (!report) {
-    complain("bench: a measuring process could not be started or died");
+    complain("bench: a benchmark process could not be started or died");
     return ExitCode::kOwnFailure;
   }
   const std::string text =

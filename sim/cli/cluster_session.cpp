@@ -129,22 +129,22 @@ Result<Properties> parse_settings(const std::vector<std::string>& settings,
 std::string transactional_id_problem(const std::string& id) {
   constexpr std::size_t kBytesMax = 32'767;  // of a string on the wire
   if (!id.empty() && id.size() <= kBytesMax) return "";
-  return fmt::format("a transactional id has 1 to {} bytes, not {}", kBytesMax, id.size());
+  return fmt::format("a transactional id must have 1 to {} bytes, not {}", kBytesMax, id.size());
 }
 
 std::string unreachable(const live::Reach& reach, const ClusterOptions& options,
                         protocol::ApiKey asked, const MessageRef& partly) {
   const std::string within = fmt::format("within {} ms (--timeout-ms)", options.timeout_ms);
   if (reach.answered && !reach.controller && client::goes_to_controller(asked)) {
-    return fmt::format("the cluster named no controller, which {} goes to, {}",
+    return fmt::format("the cluster reported no controller for {} {}",
                        protocol::find_api(asked)->name, within);
   }
   if (reach.answered) {
-    return fmt::format("no usable answer of the cluster to {}{} {}",
+    return fmt::format("the cluster sent no usable response to {}{} {}",
                        protocol::find_api(asked)->name, left_out(partly), within);
   }
   if (reach.connected) {
-    return fmt::format("{} took the connection but gave no answer of a Kafka broker {}",
+    return fmt::format("{} accepted the connection but sent no Kafka response {}",
                        options.bootstrap, within);
   }
   return fmt::format("cannot reach {} {}; --bootstrap-server takes HOST:PORT of a running broker",
@@ -153,7 +153,7 @@ std::string unreachable(const live::Reach& reach, const ClusterOptions& options,
 
 std::string throttle_remark(const live::Reach& reach) {
   if (reach.throttle_ms <= 0) return {};
-  return fmt::format("; a quota told this client to wait for up to {} ms", reach.throttle_ms);
+  return fmt::format("; a quota throttled this client for up to {} ms", reach.throttle_ms);
 }
 
 std::function<void(const Endpoint&)> report_refused(std::string verb) {
@@ -221,7 +221,7 @@ Result<MessageRef> ClusterSession::response_of(protocol::ApiKey key,
     return Error{unreachable(host_.reach(), options_, key, result.response)};
   }
   if (unsupported_) {
-    return Error{fmt::format("the broker asked offers {} in no version that is known here ({})",
+    return Error{fmt::format("the broker and this client have no common version of {} ({})",
                              protocol::find_api(key)->name, name_of(result.error))};
   }
   if (result.error != ErrorCode::kNone) return Error{std::string(name_of(result.error))};
@@ -289,16 +289,15 @@ Result<MessageRef> ClusterSession::ask_coordinator(const std::string& group,
     const auto& result = static_cast<const client::AdminResult&>(*answer);
     const bool silent = result.error == ErrorCode::kRequestTimedOut;
     if (!silent && result.error != ErrorCode::kNone) {
-      return Error{fmt::format("broker {}, which coordinates group {}, answers {}",
+      return Error{fmt::format("broker {}, the coordinator of group {}, returned {}",
                                coordinator.value().value(), group, name_of(result.error))};
     }
     if (!silent && !moves(group_error(*result.response))) return result.response;
     if (left() <= kPause) {
       return Error{
-          fmt::format("broker {}, which coordinates group {}, {} within {} ms "
-                      "(--timeout-ms)",
+          fmt::format("broker {}, the coordinator of group {}, {} within {} ms (--timeout-ms)",
                       coordinator.value().value(), group,
-                      silent ? "does not answer" : "is not ready to answer", options_.timeout_ms)};
+                      silent ? "did not respond" : "was not ready", options_.timeout_ms)};
     }
     host_.pause(kPause);
   }
@@ -347,7 +346,7 @@ Result<std::int32_t> ClusterSession::partitions_of(const std::string& topic, Aut
       continue;
     }
     const std::string why = create == AutoCreate::kYes ? why_not_created(topic) : "";
-    return Error{fmt::format("there is no topic {} ({}){}; `logarium topics create {}` makes one",
+    return Error{fmt::format("there is no topic {} ({}){}; `logarium topics create {}` creates it",
                              topic, name_of(error), why, topic)};
   }
 }
@@ -391,7 +390,7 @@ Result<std::vector<Offset>> ClusterSession::offsets_at(
   for (const auto& found : protocol::as<ListOffsetsResponse>(answer.value()).topics) {
     for (const auto& partition : found.partitions) {
       if (partition.error_code != ErrorCode::kNone) {
-        return Error{fmt::format("the {} of {}-{} is not known: {}",
+        return Error{fmt::format("cannot get the {} of {}-{}: {}",
                                  time == kAtEnd ? "end" : "offset", topic,
                                  partition.partition_index, name_of(partition.error_code))};
       }

@@ -55,11 +55,10 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
   const Combine combine = verb.each_alone ? Combine::kEachAlone : Combine::kAll;
   const std::size_t most = kVariantsMax / scenarios.size();
   if (!varied.empty() && count_choices(varied, combine, most) > most) {
-    complain(fmt::format("compare: --vary: that makes too many variants; at most {}{}",
-                         kVariantsMax,
+    complain(fmt::format("compare: --vary: too many variants; at most {}{}", kVariantsMax,
                          verb.each_alone || varied.size() < 2
                              ? ""
-                             : ". --each-alone changes one setting at a time, which makes fewer"));
+                             : ". --each-alone changes one setting at a time, which needs fewer"));
     return {};
   }
   std::vector<explore::Variant> out;
@@ -144,7 +143,7 @@ ExitCode compare(const CompareVerb& verb) {
   options.stop = [] { return Interrupt::asked(); };
   const explore::Comparison comparison = explore::compare(variants, options);
   progress.end(so_far);
-  if (!comparison.complete) complain("compare: the system refuses to start worker processes");
+  if (!comparison.complete) complain("compare: cannot start worker processes");
   if (!print(comparison_text(comparison, verb.format)) || !comparison.complete)
     return ExitCode::kOwnFailure;
   if (so_far.failed > 0) return ExitCode::kNotAsExpected;

@@ -62,7 +62,7 @@ ExitCode configs(const ConfigsVerb& verb) {
     }
   }
   if (out.empty()) {
-    complain("configs: no name of Kafka's configs has " + json_quoted(verb.part) + " in it");
+    complain("configs: no Kafka config has " + json_quoted(verb.part) + " in its name");
     return ExitCode::kBadInput;
   }
   return print(json ? out + "\n]\n" : out) ? ExitCode::kAsExpected : ExitCode::kOwnFailure;

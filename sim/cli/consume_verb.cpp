@@ -34,8 +34,7 @@ Result<SeekTarget> start_of(const ConsumeVerb& verb) {
         fmt::format("--offset {}: expected earliest, latest, or a number from 0", verb.offset)};
   }
   if (!verb.partition) {
-    return Error{
-        fmt::format("--offset {}: an offset belongs to one partition: --partition N", verb.offset)};
+    return Error{fmt::format("--offset {}: a numeric offset requires --partition N", verb.offset)};
   }
   return target;
 }
@@ -43,18 +42,18 @@ Result<SeekTarget> start_of(const ConsumeVerb& verb) {
 // What makes no sense for a member of a group, which gets its partitions and where to begin from
 // it.
 std::string group_conflict(const ConsumeVerb& verb) {
-  if (verb.include && !verb.topic.empty()) return "--include takes the place of TOPIC";
-  if (verb.topic.empty() && !verb.include) return "TOPIC is required: which topic to read";
-  if (verb.include && !verb.group)
-    return "--include: only a group reads by a pattern: --group NAME";
+  if (verb.include && !verb.topic.empty()) return "give either TOPIC or --include, not both";
+  if (verb.topic.empty() && !verb.include) return "TOPIC is required";
+  if (verb.include && !verb.group) return "--include requires --group NAME";
   if (!verb.group) return "";
   if (verb.include && verb.exit_at_end) return "--exit-at-end: needs one TOPIC, not --include";
-  if (verb.group->empty()) return "--group: a group has a name";
-  if (verb.partition) return "--partition: a group shares out the partitions by default";
+  if (verb.group->empty()) return "--group: the name must not be empty";
+  if (verb.partition)
+    return "--partition cannot be used with --group: the group assigns the partitions";
   if (verb.offset != "latest" && verb.offset != "earliest") {
     return fmt::format(
-        "--offset {}: a group reads on where it was; `logarium groups "
-        "reset-offsets {}` moves it",
+        "--offset {}: a group resumes at its committed offsets; `logarium groups reset-offsets {}` "
+        "changes them",
         verb.offset, *verb.group);
   }
   return "";
@@ -168,7 +167,7 @@ class Consuming {
 
   ExitCode idle(std::int64_t idle_ms) const {
     const char* option = verb_.idle_timeout_ms ? "--idle-timeout-ms" : "--timeout-ms";
-    return refused(fmt::format("no record came for {} ms ({}){}", idle_ms, option,
+    return refused(fmt::format("no record arrived for {} ms ({}){}", idle_ms, option,
                                throttle_remark(host_->reach())));
   }
   // Whether a position has changed since the last call: also by records that are not shown, such as

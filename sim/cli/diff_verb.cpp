@@ -82,9 +82,9 @@ bool read_b(const DiffSide& a, DiffSide& b) {
 std::optional<std::string> wrong_use(const DiffVerb& verb, const DiffSide& a, const DiffSide& b) {
   const bool any_file = a.file || b.file;
   if (!verb.seeds.empty() && any_file) {
-    return "--seeds: a run file has its seed; use --seed for the scenario";
+    return "--seeds: the seed of a run file is fixed; use --seed for the scenario";
   }
-  if (verb.seed && a.file && b.file) return "--seed: both are run files, which have their seeds";
+  if (verb.seed && a.file && b.file) return "--seed: both are run files, whose seeds are fixed";
   if (!verb.settings.empty() && any_file) {
     return "--set: a run file cannot be changed; use --set-a or --set-b for the scenario";
   }
@@ -96,8 +96,8 @@ std::optional<std::string> wrong_use(const DiffVerb& verb, const DiffSide& a, co
                       verb.rules_on_a || verb.rules_on_b;
   if (verb.b.empty() && !a.file && !differ) {
     return fmt::format(
-        "{} is one run; name a second one, or say what differs with --seeds 7,8 or "
-        "--set-b NAME=VALUE, or --rules-on-b where it switches rules off",
+        "{} is only one run; name a second one, or vary it with --seeds 7,8 or --set-b NAME=VALUE, "
+        "or --rules-on-b if it switches rules off",
         verb.a);
   }
   return std::nullopt;
@@ -174,8 +174,8 @@ explore::DiffRun run_of(const DiffSide& side) {
     scenario::ReadResult read = scenario::read(info.scenario, side.path);
     if (info.fingerprint != trace::source_fingerprint()) {
       out.why_not = fmt::format(
-          "recorded by other sources than this program's ({}); fields of messages and states of "
-          "nodes are shown by that version: logarium trace show {} --at EVENT --exact",
+          "recorded by a different build ({}); to see message fields and node states, run this "
+          "with that build: logarium trace show {} --at EVENT --exact",
           info.fingerprint, shell_word(side.path));
     } else if (!read.ok()) {
       out.why_not = "its scenario cannot be read, so it cannot be run again";

@@ -90,8 +90,8 @@ class Membership {
     if (!interrupted_ && !ended_) host.run();  // who owes its group nothing has ended at once
     if (ended_) return;
     complain(
-        fmt::format("consume: nobody answers group {}'s member: its last offsets may not be "
-                    "committed, and others read on when its session ends",
+        fmt::format("consume: group {} does not respond: the last offsets may not be committed, "
+                    "and other members take over after the session timeout",
                     config_.group_id));
   }
 
@@ -120,7 +120,7 @@ class Membership {
     if (error == protocol::ErrorCode::kInvalidSessionTimeout) return kSessionBounds;
     const bool too_new =
         error == protocol::ErrorCode::kUnsupportedVersion && config_.has_newer_protocol();
-    return too_new ? "; the cluster does not serve group.protocol=consumer, try classic" : "";
+    return too_new ? "; the cluster does not support group.protocol=consumer, try classic" : "";
   }
 
   ExitCode read() {
@@ -133,7 +133,7 @@ class Membership {
       if (answer == nullptr) continue;
       const auto& result = static_cast<const client::PollResult&>(*answer);
       if (result.group_error != protocol::ErrorCode::kNone) {
-        return refused(fmt::format("cannot be a member of group {}: {}{}", config_.group_id,
+        return refused(fmt::format("cannot join group {}: {}{}", config_.group_id,
                                    name_of(result.group_error), advice(result.group_error)));
       }
       for (const OwnershipChange& change : result.changes) take(change);
@@ -142,7 +142,7 @@ class Membership {
       if (!result.errors.empty()) return refused(poll_error_text(result.errors.front()));
       if (verb_.idle_timeout_ms &&
           Clock::now() - idle_since >= std::chrono::milliseconds(*verb_.idle_timeout_ms)) {
-        return refused(fmt::format("no record came for {} ms (--idle-timeout-ms){}",
+        return refused(fmt::format("no record arrived for {} ms (--idle-timeout-ms){}",
                                    *verb_.idle_timeout_ms, throttle_remark(host_->reach())));
       }
     }

@@ -91,7 +91,7 @@ class GroupsTool {
     return ExitCode::kOwnFailure;
   }
   [[nodiscard]] static std::string missing(const std::string& group) {
-    return fmt::format("group '{}' does not exist; `logarium groups list` names those that do",
+    return fmt::format("group '{}' does not exist; `logarium groups list` lists the existing ones",
                        group);
   }
 
@@ -105,7 +105,7 @@ class GroupsTool {
       if (!answer) return answer.error();
       const auto& told = protocol::as<protocol::ListGroupsResponse>(answer.value());
       if (told.error_code != ErrorCode::kNone) {
-        return Error{fmt::format("broker {} does not list its groups: {}", broker.value(),
+        return Error{fmt::format("broker {} cannot list its groups: {}", broker.value(),
                                  name_of(told.error_code))};
       }
       for (const auto& group : told.groups) names.push_back(group.group_id);
@@ -156,7 +156,7 @@ class GroupsTool {
       if (one.error_code != ErrorCode::kNone) error = one.error_code;
     }
     if (error != ErrorCode::kNone) {
-      return Error{fmt::format("the offsets of {} are not known: {}", id, name_of(error))};
+      return Error{fmt::format("cannot fetch the offsets of {}: {}", id, name_of(error))};
     }
     take(told.topics);
     for (const auto& one : told.groups) take(one.topics);
@@ -262,14 +262,15 @@ class GroupsTool {
         break;
     }
     if (found.value().members.empty()) {
-      complain(fmt::format("groups: group '{}' has no members now", id));
+      complain(fmt::format("groups: group '{}' has no active members", id));
     }
     const std::string& state = found.value().group_state;
     if (!found.value().members.empty() && state != "Stable") {
       const bool one_by_one = state == "Assigning" || state == "Reconciling";
       complain(fmt::format("groups: group '{}' is rebalancing ({}): {}", printable(id), state,
-                           one_by_one ? "its members hand partitions over one by one"
-                                      : "its members have no partitions until that is over"));
+                           one_by_one
+                               ? "its members hand partitions over one by one"
+                               : "its members have no partitions until the rebalance completes"));
     }
     return offsets_text(found.value());
   }
@@ -311,8 +312,8 @@ class GroupsTool {
     Offsets picked;
     for (const PartitionIndex partition : topic.partitions) {
       if (partition.value() >= count.value()) {
-        return Error{fmt::format("{} has {} partitions, from 0; there is no {}", topic.topic,
-                                 count.value(), partition.value())};
+        return Error{fmt::format("{} has {} partitions, numbered from 0; there is no partition {}",
+                                 topic.topic, count.value(), partition.value())};
       }
       const auto at = offsets.value().find({topic.topic, partition});
       picked[{topic.topic, partition}] = at == offsets.value().end() ? std::nullopt : at->second;
@@ -353,13 +354,13 @@ class GroupsTool {
     const auto found = group(verb_.group);
     if (found && found.value().group_state != "Empty") {
       const std::size_t members = found.value().members.size();
-      return refused(fmt::format(
-          "group '{}' is active ({}, {} member{}): stop its members first, or they go on where "
-          "they are",
-          verb_.group, found.value().group_state, members, members == 1 ? "" : "s"));
+      return refused(
+          fmt::format("group '{}' is active ({}, {} member{}): stop its members first, or they "
+                      "keep their current positions",
+                      verb_.group, found.value().group_state, members, members == 1 ? "" : "s"));
     }
     if (!found && !verb_.execute) {
-      complain("groups: " + found.error().message + "; --execute makes a new one");
+      complain("groups: " + found.error().message + "; --execute creates it");
     }
     const auto now = chosen();
     if (!now) return refused(now.error().message);
@@ -384,7 +385,7 @@ class GroupsTool {
       }
     }
     if (!verb_.execute) {
-      complain("groups: nothing is changed yet; --execute does it");
+      complain("groups: this is a dry run; add --execute to reset the offsets");
       return printed(table.text());
     }
     return commit(request, table.text());
@@ -396,7 +397,7 @@ class GroupsTool {
     for (const auto& topic : protocol::as<protocol::OffsetCommitResponse>(answer.value()).topics) {
       for (const auto& partition : topic.partitions) {
         if (partition.error_code == ErrorCode::kNone) continue;
-        return refused(fmt::format("the offset of {}-{} is not changed: {}", topic.name,
+        return refused(fmt::format("cannot reset the offset of {}-{}: {}", topic.name,
                                    partition.partition_index, name_of(partition.error_code)));
       }
     }

@@ -74,7 +74,7 @@ std::optional<Oddity> first_oddity(std::string_view lines) {
   const std::string_view before = lines.substr(0, std::min(no_text, within));
   if (before.size() == lines.size()) return std::nullopt;
   return Oddity{static_cast<std::size_t>(std::count(before.begin(), before.end(), '\n')),
-                within < no_text ? "has a carriage return within" : "is no UTF-8 text"};
+                within < no_text ? "contains a carriage return" : "is not valid UTF-8"};
 }
 
 }  // namespace logarium::cli

@@ -29,7 +29,7 @@ struct PipeEnds {
 Result<PipeEnds> make_pipe() {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-    return Error{"cannot make a pipe: " + live::words(errno)};
+    return Error{"cannot create a pipe: " + live::words(errno)};
   return PipeEnds{live::OwnedFd(ends[0]), live::OwnedFd(ends[1])};
 }
 

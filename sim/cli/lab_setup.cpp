@@ -93,7 +93,8 @@ Result<> add_limits(const LabVerb& verb, LabSetup& setup) {
 
 Result<LabSetup> lab_setup(const LabVerb& verb) {
   if (!verb.command.empty() && (verb.detach || !verb.idle.empty())) {
-    return Error{"a lab with a command ends with it; --detach and --idle do not go with one"};
+    return Error{
+        "--detach and --idle cannot be used with a command: the lab ends when the command does"};
   }
   LabSetup setup;
   if (!verb.token_file.empty()) {
@@ -102,7 +103,7 @@ Result<LabSetup> lab_setup(const LabVerb& verb) {
     setup.control.token = std::move(token).value();
   } else if (!live::is_loopback(verb.host)) {
     return Error{fmt::format(
-        "--host {} lets other machines break the cluster; that needs --token-file", verb.host)};
+        "--host {} lets other machines inject faults, so it requires --token-file", verb.host)};
   }
   if (const Result<> limited = add_limits(verb, setup); !limited) return limited.error();
   const Result<scenario::Model> model = model_of_lab(verb);

@@ -80,7 +80,7 @@ class LabSession {
     } else if (!verb_.scenario.empty()) {
       ends_with_chaos_ = true;
     } else if (!setup_.idle) {
-      complain("lab: stdin is closed, so the lab ends; --detach makes one that stays");
+      complain("lab: stdin is closed, so the lab ends; use --detach to keep it running");
       end(ExitCode::kAsExpected);
     }
   }

@@ -43,7 +43,8 @@ void add_compare(CLI::App& app, Verbs& verbs) {
   CLI::App& compare =
       *app.add_subcommand("compare", "Run several scenarios with the same seeds, side by side");
   add_scenarios(compare, "SCENARIO", verbs.compare.scenarios, "Scenario files").required();
-  CLI::Option& seed = add_seed(compare, verbs.compare.seed, "Seed instead of the first one's own");
+  CLI::Option& seed =
+      add_seed(compare, verbs.compare.seed, "Seed; by default that of the first scenario");
   compare
       .add_option("--seeds", verbs.compare.seeds,
                   "Seeds from..to: 1..20; shows the median and the worst")
@@ -68,20 +69,21 @@ void add_compare(CLI::App& app, Verbs& verbs) {
       "Print a line for each count and variant");
   compare.add_flag_callback(
       "--html", [&verbs] { verbs.compare.format = Format::kHtml; },
-      "Print a page with plots, to be sent to others");
+      "Print a self-contained HTML page with plots");
   compare.callback(
       [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::compare(verbs.compare); }; });
 }
 
 void add_serve(CLI::App& app, Verbs& verbs) {
   CLI::App& serve = *app.add_subcommand("serve", "Run a live cluster on real sockets");
-  CLI::Option& brokers = *serve
-                              .add_option("--brokers", verbs.serve.brokers,
-                                          "Brokers in this process, each a controller too")
-                              ->check(CLI::Range(1, 100))
-                              ->capture_default_str();
+  CLI::Option& brokers =
+      *serve
+           .add_option("--brokers", verbs.serve.brokers,
+                       "Number of nodes in this process; each is broker and controller")
+           ->check(CLI::Range(1, 100))
+           ->capture_default_str();
   CLI::Option& port =
-      *serve.add_option("--port", verbs.serve.port, "Of the first broker; 0: any free ports")
+      *serve.add_option("--port", verbs.serve.port, "Port of the first broker; 0: any free ports")
            ->check(CLI::Range(0, 65'535))
            ->capture_default_str();
   serve.add_option("--data", verbs.serve.data,
@@ -89,23 +91,23 @@ void add_serve(CLI::App& app, Verbs& verbs) {
   CLI::Option& config =
       *serve
            .add_option("--config", verbs.serve.configs,
-                       "Run one node as a server.properties says; may be repeated")
+                       "Run one node from a server.properties file; may be repeated")
            ->allow_extra_args(false);
   serve.add_flag("--env", verbs.serve.environment,
-                 "Run one node as the KAFKA_... variables of Kafka's container image say");
-  serve.add_option("--node", verbs.serve.node, "Its node.id, where the file names none")
+                 "Run one node from the KAFKA_... variables of Kafka's container image");
+  serve.add_option("--node", verbs.serve.node, "The node.id, if the file does not set it")
       ->check(CLI::Range(0, 2'147'483'647));
   serve.add_option("--set", verbs.serve.settings, "NAME=VALUE of a server config; may be repeated")
       ->allow_extra_args(false);
   serve
       .add_option("--first-sequence", verbs.serve.first_sequence,
-                  "Of a producer in an empty partition: any as Kafka 4.0 to 4.4, zero as 4.5")
+                  "First sequence number that an empty partition accepts: any (Kafka 4.0 to 4.4) "
+                  "or zero (4.5)")
       ->check(CLI::IsMember({"any", "zero"}))
       ->capture_default_str();
   serve.add_option("--record", verbs.serve.record,
                    "Record every node's inputs in this directory, for `replay`");
-  serve.add_flag("--view", verbs.serve.view,
-                 "Show the cluster in the viewer, with all that its nodes do");
+  serve.add_flag("--view", verbs.serve.view, "Show the cluster and all its events in the viewer");
   CLI::Option* metrics =
       serve.add_option("--metrics-port", verbs.serve.metrics_port,
                        "Serve /metrics for Prometheus at this port; 0: any free one");
@@ -127,7 +129,8 @@ void add_serve(CLI::App& app, Verbs& verbs) {
 }
 
 void add_scenario(CLI::App& app, Verbs& verbs) {
-  CLI::App& scenario = *app.add_subcommand("scenario", "Look at scenario files");
+  CLI::App& scenario =
+      *app.add_subcommand("scenario", "List, validate, explain and export scenario files");
   scenario.require_subcommand(1);
   const auto add = [&](const char* name, const char* help, ScenarioVerb::What what) -> CLI::App& {
     CLI::App& verb = *scenario.add_subcommand(name, help);
@@ -144,12 +147,12 @@ void add_scenario(CLI::App& app, Verbs& verbs) {
     add_scenarios(verb, "FILE", verbs.scenario.paths, "Scenario files").required();
   };
   add_files(add("validate", "Check scenario files", ScenarioVerb::What::kValidate));
-  add_files(add("explain", "Say what a scenario does, in sentences", ScenarioVerb::What::kExplain));
+  add_files(add("explain", "Describe a scenario in plain text", ScenarioVerb::What::kExplain));
   add("schema", "Print the JSON Schema of scenario files", ScenarioVerb::What::kSchema);
   CLI::App& exported =
       add("export", "Print a scenario with all random choices made", ScenarioVerb::What::kExport);
   add_files(exported);
-  add_seed(exported, verbs.scenario.seed, "Seed instead of the scenario's own", kWrittenSeedMax);
+  add_seed(exported, verbs.scenario.seed, "Seed; by default the scenario's", kWrittenSeedMax);
 }
 
 void add_documents(CLI::App& app, Verbs& verbs) {
@@ -159,20 +162,21 @@ void add_documents(CLI::App& app, Verbs& verbs) {
       [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::rules(verbs.rules); }; });
 
   CLI::App& configs = *app.add_subcommand("configs", "List Kafka's configs and their effect here");
-  configs.add_option("TEXT", verbs.configs.part, "Only those whose name has this text");
+  configs.add_option("TEXT", verbs.configs.part, "List only configs whose name contains this text");
   add_json(configs, verbs.configs.format);
   configs.callback(
       [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::configs(verbs.configs); }; });
 
-  CLI::App& properties = *app.add_subcommand("properties", "List what runs are judged by");
+  CLI::App& properties = *app.add_subcommand(
+      "properties", "List the properties (invariants) that every run is checked against");
   CLI::Option& prove = *properties.add_flag(
       "--prove", verbs.properties.prove,
-      "Run each property's scenario with its rules off and on: it is violated, and it holds");
+      "Check that each property's scenario violates it with its rules off and passes with them on");
   properties.add_option("ID", verbs.properties.ids, "Prove these only")->needs(&prove);
   properties.add_option("--scenarios", verbs.properties.folder, "Folder of the scenarios")
       ->needs(&prove)
       ->capture_default_str();
-  properties.add_option("--jobs", verbs.properties.jobs, "Worker processes; 0: one per processor")
+  properties.add_option("--jobs", verbs.properties.jobs, "Worker processes; 0: one per CPU")
       ->check(CLI::Range(0, 1024))
       ->needs(&prove);
   properties
@@ -192,7 +196,7 @@ void add_documents(CLI::App& app, Verbs& verbs) {
 }
 
 void add_trace(CLI::App& app, Verbs& verbs) {
-  CLI::App& trace = *app.add_subcommand("trace", "Look into run files");
+  CLI::App& trace = *app.add_subcommand("trace", "Inspect run files");
   trace.require_subcommand(1);
   const auto add = [&](const char* name, const char* help, TraceVerb::What what) -> CLI::App& {
     CLI::App& verb = *trace.add_subcommand(name, help);
@@ -203,14 +207,16 @@ void add_trace(CLI::App& app, Verbs& verbs) {
     });
     return verb;
   };
-  add_json(add("info", "What a run file holds", TraceVerb::What::kInfo), verbs.trace.format);
-  CLI::App& show = add("show", "The cluster at one instant", TraceVerb::What::kShow);
+  add_json(add("info", "Print a summary of a run file", TraceVerb::What::kInfo),
+           verbs.trace.format);
+  CLI::App& show =
+      add("show", "Print the cluster's state at one event or time", TraceVerb::What::kShow);
   show.add_option(
       "--at", verbs.trace.at,
       "Event (8412), time (12.48s), or a scenario's time (+12.48s after ready); by default "
       "the end");
   show.add_flag("--exact", verbs.trace.exact,
-                "Also what that event did in full, by running the scenario again");
+                "Also print the event's full effects, by running the scenario again");
   add_json(show, verbs.trace.format);
   add("export", "Write a run file's events as rows of a SQLite database", TraceVerb::What::kExport)
       .add_option("--out", verbs.trace.out, "Database to write")
@@ -219,7 +225,8 @@ void add_trace(CLI::App& app, Verbs& verbs) {
 
 // The viewer has options of its own, --help among them.
 void add_view(CLI::App& app, Verbs& verbs) {
-  CLI::App& view = *app.add_subcommand("view", "Show a run file, or a scenario that runs now");
+  CLI::App& view =
+      *app.add_subcommand("view", "Open a run file or a running scenario in the viewer");
   view.set_help_flag();
   view.prefix_command();
   view.callback([&view, &verbs] {
@@ -229,10 +236,12 @@ void add_view(CLI::App& app, Verbs& verbs) {
 }
 
 void add_replay(CLI::App& app, Verbs& verbs) {
-  CLI::App& replay = *app.add_subcommand("replay", "Run a recording of live nodes again");
+  CLI::App& replay = *app.add_subcommand("replay", "Replay a recording of live nodes");
   replay.add_option("RECORDING", verbs.replay.directory, "Directory that serve --record wrote")
       ->required();
-  replay.add_option("--rules-off", verbs.replay.rules_off, "Rules that the replay leaves out")
+  replay
+      .add_option("--rules-off", verbs.replay.rules_off,
+                  "Protocol rules to switch off in the replay")
       ->delimiter(',');
   add_json(replay, verbs.replay.format);
   replay.callback(
@@ -240,15 +249,16 @@ void add_replay(CLI::App& app, Verbs& verbs) {
 }
 
 void add_bench(CLI::App& app, Verbs& verbs) {
-  CLI::App& bench = *app.add_subcommand("bench", "Measure the program against its goals");
+  CLI::App& bench =
+      *app.add_subcommand("bench", "Benchmark the program against its performance goals");
   bench.add_option("GOAL", verbs.bench.goals, "G1, G2, G4, G5, G6; by default all");
   add_json(bench, verbs.bench.format);
   CLI::App& live = *bench.add_subcommand(
-      "live", "Measure a live cluster beside others (librdkafka's mock cluster, kfake, Kafka)");
+      "live", "Benchmark a live cluster against others (librdkafka's mock cluster, kfake, Kafka)");
   live.add_option("--rounds", verbs.bench_live.rounds, "Alternating runs; medians are shown")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
-  live.add_option("--scale", verbs.bench_live.scale, "Per cent of the usual amount of records")
+  live.add_option("--scale", verbs.bench_live.scale, "Number of records, in percent of the default")
       ->check(CLI::Range(1, 10'000))
       ->capture_default_str();
   live.add_option("--peers", verbs.bench_live.peers, "mock, kfake, kafka; by default all")
@@ -266,11 +276,11 @@ void add_bench(CLI::App& app, Verbs& verbs) {
       ->capture_default_str();
   add_json(groups, verbs.bench_groups.format);
   CLI::App& hunt = *bench.add_subcommand(
-      "hunt", "Switch each rule of the protocol off, and measure how soon sweeps catch it");
+      "hunt", "Switch each protocol rule off, and measure how soon a sweep detects it");
   hunt.add_option("RULE", verbs.bench_hunt.rules, "Names of rules; by default all");
-  hunt.add_option("--scenarios", verbs.bench_hunt.folder, "Folder of the scenarios that hunt")
+  hunt.add_option("--scenarios", verbs.bench_hunt.folder, "Folder of the scenarios to sweep")
       ->capture_default_str();
-  hunt.add_option("--seconds", verbs.bench_hunt.seconds, "Processor time for each rule")
+  hunt.add_option("--seconds", verbs.bench_hunt.seconds, "CPU time for each rule")
       ->check(CLI::Range(0.1, 1e6))
       ->capture_default_str();
   add_jobs(hunt, verbs.bench_hunt.jobs);
@@ -311,21 +321,22 @@ void add_topics(CLI::App& app, Verbs& verbs) {
   create
       .add_option("--config", verbs.topics.configs, "NAME=VALUE of a topic config; may be repeated")
       ->allow_extra_args(false);
-  create.add_flag("--if-not-exists", verbs.topics.if_not_exists, "It may exist already");
+  create.add_flag("--if-not-exists", verbs.topics.if_not_exists,
+                  "Succeed if the topic already exists");
   add("list", "Print the names of all topics", TopicsVerb::What::kList);
   CLI::App& describe = add("describe", "Print leaders, replicas and ISR of a topic's partitions",
                            TopicsVerb::What::kDescribe);
   describe.add_option("NAME", verbs.topics.topic, "Topic; by default all");
-  describe.add_flag("--if-exists", verbs.topics.if_exists, "It may be missing");
+  describe.add_flag("--if-exists", verbs.topics.if_exists, "Succeed if the topic does not exist");
   CLI::App& remove = add("delete", "Delete a topic", TopicsVerb::What::kDelete);
   remove.add_option("NAME", verbs.topics.topic, "Topic")->required();
-  remove.add_flag("--if-exists", verbs.topics.if_exists, "It may be missing");
+  remove.add_flag("--if-exists", verbs.topics.if_exists, "Succeed if the topic does not exist");
 }
 
 // Exactly one of these says where to.
 void add_reset_targets(CLI::App& reset, GroupsVerb& verb) {
   using To = GroupsVerb::To;
-  CLI::App& to = *reset.add_option_group("Where to", "exactly one");
+  CLI::App& to = *reset.add_option_group("Reset to", "exactly one");
   to.require_option(1);
   const auto flag = [&](const char* name, To target, const char* help) {
     to.add_flag_callback(
@@ -340,18 +351,19 @@ void add_reset_targets(CLI::App& reset, GroupsVerb& verb) {
         },
         help);
   };
-  flag("--to-earliest", To::kEarliest, "The first record there is");
-  flag("--to-latest", To::kLatest, "What comes from now on");
-  flag("--to-current", To::kCurrent, "Where the group is");
-  number("--to-offset", To::kOffset, "This offset, or the nearest that there is");
-  number("--shift-by", To::kShift, "So many records on, or back when negative");
+  flag("--to-earliest", To::kEarliest, "The earliest offset");
+  flag("--to-latest", To::kLatest, "The latest offset");
+  flag("--to-current", To::kCurrent, "The group's current offset");
+  number("--to-offset", To::kOffset, "This offset, or the nearest valid one");
+  number("--shift-by", To::kShift, "Move forward by this many offsets, or back if negative");
   to.add_option_function<std::string>(
       "--to-datetime",
       [&verb](const std::string& given) {
         verb.to = To::kTime;
         verb.time = given;
       },
-      "The first record from then on: YYYY-MM-DDTHH:mm:SS, UTC unless it ends with +HH:mm");
+      "The first record at or after this time: YYYY-MM-DDTHH:mm:SS, UTC unless it ends with "
+      "+HH:mm");
 }
 
 void add_groups(CLI::App& app, Verbs& verbs) {
@@ -369,20 +381,21 @@ void add_groups(CLI::App& app, Verbs& verbs) {
   };
   add("list", "Print the names of all groups", GroupsVerb::What::kList);
   CLI::App& describe =
-      add("describe", "Print how far a group has read, and who reads", GroupsVerb::What::kDescribe);
+      add("describe", "Print a group's offsets, lag and consumers", GroupsVerb::What::kDescribe);
   describe.add_option("GROUP", verbs.groups.group, "Group; by default all");
   const auto show = [&](const char* name, GroupsVerb::Show what, const char* help) {
     return describe.add_flag_callback(
         name, [&verbs, what] { verbs.groups.show = what; }, help);
   };
-  CLI::Option* members = show("--members", GroupsVerb::Show::kMembers, "Members instead");
-  show("--state", GroupsVerb::Show::kState, "State and coordinator instead")->excludes(members);
-  CLI::App& reset = add("reset-offsets", "Change where a group without members reads on",
+  CLI::Option* members = show("--members", GroupsVerb::Show::kMembers, "Print the members instead");
+  show("--state", GroupsVerb::Show::kState, "Print the state and coordinator instead")
+      ->excludes(members);
+  CLI::App& reset = add("reset-offsets", "Reset the offsets of a group that has no active members",
                         GroupsVerb::What::kResetOffsets);
   reset.add_option("GROUP", verbs.groups.group, "Group")->required();
   reset.add_option("--topic", verbs.groups.topic,
-                   "TOPIC or TOPIC:PARTITION[,PARTITION]; by default all that it has read");
-  reset.add_flag("--execute", verbs.groups.execute, "Do it; else it is only shown");
+                   "TOPIC or TOPIC:PARTITION[,PARTITION]; by default all with committed offsets");
+  reset.add_flag("--execute", verbs.groups.execute, "Apply the reset; by default it is a dry run");
   add_reset_targets(reset, verbs.groups);
   CLI::App& remove = add("delete", "Delete a group and its offsets", GroupsVerb::What::kDelete);
   remove.add_option("GROUP", verbs.groups.group, "Group")->required();
@@ -393,11 +406,13 @@ void add_produce(CLI::App& app, Verbs& verbs) {
   CLI::App& produce = *app.add_subcommand("produce", "Write lines of stdin to a topic as records");
   add_cluster(produce, verb.cluster);
   produce.add_option("TOPIC", verb.topic, "Topic")->required();
-  produce.add_option("--partition", verb.partition, "By default by the key, or sticky")
+  produce
+      .add_option("--partition", verb.partition,
+                  "Partition to write to; by default chosen by key, or sticky")
       ->check(CLI::Range(0, 2'147'483'647));
   produce.add_option("--key-separator", verb.key_separator,
-                     "What stands between key and value; by default there are no keys");
-  produce.add_flag("--raw", verb.raw, "Split at line feeds, and take all other bytes as they are");
+                     "Separator between key and value; by default there are no keys");
+  produce.add_flag("--raw", verb.raw, "Split at line feeds, and send all other bytes unchanged");
   produce.add_option("--acks", verb.acks, "all, 1 or 0")
       ->check(CLI::IsMember({"all", "-1", "1", "0"}))
       ->capture_default_str();
@@ -425,10 +440,10 @@ void add_consume(CLI::App& app, Verbs& verbs) {
   consume.add_option("TOPIC", verb.topic, "Topic");
   consume.add_option(
       "--include", verb.include,
-      "With --group, in place of TOPIC: all topics whose names match this expression");
+      "With --group, instead of TOPIC: all topics that match this regular expression");
   consume.add_option("--group", verb.group,
-                     "Read as a member of this consumer group, which goes on where it was");
-  consume.add_option("--partition", verb.partition, "By default all")
+                     "Read as a member of this consumer group, from its committed offsets");
+  consume.add_option("--partition", verb.partition, "Partition to read; by default all")
       ->check(CLI::Range(0, 2'147'483'647));
   CLI::Option& offset =
       *consume
@@ -436,12 +451,12 @@ void add_consume(CLI::App& app, Verbs& verbs) {
            ->capture_default_str();
   consume.add_flag("--from-beginning", verb.from_beginning, "The same as --offset earliest")
       ->excludes(&offset);
-  consume.add_option("--max-messages", verb.max_messages, "End after so many records")
+  consume.add_option("--max-messages", verb.max_messages, "Exit after this many records")
       ->check(CLI::PositiveNumber);
-  consume.add_flag("--exit-at-end", verb.exit_at_end, "End at what is the end now");
+  consume.add_flag("--exit-at-end", verb.exit_at_end, "Exit at the current end offsets");
   consume
       .add_option("--idle-timeout-ms", verb.idle_timeout_ms,
-                  "Fail when no record came for so long; by default --timeout-ms with "
+                  "Fail if no record arrives for this long; by default --timeout-ms with "
                   "--exit-at-end, else never")
       ->check(CLI::PositiveNumber);
   consume
@@ -449,10 +464,12 @@ void add_consume(CLI::App& app, Verbs& verbs) {
                   "read_committed leaves out open and aborted transactions")
       ->check(CLI::IsMember({"read_uncommitted", "read_committed"}))
       ->capture_default_str();
-  consume.add_flag("--print-timestamp", verb.print_timestamp, "Before the value");
-  consume.add_flag("--print-partition", verb.print_partition, "Before the value");
-  consume.add_flag("--print-offset", verb.print_offset, "Before the value");
-  consume.add_flag("--print-key", verb.print_key, "Before the value");
+  consume.add_flag("--print-timestamp", verb.print_timestamp,
+                   "Print the timestamp before the value");
+  consume.add_flag("--print-partition", verb.print_partition,
+                   "Print the partition before the value");
+  consume.add_flag("--print-offset", verb.print_offset, "Print the offset before the value");
+  consume.add_flag("--print-key", verb.print_key, "Print the key before the value");
   consume.add_option("--set", verb.settings, "NAME=VALUE of a consumer config; may be repeated")
       ->allow_extra_args(false);
   consume.add_flag_callback(

@@ -32,11 +32,11 @@ Result<Place> parse_place(std::string_view text, const trace::RunInfo& info) {
   const scenario::UnitValue time =
       scenario::parse_unit(scenario::Unit::kDuration, text.substr(after_ready ? 1 : 0));
   if (!time.ok || time.value < 0) {
-    return Error{"an event such as 8412, a time such as 12.48s, or +12.48s after ready"};
+    return Error{"expected an event such as 8412, a time such as 12.48s, or +12.48s after ready"};
   }
   if (!after_ready) return Place{{}, Instant{time.value}};
   const std::optional<Instant> ready = ready_in(info);
-  if (!ready) return Error{"this run file does not say when the cluster was ready"};
+  if (!ready) return Error{"this run file does not record when the cluster was ready"};
   return Place{{}, *ready + Duration{time.value}};
 }
 

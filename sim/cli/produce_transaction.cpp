@@ -20,7 +20,7 @@ struct StepTaken {
 
 std::string failure_text(const client::TransactResult& result) {
   if (result.failure == TransactFailure::kTimedOut) {
-    return "no transaction coordinator answered in time (--timeout-ms); see the brokers' logs";
+    return "no transaction coordinator responded in time (--timeout-ms); see the brokers' logs";
   }
   if (result.error == protocol::ErrorCode::kInvalidTransactionTimeout) {
     return "transaction.timeout.ms is above the brokers' transaction.max.timeout.ms";
@@ -73,7 +73,7 @@ note::TransactionOutcome end_transaction(live::ClientHost& producer, Transact::S
   }
   complain(
       fmt::format("produce: the transaction may or may not be committed: {}. `logarium "
-                  "transactions describe` tells",
+                  "transactions describe` shows its state",
                   taken.why));
   return TransactionOutcome::kUnknown;
 }

@@ -10,7 +10,7 @@
 namespace logarium::cli {
 
 inline constexpr std::string_view kWhyFenced =
-    "another producer took the transactional id, or transaction.timeout.ms was over";
+    "another producer took the transactional id, or transaction.timeout.ms expired";
 
 // Fences earlier producers of the id. False: there is no transaction.
 [[nodiscard]] bool begin_transaction(live::ClientHost& producer);

@@ -157,8 +157,9 @@ class Producing {
       kept_.resize(whole);
       send_lines(Bytes(std::exchange(kept_, std::move(rest))));
     } else if (kept_.size() > kLineBytesMax) {
-      complain(fmt::format("produce: line {} is longer than {} bytes; reading ends there",
-                           next_line_, kLineBytesMax));
+      complain(
+          fmt::format("produce: line {} is longer than {} bytes; the rest of the input is not read",
+                      next_line_, kLineBytesMax));
       input_failed_ = true;
       return close();
     }
@@ -173,7 +174,7 @@ class Producing {
     const std::vector<std::byte> rest = input_.finish();
     kept_.insert(kept_.end(), rest.begin(), rest.end());
     if (!verb_.raw && next_line_ == 1 && has_cr_line_ends(text_of(kept_))) {
-      complain("produce: carriage returns end the lines of this input; --raw keeps them");
+      complain("produce: the lines of this input end with carriage returns; --raw keeps them");
       std::replace(kept_.begin(), kept_.end(), std::byte{'\r'}, std::byte{'\n'});
     }
     // The last line may lack its end.
@@ -349,7 +350,8 @@ ExitCode produce(const ProduceVerb& verb) {
   auto bootstrap = parse_bootstrap(verb.cluster.bootstrap);
   auto config = config_of(verb);
   std::string wrong;
-  if (verb.key_separator && verb.key_separator->empty()) wrong = "--key-separator: it is empty";
+  if (verb.key_separator && verb.key_separator->empty())
+    wrong = "--key-separator must not be empty";
   if (!config) wrong = config.error().message;
   if (!bootstrap) wrong = bootstrap.error().message;
   if (!wrong.empty()) {

@@ -54,7 +54,7 @@ void Progress::write(const SoFar& so_far, Line kind) {
   std::string line = fmt::format("{} of {} {}", so_far.done, total_, what_);
   if (run > 0) line += fmt::format(", {:.1f} per second", rate);
   if (!last && run > 0) line += left_text(total_ - so_far.done, rate);
-  if (so_far.known > 0) line += fmt::format(", {} known before", so_far.known);
+  if (so_far.known > 0) line += fmt::format(", {} from earlier results", so_far.known);
   if (so_far.failed > 0) line += fmt::format(", {} failed", so_far.failed);
   if (so_far.inconclusive > 0) line += fmt::format(", {} inconclusive", so_far.inconclusive);
   if (!terminal_) return complain(line);

@@ -28,7 +28,7 @@ ExitCode list(Format format) {
     }
     out += "\n]\n";
   } else {
-    out = "What every run is judged by.\n\n";
+    out = "Every run is checked against these properties.\n\n";
     for (const checkers::Property& property : checkers::all_properties()) {
       out += fmt::format("{:<4} {}\n     {}\n", property.id, property.name,
                          wrapped(property.meaning, 96, 5));
@@ -109,7 +109,7 @@ ExitCode prove(const PropertiesVerb& verb) {
   const std::uint32_t jobs =
       verb.jobs > 0 ? verb.jobs : std::max(1U, std::thread::hardware_concurrency());
   const explore::Proofs proofs = explore::prove(properties, unproved, *cases, jobs);
-  if (!proofs.complete) complain("properties: the system refuses to start worker processes");
+  if (!proofs.complete) complain("properties: cannot start worker processes");
   const std::string text =
       verb.format == Format::kJson ? explore::to_json(proofs) : explore::to_text(proofs);
   if (!print(text) || !proofs.complete) return ExitCode::kOwnFailure;

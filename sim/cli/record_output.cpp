@@ -19,7 +19,7 @@ std::string poll_error_text(const client::PollError& error) {
   const std::string at = error.position ? std::to_string(error.position->value()) : "none";
   switch (error.kind) {
     case Kind::kNoOffset:
-      return fmt::format("{} has no position to read from, and auto.offset.reset is none", where);
+      return fmt::format("{} has no offset to start from, and auto.offset.reset is none", where);
     case Kind::kOutOfRange:
       return fmt::format("offset {} of {} is out of range: the log begins later or ends earlier",
                          at, where);
@@ -57,7 +57,7 @@ std::optional<ExitCode> RecordOutput::take(const client::PolledBatch& batch) {
     return std::nullopt;
   }
   static_cast<void>(flush());
-  complain(fmt::format("consume: a batch of {} at offset {} is damaged: {}",
+  complain(fmt::format("consume: a batch of {} at offset {} is corrupt: {}",
                        to_string(batch.partition), batch.batch.base_offset.value(),
                        reader.error()->message));
   return ExitCode::kNotAsExpected;

@@ -19,8 +19,8 @@ ExitCode rules(const RulesVerb& verb) {
     out += "\n]\n";
   } else {
     out =
-        "Rules of the protocol. All are on; a scenario switches some off with\n"
-        "\"rules\": { \"off\": [\"NAME\", ...] } to show what they protect from.\n\n";
+        "Protocol rules. All are on by default; a scenario can switch some off with\n\"rules\": { "
+        "\"off\": [\"NAME\", ...] } to show what they prevent.\n\n";
     for (const RuleInfo& rule : rule_table()) {
       out += fmt::format("{}\n    {}\n    Source: {}\n", rule.name, wrapped(rule.meaning, 96, 4),
                          rule.source);

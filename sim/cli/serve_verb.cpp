@@ -125,7 +125,7 @@ class Serving {
     std::vector<std::string> paths = verb_.configs;
     std::erase(paths, "");
     if (!paths.empty() || verb_.environment) return plan_nodes(paths, settings.value());
-    if (verb_.node) return Error{"--node goes with --config FILE"};
+    if (verb_.node) return Error{"--node requires --config FILE"};
     live::QuickCluster quick;
     quick.brokers = verb_.brokers;
     quick.port = verb_.port;
@@ -144,7 +144,7 @@ class Serving {
 
   Result<live::ClusterPlan> plan_nodes(const std::vector<std::string>& paths,
                                        const Properties& settings) {
-    if (verb_.node && paths.size() > 1) return Error{"--node goes with one --config FILE"};
+    if (verb_.node && paths.size() > 1) return Error{"--node requires exactly one --config FILE"};
     live::ServerFile common{.path = {}, .overrides = settings};
     if (verb_.node) common.node = NodeId(*verb_.node);
     if (!verb_.data.empty()) common.log_dir = verb_.data;
@@ -214,7 +214,7 @@ class Serving {
       loop_.stop();
       return;
     }
-    log_.line(live::Level::kInfo, "-", "stopping; a second signal ends at once");
+    log_.line(live::Level::kInfo, "-", "stopping; a second signal exits immediately");
     say_later([this] { return "still stopping: " + cluster_->stop_waits_for(); });
     cluster_->stop();
   }

@@ -52,7 +52,7 @@ std::string node_text(const RunInfo& info, const View& view, std::uint32_t node)
   std::string out = fmt::format("  {:<16} {}, incarnation {}", info.nodes[node].name,
                                 one.up ? "up" : "down", one.incarnation.value());
   if (info.nodes[node].kind == "client") {
-    out += fmt::format(", {} acked, {} delivered, {} given up, {} batches in flight", one.acked,
+    out += fmt::format(", {} acked, {} delivered, {} failed, {} batches in flight", one.acked,
                        one.delivered, one.failed, one.in_flight.size());
     for (const trace::PositionView& position : one.positions) {
       out += fmt::format("\n    reads {} from {}", partition_text(info, position.partition),
@@ -66,7 +66,7 @@ std::string node_text(const RunInfo& info, const View& view, std::uint32_t node)
                        one.quorum->epoch.value());
   }
   if (one.controls) out += ", active controller";
-  if (one.up) out += fmt::format(", metadata below {}", one.metadata_next.value());
+  if (one.up) out += fmt::format(", next metadata offset {}", one.metadata_next.value());
   if (info.nodes[node].kind != "controller") {
     if (one.up) out += ", " + run::word_of(note::BrokerStateChanged{one.broker_state}, "state");
     out += one.fenced ? ", fenced" : one.in_controlled_shutdown ? ", stopping" : ", unfenced";
@@ -87,7 +87,7 @@ std::string log_text(const RunInfo& info, const PartitionView& partition, const 
     out += fmt::format(", cleaned [{}, {})", log.cleaned->from.value(), log.cleaned->to.value());
   }
   if (log.leader_epoch >= LeaderEpoch(0)) {
-    out += fmt::format(", acts in epoch {}", log.leader_epoch.value());
+    out += fmt::format(", leader epoch {}", log.leader_epoch.value());
   }
   if (!log.epochs.empty()) out += ", epochs";
   for (const trace::EpochRange& range : log.epochs) {
@@ -126,7 +126,7 @@ std::string fault_text(const RunInfo& info, const trace::FaultView& fault) {
       fault.kind >= 0 && static_cast<std::size_t>(fault.kind) < world::kFaultKinds
           ? world::fault_name(static_cast<world::FaultKind>(fault.kind))
           : "?";
-  return fmt::format("  {} of{}, since event {}\n", kind, names(fault.nodes), fault.since);
+  return fmt::format("  {} on{}, since event {}\n", kind, names(fault.nodes), fault.since);
 }
 
 std::string view_text(const RunInfo& info, const View& view, const trace::Event* event,
@@ -161,7 +161,7 @@ std::string view_text(const RunInfo& info, const View& view, const trace::Event*
 
 std::string inspection_text(const run::Inspection& found) {
   constexpr std::size_t kChangesMost = 60;
-  std::string out = "by running it again\n";
+  std::string out = "details from running the scenario again\n";
   if (!found.message.empty()) out += "  received " + found.message + "\n";
   for (const std::string& message : found.messages) out += "  sent " + message + "\n";
   out += fmt::format("  {} file operations, {} fields of the node changed\n", found.file_operations,
@@ -218,8 +218,8 @@ std::string view_json(const RunInfo& info, const View& view, const trace::Event*
 // The event again, by re-execution; the record and the run must be the same.
 Result<run::Inspection> again(const RunInfo& info, const trace::Event& event) {
   if (info.fingerprint != trace::source_fingerprint()) {
-    return Error{"--exact: it was recorded by sources " + info.fingerprint + ", this program is " +
-                 trace::source_fingerprint()};
+    return Error{"--exact: the run file was recorded by build " + info.fingerprint +
+                 ", this program is " + trace::source_fingerprint()};
   }
   const scenario::ReadResult read =
       scenario::read(info.scenario, info.scenario_name, scenario::Naming::kOpen);
@@ -234,7 +234,7 @@ Result<run::Inspection> again(const RunInfo& info, const trace::Event& event) {
       other.time == event.time && other.node == event.node &&
       std::equal(other.notes.begin(), other.notes.end(), event.notes.begin(), event.notes.end(),
                  [&hash](const Note& a, const Note& b) { return hash(a) == hash(b); });
-  if (!same) return Error{"--exact: running the scenario again gives another event"};
+  if (!same) return Error{"--exact: running the scenario again gives a different event"};
   return found;
 }
 

@@ -9,7 +9,7 @@ namespace logarium::cli {
 void add_shrink(CLI::App& app, ChosenVerb& chosen) {
   const auto verb = std::make_shared<ShrinkVerb>();
   CLI::App& shrink = *app.add_subcommand(
-      "shrink", "Make the smallest scenario that still fails as one seed of another does");
+      "shrink", "Minimise a failing seed to the smallest scenario that fails the same way");
   add_scenarios(shrink, "SCENARIO", verb->scenario, "Scenario file").required();
   add_seed(shrink, verb->seed, "The seed that fails; by default the scenario's own",
            kWrittenSeedMax);
@@ -18,7 +18,9 @@ void add_shrink(CLI::App& app, ChosenVerb& chosen) {
       "The property that the minimised scenario must violate, such as R3; by default the one "
       "that the scenario expects, else the first");
   shrink.add_option("--out", verb->out, "Scenario file to write; by default it goes to stdout");
-  shrink.add_option("--seconds", verb->seconds, "Time that it may take; the best by then is kept")
+  shrink
+      .add_option("--seconds", verb->seconds,
+                  "Time limit; the smallest scenario found by then is kept")
       ->check(CLI::Range(1, 86'400))
       ->capture_default_str();
   add_jobs(shrink, verb->jobs);

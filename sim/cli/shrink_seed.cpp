@@ -97,15 +97,15 @@ std::string why_not_shrunk(const explore::ShrinkResult& result) {
           "shrink",
           seed);
     case Standing::kTooLittle:
-      return fmt::format("seed {} does not fail, it only shows too little: {}", seed,
+      return fmt::format("seed {} does not fail, it is only inconclusive: {}", seed,
                          result.original.reason);
     case Standing::kNotReproduced:
       return fmt::format("seed {} did not fail the same way a second time: {}", seed,
                          result.original.reason);
     case Standing::kRefused:
-      return "the system refuses to start worker processes";
+      return "cannot start worker processes";
     case Standing::kOtherProperty:
-      return fmt::format("seed {} does not violate the property asked for, but {}", seed,
+      return fmt::format("seed {} does not violate the requested property; its failure is {}", seed,
                          result.original.reason);
   }
   return {};

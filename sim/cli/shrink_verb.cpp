@@ -30,9 +30,9 @@ std::string problem_of(const std::string& out) {
   if (fs::is_directory(path, ignored)) return "this is a folder; name a file in it";
   if (!fs::is_directory(folder, ignored)) return "there is no folder " + folder.string();
   if (fs::exists(path, ignored)) {
-    return "there is such a file; name another one, or remove it first";
+    return "the file already exists; name another one, or remove it first";
   }
-  if (::access(folder.c_str(), W_OK) != 0) return "it may not be written";
+  if (::access(folder.c_str(), W_OK) != 0) return "its folder is not writable";
   return {};
 }
 

@@ -41,7 +41,7 @@ bool shrink_groups(explore::SweepResult& result, const scenario::Model& model,
       continue;
     }
     if (exists(file)) {
-      small = not_made(fmt::format("there is a file {} already", file));
+      small = not_made(fmt::format("{} already exists", file));
       continue;
     }
     const explore::ShrinkResult shrunk =

@@ -7,28 +7,25 @@ namespace logarium::cli {
 namespace {
 
 void add_limits(CLI::App& sweep, SweepVerb& verb) {
-  sweep.add_flag("--until-failure", verb.until_failure, "End at the first seed that fails");
+  sweep.add_flag("--until-failure", verb.until_failure, "Stop at the first seed that fails");
   sweep
       .add_option("--time", verb.time,
-                  "Begin no seed after this time, such as 90s, 10m or 2h; what has begun ends")
+                  "Start no seed after this time, such as 90s, 10m or 2h; running seeds finish")
       ->type_name("TIME");
   sweep
       .add_option("--shard", verb.shard,
-                  "Do the Ith of N parts of the seeds: 2/5; `sweep merge` puts their results "
-                  "together")
+                  "Run shard I of N of the seeds, such as 2/5; `sweep merge` combines the results")
       ->type_name("I/N");
   sweep
-      .add_option(
-          "--results", verb.results,
-          "Keep the result of each seed in this file. The same command goes on where it was")
+      .add_option("--results", verb.results,
+                  "Save each seed's result in this file; repeating the command resumes the sweep")
       ->type_name("FILE");
 }
 
 void add_shrinking(CLI::App& sweep, SweepVerb& verb) {
-  sweep.add_flag(
-      "--shrink", verb.shrink,
-      "Write the smallest scenario that still fails, for one seed of each group, five at "
-      "most; SCENARIO-seed-N-small.json in this folder");
+  sweep.add_flag("--shrink", verb.shrink,
+                 "Minimise one seed of each failure group (at most five) to "
+                 "SCENARIO-seed-N-small.json in the current folder");
 }
 
 void require(const SweepVerb& verb) {
@@ -40,7 +37,7 @@ void require(const SweepVerb& verb) {
 void refuse_options_of(const CLI::App& sweep) {
   for (const CLI::Option* option : sweep.get_options()) {
     if (option->count() == 0) continue;
-    throw CLI::ValidationError(option->get_name(), "sweep merge takes its options behind merge");
+    throw CLI::ValidationError(option->get_name(), "options of sweep merge must come after merge");
   }
 }
 
@@ -51,7 +48,8 @@ void add_sweep(CLI::App& app, ChosenVerb& chosen) {
   const auto merged = std::make_shared<MergeVerb>();
   CLI::App& sweep = *app.add_subcommand("sweep", "Run a scenario with many seeds");
   // Both are required, but not by `merge`.
-  add_scenarios(sweep, "SCENARIO", verb->scenario, "Scenario file; one called merge is ./merge");
+  add_scenarios(sweep, "SCENARIO", verb->scenario,
+                "Scenario file; write ./merge for a file named merge");
   sweep.add_option("--seeds,--seed", verb->seeds,
                    "Seeds from..to: 1..200; one number is that seed alone");
   add_limits(sweep, *verb);
@@ -63,7 +61,7 @@ void add_sweep(CLI::App& app, ChosenVerb& chosen) {
   add_ci(sweep, verb->ci);
   add_json(sweep, verb->format);
   CLI::App& merge =
-      *sweep.add_subcommand("merge", "Report the results that several sweeps have kept as one");
+      *sweep.add_subcommand("merge", "Combine the saved results of several sweeps into one report");
   merge.add_option("FILE", merged->files, "Files that --results wrote")->required();
   add_ci(merge, merged->ci);
   add_json(merge, merged->format);

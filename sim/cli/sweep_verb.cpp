@@ -36,20 +36,19 @@ std::optional<SweepPlan> plan_of(const SweepVerb& verb) {
   if (!verb.shard.empty()) {
     const auto shard = explore::parse_shard(verb.shard);
     if (!shard) {
-      complain(
-          fmt::format("sweep: --shard {}: expected one of several parts, such as 2/5", verb.shard));
+      complain(fmt::format("sweep: --shard {}: expected I/N, such as 2/5", verb.shard));
       return std::nullopt;
     }
     out.shard = *shard;
   }
   if (verb.shrink && !verb.shard.empty()) {
     complain(
-        "sweep: --shrink does not go with --shard, since a part does not know all groups; "
-        "`sweep merge` prints the commands that make their seeds small");
+        "sweep: --shrink cannot be used with --shard, because a shard does not see all failure "
+        "groups; `sweep merge` prints the commands that minimise their seeds");
     return std::nullopt;
   }
   if (verb.shrink && ::access(".", W_OK) != 0) {
-    complain("sweep: --shrink writes scenarios to this folder, and it may not be written");
+    complain("sweep: --shrink writes scenarios to the current folder, which is not writable");
     return std::nullopt;
   }
   out.limits.until_failure = verb.until_failure;
@@ -72,10 +71,10 @@ ExitCode report(const explore::SweepResult& result, const explore::Swept& of, co
     complain("logarium: " + result.out_of_memory);
     if (result.seeds == 0) return ExitCode::kBadInput;
   } else if (!result.complete) {
-    complain("sweep: the system refuses to start worker processes");
+    complain("sweep: cannot start worker processes");
   }
   if (result.stopped == explore::Stopped::kMissing) {
-    complain("sweep: not all seeds are there: " + result.missing);
+    complain("sweep: some seeds are missing: " + result.missing);
   }
   const std::string text = format == Format::kJson ? explore::to_json(result, wall_s)
                                                    : explore::to_text(result, of.command_words);

@@ -25,7 +25,7 @@ bool read_zone(const std::string& text, int& minutes) {
 }  // namespace
 
 Result<std::int64_t> parse_time(const std::string& text) {
-  const Error wrong{"\"" + text + "\" is no time such as 2026-11-03T14:05:00 or " +
+  const Error wrong{"\"" + text + "\" is not a time such as 2026-11-03T14:05:00 or " +
                     "2026-11-03T14:05:00.250+01:00"};
   int year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, used = 0;
   if (std::sscanf(text.c_str(), "%4d-%2d-%2dT%2d:%2d:%2d%n", &year, &month, &day, &hour, &minute,

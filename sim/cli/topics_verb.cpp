@@ -175,10 +175,8 @@ class TopicsTool {
   }
   [[nodiscard]] ExitCode missing() const {
     if (verb_.if_exists) return ExitCode::kAsExpected;
-    return refused(
-        fmt::format("topic '{}' does not exist; `logarium topics list` names those "
-                    "that do",
-                    verb_.topic));
+    return refused(fmt::format(
+        "topic '{}' does not exist; `logarium topics list` lists the existing ones", verb_.topic));
   }
 
   ExitCode create(Properties configs) {
@@ -200,8 +198,8 @@ class TopicsTool {
       }
       if (result.name.find_first_of("._") != std::string::npos) {
         complain(
-            "topics: warning: '.' and '_' become the same character in the names of metrics; "
-            "better use only one of them in the names of topics");
+            "topics: warning: '.' and '_' collide in metric names; use only one of them in topic "
+            "names");
       }
       const ExitCode code = printed("Created topic " + result.name + ".\n");
       if (code != ExitCode::kAsExpected) return code;

@@ -14,14 +14,14 @@ namespace {
 std::string info_text(const trace::RunFileReader& run) {
   const trace::RunInfo& info = run.info();
   std::string out = fmt::format(
-      "{}: {}\n  seed {}, digest {}, {} events in {} chunks, {} bytes ({:.1f} per event)\n"
-      "  recorded by sources {}{}\n",
+      "{}: {}\n  seed {}, digest {}, {} events in {} chunks, {} bytes ({:.1f} per event)\n  "
+      "recorded by build {}{}\n",
       info.scenario_name, info.verdict, info.seed, to_hex(info.digest), info.events, run.chunks(),
       run.chunk_bytes() + run.keyframe_bytes(),
       static_cast<double>(run.chunk_bytes() + run.keyframe_bytes()) /
           static_cast<double>(std::max<std::uint64_t>(info.events, 1)),
       info.fingerprint,
-      info.fingerprint == trace::source_fingerprint() ? "" : ", not those of this program");
+      info.fingerprint == trace::source_fingerprint() ? "" : ", which differs from this program");
   if (const std::string lacks = trace::lacks_of(run.format()); !lacks.empty()) {
     out += "  " + lacks + "\n";
   }

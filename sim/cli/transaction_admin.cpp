@@ -22,7 +22,7 @@ constexpr std::size_t kPartitionsPerRequestMax = 500;
 constexpr const char* kStateTopic = "__transaction_state";
 
 std::string no_answer_of(NodeId broker) {
-  return fmt::format("broker {} does not answer", broker.value());
+  return fmt::format("broker {} does not respond", broker.value());
 }
 
 // An error of a response as the end of an attempt.
@@ -101,7 +101,7 @@ TransactionAdmin::Attempt TransactionAdmin::try_list(const MessageRef& request,
     if (answer.value() == nullptr) return no_answer_of(broker);
     const auto& told = protocol::as<protocol::ListTransactionsResponse>(answer.value());
     if (told.error_code != ErrorCode::kNone) {
-      return attempt_failed(fmt::format("broker {} does not list its transactions", broker.value()),
+      return attempt_failed(fmt::format("broker {} cannot list its transactions", broker.value()),
                             told.error_code);
     }
     for (const auto& transaction : told.transaction_states) out.push_back({broker, transaction});
@@ -228,8 +228,7 @@ TransactionAdmin::Attempt TransactionAdmin::locate(const ReplicaScope& scope, By
   }
   if (out.empty() && scope.broker) {
     return Error{
-        fmt::format("broker {} has no such replica; `logarium topics describe` tells who "
-                    "has",
+        fmt::format("broker {} has no such replica; `logarium topics describe` lists the replicas",
                     *scope.broker)};
   }
   return std::string();
@@ -253,7 +252,7 @@ TransactionAdmin::Attempt TransactionAdmin::try_producers(
     for (const auto& told : topic.partitions) {
       const TopicPartition partition{topic.name, PartitionIndex(told.partition_index)};
       if (told.error_code != ErrorCode::kNone) {
-        return attempt_failed(fmt::format("broker {} does not tell the producers of {}",
+        return attempt_failed(fmt::format("broker {} cannot describe the producers of {}",
                                           broker.value(), to_string(partition)),
                               told.error_code);
       }
@@ -336,7 +335,7 @@ Result<> TransactionAdmin::write_abort_marker(const PartitionProducer& open) {
   // It is -1 before the producer's first marker. 0 fences no coordinator.
   marker.coordinator_epoch = std::max(open.told.coordinator_epoch, 0);
   marker.topics.push_back({open.partition.topic, {index}});
-  const std::string failure = to_string(open.partition) + " does not take the marker";
+  const std::string failure = to_string(open.partition) + " did not accept the marker";
   return persist([&]() -> Attempt {
     ByBroker places;
     const ReplicaScope scope{open.partition.topic, index, std::nullopt};
@@ -348,7 +347,7 @@ Result<> TransactionAdmin::write_abort_marker(const PartitionProducer& open) {
     if (answer.value() == nullptr) return no_answer_of(leader);
     const auto& told = protocol::as<protocol::WriteTxnMarkersResponse>(answer.value()).markers;
     if (told.empty() || told[0].topics.empty() || told[0].topics[0].partitions.empty()) {
-      return Error{failure + ": the answer of its leader is empty"};
+      return Error{failure + ": its leader's response is empty"};
     }
     const ErrorCode error = told[0].topics[0].partitions[0].error_code;
     if (error != ErrorCode::kNone) return attempt_failed(failure, error);

@@ -39,7 +39,7 @@ std::string TransactionsAt::open_in(const trace::PartitionView& partition,
         "      transaction open from {} since {} s: {}producer id {}, epoch {}{}\n",
         range.first.value(), in_seconds(range.began), id == nullptr ? "" : name_of(id->ref) + ", ",
         producer.value(), range.epoch.value(),
-        trace::hangs(view_, partition, range) ? "; it hangs: no coordinator knows of it" : "");
+        trace::hangs(view_, partition, range) ? "; hanging: no coordinator knows of it" : "");
   }
   return out;
 }
@@ -47,10 +47,10 @@ std::string TransactionsAt::open_in(const trace::PartitionView& partition,
 std::string TransactionsAt::text() const {
   std::string out = by_name_.empty() ? "" : "transactions\n";
   for (const auto& [name, id] : by_name_) {
-    out +=
-        fmt::format("  {:<16} {} since {} s, producer id {}, epoch {}, partitions {}, told by {}\n",
-                    name, trace::state_name(id->state), in_seconds(id->since), id->producer.value(),
-                    id->epoch.value(), id->partitions, info_.nodes[id->coordinator].name);
+    out += fmt::format(
+        "  {:<16} {} since {} s, producer id {}, epoch {}, partitions {}, coordinator {}\n", name,
+        trace::state_name(id->state), in_seconds(id->since), id->producer.value(),
+        id->epoch.value(), id->partitions, info_.nodes[id->coordinator].name);
   }
   return out;
 }

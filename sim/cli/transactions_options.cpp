@@ -30,20 +30,22 @@ void add_list_filters(CLI::App& list, TransactionsVerb& verb) {
                                  "CompleteCommit", "CompleteAbort", "PrepareEpochFence"},
                                 CLI::ignore_case));
   list.add_option("--duration-filter", verb.open_ms_min,
-                  "Only transactions that have been open for so many ms")
+                  "Only transactions that have been open for this many ms")
       ->check(from_zero());
   list.add_option("--transactional-id-pattern", verb.id_pattern,
-                  "Only ids that match this expression as a whole");
+                  "Only ids that fully match this regular expression");
 }
 
 void add_abort_targets(CLI::App& abort, TransactionsVerb& verb) {
-  CLI::Option& topic = add_partitions(abort, verb.scope, "Where a transaction hangs");
+  CLI::Option& topic = add_partitions(abort, verb.scope, "Topic of the hanging transaction");
   abort
       .add_option("--start-offset", verb.start_offset,
                   "Its first offset, as find-hanging prints it")
       ->check(from_zero())
       ->needs(&topic);
-  abort.add_flag("--force", verb.force, "Also when it does not hang; this may tear it")
+  abort
+      .add_flag("--force", verb.force,
+                "Abort it even if it is not hanging; this can break its atomicity")
       ->needs(&topic);
   add_text(abort, "ID,--transactional-id", verb.id,
            "Instead: fence this id's producer, and abort its transaction in all partitions")
@@ -70,16 +72,16 @@ void add_transactions(CLI::App& app, ChosenVerb& chosen) {
   };
   add_list_filters(add("list", "Print all transactional ids with their states", What::kList),
                    *verb);
-  add_text(add("describe", "Print what the coordinator knows of a transaction", What::kDescribe),
+  add_text(add("describe", "Print the coordinator's state of a transaction", What::kDescribe),
            "ID,--transactional-id", verb->id, "Transactional id; by default all");
-  add_replicas(add("describe-producers", "Print the producers that partitions know",
+  add_replicas(add("describe-producers", "Print the active producers of partitions",
                    What::kDescribeProducers),
                verb->scope);
   CLI::App& find = add("find-hanging", "Print open transactions that no coordinator will end",
                        What::kFindHanging);
   add_replicas(find, verb->scope);
   find.add_option("--max-transaction-timeout", verb->silent_minutes_min,
-                  "Only those that have written nothing for so many minutes")
+                  "Only transactions without a write for this many minutes")
       ->check(CLI::Range(0, 2'147'483'647))
       ->capture_default_str();
   add_abort_targets(add("abort", "Abort a transaction", What::kAbort), *verb);

@@ -185,8 +185,8 @@ class TransactionsTool {
     if (!found) return found.error();
     if (found.value()) return *found.value();
     return Error{
-        fmt::format("the transactional id '{}' does not exist; `logarium transactions "
-                    "list` names those that do",
+        fmt::format("the transactional id '{}' does not exist; `logarium transactions list` lists "
+                    "the existing ones",
                     printable(*verb_.id))};
   }
 
@@ -223,7 +223,7 @@ class TransactionsTool {
   void advise(const std::vector<PartitionProducer>& hanging) {
     if (hanging.empty())
       remarks_.emplace_back(
-          "found no hanging transaction; readers also wait for those that `transactions list "
+          "found no hanging transaction; consumers also wait for those that `transactions list "
           "--state Ongoing` shows");
     const std::string& at = verb_.cluster.bootstrap;
     for (const auto& [partition, told] : hanging) {
@@ -276,14 +276,14 @@ class TransactionsTool {
   // A marker in one partition would tear a transaction that its producer can still commit.
   Result<> check_hanging(const PartitionProducer& open) {
     const auto owners = admin_.owners({open});
-    if (!owners) return Error{owners.error().message + "; --force asks no coordinator"};
+    if (!owners) return Error{owners.error().message + "; --force skips the coordinator check"};
     const std::optional<std::string>& id = owners.value().front();
     if (!id) return Ok{};
-    return Error{fmt::format(
-        "this transaction does not hang: its coordinator is going to end it. `abort "
-        "--transactional-id {}` aborts it in all its partitions; --force aborts it in this one "
-        "alone, and the rest may still be committed",
-        shell_word(printable(*id)))};
+    return Error{
+        fmt::format("this transaction is not hanging: its coordinator will end it. `abort "
+                    "--transactional-id {}` aborts it in all its partitions; --force aborts it in "
+                    "this one alone, and the rest may still be committed",
+                    shell_word(printable(*id)))};
   }
 
   const TransactionsVerb& verb_;

@@ -19,10 +19,10 @@ Result<std::vector<std::string>> listed(const std::string& text) {
     return out;
   }
   const nlohmann::json json = nlohmann::json::parse(text, nullptr, false);
-  if (!json.is_array()) return Error{"this is no JSON list, such as [\"a,b\",\"c\"]"};
+  if (!json.is_array()) return Error{"this is not a JSON list such as [\"a,b\",\"c\"]"};
   for (const nlohmann::json& one : json) {
     if (one.is_structured() || one.is_null()) {
-      return Error{"a value is a text, a number, true or false"};
+      return Error{"a value must be a string, a number, true or false"};
     }
     out.push_back(one.is_string() ? one.get<std::string>() : one.dump());
   }
@@ -42,7 +42,7 @@ Result<Varied> parse_varied(const std::string& text) {
   if (out.values.empty()) return Error{text + ": there is no value"};
   for (auto one = out.values.begin(); one != out.values.end(); ++one) {
     if (std::find(out.values.begin(), one, *one) != one) {
-      return Error{fmt::format("{}: {} comes twice", text, *one)};
+      return Error{fmt::format("{}: {} is listed twice", text, *one)};
     }
   }
   return out;

@@ -28,7 +28,8 @@ Result<ViewerProcess> start_viewer(const std::vector<std::string>& arguments, Vi
   const Result<std::string> path = viewer_path();
   if (!path) return path.error();
   int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return Error{std::string("no pipe: ") + std::strerror(errno)};
+  if (::pipe2(ends, O_CLOEXEC) != 0)
+    return Error{std::string("cannot create a pipe: ") + std::strerror(errno)};
   // A number that no descriptor of the child has: duplicating makes it one that it inherits.
   constexpr int kFeed = 3;
   std::vector<std::string> words{path.value(), "--feed", std::to_string(kFeed)};

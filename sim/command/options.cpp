@@ -23,7 +23,7 @@ CLI::Validator seed_up_to(std::uint64_t greatest) {
     const char* const end = text.data() + text.size();
     const auto [stop, error] = std::from_chars(text.data(), end, seed);
     if (error == std::errc() && stop == end && seed <= greatest) return {};
-    return "\"" + text + "\" is no whole number from 0 to " + std::to_string(greatest);
+    return "\"" + text + "\" is not a whole number from 0 to " + std::to_string(greatest);
   };
   return {problem, "0 to " + std::to_string(greatest)};
 }
@@ -136,8 +136,7 @@ CLI::Option& add_text(CLI::App& app, const std::string& name, std::optional<std:
 }
 
 void add_jobs(CLI::App& app, std::uint32_t& jobs) {
-  app.add_option("--jobs", jobs, "Worker processes; 0: one per processor")
-      ->check(CLI::Range(0, 1024));
+  app.add_option("--jobs", jobs, "Worker processes; 0: one per CPU")->check(CLI::Range(0, 1024));
 }
 
 void add_memory(CLI::App& app) {
@@ -150,31 +149,31 @@ void add_memory(CLI::App& app) {
 
 void add_settings(CLI::App& app, std::vector<std::string>& settings) {
   app.add_option("--set", settings,
-                 "A config over the scenario's: NAME=VALUE, broker:NAME=VALUE, topic:NAME=VALUE, "
-                 "client:NAME=VALUE")
+                 "Override a config of the scenario: NAME=VALUE, broker:NAME=VALUE, "
+                 "topic:NAME=VALUE, client:NAME=VALUE")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
 }
 
 void add_rules_on(CLI::App& app, bool& rules_on) {
   app.add_flag("--rules-on", rules_on,
-               "With the rules that the scenario switches off; it must pass then");
+               "Switch on the rules that the scenario switches off; the run must then pass");
 }
 
 void add_ci(CLI::App& app, CiOutput& ci) {
   app.add_option("--junit", ci.junit, "Write the results as JUnit XML for continuous integration");
-  app.add_flag("--github", ci.github, "Print what is not as expected as GitHub's annotations");
+  app.add_flag("--github", ci.github, "Print unexpected results as GitHub Actions annotations");
 }
 
 void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen) {
-  CLI::App& run = *app.add_subcommand("run", "Run a scenario and give its verdict");
+  CLI::App& run = *app.add_subcommand("run", "Run a scenario and print its verdict");
   add_scenarios(run, "SCENARIO", verb.scenario, "Scenario file, or a folder of them").required();
-  add_seed(run, verb.seed, "Seed instead of the scenario's own");
+  add_seed(run, verb.seed, "Seed; by default the scenario's");
   run.add_option("--record", verb.record, "Write a run file for the viewer");
   run.add_flag("--verify", verb.verify, "Run twice and compare the digests");
   run.add_flag("--explain", verb.explain,
                "Test the report's advice: run again with each setting that it names halved");
-  run.add_flag("--wire", verb.wire, "Encode and decode every message");
+  run.add_flag("--wire", verb.wire, "Serialise and parse every message");
   add_rules_on(run, verb.rules_on);
   add_settings(run, verb.settings);
   add_memory(run);

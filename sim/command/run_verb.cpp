@@ -69,8 +69,8 @@ bool repeats(const RunVerb& verb, const run::Outcome& outcome, const scenario::P
                        to_hex(outcome.digest), outcome.events, to_hex(again.digest), again.events));
   if (verb.first_difference == nullptr) return false;
   const std::string first = verb.first_difference(run::Run(plan, options), run::Run(plan, options));
-  complain(first.empty() ? "run: two more runs were equal: it does not happen each time"
-                         : "run: two more runs part at " + first);
+  complain(first.empty() ? "run: two more runs were identical, so the divergence is intermittent"
+                         : "run: two more runs first diverge at " + first);
   return false;
 }
 
@@ -113,9 +113,9 @@ ExitCode run_file(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
   run::Outcome& outcome = ran.value();
   outcome.scenario_path = shell_word(verb.scenario) + set_arguments(verb.settings);
   outcome.rules_on = verb.rules_on;
-  if (verb.rules_on) outcome.remarks.emplace_back("all rules on, whatever the scenario says");
+  if (verb.rules_on) outcome.remarks.emplace_back("all rules on, overriding the scenario");
   for (const std::string& setting : verb.settings) {
-    outcome.remarks.push_back("with " + setting + ", whatever the scenario says");
+    outcome.remarks.push_back("with " + setting + ", overriding the scenario");
   }
   outcome.wall = since(start);
   if (verb.verify && !repeats(verb, outcome, plan, options)) return ExitCode::kOwnFailure;
