@@ -184,11 +184,11 @@ def a_cluster_that_goes_away_and_comes_back():
         viewer = stack.enter_context(Attached(bootstrap, folder))
         check('orders-0' in viewer.dump('topics'), 'the topic is there')
         server.kill()
-        eventually(lambda: 'no answer from the cluster' in viewer.said(), 'it is told')
+        eventually(lambda: 'no response from the cluster' in viewer.said(), 'it is told')
         eventually(lambda: '0 of 1 brokers serve' in viewer.dump('cluster'), 'it is shown')
         check('orders-0' in viewer.dump('topics'), 'what was known is still shown')
         stack.enter_context(Server(*serve)).await_ready()
-        eventually(lambda: 'answers again' in viewer.said(), 'it is told again')
+        eventually(lambda: 'responds again' in viewer.said(), 'it is told again')
         eventually(lambda: '1 of 1 brokers serve' in viewer.dump('cluster'), 'it is shown again')
 
 

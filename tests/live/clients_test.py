@@ -339,7 +339,7 @@ def who_cannot_be_reached_is_named():
     with socket.create_server(('127.0.0.1', 0)) as silent:
         _, err = tool('topics', 'list', '--bootstrap-server', f'127.0.0.1:{silent.getsockname()[1]}',
                       '--timeout-ms', '600', code=1)
-        check('no answer of a Kafka broker' in err, err)
+        check('sent no Kafka response' in err, err)
 
 
 def wrong_arguments_are_refused():
@@ -350,7 +350,8 @@ def wrong_arguments_are_refused():
                 (('consume', 'orders', '--partition', '2'), 'partitions 0 to 1'),
                 (('produce', 'orders', '--partition', '2'), 'partitions 0 to 1'),
                 (('consume', 'orders', '--partition', '0', '--offset', '7'), 'out of range'),
-                (('consume', 'orders', '--idle-timeout-ms', '300'), 'no record came for 300 ms')]:
+                (('consume', 'orders', '--idle-timeout-ms', '300'),
+                 'no record arrived for 300 ms')]:
             _, err = tool(*arguments, *cluster.at, code=1)
             check(words in err, f'{arguments}: {err}')
     for arguments, words in [

@@ -105,7 +105,7 @@ def what_a_limit_leaves_is_for_the_next_reader():
         by_config = ('consume', 'orders', '--set', 'group.id=g', '--exit-at-end')
         check(logarium(bootstrap, *by_config) == '', '--set group.id is not --group')
         said = logarium(bootstrap, *as_member, '--idle-timeout-ms', '500', code=1)
-        check('no record came for 500 ms' in said, said)
+        check('no record arrived for 500 ms' in said, said)
 
 
 def a_static_member_that_owes_its_group_nothing_ends():

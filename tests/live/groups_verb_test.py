@@ -130,7 +130,7 @@ def a_group_is_told_when_its_coordinator_has_died():
         cluster.kill(coordinator_of(cluster, 'readers'))
         told = logarium(cluster.bootstrap, 'groups', 'describe', 'readers', '--timeout-ms', '1000',
                         code=1)
-        check('which coordinates group readers' in told or 'no coordinator' in told, told)
+        check('the coordinator of group readers' in told or 'no coordinator' in told, told)
         offsets = positions(cluster.bootstrap, 'readers')
         check(sum(int(row[0]) for row in offsets.values() if row[0] != '-') == 10, f'{offsets}')
 

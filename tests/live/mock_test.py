@@ -63,7 +63,7 @@ def says_what_it_cannot_do():
         # Its Metadata names a controller that is none of its brokers.
         for verb in ('create', 'delete'):
             _, err = tool('topics', verb, 'orders', *at, '--timeout-ms', '1000', code=1)
-            check('named no controller' in err, err)
+            check('reported no controller' in err, err)
 
 
 if __name__ == '__main__':

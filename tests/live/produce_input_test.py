@@ -52,11 +52,12 @@ def other_bytes_are_sent_as_they_are_and_named_once() -> None:
         records, said = produced(server, b'a;b\r\nd;\xfc\ne;\xfc\n')
         check(records == [('a', 'b'), ('d', {'base64': '/A=='}), ('e', {'base64': '/A=='})],
               f'{records}')
-        check(said.count('no UTF-8') == 1 and 'line 2 is no UTF-8' in said, said)
+        check(said.count('not valid UTF-8') == 1 and 'line 2 is not valid UTF-8' in said, said)
         _, said = produced(server, 'a;b'.encode('utf-16-le'))
-        check('line 1 is no UTF-8' in said, f'UTF-16 without a mark: {said}')
+        check('line 1 is not valid UTF-8' in said, f'UTF-16 without a mark: {said}')
         records, said = produced(server, b'a;\x08\r\x12')
-        check(records == [('a', '\x08\r\x12')] and 'line 1 has a carriage return' in said, said)
+        check(records == [('a', '\x08\r\x12')] and 'line 1 contains a carriage return' in said,
+              said)
         raw = produced(server, b'\xff\xfe;b\r\nc;d\re', '--raw')
         check(raw == ([({'base64': '//4='}, 'b\r'), ('c', 'd\re')], ''), f'--raw: {raw}')
 

@@ -206,7 +206,7 @@ def the_log_the_metrics_and_our_clients_tell_of_quotas() -> None:
         set_and_await(port, ALL_CLIENTS, producer_byte_rate=100)
         said = logarium(at, 'produce', 'orders', '--timeout-ms', '2000', code=1,
                         text=('x' * 20_000 + '\n') * 20)
-        check('a quota told this client to wait' in said, said)
+        check('a quota throttled this client' in said, said)
         waits = Page(server).values('kafka_network_requestmetrics_throttletimems',
                                     request='Produce')
         check(min(waits) > 100_000, f'{waits}')

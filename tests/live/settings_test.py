@@ -118,7 +118,8 @@ def files_that_make_no_cluster_are_refused() -> None:
                 (configs(controller, one), f'{controller} and {one}: both keep their logs in'),
                 ((*configs(one, one), *data), 'both have node.id=1'),
                 ((*configs(one, two), *data), 'controller.quorum.voters is not the same'),
-                ((*configs(controller, one), '--node', '1'), '--node goes with one --config')):
+                ((*configs(controller, one), '--node', '1'),
+                 '--node requires exactly one --config')):
             code, text = run(*arguments)
             check(code == 3 and expected in text, f'{code}: {text}')
         check(not os.path.exists(f'{folder}/data'), 'a refused start has made directories')

@@ -60,7 +60,7 @@ def a_hanging_transaction_is_found_and_aborted():
         expect_committed(at, TOPIC, ['behind'])
         check(not rows_of(at, 'find-hanging'), 'none hangs now')
         told = logarium(at, 'transactions', 'abort', *PLACE, '--start-offset', sound, code=1)
-        check('does not hang' in told and '--transactional-id sound' in told, told)
+        check('is not hanging' in told and '--transactional-id sound' in told, told)
         rows_of(at, 'abort', *PLACE, '--start-offset', sound, '--force')
         logarium(at, 'produce', TOPIC, text='last\n')
         expect_committed(at, TOPIC, ['behind', 'last'])

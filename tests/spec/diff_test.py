@@ -152,7 +152,7 @@ class Diff(unittest.TestCase):
         format_2 = ROOT / "tests/golden/run-file/format-2.run"
         text = run("diff", format_2, code=DIFFERENT).stdout
         self.assertIn("does not say who sent a message", text)
-        self.assertIn("recorded by other sources", text)
+        self.assertIn("recorded by a different build", text)
         self.assertTrue(self.diff(format_2, format_2, code=EQUAL)["equal"])
         for version in ("ee2e459", "c08e69f"):
             with self.subTest(version=version):
@@ -174,14 +174,14 @@ class Diff(unittest.TestCase):
         none = self.folder / "none.run"
         none.write_bytes(bytes(range(256)))
         for arguments, reason in {
-            (self.small,): "is one run",
+            (self.small,): "is only one run",
             (self.small, cut): "damaged",
             (recorded, damaged): "damaged",
             (recorded, none): "neither a scenario nor a run file",
             (recorded, self.folder / "missing"): "no such file",
             (recorded, "--set-a", "acks=1"): "cannot be changed",
-            (recorded, recorded, "--seed", 4): "which have their seeds",
-            (recorded, "--seeds", "4,5"): "has its seed",
+            (recorded, recorded, "--seed", 4): "whose seeds are fixed",
+            (recorded, "--seeds", "4,5"): "the seed of a run file is fixed",
             (self.small, "--seeds", "4"): "expected two seeds",
             (self.small, "--seeds", "4,5,6"): "expected two seeds",
             (self.small, "--set-b", "min.insync.replicas=2"): "already",

@@ -131,7 +131,7 @@ wait
 unset BUILD_S
 check "one builds" equal "$(grep -c 'cmake --build' "$at/calls")" 1
 check "all run" equal "$(cat "$at"/out?)" "/|run|1|/|run|2|/|run|3|"
-check "the waiting ones say so" said "another start is building"
+check "the waiting ones say so" said "another launcher is building"
 
 new_machine "packages missing, as root"
 export MISSING="libfmt-dev ccache libcatch2-dev" REMOVED=libold-dev

@@ -80,8 +80,8 @@ class Settings(unittest.TestCase):
                 refused = run('run', self.scenario, '--set', setting, code=BAD_INPUT)
                 self.assertIn(reason, refused.stderr)
         for varied, reason in {
-            'acks=1,1': 'comes twice',
-            'acks=["1"': 'no JSON list',
+            'acks=1,1': 'is listed twice',
+            'acks=["1"': 'not a JSON list',
             'acks': 'expected NAME=VALUE',
             'linger.ms=' + ','.join(map(str, range(70))): 'at most 64',
             'default.replication.factor=1,2': 'use topic:replication.factor=1',

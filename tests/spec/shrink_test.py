@@ -128,12 +128,12 @@ def refuses(folder, outage):
     wrong = write(folder, "wrong.json", OUTAGE | {"brokers": 3})
     for expected, words, arguments in (
         (3, "nothing to shrink", [calm]),
-        (2, "shows too little", [little]),
+        (2, "only inconclusive", [little]),
         (3, 'unknown key "brokers"', [wrong]),
         (3, "there is no such file", [os.path.join(folder, "none.json")]),
         (3, "there is no folder", [outage, "--out", os.path.join(folder, "no", "small.json")]),
         (3, "this is a folder", [outage, "--out", folder]),
-        (3, "there is such a file", [outage, "--out", outage]),
+        (3, "the file already exists", [outage, "--out", outage]),
         (3, "--seconds", [outage, "--seconds", "0"]),
         (3, "--seed", [outage, "--seed", "-1"]),
         (3, "no.such.config", [outage, "--set", "no.such.config=1"]),

@@ -133,7 +133,7 @@ class Sweeps(unittest.TestCase):
 
         small.write_text("mine", encoding="utf-8")
         text = self.run_program(*shrink, code=1).stdout
-        self.assertIn(f"  not made small: there is a file {name}.json already\n", text)
+        self.assertIn(f"  not made small: {name}.json already exists\n", text)
         self.assertIn(f"  make it small: {LAUNCHER} shrink {self.mixed} --seed {seed}\n", text)
         self.assertEqual(small.read_text(encoding="utf-8"), "mine")
         small.unlink()
@@ -192,7 +192,7 @@ class Sweeps(unittest.TestCase):
         before = self.results()
         self.assertGreaterEqual(before, 5)
         done = self.run_program(*command[1:], code=1)
-        self.assertIn(f"{before} known before", done.stderr)
+        self.assertIn(f"{before} from earlier results", done.stderr)
         self.assertEqual(self.results(), 400)
         whole = self.run_program("sweep", self.mixed, *seeds, code=1)
         self.assertEqual(done.stdout, whole.stdout)
@@ -253,11 +253,11 @@ class Sweeps(unittest.TestCase):
         self.run_program("sweep", self.mixed, *seeds, "--results", mixed)
         none = self.folder / "none.results"
         for cause, arguments in (
-            ("expected one of several parts", (calm, *seeds, "--shard", "3/2")),
-            ("expected one of several parts", (calm, *seeds, "--shard", "0/2")),
+            ("expected I/N", (calm, *seeds, "--shard", "3/2")),
+            ("expected I/N", (calm, *seeds, "--shard", "0/2")),
             ("expected a time above 0", (calm, *seeds, "--time", "10")),
             ("expected a time above 0", (calm, *seeds, "--time", "0s")),
-            ("--shrink does not go with --shard", (calm, *seeds, "--shard", "1/2", "--shrink")),
+            ("--shrink cannot be used with --shard", (calm, *seeds, "--shard", "1/2", "--shrink")),
             ("--seeds is required", (calm,)),
             ("SCENARIO is required", seeds),
             ("holds results of the scenario calm", (self.mixed, *seeds, "--results", self.kept)),
@@ -304,7 +304,7 @@ class Sweeps(unittest.TestCase):
         self.assertEqual([one["count"] for one in crashed], [1])
         self.assertIn("signal 9", crashed[0]["reason"])
         again = self.run_program(*seeds)
-        self.assertIn("299 known before", again.stderr)
+        self.assertIn("299 from earlier results", again.stderr)
         self.assertNotIn("CRASH", again.stdout)
 
 

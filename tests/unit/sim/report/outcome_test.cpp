@@ -156,7 +156,7 @@ TEST_CASE("a report says in words what faults did") {
 }
 
 TEST_CASE("a count has words in the singular and the plural") {
-  CHECK(scenario::count_text("elections", 1) == "1 election of the controller");
+  CHECK(scenario::count_text("elections", 1) == "1 controller election");
   CHECK(scenario::count_text("leader changes in orders", 10) ==
         "10 changes of partition leaders in orders");
 }
