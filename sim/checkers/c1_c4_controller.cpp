@@ -31,9 +31,9 @@ class FencedLeadNothing final : public CheckerOf<FencedLeadNothing> {
     for (const PartitionState& partition : state.partitions()) {
       if (partition.deleted || partition.leader != broker) continue;
       report(findings, at,
-             {fmt::format("{} was fenced or is stopping, but still leads {}", name_of(broker),
+             {fmt::format("{} was fenced or is shutting down, but still leads {}", name_of(broker),
                           name_of(partition.ref)),
-              "another leader or none in the same batch of metadata", name_of(broker)});
+              "another leader, or none, in the same metadata batch", name_of(broker)});
     }
   }
 };
@@ -211,9 +211,9 @@ class SafeShutdown final : public CheckerOf<SafeShutdown> {
     for (const PartitionState& partition : state.partitions()) {
       if (partition.deleted || partition.leader != broker) continue;
       report(findings, at,
-             {fmt::format("{} was allowed to stop while it leads {}", name_of(broker),
+             {fmt::format("{} was allowed to shut down while it leads {}", name_of(broker),
                           name_of(partition.ref)),
-              "a broker that leads nothing", name_of(broker)});
+              "a broker that leads no partition", name_of(broker)});
     }
   }
   void check_known(const ClusterState& state, const ClusterState::At& at, NodeId broker,
@@ -235,7 +235,7 @@ class SafeShutdown final : public CheckerOf<SafeShutdown> {
                           !unfenced_.contains(node.id);
       if (!active || node.metadata_applied >= until->second) continue;
       report(findings, at,
-             {fmt::format("{} was allowed to stop before {} knew that it leads nothing",
+             {fmt::format("{} was allowed to shut down before {} knew that it leads no partition",
                           name_of(broker), name_of(node.id)),
               fmt::format("metadata applied up to {}", until->second.value()),
               fmt::format("up to {}", node.metadata_applied.value())});

@@ -86,16 +86,15 @@ constexpr std::array kCatalogue = {
 
 constexpr std::array kUnproved = {
     Unproved{"R22", "followers begin where their leader does",
-             "No rule of the protocol bears on it; unit tests of the checkers let a follower keep "
-             "what its leader removed."},
+             "No protocol rule affects it. Unit tests of the checkers let a follower keep records "
+             "that its leader removed."},
     Unproved{"Q6", "successive voter sets overlap", "The voter set does not change yet."},
     Unproved{"L12", "healthy brokers are not fenced",
-             "No rule of the protocol bears on it: only a bug in heartbeats would violate it; unit "
-             "tests of the checkers let a session expire."},
-    Unproved{
-        "F1", "notes agree with the nodes' state",
-        "It compares what a node says with what it holds, and no rule of the protocol bears on "
-        "that; unit tests of the checkers hold notes back."},
+             "No protocol rule affects it: only a bug in heartbeats would violate it. Unit tests "
+             "of the checkers let a session expire."},
+    Unproved{"F1", "notes agree with the nodes' state",
+             "It compares a node's notes with its state, and no protocol rule affects that. Unit "
+             "tests of the checkers withhold notes."},
 };
 
 constexpr auto kProperties = [] {

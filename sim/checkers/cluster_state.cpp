@@ -303,10 +303,10 @@ struct ClusterState::Folder {
   [[nodiscard]] std::string reason_to_replace(const PartitionState& partition) const {
     const NodeState* before = partition.leader ? self.server(*partition.leader) : nullptr;
     if (before == nullptr) return {};
-    if (before->silent)
-      return fmt::format("; {} had been silent for its session", name_of(before->id));
-    return before->in_controlled_shutdown ? fmt::format("; {} is stopping", name_of(before->id))
-                                          : std::string();
+    if (before->silent) return fmt::format("; the session of {} had expired", name_of(before->id));
+    return before->in_controlled_shutdown
+               ? fmt::format("; {} is shutting down", name_of(before->id))
+               : std::string();
   }
   void operator()(const note::SessionExpired& n) const {
     if (NodeState* state = broker(n.broker)) state->silent = true;
@@ -343,7 +343,7 @@ struct ClusterState::Folder {
       partition.losses.push_back(
           {LossEvent::Kind::kElection,
            cause(n.isr.value() == 0
-                     ? std::string("nobody is left in the ISR")
+                     ? std::string("the ISR became empty")
                      : "the ISR shrank to " + members_text(partition.replicas, n.isr)),
            std::nullopt, Offset(0)});
     }

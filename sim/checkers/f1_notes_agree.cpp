@@ -65,8 +65,8 @@ class NotesAgree final : public CheckerOf<NotesAgree> {
 
   void differ(const Look& look, std::string what, std::string told, std::string held) const {
     report(look.findings, moment_of(look.moment, look.node),
-           {fmt::format("{} of {} is not what its notes say", what, name_of(look.told.id)),
-            fmt::format("{} by the notes", told), fmt::format("{} in the node", held)});
+           {fmt::format("{} of {} differs from its notes", what, name_of(look.told.id)),
+            fmt::format("{} according to the notes", told), fmt::format("{} in the node", held)});
   }
   void differ_for_long(const Look& look, const std::string& what, const std::string& told,
                        const std::string& held) const {
@@ -165,8 +165,8 @@ class NotesAgree final : public CheckerOf<NotesAgree> {
     compare(look, ref, "leader epoch", told.leader_epoch,
             held.leader_epoch().value_or(LeaderEpoch(-1)));
     if (told.leading != (held.leader() != nullptr)) {
-      differ(look, "the role in " + name_of(ref), told.leading ? "leader" : "no leader",
-             held.leader() != nullptr ? "leader" : "no leader");
+      differ(look, "the role in " + name_of(ref), told.leading ? "leader" : "not leader",
+             held.leader() != nullptr ? "leader" : "not leader");
     } else if (const replica::Leader* leader = held.leader()) {
       compare(look, ref, "ISR", told.isr, leader->isr().committed());
       compare(look, ref, "maximal ISR", told.maximal_isr, leader->isr().maximal());

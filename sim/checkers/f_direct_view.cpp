@@ -34,7 +34,7 @@ class DirectView final : public CheckerOf<DirectView> {
       const auto [first, fresh] = hashes.try_emplace(image->position(), image->hash());
       if (first->second != image->hash()) {
         tell(kEqualImages, moment_of(moment, node), findings,
-             {fmt::format("{} has other metadata than another node at the same offset",
+             {fmt::format("the metadata of {} differs from another node's at the same offset",
                           name_of(state.node(node).id)),
               fmt::format("image {:016x} at offset {}", first->second,
                           image->position().next.value()),
@@ -102,7 +102,7 @@ class DirectView final : public CheckerOf<DirectView> {
     }
     if (voters == 0 || stable * 2 > voters) return;
     tell(kQuorumDurability, moment_of(moment, knows), findings,
-         {fmt::format("{} knows metadata as committed that a majority does not have on its disks",
+         {fmt::format("{} treats metadata as committed that a majority has not synced to disk",
                       name_of(world.node_id(knows))),
           fmt::format("synced up to {} on {} of {} voters", committed.value(), voters / 2 + 1,
                       voters),
@@ -118,7 +118,7 @@ class DirectView final : public CheckerOf<DirectView> {
         if (wrong == nullptr) continue;
         const PartitionRef ref{id, PartitionIndex(static_cast<std::int32_t>(i))};
         tell(kMembership, moment_of(moment, node), findings,
-             {fmt::format("the metadata of {} is not possible", name_of(ref)),
+             {fmt::format("the metadata of {} is invalid", name_of(ref)),
               "leader in the ISR, ISR and ELR disjoint and among the replicas, no fenced leader",
               wrong});
       }
@@ -127,10 +127,10 @@ class DirectView final : public CheckerOf<DirectView> {
   static const char* fault_of(const metadata::Image& image, const metadata::Partition& partition) {
     const auto placed = [&](NodeId id) { return metadata::contains(partition.replicas, id); };
     if (!std::all_of(partition.isr.begin(), partition.isr.end(), placed)) {
-      return "a member of the ISR that is no replica";
+      return "an ISR member that is not a replica";
     }
     if (!std::all_of(partition.elr.begin(), partition.elr.end(), placed)) {
-      return "a member of the ELR that is no replica";
+      return "an ELR member that is not a replica";
     }
     const auto in_isr = [&](NodeId id) { return metadata::contains(partition.isr, id); };
     if (std::any_of(partition.elr.begin(), partition.elr.end(), in_isr)) {
@@ -138,7 +138,7 @@ class DirectView final : public CheckerOf<DirectView> {
     }
     if (partition.leader && !in_isr(*partition.leader)) return "a leader outside the ISR";
     if (partition.leader && !image.active(*partition.leader)) {
-      return "a leader that is fenced or stopping";
+      return "a leader that is fenced or shutting down";
     }
     return nullptr;
   }

@@ -76,16 +76,16 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       const bool both_new = owner.assigned_in == n.generation;
       const Property property = both_new ? kOneOwner : kGivenUpFirst;
       if (excused(property, state, group, at, owner.node, member->joined, findings)) continue;
-      tell(
-          property, at, findings,
-          {fmt::format("{} of {} was given to a member while another one of the same generation "
-                       "owns it",
-                       name_of(n.partition), group.text()),
-           both_new ? "one owner in a generation"
-                    : "the former owner gives it up a generation before",
-           fmt::format("the owner has it since generation {}, the other member since generation {}",
-                       owner.assigned_in.value(), n.generation.value()),
-           causes_in(group, partition)});
+      tell(property, at, findings,
+           {fmt::format("{} of {} was assigned to a member while another member of the same "
+                        "generation owns it",
+                        name_of(n.partition), group.text()),
+            both_new ? "one owner in a generation"
+                     : "the former owner revokes it one generation earlier",
+            fmt::format(
+                "the owner has had it since generation {}, the other member since generation {}",
+                owner.assigned_in.value(), n.generation.value()),
+            causes_in(group, partition)});
       return;
     }
     check_free(state, at, n, findings);
@@ -96,10 +96,10 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     if (excused(kGivenUpFirst, state, group, at, released->node, released->joined, findings))
       return;
     tell(kGivenUpFirst, at, findings,
-         {fmt::format("{} of {} was given to a member in the generation in which another one had "
-                      "to give it up",
+         {fmt::format("{} of {} was assigned to a member in the same generation in which another "
+                      "member had to revoke it",
                       name_of(n.partition), group.text()),
-          "the former owner gives it up a generation before",
+          "the former owner revokes it one generation earlier",
           fmt::format("both happened in generation {}", n.generation.value()),
           causes_in(group, partition)});
   }
@@ -124,9 +124,9 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       }
       if (excused(kOneOwner, state, group, at, owner.node, owner.since, findings)) continue;
       tell(kOneOwner, at, findings,
-           {fmt::format("{} of {} was given to a member before its owner gave it up",
+           {fmt::format("{} of {} was assigned to a member before its owner revoked it",
                         name_of(n.partition), group.text()),
-            "one owner, or a former one that was expelled",
+            "one owner, or a former owner that was removed from the group",
             fmt::format("the owner is in epoch {}, the other member in epoch {}",
                         member->generation.value(), n.generation.value()),
             causes_in(group, partition)});
@@ -145,13 +145,13 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
         if (owner.node == at.node || owner.assigned_in != n.generation) continue;
         const std::uint64_t since = std::min(owner.since, partition.owner(at.node)->since);
         if (excused(kGivenUpFirst, state, group, at, owner.node, since, findings)) continue;
-        tell(
-            kGivenUpFirst, at, findings,
-            {fmt::format("a member of {} came to a generation with {}, which another one got there",
-                         group.text(), name_of(partition.ref)),
-             "the former owner gives it up a generation before",
-             fmt::format("both own it in generation {}", n.generation.value()),
-             causes_in(group, partition)});
+        tell(kGivenUpFirst, at, findings,
+             {fmt::format("a member of {} joined a generation while owning {}, which that "
+                          "generation assigned to another member",
+                          group.text(), name_of(partition.ref)),
+              "the former owner revokes it one generation earlier",
+              fmt::format("both own it in generation {}", n.generation.value()),
+              causes_in(group, partition)});
         return;
       }
     }
@@ -197,7 +197,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     if (owners.size() < 2) return;
     const bool one_instance = state.groups().same_instance(owners[0], owners[1]);
     tell(one_instance ? kGivenUpFirst : kOneOwner, moment_of(moment, owners.back()), findings,
-         {fmt::format("{} of {} has more than one owner in a cluster at rest",
+         {fmt::format("{} of {} has more than one owner after the cluster converged",
                       name_of(owned.partition.ref), owned.group.text()),
           one_instance ? "one process for each group.instance.id" : "one owner",
           fmt::format("{} owners", owners.size()), causes_in(owned.group, owned.partition)});

@@ -134,8 +134,9 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
     for (Member& member : members) {
       for (const auto& topic : member.assigned) {
         if (!std::binary_search(member.topics.begin(), member.topics.end(), topic.topic)) {
-          tell_group(c, findings, "a member has partitions of a topic that it does not read",
-                     "partitions of its own topics", topic.topic + " for " + member.id);
+          tell_group(c, findings,
+                     "a member has partitions of a topic that it does not subscribe to",
+                     "partitions of its subscribed topics", topic.topic + " for " + member.id);
           return;
         }
         member.counts[topic.topic] = topic.partitions.size();
@@ -165,8 +166,8 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
         for (std::size_t i = 0; i < count; ++i) {
           const TopicPartition partition{name, PartitionIndex(static_cast<std::int32_t>(i))};
           if (owners.contains(partition)) continue;
-          tell_group(c, findings, fmt::format("no member has {}", to_string(partition)),
-                     "an owner for each partition that the group reads",
+          tell_group(c, findings, fmt::format("no member owns {}", to_string(partition)),
+                     "an owner for each partition of the subscribed topics",
                      fmt::format("{} members without it", members.size()));
           return;
         }
@@ -187,7 +188,7 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
           members.begin(), members.end(),
           [&](const auto& a, const auto& b) { return count_of(a) < count_of(b); });
       if (count_of(*most) <= count_of(*least) + 1) return;
-      tell_group(c, findings, "partitions are not shared equally",
+      tell_group(c, findings, "the assignment is not balanced",
                  fmt::format("{}: at most one more than any other member", of),
                  fmt::format("{} and {}", count_of(*least), count_of(*most)));
     };

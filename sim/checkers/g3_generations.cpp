@@ -58,7 +58,7 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
                         scope_of(state, group, at.event)))
       return;
     report(findings, at,
-           {fmt::format("the generations of {} do not rise", group.text()),
+           {fmt::format("the generation of {} did not increase", group.text()),
             fmt::format("a generation after {}", last.second.generation.value()),
             fmt::format("generation {}", now.value()), causes_in(group)});
   }

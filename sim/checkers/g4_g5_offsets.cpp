@@ -88,7 +88,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
       return;
     tell(kCommitsKept, at, findings,
          {fmt::format("an offset of {} in {} expired too soon", group.text(), name_of(n.partition)),
-          fmt::format("an offset that nobody has used for offsets.retention.minutes={}", minutes),
+          fmt::format("an offset that was unused for offsets.retention.minutes={}", minutes),
           read ? "a member reads the partition" : fmt::format("unused for {} ms", age_ms),
           causes_in(group, *partition)});
   }
@@ -113,8 +113,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
                                              : forgotten(state, group, acked->event);
     if (findings.excuse(kCommitsKept, excuse, scope_of(state, group, at.event))) return;
     tell(kCommitsKept, at, findings,
-         {fmt::format("{} has forgotten an offset of {} that it had stored", group.text(),
-                      name_of(n.partition)),
+         {fmt::format("{} lost a committed offset of {}", group.text(), name_of(n.partition)),
           fmt::format("offset {}, acknowledged in generation {}, or a later commit",
                       acked->offset.value(), acked->generation.value()),
           n.offset.value() < 0 ? std::string("none") : fmt::format("offset {}", n.offset.value()),
@@ -139,7 +138,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
         !findings.excuse(kCommitsRise, beyond_end(*records, n.offset),
                          {at.event, n.partition, n.offset, group.text()})) {
       tell(kCommitsRise, at, findings,
-           {fmt::format("{} committed an offset of {} beyond its end", group.text(),
+           {fmt::format("{} committed an offset beyond the end of {}", group.text(),
                         name_of(n.partition)),
             fmt::format("at most {}", records->ghost_end.value()),
             fmt::format("{}", n.offset.value()), causes_in(group, *group.find(n.partition))});
@@ -164,9 +163,9 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     tell(kCommitsRise, at, findings,
          {fmt::format("the committed offset of {} in {} went back without a reset", group.text(),
                       name_of(n.partition)),
-          fmt::format("{} or more, which generation {} had stored", acked->offset.value(),
+          fmt::format("at least {}, which generation {} committed", acked->offset.value(),
                       acked->generation.value()),
-          fmt::format("{}, of generation {}", n.offset.value(), n.generation.value()),
+          fmt::format("{}, from generation {}", n.offset.value(), n.generation.value()),
           causes_in(group, *group.find(n.partition))});
   }
 

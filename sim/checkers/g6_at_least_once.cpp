@@ -137,9 +137,9 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
                    const PartitionState& records, Findings& findings) const {
     const auto& by = c.partition.last_written ? c.partition.last_written : c.partition.acked;
     report(findings, moment_of(moment, by->node),
-           {fmt::format("{} committed past records of {} that none of its members dealt with",
+           {fmt::format("{} committed past records of {} that none of its members processed",
                         c.group.text(), name_of(c.partition.ref)),
-            "every record is dealt with before the group goes past it",
+            "every record is processed before the group commits past it",
             fmt::format("offsets {} to {}", span.from.value(), span.to.value() - 1),
             records_of(records)});
   }

@@ -150,7 +150,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
   void differ(const Coordinated& one, const Moment& moment, Findings& findings, std::string stored,
               std::string known) const {
     report(findings, moment_of(moment, one.node),
-           {fmt::format("the coordinator of {} knows something else than its log says",
+           {fmt::format("the state of the coordinator of {} differs from its log",
                         name_of(one.replica.ref())),
             std::move(stored), std::move(known)});
   }

@@ -19,29 +19,29 @@ void remember(std::vector<Cause>& causes, const GroupStates::At& at, std::string
 std::string_view why(note::RebalanceReason reason) {
   switch (reason) {
     case note::RebalanceReason::kMemberJoined:
-      return "a member came";
+      return "a member joined";
     case note::RebalanceReason::kMemberLeft:
       return "a member left";
     case note::RebalanceReason::kSessionExpired:
       return "a member's session expired";
     case note::RebalanceReason::kSubscriptionChanged:
-      return "a member rejoined with another subscription";
+      return "a member rejoined with a different subscription";
     case note::RebalanceReason::kLeaderRejoined:
       return "its leader rejoined";
     case note::RebalanceReason::kStaticMemberReplaced:
       return "a static member was replaced";
     case note::RebalanceReason::kNoSyncInTime:
-      return "a member did not ask for its assignment";
+      return "a member did not send SyncGroup in time";
     case note::RebalanceReason::kAssignmentNotStored:
       return "the assignment was not stored";
     case note::RebalanceReason::kGroupTooLarge:
       return "it has too many members";
     case note::RebalanceReason::kTopicsChanged:
-      return "topics that it reads came, went or grew";
+      return "subscribed topics were created, deleted or given more partitions";
     case note::RebalanceReason::kNotRevokedInTime:
-      return "a member did not give its partitions up";
+      return "a member did not revoke its partitions in time";
     case note::RebalanceReason::kPartitionsGivenUp:
-      return "a member has given partitions up";
+      return "a member revoked partitions";
     case note::RebalanceReason::kProtocolChanged:
       return "only members of the classic protocol are left";
   }
@@ -221,7 +221,7 @@ void GroupStates::apply(const At& at, const note::PartitionAssigned& n) {
   std::erase_if(one.owners, [&](const Owner& owner) { return owner.node == at.node; });
   one.owners.push_back({at.node, n.generation, at.event});
   remember(one.changes, at,
-           fmt::format("got the partition in generation {}", n.generation.value()));
+           fmt::format("was assigned the partition in generation {}", n.generation.value()));
 }
 
 void GroupStates::apply(const At& at, const note::PartitionRevoked& n) {
@@ -232,7 +232,7 @@ void GroupStates::apply(const At& at, const note::PartitionRevoked& n) {
                   member == nullptr ? 0 : member->joined, n.cause};
   const bool lost = n.cause == note::RevokeCause::kLost;
   remember(one.changes, at,
-           lost ? "heard that it had lost the partition" : "gave the partition up");
+           lost ? "learned that it had lost the partition" : "revoked the partition");
 }
 
 // A member commits one thing after the other, and its successor after it: a late answer to the

@@ -55,16 +55,17 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     }
     for (const auto& [node, count] : view.corrupt()) {
       tell(kIntactValues, moment_of(moment, node), findings,
-           {"a consumer got damaged values", "every value as it was sent",
-            fmt::format("{} damaged values", count)});
+           {"a consumer received corrupt values", "every value as it was sent",
+            fmt::format("{} corrupt values", count)});
     }
     findings.checked(kNoFailedRead, view.failed().size());
     for (const auto& failed : view.failed()) {
       if (!view.was_read(failed.uid)) continue;
-      tell(kNoFailedRead, moment_of(moment, failed.node), findings,
-           {fmt::format("{} failed for certain and was read", name_of_record(failed.uid)),
-            "nobody reads what a producer was told is not stored",
-            fmt::format("read from {}", name_of(failed.partition))});
+      tell(
+          kNoFailedRead, moment_of(moment, failed.node), findings,
+          {fmt::format("{} failed with a definite error, but was read", name_of_record(failed.uid)),
+           "no consumer reads a record whose send definitely failed",
+           fmt::format("read from {}", name_of(failed.partition))});
     }
   }
 
@@ -188,10 +189,10 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       if (span.first > record.offset || span.last <= record.offset) continue;
       if (leapt(c, span, record.offset)) continue;
       tell(kLostWrite, moment_of(c.moment, span.node), c.findings,
-           {fmt::format("{} was acknowledged at offset {} of {}; a consumer read on beyond it and "
-                        "nobody ever read it",
+           {fmt::format("{} was acknowledged at offset {} of {}; a consumer read past that offset, "
+                        "but no consumer read the record",
                         name_of_record(record.uid), record.offset.value(), name_of(c.reads.ref)),
-            "every acknowledged record is read by whoever passes its offset",
+            "a consumer that passes the offset of an acknowledged record reads it",
             fmt::format("a consumer read from {} to {}", span.first.value(), span.last.value()),
             records_of(c.partition)});
       return true;
@@ -225,8 +226,8 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
            {fmt::format("{} acknowledged records of {} were never read", unseen.count,
                         name_of(c.reads.ref)),
             "a consumer that reads to the end of the log",
-            fmt::format("offsets {} to {} unread; the consumer stands at {}", unseen.first.value(),
-                        unseen.last.value(), span.last.value()),
+            fmt::format("offsets {} to {} unread; the consumer is at offset {}",
+                        unseen.first.value(), unseen.last.value(), span.last.value()),
             records_of(c.partition)});
       return;
     }

@@ -108,8 +108,8 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
                         node,
                         fmt::format("a consumer of {} {} {}, without a reset", name_of(ref),
                                     back ? "went back" : "skipped records", where),
-                        fmt::format("to go on at offset {}", place.next.value()),
-                        fmt::format("poll {} goes on at offset {}", poll.poll, poll.from.value()),
+                        fmt::format("to continue at offset {}", place.next.value()),
+                        fmt::format("poll {} continues at offset {}", poll.poll, poll.from.value()),
                         {}});
   }
 
@@ -167,10 +167,10 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
       for (std::size_t k = 1; k < records.size(); ++k) {
         if (records[k].second > records[k - 1].second) continue;
         tell(kMonotonicSend, moment_of(moment, node), findings,
-             {fmt::format("records of one idempotent producer were acknowledged in {} in another "
-                          "order than they were sent",
-                          name_of(ref)),
-              fmt::format("record {} behind offset {}", workload::counter_of(records[k].first),
+             {fmt::format(
+                  "records of one idempotent producer were acknowledged in {} out of send order",
+                  name_of(ref)),
+              fmt::format("record {} after offset {}", workload::counter_of(records[k].first),
                           records[k - 1].second.value()),
               fmt::format("at offset {}", records[k].second.value()), records_of(*partition)});
         break;

@@ -57,8 +57,7 @@ class QuietTail final : public CheckerOf<QuietTail> {
     findings.checked(kQuietTail);
     if (!moment.chatter.empty()) {
       report(findings, moment_of(moment, {}),
-             {"the healed cluster does not come to rest: nodes with nothing to do keep each other "
-              "busy",
+             {"the healed cluster does not converge: idle nodes keep exchanging messages",
               "long polls and heartbeats, a few per second", moment.chatter});
     }
     const bool groups_settled = from >= *moment.healed_since + groups_settle(state, world);
@@ -69,7 +68,7 @@ class QuietTail final : public CheckerOf<QuietTail> {
       while (count < times.size() && times[times.size() - 1 - count] >= from) ++count;
       if (count <= kMost) continue;
       report(findings, moment_of(moment, {}),
-             {fmt::format("the healed cluster does not come to rest: {} go on", kNames[kind]),
+             {fmt::format("the healed cluster does not converge: {} continue", kNames[kind]),
               fmt::format("at most {} in the last third of the time since the heal", kMost),
               fmt::format("{} in {}", count, to_string(tail / 3))});
     }
@@ -94,12 +93,8 @@ class QuietTail final : public CheckerOf<QuietTail> {
 
   enum Kind : std::size_t { kElections, kLeaders, kIsrs, kResets, kFenced, kRebalances, kKinds };
   static constexpr std::array<std::string_view, kKinds> kNames = {
-      "elections of the quorum's leader",
-      "changes of partition leaders",
-      "ISR changes",
-      "resets of consumers",
-      "fencings of brokers",
-      "rebalances of consumer groups"};
+      "controller elections",     "partition leader changes", "ISR changes",
+      "consumer position resets", "broker fencings",          "consumer group rebalances"};
   static constexpr std::size_t kMost = 1;
   using Times = ChunkedVector<Instant, 64>;
 

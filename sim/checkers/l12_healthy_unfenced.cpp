@@ -60,8 +60,9 @@ class HealthyUnfenced final : public CheckerOf<HealthyUnfenced> {
         continue;
       }
       report(findings, one.at,
-             {fmt::format("{} was fenced although it ran and nothing had happened to the cluster",
-                          name_of(one.broker)),
+             {fmt::format(
+                  "{} was fenced although it was running and no fault had affected the cluster",
+                  name_of(one.broker)),
               "heartbeats that keep its session alive",
               fmt::format("a session that expired {} after the last fault", to_string(one.quiet))});
     }

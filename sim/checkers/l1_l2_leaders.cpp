@@ -109,7 +109,7 @@ class PartitionLeaderKnown final : public CheckerOf<PartitionLeaderKnown> {
       const Instant begin = since(partition, *node);
       if (!overdue(moment, begin, bound)) continue;
       report(findings, moment_of(moment, *state.server_index(id)),
-             {fmt::format("{} has no leader although {}, which may lead it, runs",
+             {fmt::format("{} has no leader although {} is running and eligible",
                           name_of(partition.ref), name_of(id)),
               "a leader", lasted_text(moment, begin, bound), causes_in(partition)});
       return;
@@ -123,9 +123,9 @@ class PartitionLeaderKnown final : public CheckerOf<PartitionLeaderKnown> {
     const Instant begin = node == nullptr ? partition.changed : since(partition, *node);
     if (!overdue(moment, begin, bound)) return;
     report(findings, moment_of(moment, {}),
-           {fmt::format("{} was made leader of {} and does not lead it", name_of(*partition.leader),
-                        name_of(partition.ref)),
-            fmt::format("a leader at work in leader epoch {}", partition.leader_epoch.value()),
+           {fmt::format("{} was elected leader of {} but does not act as leader",
+                        name_of(*partition.leader), name_of(partition.ref)),
+            fmt::format("an active leader in leader epoch {}", partition.leader_epoch.value()),
             lasted_text(moment, begin, bound), causes_in(partition)});
   }
   void check_knowledge(const ClusterState& state, const world::World& world,
@@ -140,7 +140,7 @@ class PartitionLeaderKnown final : public CheckerOf<PartitionLeaderKnown> {
     const Instant begin = std::max(partition.changed, node.started);
     if (!overdue(moment, begin, bound)) return;
     report(findings, moment_of(moment, index),
-           {fmt::format("{} has not heard of the leader of {}", name_of(node.id),
+           {fmt::format("{} does not know the current leader of {}", name_of(node.id),
                         name_of(partition.ref)),
             fmt::format("leader epoch {} in its metadata", partition.leader_epoch.value()),
             lasted_text(moment, begin, bound)});

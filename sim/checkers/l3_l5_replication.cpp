@@ -48,7 +48,7 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
     if (!overdue(moment, since, bound)) return;
     report(
         findings, moment_of(moment, *state.server_index(id)),
-        {fmt::format("{} runs, but does not come back into the ISR of {}", name_of(id),
+        {fmt::format("{} is running but does not rejoin the ISR of {}", name_of(id),
                      name_of(partition.ref)),
          "every live replica in the ISR", lasted_text(moment, since, bound), causes_in(partition)});
   }
@@ -59,7 +59,7 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
     const Instant since = std::max(partition.changed, leader.written);
     if (!overdue(moment, since, bound)) return;
     report(findings, moment_of(moment, leader.node),
-           {fmt::format("the end of {} is never committed", name_of(partition.ref)),
+           {fmt::format("the last records of {} are never committed", name_of(partition.ref)),
             fmt::format("high watermark {}", leader.log_end.value()),
             fmt::format("high watermark {}, {}", leader.high_watermark.value(),
                         lasted_text(moment, since, bound)),
@@ -83,8 +83,8 @@ class IsrChangeResolves final : public CheckerOf<IsrChangeResolves> {
         if (!overdue(moment, since, bound)) continue;
         report(findings, moment_of(moment, replica.node),
                {fmt::format("an ISR change of {} is never answered", name_of(partition.ref)),
-                "the controller's answer or new metadata", lasted_text(moment, since, bound),
-                causes_in(partition)});
+                "a response from the controller, or new metadata",
+                lasted_text(moment, since, bound), causes_in(partition)});
       }
     }
   }

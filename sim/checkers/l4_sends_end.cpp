@@ -88,7 +88,7 @@ class SendsEnd final : public CheckerOf<SendsEnd> {
     }
     if (late == 0) return;
     report(findings, at,
-           {fmt::format("{} records had no outcome in time", late),
+           {fmt::format("{} records were neither acknowledged nor failed in time", late),
             fmt::format("success or an error within {} (delivery.timeout.ms and max.block.ms)",
                         to_string(bound)),
             fmt::format("the longest took {}", to_string(longest))});

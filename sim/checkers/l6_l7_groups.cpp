@@ -139,7 +139,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const Instant from = std::max({since, c.group.completed.time, c.state.node(node).started});
       if (current || !overdue(c.moment, from, bound)) continue;
       tell(kGroupsSettle, moment_of(c.moment, node), c.findings,
-           {fmt::format("a running member of {} has no part in its newest generation",
+           {fmt::format("a running member of {} is not part of its newest generation",
                         c.group.text()),
             fmt::format("generation {}", c.group.completed.generation.value()),
             lasted_text(c.moment, from, bound), causes_in(c.group)});
@@ -169,7 +169,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       tell(kLagDrains, moment_of(c.moment, c.members.front()), c.findings,
            {fmt::format("{} does not read {} to its end", c.group.text(), name_of(partition.ref)),
             fmt::format("all records below {}", records->ghost_end.value()),
-            fmt::format("it stands at {}, {}", next.value(),
+            fmt::format("its position is {}, {}", next.value(),
                         lasted_text(c.moment, since, c.bounds.progress)),
             causes_in(c.group, partition)});
       return;

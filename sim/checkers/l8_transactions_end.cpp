@@ -103,9 +103,9 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     if (!known && !excused(scene, kWithinTransaction, id, &partition, bracket.first)) {
       tell(kWithinTransaction, bracket.began, scene.findings,
            {fmt::format("a transaction of \"{}\" hangs in {} from offset {}: read_committed "
-                        "consumers get no further",
+                        "consumers are blocked",
                         id.first, name_of(partition.ref), bracket.first.value()),
-            "a coordinator that knows of it, and ends it",
+            "a coordinator that knows the transaction and ends it",
             fmt::format("the coordinator has the state {}, without this partition",
                         txn::state_name(last.transaction.state)),
             steps_before(id, bracket.began)});
@@ -114,7 +114,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     if (!overdue(scene.moment, bracket.began.time, bound)) return;
     if (excused(scene, kTransactionsEnd, id, &partition, bracket.first)) return;
     report(scene.findings, moment_of(scene.moment, bracket.began.node),
-           {fmt::format("the last stable offset of {} stays at {}, for a transaction of \"{}\"",
+           {fmt::format("the last stable offset of {} is held at {} by a transaction of \"{}\"",
                         name_of(partition.ref), bracket.first.value(), id.first),
             fmt::format("{}, the high watermark", partition.ghost_end.value()),
             lasted_text(scene.moment, bracket.began.time, bound), steps_before(id, last.at)});
@@ -129,7 +129,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     tell(kWithinTransaction, bracket.began, scene.findings,
          {fmt::format("a transaction of producer {} hangs in {} from offset {}",
                       bracket.producer.value(), name_of(partition.ref), bracket.first.value()),
-          "a coordinator that knows of it, and ends it",
+          "a coordinator that knows the transaction and ends it",
           "no coordinator has stored this producer id"});
   }
   void check(const Scene& scene, const Id& id) const {

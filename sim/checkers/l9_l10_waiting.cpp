@@ -37,7 +37,7 @@ class NothingParked final : public CheckerOf<NothingParked> {
       report(findings, moment_of(moment, node),
              {fmt::format("{} holds produce requests although all records are committed",
                           name_of(state.node(node).id)),
-              "no waiting request in a cluster at rest",
+              "no waiting request in a converged cluster",
               fmt::format("{} requests", manager->waiting_produces())});
     }
   }
@@ -51,11 +51,11 @@ class NothingParked final : public CheckerOf<NothingParked> {
     if (!overdue(moment, Instant{0}, kLate)) return;
     const std::size_t late = manager.overdue_produces(world.clock(node).monotonic - kLate);
     if (late == 0) return;
-    report(findings, moment_of(moment, node),
-           {fmt::format("{} holds produce requests for longer than they asked to wait",
-                        name_of(world.node_id(node))),
-            "REQUEST_TIMED_OUT when a request's own timeout is over",
-            fmt::format("{} requests", late)});
+    report(
+        findings, moment_of(moment, node),
+        {fmt::format("{} holds produce requests for longer than their timeout",
+                     name_of(world.node_id(node))),
+         "REQUEST_TIMED_OUT when a request's timeout expires", fmt::format("{} requests", late)});
   }
   void check_loading(const NodeState& node, NodeIndex index, const Moment& moment, Duration bound,
                      Findings& findings) const {
@@ -64,9 +64,10 @@ class NothingParked final : public CheckerOf<NothingParked> {
     const bool fenced = node.broker_state == note::BrokerState::kRunning && node.fenced;
     const Instant since = fenced ? std::max(node.started, node.registration_changed) : node.started;
     if (!node.up || !(loading || fenced) || !overdue(moment, since, bound)) return;
-    report(findings, moment_of(moment, index),
-           {name_of(node.id) + (fenced ? " runs and stays fenced" : " does not come up"),
-            "recovered, registered and unfenced", lasted_text(moment, since, bound)});
+    report(
+        findings, moment_of(moment, index),
+        {name_of(node.id) + (fenced ? " is running but stays fenced" : " does not finish starting"),
+         "recovered, registered and unfenced", lasted_text(moment, since, bound)});
   }
 };
 
@@ -110,7 +111,7 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
       const Instant since = std::max(partition.changed, node.started);
       if (!node.up || !replica.open || !overdue(moment, since, bound)) continue;
       report(findings, moment_of(moment, replica.node),
-             {fmt::format("{} still has a replica of the deleted {}", name_of(replica.id),
+             {fmt::format("{} still has a replica of the deleted partition {}", name_of(replica.id),
                           name_of(partition.ref)),
               "no replica of a deleted topic", lasted_text(moment, since, bound)});
     }
@@ -129,7 +130,7 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
     }
     if (!overdue(moment, since, bound)) return;
     report(findings, moment_of(moment, {}),
-           {fmt::format("the reassignment of {} does not end", name_of(partition.ref)),
+           {fmt::format("the reassignment of {} does not complete", name_of(partition.ref)),
             "all target replicas in sync and the others removed", lasted_text(moment, since, bound),
             causes_in(partition)});
   }
@@ -139,8 +140,8 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
                           node.broker_state == note::BrokerState::kShuttingDown;
     if (!node.up || !stopping || !overdue(moment, node.broker_state_since, bound)) return;
     report(findings, moment_of(moment, index),
-           {fmt::format("the controlled shutdown of {} does not end", name_of(node.id)),
-            "a process that has ended", lasted_text(moment, node.broker_state_since, bound)});
+           {fmt::format("the controlled shutdown of {} does not complete", name_of(node.id)),
+            "the process exits", lasted_text(moment, node.broker_state_since, bound)});
   }
 };
 

@@ -112,7 +112,7 @@ bool overdue(const Moment& moment, Instant since, Duration bound) {
 }
 
 std::string lasted_text(const Moment& moment, Instant since, Duration bound) {
-  return fmt::format("for {} in the healed cluster; the bound is {}",
+  return fmt::format("for {} in the healed cluster; the limit is {}",
                      to_string(lasted(moment, since).value_or(Duration{})), to_string(bound));
 }
 

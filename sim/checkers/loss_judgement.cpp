@@ -35,9 +35,9 @@ std::string replicas_text(std::size_t count) {
 }
 
 std::string protection_text(std::int64_t min_isr) {
-  return min_isr <= 1 ? "min.insync.replicas=1 protects from no such loss"
-                      : fmt::format("min.insync.replicas={} protects from the loss of {}", min_isr,
-                                    min_isr - 1);
+  return min_isr <= 1
+             ? "min.insync.replicas=1 tolerates no such loss"
+             : fmt::format("min.insync.replicas={} tolerates the loss of {}", min_isr, min_isr - 1);
 }
 
 LossJudgement judge(const PartitionState& partition, const GhostCut& cut) {
@@ -70,27 +70,29 @@ LossJudgement judge(const PartitionState& partition, const GhostCut& cut) {
     judgement.reason = partition.misread->what();
   } else if (unclean && partition.promise.unclean_leader_election) {
     judgement.explained = true;
-    judgement.reason = "unclean.leader.election.enable=true let a replica lead that lacked records";
+    judgement.reason =
+        "unclean.leader.election.enable=true allowed a replica that lacked records to become "
+        "leader";
   } else if (unclean && partition.unclean_asked) {
     judgement.explained = true;
-    judgement.reason = "an operator's unclean election let a replica lead that lacked records";
+    judgement.reason =
+        "an operator's unclean election allowed a replica that lacked records to become leader";
   } else if (static_cast<std::int64_t>(hit.size()) >= promised) {
     judgement.explained = true;
-    judgement.reason = fmt::format("{} lost what {} had stored; {}", replicas_text(hit.size()),
+    judgement.reason = fmt::format("{} lost data that {} had stored; {}", replicas_text(hit.size()),
                                    hit.size() == 1 ? "it" : "they", protection_text(promised));
   } else if (last_known && static_cast<std::int64_t>(stopped.size()) >= promised) {
     judgement.explained = true;
     judgement.reason = fmt::format(
-        "{} stopped uncleanly, so that none of them may lead (KIP-966) and the last known leader "
-        "was "
-        "elected; {}",
+        "{} stopped uncleanly, so none of them was eligible (KIP-966) and the last known leader "
+        "was elected; {}",
         replicas_text(stopped.size()), protection_text(promised));
   } else {
     judgement.reason = "no fault explains it: ";
     judgement.reason +=
         hit.empty()
-            ? "no replica lost what it had stored"
-            : fmt::format("only {} lost what {} had stored, and {}", replicas_text(hit.size()),
+            ? "no replica lost stored data"
+            : fmt::format("only {} lost data that {} had stored, and {}", replicas_text(hit.size()),
                           hit.size() == 1 ? "it" : "they", protection_text(promised));
     if (unclean) judgement.reason += "; the topic does not allow unclean elections";
   }

@@ -205,13 +205,13 @@ std::optional<ReplicaSet> PartitionState::placed_now(ReplicaSet set, PartitionEp
 std::string Misread::what() const {
   if (missed) {
     return fmt::format(
-        "bits flipped on the disk of {} where nothing checks them, so that after an orderly stop "
+        "bits flipped on the disk of {} where nothing checks them, so after a graceful shutdown "
         "its log ends at {} instead of {}",
         name_of(replica), base.value(), next.value());
   }
   return fmt::format(
-      "bits flipped on the disk of {} where no checksum of a batch reaches (its base offset or "
-      "leader epoch), so that recovery took a batch at offset {} for sound",
+      "bits flipped on the disk of {} outside the batch checksum (in the base offset or leader "
+      "epoch), so recovery accepted a corrupt batch at offset {}",
       name_of(replica), base.value());
 }
 

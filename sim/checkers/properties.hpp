@@ -18,35 +18,35 @@ inline constexpr Property kValidHighWatermark{
     "A leader commits a record only when every replica that may succeed it has the record."};
 inline constexpr Property kNoAcknowledgedLoss{
     "R3", "no acknowledged record is lost",
-    "What a producer was told is stored is in the log of the current leader, or was removed by "
-    "retention or DeleteRecords, or its loss is explained."};
-inline constexpr Property kLeaderCompleteness{
-    "R4", "a new leader has all committed records",
-    "A replica that takes office in a clean election holds every record that was ever committed."};
+    "Every acknowledged record is in the log of the current leader, unless retention or "
+    "DeleteRecords removed it or its loss is explained."};
+inline constexpr Property kLeaderCompleteness{"R4", "a new leader has all committed records",
+                                              "A replica that becomes leader in a clean election "
+                                              "holds every record that was ever committed."};
 inline constexpr Property kCandidateCompleteness{
     "R5", "whoever may be elected has all committed records",
-    "Every active member of the ISR and the ELR reaches up to the end of what was committed."};
+    "Every active member of the ISR and the ELR has a log that reaches the last committed record."};
 inline constexpr Property kOneLeaderPerEpoch{
     "R6", "one leader per leader epoch",
-    "In a leader epoch only the broker that the controller named appends as leader."};
+    "In a leader epoch, only the broker that the controller elected appends as leader."};
 inline constexpr Property kLogMatching{
     "R7", "logs match",
     "Two replicas that hold a batch of the same leader epoch at the same offset hold the same "
     "records there and below."};
 inline constexpr Property kLogShape{
     "R8", "logs are well formed",
-    "Offsets of a log increase, leader epochs do not fall, and no batch is of an epoch that the "
-    "replica does not know."};
+    "The offsets of a log increase, its leader epochs never decrease, and no batch has an epoch "
+    "that the replica does not know."};
 inline constexpr Property kBounds{"R9", "offsets of a replica are in order",
                                   "Log start <= last stable offset <= high watermark <= log end, "
-                                  "and no checkpointed high watermark was never reached."};
+                                  "and a checkpoint holds only a high watermark that was reached."};
 inline constexpr Property kMonotonicHighWatermark{
     "R10", "the high watermark never falls",
-    "Within a leader epoch the high watermark of a leader only rises."};
+    "Within a leader epoch, the leader's high watermark never decreases."};
 inline constexpr Property kMembership{
     "R11", "ISR, ELR and leader are possible",
-    "The leader is in the ISR, the ISR among the replicas, ISR and ELR are disjoint, no fenced "
-    "broker is in an ISR, and epochs never fall."};
+    "The leader is in the ISR, the ISR is a subset of the replicas, ISR and ELR are disjoint, no "
+    "fenced broker is in an ISR, and epochs never decrease."};
 inline constexpr Property kQuorumSuperset{
     "R12", "the leader waits for the whole committed ISR",
     "The replicas a leader waits for include every member of the committed ISR."};
@@ -54,197 +54,192 @@ inline constexpr Property kReadConsistency{
     "R13", "reads are of committed records",
     "A consumer gets a committed record at the offset at which it was committed; with "
     "read_committed, below the last stable offset."};
-inline constexpr Property kProducerOrder{
-    "R14", "records stand in the order in which they were sent",
-    "The batches of an idempotent producer are committed per partition in sending order."};
+inline constexpr Property kProducerOrder{"R14",
+                                         "records stand in the order in which they were sent",
+                                         "In each partition, the batches of an idempotent producer "
+                                         "are committed in the order in which they were sent."};
 inline constexpr Property kIdempotence{
     "R15", "an idempotent producer's record is committed once",
-    "No batch of an idempotent producer stands twice in a partition."};
+    "No batch of an idempotent producer is stored twice in a partition."};
 inline constexpr Property kJustifiedOutOfRange{
     "R16", "OFFSET_OUT_OF_RANGE has a cause",
-    "A position is refused or reset only when it lies outside the log."};
+    "A consumer's position is rejected or reset only when it is outside the log."};
 inline constexpr Property kRetention{
     "R17", "retention deletes committed records only",
     "Retention deletes a segment only below the high watermark, and only when the topic's configs "
     "allow it. Otherwise a log start moves only for a DeleteRecords request."};
-inline constexpr Property kCompaction{
-    "R18", "compaction keeps the last value of each key",
-    "A compacted log says the same of each key as before, and tombstones stay for "
-    "delete.retention.ms."};
+inline constexpr Property kCompaction{"R18", "compaction keeps the last value of each key",
+                                      "Compaction does not change the latest value of any key, and "
+                                      "tombstones stay for delete.retention.ms."};
 inline constexpr Property kRecovery{
     "R19", "a restart keeps what the disk kept",
-    "After a crash all written records are there, after a power loss all synced ones."};
-inline constexpr Property kTruncation{
-    "R20", "in-sync replicas do not cut committed records",
-    "A member of the ISR never truncates below what was committed."};
-inline constexpr Property kTrueEnds{"R21", "consumers are told the true ends of a log",
-                                    "The latest offset that a leader names is its high watermark, "
-                                    "and not below where the log ended "
-                                    "when it took office; the earliest is where its log starts."};
+    "All written records survive a crash, and all synced records survive a power loss."};
+inline constexpr Property kTruncation{"R20", "in-sync replicas do not cut committed records",
+                                      "A member of the ISR never truncates committed records."};
+inline constexpr Property kTrueEnds{
+    "R21", "consumers are told the true ends of a log",
+    "The latest offset that a leader returns is its high watermark, and is not below its log end "
+    "when it became leader. The earliest offset is its log start."};
 inline constexpr Property kLogStarts{
     "R22", "followers begin where their leader does",
-    "A follower's log starts no lower than its leader's, once the leader has told it."};
+    "A follower's log start is not below its leader's, once the leader has reported it."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
-    "The metadata quorum has at most one leader in an epoch, and no node's epoch falls."};
-inline constexpr Property kOneVote{"Q2", "one vote per epoch",
-                                   "A voter gives one vote in an epoch, also across restarts."};
+    "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases."};
+inline constexpr Property kOneVote{
+    "Q2", "one vote per epoch",
+    "A voter casts at most one vote in an epoch, even across restarts."};
 inline constexpr Property kQuorumLogKept{
     "Q3", "committed metadata is never truncated",
     "Nothing below the quorum's high watermark is truncated, and a restarted leader does not lead "
     "the same epoch again."};
-inline constexpr Property kQuorumDurability{
-    "Q4", "committed metadata is on a majority's stable storage",
-    "What the quorum commits is synced by a majority of the voters, and every new leader has it."};
+inline constexpr Property kQuorumDurability{"Q4",
+                                            "committed metadata is on a majority's stable storage",
+                                            "Committed metadata is synced to disk by a majority of "
+                                            "the voters, and every new leader has it."};
 inline constexpr Property kEqualImages{
     "Q5", "equal metadata at equal offsets",
     "Nodes that applied the metadata log up to the same offset have the same metadata."};
 inline constexpr Property kFencedLeadNothing{
     "C1", "fenced brokers lead nothing",
-    "The batch of metadata that fences a broker also takes its leaderships away."};
+    "The metadata batch that fences a broker also removes it as leader of its partitions."};
 inline constexpr Property kAlterPartitionByLeader{
     "C2", "only the leader changes the ISR",
-    "An ISR change is accepted only from the leader of the epoch it names, while that lasts."};
+    "An ISR change is accepted only from the leader of the epoch that it names, and only during "
+    "that epoch."};
 inline constexpr Property kReassignmentComplete{
     "C3", "a reassignment completes with all targets in sync",
-    "A reassignment ends only when every target replica is in the ISR; replicas are on distinct "
-    "brokers."};
-inline constexpr Property kSafeShutdown{
-    "C4", "a broker that may stop leads nothing",
-    "The controller lets a broker go only when it leads no partition and every active broker "
-    "knows so."};
+    "A reassignment completes only when every target replica is in the ISR. Replicas are on "
+    "distinct brokers."};
+inline constexpr Property kSafeShutdown{"C4", "a broker that may stop leads nothing",
+                                        "The controller lets a broker shut down only when it leads "
+                                        "no partition and every active broker knows that."};
 
 inline constexpr Property kOneOwner{"G1", "one member owns a partition",
-                                    "Of a group's newest generation one member owns a partition; "
-                                    "from others that still believe they "
-                                    "do, no commit is taken."};
+                                    "In a group's newest generation, one member owns a partition. "
+                                    "Offset commits from former owners are rejected."};
 inline constexpr Property kWholeAssignment{
     "G2", "a stable group shares its partitions",
-    "Each partition of the topics that a group reads has one owner, and members that read the same "
-    "have equally many."};
+    "Each partition of a group's subscribed topics has one owner, and the assignment is balanced "
+    "among members with the same subscription."};
 inline constexpr Property kRisingGenerations{
     "G3", "generations of a group rise",
-    "No generation of a group comes twice, also when another broker coordinates it."};
+    "A group never repeats a generation, even after its coordinator changes."};
 inline constexpr Property kCommitsKept{
     "G4", "committed offsets are kept",
-    "A member that asks where to read on gets the newest offset that was acknowledged, whichever "
-    "broker coordinates the group. No offset expires before offsets.retention.minutes."};
+    "A member that fetches its committed offset gets the newest acknowledged one, whichever broker "
+    "coordinates the group. No offset expires before offsets.retention.minutes."};
 inline constexpr Property kCommitsRise{
     "G5", "committed offsets do not go back",
-    "A group's committed offset falls only when a member's position was reset, and never lies "
+    "A group's committed offset decreases only after a member's position was reset, and is never "
     "beyond the end of the log."};
 inline constexpr Property kAtLeastOnce{
     "G6", "a group deals with every record",
-    "What a group has committed past, one of its members has read and worked on; a record that is "
-    "read again after a rebalance is no violation."};
+    "A member of the group has read and processed every record below the committed offset. A "
+    "record may be read again after a rebalance."};
 inline constexpr Property kGivenUpFirst{
     "G7", "a partition is given up before it is handed on",
-    "A member gets another one's partition a generation after that has given it up, and one "
-    "process at a time is the member of a group.instance.id."};
-inline constexpr Property kCoordinatorState{"G8", "a coordinator knows what its log says",
-                                            "The groups and offsets that a coordinator knows are "
-                                            "those that the next one will read, and one "
-                                            "broker coordinates a group."};
+    "A partition gets a new owner one generation after the former owner revoked it, and one "
+    "process at a time holds a group.instance.id."};
+inline constexpr Property kCoordinatorState{
+    "G8", "a coordinator knows what its log says",
+    "A coordinator's groups and offsets equal those that its successor would load from the log, "
+    "and one broker coordinates a group."};
 
 inline constexpr Property kOneOutcome{
     "T1", "a transaction has one outcome",
-    "All records of a transaction are committed or none is, as its producer asked and was told."};
+    "All records of a transaction are committed or none is, and the outcome matches the producer's "
+    "request and the response."};
 inline constexpr Property kReadCommitted{"T2", "read_committed sees committed transactions, whole",
                                          "A read_committed consumer gets no aborted record, and "
                                          "the balances of transfers always add up."};
 inline constexpr Property kWithinTransaction{"T3", "each batch stays in its transaction",
                                              "No batch becomes part of another transaction, or "
                                              "opens one that its coordinator does not know."};
-inline constexpr Property kZombiesFenced{"T4", "a fenced producer writes no more",
-                                         "Once a producer has a new epoch, no batch or offset that "
-                                         "is written in an older one takes effect."};
+inline constexpr Property kZombiesFenced{
+    "T4", "a fenced producer writes no more",
+    "Once a producer has a new epoch, no batch or offset written in an older epoch takes effect."};
 inline constexpr Property kExactlyOnce{
     "T5", "each input is processed exactly once",
-    "Offsets count when their transaction commits, and each input has one committed output."};
+    "Offsets take effect when their transaction commits, and each input has one committed output."};
 inline constexpr Property kRisingEpochs{
     "T6", "epochs of transactions only rise",
-    "A producer's epoch rises one at a time, markers come from ever later coordinators, and no "
-    "producer id is given twice."};
+    "A producer's epoch increases in steps of one, the coordinator epoch of markers never "
+    "decreases, and no producer id is assigned twice."};
 
 inline constexpr Property kQuorumLeaderKnown{
     "L1", "the quorum finds a leader",
-    "After the last fault the metadata quorum soon has a leader that every running server knows."};
+    "Soon after the last fault, the metadata quorum has a leader that every running server knows."};
 inline constexpr Property kPartitionLeaderKnown{
     "L2", "every partition finds a leader",
-    "After the last fault every partition with a running candidate soon has a leader at work that "
-    "every broker knows."};
-inline constexpr Property kReplicasCatchUp{
-    "L3", "replicas come back in sync",
-    "After the last fault every running replica soon is in the ISR and all records are "
-    "committed."};
+    "Soon after the last fault, every partition with a running eligible replica has an active "
+    "leader that every broker knows."};
+inline constexpr Property kReplicasCatchUp{"L3", "replicas come back in sync",
+                                           "Soon after the last fault, every running replica is in "
+                                           "the ISR and all records are committed."};
 inline constexpr Property kSendsEnd{
     "L4", "every send has an outcome",
-    "A producer tells the outcome of every record within delivery.timeout.ms."};
+    "A producer reports success or failure for every record within delivery.timeout.ms."};
 inline constexpr Property kIsrChangeResolves{
     "L5", "ISR changes are answered",
-    "After the last fault no ISR change waits for its answer for ever."};
+    "After the last fault, no ISR change waits forever for its response."};
 inline constexpr Property kGroupsSettle{
     "L6", "groups come to rest",
-    "After the last fault every consumer group soon is stable, and every running member is part of "
-    "it."};
+    "Soon after the last fault, every consumer group is stable and includes every running member."};
 inline constexpr Property kLagDrains{
     "L7", "a group's lag drains",
-    "After the last fault the members of a group go on until they have read each partition to its "
-    "end."};
+    "After the last fault, the members of a group read each partition to its end."};
 inline constexpr Property kTransactionsEnd{
     "L8", "transactions end",
-    "After the last fault each transaction ends soon after its timeout at the latest, and the last "
-    "stable offset reaches the high watermark."};
+    "After the last fault, each transaction ends no later than shortly after its timeout, and the "
+    "last stable offset reaches the high watermark."};
 inline constexpr Property kNothingParked{
     "L9", "nothing waits for ever",
-    "No produce request is held for longer than it asked to wait, a cluster at rest holds none, "
-    "and a started broker is unfenced."};
-inline constexpr Property kAdminWorkEnds{
-    "L10", "reassignments, deletions and shutdowns end",
-    "After the last fault reassignments complete, deleted replicas go, and stopping brokers stop."};
-inline constexpr Property kQuietTail{"L11", "a healed cluster comes to rest",
-                                     "Long after the last fault there are no elections, ISR "
-                                     "changes, fencings, resets or rebalances any more, and "
-                                     "nodes with nothing to do do not keep each other busy."};
+    "No produce request is held beyond its timeout, a converged cluster holds none, and a started "
+    "broker is unfenced."};
+inline constexpr Property kAdminWorkEnds{"L10", "reassignments, deletions and shutdowns end",
+                                         "After the last fault, reassignments complete, deleted "
+                                         "replicas are removed, and controlled shutdowns finish."};
+inline constexpr Property kQuietTail{
+    "L11", "a healed cluster comes to rest",
+    "Long after the last fault, there are no more elections, ISR changes, fencings, resets or "
+    "rebalances, and idle nodes do not keep each other busy."};
 
 inline constexpr Property kHealthyUnfenced{
     "L12", "healthy brokers are not fenced",
-    "A broker that runs loses its session only when a fault has struck somewhere in the cluster "
-    "within the session's time."};
+    "A running broker's session expires only if a fault was active somewhere in the cluster within "
+    "the session timeout."};
 inline constexpr Property kLostWrite{
     "K1", "no acknowledged record is passed over",
     "A consumer that reads beyond an acknowledged record's offset gets the record (Jepsen: "
     "lost-write)."};
-inline constexpr Property kSeen{
-    "K2", "acknowledged records are read in the end",
-    "When all is at rest, consumers have read every acknowledged record (Jepsen: unseen)."};
+inline constexpr Property kSeen{"K2", "acknowledged records are read in the end",
+                                "When the cluster has converged, consumers have read every "
+                                "acknowledged record (Jepsen: unseen)."};
 inline constexpr Property kConsistentOffsets{
     "K3", "an offset holds one record",
-    "Producers and consumers see one and the same record at an offset (Jepsen: "
-    "inconsistent-offsets)."};
+    "Producers and consumers see the same record at an offset (Jepsen: inconsistent-offsets)."};
 inline constexpr Property kNoDuplicate{
     "K4", "an idempotent producer's record is read at one offset",
     "No record of an idempotent producer is read at two offsets (Jepsen: duplicate)."};
 inline constexpr Property kIntactValues{"K5", "values arrive as they were sent",
-                                        "No consumer gets a damaged value."};
+                                        "No consumer receives a corrupt value."};
 inline constexpr Property kNoFailedRead{
     "K6", "a failed record is not read",
-    "What a producer was told is certainly not stored is never read (Jepsen: G1a)."};
-inline constexpr Property kNoPollSkip{
-    "K7", "consumers skip nothing",
-    "A consumer goes on where its last poll ended, unless it was reset (Jepsen: poll-skip)."};
+    "A record whose send failed with a definite error is never read (Jepsen: G1a)."};
+inline constexpr Property kNoPollSkip{"K7", "consumers skip nothing",
+                                      "A consumer continues where its last poll ended, unless its "
+                                      "position was reset (Jepsen: poll-skip)."};
 inline constexpr Property kMonotonicPoll{
     "K8", "consumers do not go back",
-    "A consumer's position falls only when it is reset (Jepsen: nonmonotonic-poll)."};
-inline constexpr Property kMonotonicSend{
-    "K9", "acknowledged offsets follow the order of sending",
-    "An idempotent producer's records get rising offsets in a partition (Jepsen: "
-    "nonmonotonic-send)."};
+    "A consumer's position decreases only when it is reset (Jepsen: nonmonotonic-poll)."};
+inline constexpr Property kMonotonicSend{"K9", "acknowledged offsets follow the order of sending",
+                                         "An idempotent producer's records get increasing offsets "
+                                         "in a partition (Jepsen: nonmonotonic-send)."};
 
-inline constexpr Property kNotesAgree{"F1", "notes agree with the nodes' state",
-                                      "What the nodes told in their notes is what they hold; a "
-                                      "node that forgets a note cannot hide a "
-                                      "bug."};
+inline constexpr Property kNotesAgree{
+    "F1", "notes agree with the nodes' state",
+    "The notes of each node match its state, so a missing note cannot hide a bug."};
 
 [[nodiscard]] std::unique_ptr<Checker> make_notes_agree();
 [[nodiscard]] std::unique_ptr<Checker> make_direct_view();

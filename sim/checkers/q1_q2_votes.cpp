@@ -30,7 +30,7 @@ class OneQuorumLeader final : public CheckerOf<OneQuorumLeader> {
     QuorumEpoch& last = epochs_.try_emplace(at.node, role->epoch).first->second;
     if (role->epoch < last) {
       report(findings, at,
-             {fmt::format("the quorum epoch of {} fell", name_of(id)),
+             {fmt::format("the quorum epoch of {} decreased", name_of(id)),
               fmt::format("at least {}", last.value()), fmt::format("{}", role->epoch.value())});
     }
     last = role->epoch;
@@ -39,7 +39,7 @@ class OneQuorumLeader final : public CheckerOf<OneQuorumLeader> {
     if (fresh || leader->second == id) return;
     report(findings, at,
            {fmt::format("two leaders of the metadata quorum in epoch {}", role->epoch.value()),
-            fmt::format("{} alone", name_of(leader->second)), name_of(id)});
+            fmt::format("only {}", name_of(leader->second)), name_of(id)});
   }
 
  private:

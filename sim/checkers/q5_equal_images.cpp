@@ -29,7 +29,7 @@ class EqualImages final : public CheckerOf<EqualImages> {
     Offset& last = last_.try_emplace(at.node, applied->next).first->second;
     if (applied->next < last) {
       report(findings, at,
-             {fmt::format("{} went back in the metadata", name_of(id)),
+             {fmt::format("the applied metadata offset of {} decreased", name_of(id)),
               fmt::format("at least {}", last.value()), fmt::format("{}", applied->next.value())});
     }
     last = applied->next;
@@ -37,7 +37,7 @@ class EqualImages final : public CheckerOf<EqualImages> {
         hashes_.try_emplace({applied->next, applied->epoch}, applied->image_hash);
     if (fresh || first->second == applied->image_hash) return;
     report(findings, at,
-           {fmt::format("{} has other metadata than another node at offset {}", name_of(id),
+           {fmt::format("the metadata of {} differs from another node's at offset {}", name_of(id),
                         applied->next.value()),
             fmt::format("image {:016x}", first->second),
             fmt::format("image {:016x}", applied->image_hash)});

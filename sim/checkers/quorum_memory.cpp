@@ -45,7 +45,7 @@ ExplainedLoss QuorumMemory::forget(const ClusterState::At& at, Offset knew, std:
   loss.next = knew;
   loss.event = at.event;
   loss.time = at.time;
-  loss.explanation = std::move(why) + "; nothing that happens afterwards is judged";
+  loss.explanation = std::move(why) + "; later events are not checked";
   for (Forgetful& one : forgetful_) loss.causes.push_back(std::move(one.cause));
   return loss;
 }
@@ -58,11 +58,10 @@ std::optional<ExplainedLoss> QuorumMemory::hear(const ClusterState& state,
   if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
     if (forgetful_.empty() || role->role != note::QuorumRole::kLeader) return std::nullopt;
     if (!elected_by_forgetful(state, *metadata, node)) return std::nullopt;
-    return forget(
-        at, committed(*metadata),
-        fmt::format("voters of the metadata quorum whose disks had been emptied elected {}, "
-                    "which lacks committed metadata",
-                    name_of(node.id)));
+    return forget(at, committed(*metadata),
+                  fmt::format("voters of the metadata quorum whose disks had been wiped elected "
+                              "{}, which lacks committed metadata",
+                              name_of(node.id)));
   }
   const auto same = [&at](const Forgetful& one) { return one.cause.node == at.node; };
   if (!note.is<note::DiskWiped>()) {
@@ -79,8 +78,8 @@ std::optional<ExplainedLoss> QuorumMemory::hear(const ClusterState& state,
                                     [](const NodeState& one) { return one.votes(); });
   if (std::cmp_less_equal(forgetful_.size() * 2, voters)) return std::nullopt;
   return forget(at, forgetful_.back().knew,
-                "the disks of most voters of the metadata quorum were emptied, and with them what "
-                "it had promised");
+                "the disks of a majority of the metadata quorum's voters were wiped, so the quorum "
+                "lost its durable state");
 }
 
 }  // namespace logarium::checkers

@@ -51,8 +51,8 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
     findings.checked(kCommittedPrefix);
     if (partition.agrees(replica, partition.ghost_end)) return;
     report(findings, at,
-           {fmt::format("{} holds other records in {} than were committed", name_of(replica.id),
-                        name_of(partition.ref)),
+           {fmt::format("{} holds records in {} that differ from the committed ones",
+                        name_of(replica.id), name_of(partition.ref)),
             fmt::format("the committed records up to offset {}", partition.ghost_end.value()),
             fmt::format("its log agrees up to offset {} only, and ends at {}",
                         partition.agreement(replica).value(), replica.log_end.value()),

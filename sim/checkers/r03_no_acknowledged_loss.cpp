@@ -111,9 +111,10 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     const SentBatch* sent = state.sends().find(partition.ref, batch.content);
     if (!judgement.explained && sent != nullptr &&
         partition.replaced_from_outside(sent->written_in)) {
-      judgement = {true,
-                   "an election from outside the ISR had replaced the leader that acknowledged it",
-                   recent_causes(partition)};
+      judgement = {
+          true,
+          "an election from outside the ISR had replaced the leader that acknowledged the records",
+          recent_causes(partition)};
     }
     if (judgement.explained) {
       loss.explanation = judgement.reason;
@@ -123,7 +124,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     }
     findings.lost(partition.ref.topic, batch.records);
     report(findings, moment_of(moment, leader.node),
-           {fmt::format("records {} to {} of {} were acknowledged at event {} and are gone: {}",
+           {fmt::format("records {} to {} of {} were acknowledged at event {} and are lost: {}",
                         batch.base.value(), next.value() - 1, name_of(partition.ref), batch.event,
                         judgement.reason),
             "every acknowledged record in the log of the current leader",

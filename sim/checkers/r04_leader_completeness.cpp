@@ -40,7 +40,7 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
                      name_of(cut.leader), name_of(partition.ref), cut.leader_epoch.value(),
                      cut.to - cut.from, judgement.reason),
          fmt::format("a leader that holds all records below {}", cut.to.value()),
-         fmt::format("a log that agrees with what was committed up to {}", cut.from.value()),
+         fmt::format("a log that matches the committed records up to {}", cut.from.value()),
          {std::move(judgement.causes), nullptr},
          leader == nullptr ? std::nullopt
                            : fork_of(state, partition.ref,

@@ -25,10 +25,10 @@ class LogShape final : public CheckerOf<LogShape> {
       const LogEntry& before = replica->entries[count - 2];
       if (before.next > appended.base) tell(findings, at, appended, "offsets that overlap");
       if (before.next < replica->entries.back().base) {
-        tell(findings, at, appended, "a gap that no compaction has made");
+        tell(findings, at, appended, "a gap that compaction did not cause");
       }
       if (before.leader_epoch > appended.leader_epoch) {
-        tell(findings, at, appended, "a leader epoch below that of the batch before");
+        tell(findings, at, appended, "a leader epoch below that of the previous batch");
       }
     }
     if (appended.partition == kMetadataPartition) return;
@@ -44,7 +44,7 @@ class LogShape final : public CheckerOf<LogShape> {
            {fmt::format("the batch [{}, {}) of leader epoch {} does not fit the log of {}",
                         appended.base.value(), appended.next.value(), appended.leader_epoch.value(),
                         name_of(appended.partition)),
-            "offsets that increase and leader epochs that do not fall", seen});
+            "offsets that increase and leader epochs that never decrease", seen});
   }
 };
 

@@ -66,7 +66,7 @@ class Bounds final : public CheckerOf<Bounds> {
         highest = opened->high_watermark;  // which the replica acts by, and checkpoints again
         return;
       }
-      tell(one, fmt::format("at most {}, its own", highest.value()), findings);
+      tell(one, fmt::format("at most {}, its own highest", highest.value()), findings);
     } else if (opened->high_watermark > partition.ghost_end) {
       early_.push_back(one);
     }
@@ -93,7 +93,7 @@ class Bounds final : public CheckerOf<Bounds> {
       const bool lost = partition.rewritten(Offset(one.high_watermark.value() - 1));
       if (lost && findings.excuse(kBounds, Excuse::kLostRecords, scope)) continue;
       if (excused(state, one, findings)) continue;
-      tell(one, fmt::format("at most {}, committed at the end", partition.ghost_end.value()),
+      tell(one, fmt::format("at most {}, the final committed offset", partition.ghost_end.value()),
            findings);
     }
   }

@@ -30,7 +30,7 @@ class MonotonicHighWatermark final : public CheckerOf<MonotonicHighWatermark> {
                       last.incarnation == state.node(at.node).incarnation;
     if (same && moved.high_watermark < last.high_watermark) {
       report(findings, at,
-             {fmt::format("the high watermark of {} fell within leader epoch {}",
+             {fmt::format("the high watermark of {} decreased within leader epoch {}",
                           name_of(moved.partition), moved.leader_epoch.value()),
               fmt::format("at least {}", last.high_watermark.value()),
               fmt::format("{}", moved.high_watermark.value())});

@@ -41,10 +41,9 @@ class Membership final : public CheckerOf<Membership> {
     if (partition.deleted) return;
     findings.checked(kMembership);
     const auto wrong = [&](const char* expected, std::string seen) {
-      report(
-          findings, at,
-          {fmt::format("the committed state of {} is not a possible one", name_of(partition.ref)),
-           expected, std::move(seen), causes_in(partition)});
+      report(findings, at,
+             {fmt::format("the committed state of {} is invalid", name_of(partition.ref)), expected,
+              std::move(seen), causes_in(partition)});
     };
     const std::uint32_t all =
         partition.replicas.size() >= 32 ? ~0U : (1U << partition.replicas.size()) - 1;
@@ -59,7 +58,7 @@ class Membership final : public CheckerOf<Membership> {
     Epochs& last = last_[partition.ref];
     if (partition.leader_epoch < last.leader_epoch ||
         partition.partition_epoch < last.partition_epoch) {
-      wrong("epochs that never fall",
+      wrong("epochs that never decrease",
             fmt::format("leader epoch {} after {}, partition epoch {} after {}",
                         partition.leader_epoch.value(), last.leader_epoch.value(),
                         partition.partition_epoch.value(), last.partition_epoch.value()));

@@ -94,8 +94,7 @@ class ProducerOrder final : public ProducerChecker<ProducerOrder> {
     if (c.batch.order < last.order && !c.excused(kProducerOrder, last.base) &&
         !(concerned_by_cut(c) && c.excused(kProducerOrder, Excuse::kLostRecords))) {
       report(c.findings, c.at,
-             {fmt::format("batches of one idempotent producer stand in {} in another order than "
-                          "they were sent",
+             {fmt::format("batches of one idempotent producer are stored in {} out of send order",
                           name_of(c.partition.ref)),
               fmt::format("batch {} before batch {}", c.batch.order, last.order),
               fmt::format("batch {} at offset {}, after batch {}", c.batch.order,

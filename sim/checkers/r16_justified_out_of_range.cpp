@@ -23,7 +23,7 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
       // By the epoch of its last record, too, a follower may be out of range; that may have rotted.
       const PartitionState* partition = state.find(answer->partition);
       report(findings, at,
-             {fmt::format("a fetch of {} was answered OFFSET_OUT_OF_RANGE without cause",
+             {fmt::format("a fetch of {} returned OFFSET_OUT_OF_RANGE without cause",
                           name_of(answer->partition)),
               fmt::format("offset {} to be served from [{}, {}]", answer->asked.value(),
                           answer->log_start.value(), answer->log_end.value()),
@@ -42,9 +42,9 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
     const bool lost = partition->rewritten(Offset(reset.from.value() - 1));
     if (lost && findings.excuse(property(), Excuse::kLostRecords, scope)) return;
     report(findings, at,
-           {fmt::format("a consumer of {} lost its position although its records were there",
+           {fmt::format("a consumer of {} was reset although its position was within the log",
                         name_of(reset.partition)),
-            fmt::format("to go on at offset {}", reset.from.value()),
+            fmt::format("to continue at offset {}", reset.from.value()),
             fmt::format("reset to {}; records from {} to {} were committed", reset.to.value(),
                         partition->ghost_start.value(), partition->ghost_end.value())});
   }

@@ -71,7 +71,7 @@ class Retention final : public CheckerOf<Retention> {
       const std::string kept = why_kept(world, at, deleted);
       if (kept.empty()) continue;
       report(findings, at,
-             {fmt::format("retention deleted records of {} that its configs keep",
+             {fmt::format("retention deleted records of {} that the topic's configs retain",
                           name_of(deleted.partition)),
               kept,
               fmt::format("the segment [{}, {}) was deleted", deleted.base.value(),

@@ -160,8 +160,8 @@ class Compaction final : public CheckerOf<Compaction> {
     for (const auto& [offset, record] : after) {
       const auto old = before.find(offset);
       if (old == before.end() || old->second != record) {
-        tell(one, at, findings, "the records that stood there, and no others",
-             fmt::format("another record at offset {}", offset.value()));
+        tell(one, at, findings, "only records that were there before",
+             fmt::format("a different record at offset {}", offset.value()));
         return;
       }
       if (record.key && !record.value) met_.try_emplace({one.partition, offset}, at.time);
@@ -187,7 +187,8 @@ class Compaction final : public CheckerOf<Compaction> {
       }
       tell(one, at, findings,
            fmt::format("tombstones that stay for delete.retention.ms = {}", retention_ms),
-           fmt::format("the one at offset {} is gone {} after the first compaction that met it",
+           fmt::format("the tombstone at offset {} was removed {} after the first compaction that "
+                       "covered it",
                        offset.value(), to_string(age)));
       return;
     }
@@ -200,7 +201,7 @@ class Compaction final : public CheckerOf<Compaction> {
   void tell(const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings,
             std::string expected, std::string seen) const {
     report(findings, at,
-           {fmt::format("compaction of {} from {} to {} changed what its keys stand for",
+           {fmt::format("compaction of {} from {} to {} changed the contents of the log",
                         name_of(one.partition), one.base.value(), one.next.value()),
             std::move(expected), std::move(seen)});
   }
@@ -277,10 +278,10 @@ class Compaction final : public CheckerOf<Compaction> {
           without_deleted(own, partition.ref) == without_deleted(of_leader, partition.ref);
       if (missed && findings.excuse(kCompaction, Excuse::kCompacted, scope)) continue;
       report(findings, moment_of(moment, replica.node),
-             {fmt::format("the compacted logs of {} say different things on {} and {}",
+             {fmt::format("the compacted logs of {} differ between {} and {}",
                           name_of(partition.ref), name_of(leader->id), name_of(replica.id)),
               fmt::format("the same newest value for each of {} keys", of_leader.size()),
-              fmt::format("{} keys, or other values", own.size())});
+              fmt::format("{} keys, or different values", own.size())});
     }
   }
 

@@ -106,10 +106,11 @@ class Recovery final : public CheckerOf<Recovery> {
       return;
     }
     report(findings, at,
-           {fmt::format("{} came back without records of {} that its disk had kept",
+           {fmt::format("{} restarted without records of {} that its disk had kept",
                         name_of(state.node(at.node).id), name_of(opened.partition)),
             fmt::format("a log from {} to at least {} ({})", promise.start.value(), least.value(),
-                        promise.power_lost ? "synced before the power loss" : "written before"),
+                        promise.power_lost ? "synced before the power loss"
+                                           : "written before the process ended"),
             fmt::format("a log from {} to {}", opened.log_start.value(), opened.log_end.value()),
             causes_in(partition)});
   }

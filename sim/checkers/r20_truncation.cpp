@@ -24,7 +24,7 @@ class TruncationBelowCommitted final : public CheckerOf<TruncationBelowCommitted
     if (replica == nullptr || truncated.to >= partition.ghost_end) return;
     if (!partition.in(partition.isr, replica->id) || !partition.current(*replica)) return;
     report(findings, at,
-           {fmt::format("{}, a member of the ISR, cut committed records of {}",
+           {fmt::format("{}, a member of the ISR, truncated committed records of {}",
                         name_of(replica->id), name_of(partition.ref)),
             fmt::format("to keep everything below {}", partition.ghost_end.value()),
             fmt::format("truncated from {} to {}", truncated.from.value(), truncated.to.value()),

@@ -41,9 +41,9 @@ class TrueEnds final : public CheckerOf<TrueEnds> {
            findings);
     } else if (latest && told.offset < office_end(at.node, partition->index)) {
       tell(told, at,
-           fmt::format("no answer before its high watermark has reached {}, where its log ended "
-                       "when it took office",
-                       office_end(at.node, partition->index).value()),
+           fmt::format(
+               "no offset until its high watermark reaches {}, its log end when it became leader",
+               office_end(at.node, partition->index).value()),
            findings);
     }
   }
@@ -52,7 +52,7 @@ class TrueEnds final : public CheckerOf<TrueEnds> {
   void tell(const note::EndTold& told, const ClusterState::At& at, std::string expected,
             Findings& findings) const {
     report(findings, at,
-           {fmt::format("a consumer was told a wrong {} offset of {}",
+           {fmt::format("a consumer received a wrong {} offset of {}",
                         told.asked == kLatest ? "latest" : "earliest", name_of(told.partition)),
             std::move(expected), fmt::format("{}", told.offset.value())});
   }

@@ -79,16 +79,16 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
       const Piece* last =
           committed->bracket->ended.event > aborted->bracket->ended.event ? committed : aborted;
       wrong(last->bracket->ended,
-            {one.text() + " is torn", "one outcome for all its records",
+            {one.text() + " is only partly committed", "one outcome for all its records",
              fmt::format("committed in {}, aborted in {}", where(committed), where(aborted)),
              one.origin()});
     } else if (aborted != nullptr && acknowledged) {
       wrong(aborted->bracket->ended,
-            {one.text() + " is aborted, and its producer was told that it committed",
+            {one.text() + " is aborted, but its commit was acknowledged to the producer",
              "a commit marker", "an abort marker in " + where(aborted), one.origin()});
     } else if (committed != nullptr && !wanted) {
       wrong(committed->bracket->ended,
-            {one.text() + " is committed, and its producer had aborted it or not ended it",
+            {one.text() + " is committed, but its producer had aborted it or not ended it",
              "an abort marker", "a commit marker in " + where(committed), one.origin()});
     } else if ((committed != nullptr || acknowledged) && stored < one.op->records &&
                c.moment.quiescent) {
@@ -111,7 +111,7 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
              {fmt::format("records of {} became part of another transaction in {}", other->text(),
                           name_of(piece.partition->ref)),
               "a marker between the records of two transactions",
-              "one marker decides about it and about " + one.text(), other->origin()});
+              "one marker ends both it and " + one.text(), other->origin()});
       }
     }
   }

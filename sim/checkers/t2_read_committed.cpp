@@ -131,7 +131,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     if (expected == c.log.last_stable_offset() || expected < c.log.log_start()) return;
     if (c.excused(kBounds, std::min(expected, c.log.last_stable_offset()))) return;
     tell(kBounds, c.at, c.findings,
-         {fmt::format("the last stable offset of {} on {} does not fit its transactions",
+         {fmt::format("the last stable offset of {} on {} does not match its transactions",
                       name_of(c.partition.ref), name_of(c.replica)),
           fmt::format("{}", expected.value()),
           fmt::format("{}", c.log.last_stable_offset().value()), records_of(c.partition)});
@@ -147,7 +147,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
         continue;
       if (c.excused(kRecovery, bracket.first)) continue;
       tell(kRecovery, c.at, c.findings,
-           {fmt::format("the index of aborted transactions of {} on {} does not fit its log",
+           {fmt::format("the index of aborted transactions of {} on {} does not match its log",
                         name_of(c.partition.ref), name_of(c.replica)),
             fmt::format("{} entry for the marker at offset {}", aborted ? "an" : "no",
                         bracket.marker->value()),

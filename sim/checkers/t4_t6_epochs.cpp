@@ -59,9 +59,9 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
       if (holders.try_emplace({got.id, got.epoch}, at).first->second.node == at.node) continue;
       if (c.excused(kRisingEpochs, got.id, at)) continue;
       tell(kRisingEpochs, at, c.findings,
-           {fmt::format("two clients are producer {} in epoch {}", got.id.value(),
+           {fmt::format("two clients have producer id {} and epoch {}", got.id.value(),
                         got.epoch.value()),
-            "an id and epoch of its own for each", "the same"});
+            "a distinct id and epoch for each client", "the same"});
     }
     return holders;
   }
@@ -80,11 +80,11 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
                {fmt::format("\"{}\" got a producer id that was in use before", id), "a new one",
                 fmt::format("{}", now.id.value())});
         } else if ((step < 0 || step > 1) && !c.excused(kRisingEpochs, now.id, record.at)) {
-          tell(
-              kRisingEpochs, record.at, c.findings,
-              {fmt::format("the producer epoch of \"{}\" {}", id, step < 0 ? "went back" : "leapt"),
-               fmt::format("{} or the next one", now.epoch.value() - step),
-               fmt::format("{}", now.epoch.value()), causes_in(*record.home)});
+          tell(kRisingEpochs, record.at, c.findings,
+               {fmt::format("the producer epoch of \"{}\" {}", id,
+                            step < 0 ? "decreased" : "jumped"),
+                fmt::format("{} or the next one", now.epoch.value() - step),
+                fmt::format("{}", now.epoch.value()), causes_in(*record.home)});
         }
         before = &now;
       }
@@ -147,7 +147,7 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
           std::exchange(newest[stored.batch.producer_id], marker->coordinator_epoch);
       if (before <= marker->coordinator_epoch) continue;
       tell(kRisingEpochs, stored.committed, c.findings,
-           {fmt::format("a deposed coordinator wrote the marker at offset {} of {}",
+           {fmt::format("a fenced coordinator wrote the marker at offset {} of {}",
                         stored.batch.base_offset.value(), name_of(partition.ref)),
             fmt::format("coordinator epoch {} or a later one", before),
             fmt::format("{}", marker->coordinator_epoch)});

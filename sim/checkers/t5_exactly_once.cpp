@@ -57,7 +57,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
           excused(c, Offset(position.offset.value() - 1), position.offset, at.event))
         continue;
       report(findings, at,
-             {fmt::format("a member was told an offset of {} that {} stored and did not commit",
+             {fmt::format("a member received an offset of {} that {} stored but did not commit",
                           name_of(position.partition), end->second->text()),
               "offsets of committed transactions only",
               fmt::format("offset {}", position.offset.value()), end->second->origin()});

@@ -85,8 +85,8 @@ std::optional<Unavailability> explained_unavailability(const ClusterState& state
   found.partition = partition.ref;
   found.since = partition.changed;
   found.explanation = fmt::format(
-      "{} stopped uncleanly or lost what was stored, so that none of them may lead (KIP-966), and "
-      "the disk of {}, the last known leader, was emptied; {}",
+      "{} stopped uncleanly or lost stored data, so none of them is eligible (KIP-966), and the "
+      "disk of {}, the last known leader, was wiped; {}",
       replicas_text(failed.size()), name_of(*last), protection_text(promised));
   for (const LossEvent& loss : partition.losses) {
     if (loss.cause.event < *first || part_of(loss.kind) == Part::kNone) continue;

@@ -112,8 +112,8 @@ struct ChangeTeller::Teller {
   // A crash and a power loss are faults, which are told already.
   void operator()(const note::ProcessEnded& n) {
     if (n.cause == note::EndCause::kCrash || n.cause == note::EndCause::kPowerLoss) return;
-    add_of_node(event.node,
-                n.cause == note::EndCause::kClean ? "stops in order" : "ends by itself");
+    add_of_node(event.node, n.cause == note::EndCause::kClean ? "shuts down gracefully"
+                                                              : "exits with an error");
   }
   void operator()(const note::RebalanceCompleted& n) {
     const auto group = self.groups_.find(n.group);

@@ -256,7 +256,7 @@ std::vector<std::string> without_difference(const Comparison& comparison) {
                alike(comparison, sides, i, group.front(), one, &VariantResult::digest);
       });
       const std::string_view how =
-          same ? "the runs are the same, event for event" : "all counts are the same in every run";
+          same ? "the runs have identical events" : "all counts are the same in every run";
       if (i == 0) {
         out.push_back(fmt::format("No difference between {}: {}.", values, how));
       } else if (groups.size() == 1) {
@@ -273,28 +273,27 @@ std::vector<std::string> without_difference(const Comparison& comparison) {
 const std::vector<FeltCount>& felt_counts() {
   using enum FeltCount::Kind;
   static const std::vector<FeltCount> all = {
-      {"explained losses", "Lost records", "Acknowledged records that are gone.", kRecords},
-      {"never processed", "Records that nobody processed",
-       "A consumer group had committed past them when the member that had them died.", kRecords},
-      {"inputs lost", "Inputs without an output",
-       "A copier was given them, and read_committed consumers saw nothing of them.", kRecords},
-      {"inputs doubled", "Inputs with several outputs",
-       "As read_committed consumers saw a copier's outputs.", kRecords},
-      {"failed", "Records that could not be written", "Their producer was told an error.",
+      {"explained losses", "Lost records", "Acknowledged records that were lost.", kRecords},
+      {"never processed", "Records never processed",
+       "A consumer group had already committed past them when the member that fetched them died.",
        kRecords},
-      {"seconds without writes", "Time without writes",
-       "For how long clients could not write to the partition that was worst off.", kSeconds},
-      {"seconds without reads", "Time without reads",
-       "For how long clients could not read the partition that was worst off.", kSeconds},
-      {"seconds without commits", "Time without commits",
-       "For how long the transactional id that was worst off could not commit.", kSeconds},
-      {"p99 write latency", "How long writing took",
-       "From sending a record to its acknowledgement: 99 of 100 records took no longer.",
-       kMilliseconds},
-      {"p99 end-to-end latency", "How long records took to their readers",
-       "From sending a record to reading it: 99 of 100 records took no longer.", kMilliseconds},
+      {"inputs lost", "Inputs without an output",
+       "A copier received them, but read_committed consumers saw no output for them.", kRecords},
+      {"inputs doubled", "Inputs with several outputs",
+       "Inputs for which read_committed consumers saw more than one output of a copier.", kRecords},
+      {"failed", "Failed sends", "The producer returned an error for these records.", kRecords},
+      {"seconds without writes", "Writes unavailable",
+       "How long clients could not write to the worst affected partition.", kSeconds},
+      {"seconds without reads", "Reads stalled",
+       "How long clients could not read from the worst affected partition.", kSeconds},
+      {"seconds without commits", "Transaction commits stalled",
+       "How long the worst affected transactional id could not commit.", kSeconds},
+      {"p99 write latency", "Produce latency (p99)",
+       "The time from sending a record to its acknowledgement.", kMilliseconds},
+      {"p99 end-to-end latency", "End-to-end latency (p99)",
+       "The time from sending a record until a consumer reads it.", kMilliseconds},
       {"duplicates", "Records read more than once",
-       "By one consumer, or by the members of one group between them.", kRecords}};
+       "One consumer, or the members of one group together, read them more than once.", kRecords}};
   return all;
 }
 

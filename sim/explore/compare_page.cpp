@@ -85,12 +85,11 @@ std::string introduction(const Comparison& comparison) {
   if (seeds == 0) return out;
   out += paragraph(
       seeds == 1
-          ? fmt::format("One simulated run of each, with the same chance events (seed {}). "
-                        "With another seed the order may be another.",
+          ? fmt::format("Each variant ran once, with the same seed ({}). Another seed may rank "
+                        "them differently.",
                         comparison.seeds.first)
-          : fmt::format("{} simulated runs of each, with the same chance events (seeds {} to "
-                        "{}). Bars and first values are medians; a line goes from the best to "
-                        "the worst run.",
+          : fmt::format("Each variant ran {} times, with the same seeds ({} to {}). Bars and first "
+                        "values are medians; a line spans the best to the worst run.",
                         seeds, comparison.seeds.first, comparison.seeds.last),
       "meaning");
   return out;

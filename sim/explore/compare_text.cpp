@@ -140,7 +140,7 @@ std::string to_json(const Comparison& comparison) {
 
 std::string to_text(const Comparison& comparison) {
   const bool many = comparison.seeds.size() > 1;
-  if (comparison.seeds.size() == 0) return "interrupted before a seed was done\n";
+  if (comparison.seeds.size() == 0) return "interrupted before any seed finished\n";
   // Variants of one scenario are told by their settings alone.
   const bool by_settings =
       comparison.is_one_scenario() && !comparison.variants.front().settings.empty();

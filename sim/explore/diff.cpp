@@ -185,8 +185,8 @@ Result<> add_deeds(RunDiff& out, const DiffRun& a, const DiffRun& b) {
     if (in_a.event) in_b.elsewhere = {arrived, in_a.event->number, in_a.event->time};
   } else {
     out.remarks.push_back(
-        "run again, these scenarios give other events than the run files hold: the program is not "
-        "deterministic; " +
+        "rerunning these scenarios gives different events than the run files hold, so the program "
+        "is not deterministic; " +
         scenario::program_command() + " run SCENARIO --verify looks for the cause");
   }
   return Ok{};
@@ -254,15 +254,15 @@ std::string first_difference(run::Run a, run::Run b) {
   const auto& event = parting.a.event ? parting.a.event : parting.b.event;
   RunNames names = names_of(stream_a);
   std::string out = fmt::format("event {} ({}): ", event->number, names.node(event->node));
-  if (!parting.a.event || !parting.b.event) return out + "one run has it, the other one is over";
+  if (!parting.a.event || !parting.b.event) return out + "one run has it, the other has ended";
   std::vector<FieldDifference> fields =
       differences(fields_of(*parting.a.event, names), fields_of(*parting.b.event, names));
   fields.insert(fields.end(), parting.deeds.begin(), parting.deeds.end());
-  if (fields.empty()) return out + "something that no field tells";
+  if (fields.empty()) return out + "the difference is in no recorded field";
   const FieldDifference& first = fields.front();
   return run::with_topic_names(
-      out + fmt::format("{} is {}, then {}", first.name, first.a.empty() ? "not there" : first.a,
-                        first.b.empty() ? "not there" : first.b),
+      out + fmt::format("{} is {}, then {}", first.name, first.a.empty() ? "absent" : first.a,
+                        first.b.empty() ? "absent" : first.b),
       names.topics);
 }
 

@@ -97,8 +97,7 @@ std::string faults_text(const PartedSide& side, char run, const DiffClock& clock
                        printable(fault.text()), clock.event(fault.time), fault.event);
   }
   if (side.more_faults > 0) {
-    out +=
-        fmt::format("  {} more beginnings and ends of faults only in {}.\n", side.more_faults, run);
+    out += fmt::format("  {} more fault starts and ends only in {}.\n", side.more_faults, run);
   }
   return out;
 }
@@ -112,7 +111,7 @@ std::string deeds_text(const Deeds& deeds) {
   for (std::size_t i = 0; i < std::min(deeds.actions.size(), kActionsShown); ++i) {
     const auto* send = std::get_if<Send>(&deeds.actions[i]);
     if (send == nullptr) {
-      out += "      asks for  " + shortened(action_text(deeds.actions[i])) + "\n";
+      out += "      requests  " + shortened(action_text(deeds.actions[i])) + "\n";
       continue;
     }
     out += fmt::format("      sends     {} {}\n",
@@ -120,7 +119,7 @@ std::string deeds_text(const Deeds& deeds) {
                        shortened(protocol::to_json(*send->frame.body, send->frame.api_version)));
   }
   if (deeds.actions.size() > kActionsShown) {
-    out += fmt::format("      and does  {} more things; --json lists them\n",
+    out += fmt::format("      and       {} more actions; --json lists them\n",
                        deeds.actions.size() - kActionsShown);
   }
   return out;
@@ -136,7 +135,7 @@ std::string event_line(std::uint64_t number, Instant time, std::uint32_t node,
 // The next event of one run, field by field.
 std::string side_text(const PartedSide& side, char run, char other, const RunNames& names,
                       const DiffClock& clock) {
-  if (!side.event) return fmt::format("  {}  is over\n", run);
+  if (!side.event) return fmt::format("  {}  has ended\n", run);
   const trace::Event& event = *side.event;
   std::string out =
       fmt::format("  {}  {}\n", run,
@@ -189,8 +188,8 @@ bool one_event(const RunDiff& diff) {
 std::string first_text(const Parting& parting) {
   if (!parting.a.event || !parting.b.event) return {};
   const Instant a = parting.a.event->time, b = parting.b.event->time;
-  if (a == b) return "  The next event is not the same:\n";
-  return fmt::format("  Then {} does something that {} does not do at that time:\n",
+  if (a == b) return "  The next event differs:\n";
+  return fmt::format("  Then {} has an event that {} does not have at that time:\n",
                      a < b ? 'A' : 'B', a < b ? 'B' : 'A');
 }
 
@@ -209,8 +208,8 @@ std::string common_text(const Parting& parting, const RunNames& names, const Dif
   const CommonEvent& last = parting.last_same;
   const std::uint64_t news = last.number - parting.same_events;
   const std::string without = news == 0 ? ""
-                                        : fmt::format(", not counting {} that {} of faults", news,
-                                                      news == 1 ? "tells" : "tell");
+                                        : fmt::format(", not counting {} that {} faults", news,
+                                                      news == 1 ? "reports" : "report");
   return fmt::format("  The same {} events{}. The last one: {}.\n", parting.same_events, without,
                      event_line(last.number, last.time, last.node, last.input, names, clock));
 }
@@ -233,8 +232,9 @@ std::string states_text(const RunDiff& diff) {
 std::string events_text(const RunDiff& diff, const DiffClock& clock) {
   if (!diff.parting) {
     return fmt::format(
-        "Event by event\n  All {} events are the same, but the digests are not: {} and {}.\n"
-        "  What differs is nothing that run files hold: fields of messages, contents of files, or\n"
+        "Event by event\n"
+        "  All {} events are the same, but the digests differ: {} and {}.\n"
+        "  The difference is in data that run files do not hold: message fields, file contents or\n"
         "  random numbers.\n",
         diff.a.ending.events, to_hex(diff.a.ending.digest), to_hex(diff.b.ending.digest));
   }
@@ -243,8 +243,8 @@ std::string events_text(const RunDiff& diff, const DiffClock& clock) {
   const bool seeds = diff.a.seed != diff.b.seed;
   if (seeds) {
     out +=
-        "  Runs with different seeds part at their first random number. What the cluster did tells "
-        "more.\n";
+        "  Runs with different seeds diverge at their first random number. See the cluster changes "
+        "below.\n";
   }
   out += faults_text(parting.a, 'A', clock) + faults_text(parting.b, 'B', clock) +
          lost_messages_text(diff, clock);
@@ -255,7 +255,7 @@ std::string events_text(const RunDiff& diff, const DiffClock& clock) {
            side_text(parting.b, 'B', 'A', diff.b.names, clock);
   }
   if (!parting.deeds.empty()) {
-    out += "  What differs in it:\n" + fields_text(parting.deeds, "    ", diff.a.names);
+    out += "  Differences in this event:\n" + fields_text(parting.deeds, "    ", diff.a.names);
   }
   return seeds ? out : out + states_text(diff);
 }
@@ -276,12 +276,12 @@ std::string history_text(const std::vector<ClusterChange>& changes, std::uint64_
 bool is_internal(std::string_view partition) { return partition.starts_with("__"); }
 
 std::string changes_text(const RunDiff& diff, const DiffClock& clock) {
-  std::string out = "\nWhat the cluster did\n";
+  std::string out = "\nCluster changes\n";
   if (diff.changes.empty()) {
     return out + fmt::format("  The same {} changes of leaders, ISRs, brokers and groups.\n",
                              diff.same_changes);
   }
-  out += fmt::format("  The same {} changes. {} of {} histories part:\n", diff.same_changes,
+  out += fmt::format("  The same {} changes. {} of {} histories diverge:\n", diff.same_changes,
                      diff.changes.size(), diff.changes.size() + diff.same_subjects);
   std::vector<SubjectDifference> changes = diff.changes;
   const auto internal =
@@ -342,7 +342,7 @@ std::string ending_text(const RunDiff& diff) {
   for (const auto& row : rows) {
     for (std::size_t i = 0; i < widths.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
   }
-  std::string out = "\nWhat came of it\n";
+  std::string out = "\nResults\n";
   for (const auto& row : rows) {
     out += fmt::format("  {:<{}}  {:>{}}  {:>{}}\n", row[0], widths[0], row[1], widths[1], row[2],
                        widths[2]);

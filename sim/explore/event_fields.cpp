@@ -137,7 +137,7 @@ FieldDifference frame_difference(const std::string& what, const Frame& a, const 
     return frame.client_id == nullptr ? std::string("none") : *frame.client_id;
   };
   if (client(a) != client(b)) return {name + ": client id", client(a), client(b)};
-  return {name + ": records", "other contents", "other contents"};
+  return {name + ": records", "different contents", "different contents"};
 }
 
 FieldDifference action_difference(const Action& a, const Action& b) {
@@ -147,7 +147,7 @@ FieldDifference action_difference(const Action& a, const Action& b) {
     return frame_difference("sent", sent_a->frame, sent_b->frame);
   }
   std::string text_a = action_text(a), text_b = action_text(b);
-  if (text_a == text_b) text_a = text_b += ", with other contents";
+  if (text_a == text_b) text_a = text_b += ", with different contents";
   return {"asked of the host", text_a, text_b};
 }
 
@@ -173,25 +173,25 @@ std::string input_text(const trace::InputRecord& input) {
     case trace::InputKind::kStarted:
       return "its process starts";
     case trace::InputKind::kShutdownRequested:
-      return "it is asked to stop";
+      return "it is asked to shut down";
     case trace::InputKind::kCommand:
       return "its application calls it";
     case trace::InputKind::kAccepted:
-      return "a connection comes in";
+      return "a connection is accepted";
     case trace::InputKind::kConnected:
-      return "a connection is open";
+      return "a connection is established";
     case trace::InputKind::kConnectFailed:
-      return "a connection cannot be opened";
+      return "a connection attempt fails";
     case trace::InputKind::kDisconnected:
-      return "a connection ends";
+      return "a connection closes";
     case trace::InputKind::kReceived:
       return "receives " + with_article(message_name(input.api_key, input.direction));
     case trace::InputKind::kWake:
       return "a timer fires";
     case trace::InputKind::kIoDone:
-      return fmt::format("the disk answers: {}", operation_name(input.operation));
+      return fmt::format("a disk operation completes: {}", operation_name(input.operation));
     case trace::InputKind::kHost:
-      return "a fact of the host";
+      return "the host reports a fact";
   }
   return "?";
 }

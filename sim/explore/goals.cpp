@@ -81,7 +81,7 @@ class Goals {
     add({"G2", "events per second on S0", "M/s", events_per_second(*plain_), 5, Sense::kAtLeast});
     const std::optional<Measurement> wire = median(s0_, {.wire = true});
     if (!wire) return false;
-    add({"G2", "the same, every message through bytes", "M/s", events_per_second(*wire), 2.5,
+    add({"G2", "the same, with every message serialised", "M/s", events_per_second(*wire), 2.5,
          Sense::kAtLeast});
     return true;
   }

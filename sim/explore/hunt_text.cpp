@@ -26,7 +26,7 @@ std::string summary_of(const Hunt& hunt, double seconds) {
   std::string out = fmt::format("\n{} of {} rules caught within {:g} s each, {:.0f} s in all",
                                 caught.size(), hunt.rules.size(), seconds, all);
   if (!caught.empty()) {
-    out += fmt::format("; half of those caught within {:.1f} s", caught[caught.size() / 2]);
+    out += fmt::format("; median time to catch {:.1f} s", caught[caught.size() / 2]);
   }
   return out + "\n";
 }

@@ -19,7 +19,7 @@ Result<std::optional<SeedResult>> KeptResults::find(std::uint64_t seed) {
   if (!line.value()) return std::optional<SeedResult>();
   std::optional<SeedResult> out = from_line(*line.value());
   if (out && out->seed == seed) return out;
-  return Error{fmt::format("{}: damaged: the result of seed {}", file_.path(), seed)};
+  return Error{fmt::format("{}: damaged: the result of seed {} is invalid", file_.path(), seed)};
 }
 
 Result<> KeptResults::add(const SeedResult& one) {

@@ -51,8 +51,8 @@ std::string missing_parts(const std::vector<Part>& parts) {
   for (const Part& part : parts) {
     found[{part.first, part.last, part.shards}].insert(part.shard);
     if (!part.ended.empty()) continue;
-    tell(fmt::format("part {}/{} of seeds {}..{} was killed, or goes on", part.shard, part.shards,
-                     part.first, part.last));
+    tell(fmt::format("part {}/{} of seeds {}..{} was killed or is still running", part.shard,
+                     part.shards, part.first, part.last));
   }
   for (const auto& [of, shards] : found) {
     const auto [first, last, count] = of;
@@ -78,8 +78,8 @@ Result<SeedResult> result_in(std::vector<KeptResults>& files, std::uint64_t seed
     if (out && out->property == kCrash) out.reset();
     if (out && out->digest != found.value()->digest) {
       return Error{
-          fmt::format("{} and {} differ about seed {}: digests {} and {}; one of the two is wrong, "
-                      "since a seed gives the same run everywhere",
+          fmt::format("{} and {} disagree on seed {}: digests {} and {}; one file is wrong, "
+                      "because a seed gives the same run on every machine",
                       from->file().path(), file.file().path(), seed, to_hex(out->digest),
                       to_hex(found.value()->digest))};
     }
@@ -108,8 +108,9 @@ Result<std::vector<Part>> parts_in(const std::vector<KeptResults>& files) {
   for (const KeptResults& file : files) {
     const trace::ResultsOf& first = files.front().file().of();
     if (const std::string why = trace::differs(file.file().of(), first); !why.empty()) {
-      return Error{fmt::format("{}: {}, unlike {}; one report is of one scenario and one version",
-                               file.file().path(), why, files.front().file().path())};
+      return Error{
+          fmt::format("{}: {}, unlike {}; merged files must have the same scenario and version",
+                      file.file().path(), why, files.front().file().path())};
     }
     const Result<std::vector<Part>> parts = file.file().parts();
     if (!parts) return parts.error();

@@ -88,7 +88,8 @@ std::string to_json(const Proofs& proofs) {
 
 std::string to_text(const Proofs& proofs) {
   std::string out =
-      "Each property's scenario, with the rules off that it names and with all on.\n\n";
+      "Each property's scenario runs twice: with the rules that it names off, and with all on.\n"
+      "\n";
   std::size_t proved = 0, unproved = 0;
   for (const Proof& proof : proofs.rows) {
     out += proof_text(proof);

@@ -110,12 +110,13 @@ std::string to_text(const ShrinkResult& result, const std::string& path) {
   std::string out = fmt::format("seed {}: {}\n", result.original.seed, result.original.reason);
   if (!result.written_out) {
     out +=
-        "  The failure went away when the random choices of the seed were written out, so the "
-        "scenario still has them.\n";
+        "  The failure disappeared when the seed's random choices were replaced by fixed values, "
+        "so the scenario keeps them.\n";
   }
   if (!result.other_way.empty()) {
-    out += fmt::format("  Only the property stayed. The small scenario fails like this: {}\n",
-                       result.other_way);
+    out +=
+        fmt::format("  The minimised scenario violates the same property in a different way: {}\n",
+                    result.other_way);
   }
   const ScenarioSize &before = result.before, &after = result.after;
   out += row("faults", before.faults, after.faults) +
@@ -131,17 +132,17 @@ std::string to_text(const ShrinkResult& result, const std::string& path) {
   }
   if (2 * result.other_seeds_failed < result.other_seeds) {
     out += fmt::format(
-        "It depends on chance, so after a change of the program try many seeds:\n"
+        "The failure depends on the seed, so try many seeds after you change the program:\n"
         "  {} sweep {} --seeds 1..100\n",
         scenario::program_command(), path);
   }
   if (result.interrupted) {
-    out += fmt::format("It was interrupted. To go on:  {} shrink {}\n", scenario::program_command(),
-                       path);
+    out +=
+        fmt::format("Interrupted. To continue:  {} shrink {}\n", scenario::program_command(), path);
   } else if (result.time_was_up) {
-    out += "The time was up; with more --seconds it may become smaller.\n";
+    out += "The time limit was reached; a larger --seconds may give a smaller scenario.\n";
   }
-  return out + fmt::format("\nTo see it:   {} run {}\n", scenario::program_command(), path);
+  return out + fmt::format("\nTo run it:   {} run {}\n", scenario::program_command(), path);
 }
 
 std::string to_json(const ShrinkResult& result, double wall_s) {

@@ -63,8 +63,8 @@ std::string change_text(std::int64_t before, std::string_view what, std::int64_t
 }
 
 std::string small_text(const MadeSmall& small) {
-  if (small.file.empty()) return fmt::format("  not made small: {}\n", small.why_not);
-  return fmt::format("  made small:    {} ({}, {})\n", small.file,
+  if (small.file.empty()) return fmt::format("  not minimised: {}\n", small.why_not);
+  return fmt::format("  minimised:     {} ({}, {})\n", small.file,
                      change_text(small.before.faults, "fault", small.after.faults),
                      change_text(small.before.clients, "client", small.after.clients));
 }
@@ -75,7 +75,7 @@ std::string lost_of(const SweepGroup& group) {
   if (group.lost == 0 || group.seeds.size() == 1) return out;
   out.pop_back();
   return out + (group.losing_seeds == group.seeds.size()
-                    ? ", in all these seeds together\n"
+                    ? ", in total over these seeds\n"
                     : fmt::format(", in {} of these seeds\n", group.losing_seeds));
 }
 
@@ -86,20 +86,20 @@ std::string group_text(const SweepGroup& group, const std::string& path, const M
   out += lost_of(group);
   if (!group.loss_behind.empty()) out += fmt::format("  before that, {}\n", group.loss_behind);
   if (count > 1) {
-    out += fmt::format("  seeds {}; the shortest run is that of {}\n", seeds_text(group.seeds),
+    out += fmt::format("  seeds {}; seed {} has the shortest run\n", seeds_text(group.seeds),
                        group.cheapest);
   }
   const std::string seed = fmt::format("{} --seed {}", path, group.cheapest);
   const std::string& program = scenario::program_command();
-  out += fmt::format("  run it again:  {} run {}\n", program, seed);
+  out += fmt::format("  reproduce it:  {} run {}\n", program, seed);
   if (small != nullptr) out += small_text(*small);
   // Of a run that crashes the simulator there is nothing to look at.
   if (group.property == kCrash) return out;
   if (small == nullptr || small->file.empty()) {
-    out += fmt::format("  make it small: {} shrink {}\n", program, seed);
+    out += fmt::format("  minimise it:   {} shrink {}\n", program, seed);
   }
   return out +
-         fmt::format("  look at it:    {0} run {1} --record seed-{2}.run; {0} view seed-{2}.run\n",
+         fmt::format("  view it:       {0} run {1} --record seed-{2}.run; {0} view seed-{2}.run\n",
                      program, seed, group.cheapest);
 }
 
@@ -121,13 +121,13 @@ std::string stopped_text(const SweepResult& result) {
     case Stopped::kNo:
       return {};
     case Stopped::kFailure:
-      return "  ended at the first seed that failed\n";
+      return "  stopped at the first seed that failed\n";
     case Stopped::kTime:
-      return "  ended because its time was over\n";
+      return "  stopped at the time limit\n";
     case Stopped::kInterrupted:
       return "  interrupted\n";
     case Stopped::kMissing:
-      return fmt::format("  not all seeds are there: {}\n", result.missing);
+      return fmt::format("  some seeds are missing: {}\n", result.missing);
   }
   return {};
 }
@@ -172,8 +172,7 @@ std::string to_text(const SweepResult& result, const std::string& path) {
                   of, result.pass, result.fail, result.inconclusive, result.as_expected);
   out += stopped_text(result);
   if (!result.losses.empty()) {
-    out += fmt::format("  records were lost, and it is explained: seeds {}\n",
-                       seeds_text(result.losses));
+    out += fmt::format("  explained data loss: seeds {}\n", seeds_text(result.losses));
   }
   return out + groups_text(result, path);
 }

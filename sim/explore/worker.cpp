@@ -71,12 +71,12 @@ std::string line_of_job(const Job& job, std::uint64_t number) {
 
 std::string crash_text(int status) {
   if (!WIFSIGNALED(status)) {
-    return fmt::format("{}: the simulator ended with status {}", kCrash, WEXITSTATUS(status));
+    return fmt::format("{}: the simulator exited with status {}", kCrash, WEXITSTATUS(status));
   }
   const int signal = WTERMSIG(status);
   return fmt::format("{}: the simulator crashed: signal {}, {}{}", kCrash, signal,
                      ::strsignal(signal),
-                     signal == SIGKILL ? "; the system does that when memory runs out" : "");
+                     signal == SIGKILL ? "; the system may have run out of memory" : "");
 }
 
 }  // namespace

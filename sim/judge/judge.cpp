@@ -133,8 +133,7 @@ void add_failed_sends(Outcome& outcome, const Run& run) {
   if (const auto read = outcome.counts.find("failed and read");
       read != outcome.counts.end() && read->second > 0) {
     remark += fmt::format(
-        "; {} of them {} stored and read all the same, and will be there twice "
-        "when they are sent again",
+        "; {} of them {} stored and read anyway, so sending them again creates duplicates",
         read->second, read->second == 1 ? "was" : "were");
   }
   const bool timed_out =
@@ -152,7 +151,7 @@ void add_remarks(Outcome& outcome, const Run& run) {
   const scenario::Model& model = run.plan().model;
   if (model.network.mode == scenario::NetworkMode::kDatagram) {
     outcome.remarks.emplace_back(
-        "the network loses, doubles and reorders single messages, which TCP would hide");
+        "the network drops, duplicates and reorders single messages, which TCP would hide");
   }
   for (std::string& member : members_that_stopped(run.world(), run.driver())) {
     outcome.remarks.push_back(std::move(member));
@@ -176,20 +175,20 @@ void add_remarks(Outcome& outcome, const Run& run) {
     spared += run.driver().outcomes()[i].over_budget;
     const bool whole = outcome.lab || model.faults[i].optional;
     if (const auto cut = whole ? std::nullopt : scenario::cut_short(model, model.faults[i])) {
-      outcome.remarks.push_back(fmt::format(
-          "a fault was cut short: {} had {} before chaos ended; all of its time needs a duration "
-          "of {}",
-          name_of(model.faults[i]), to_string(cut->left), to_string(cut->needed)));
+      outcome.remarks.push_back(
+          fmt::format("a fault was cut short: {} had {} before chaos ended; to run in full it "
+                      "needs a duration of {}",
+                      name_of(model.faults[i]), to_string(cut->left), to_string(cut->needed)));
     }
   }
   if (spared > 0) {
-    outcome.remarks.push_back(fmt::format(
-        "{} faults were left out, since they would lose more than the budget allows", spared));
+    outcome.remarks.push_back(
+        fmt::format("{} faults were skipped, because they would exceed the fault budget", spared));
   }
   // One letter apart, and the limit would say nothing.
   if (model.expect.at_most.contains("duplicate") && outcome.counts["duplicates"] > 0) {
     outcome.remarks.emplace_back(
-        "`duplicate` counts what the network doubled; records read more than once are "
+        "`duplicate` counts messages that the network duplicated; records read more than once are "
         "`duplicates`");
   }
 }
@@ -224,13 +223,13 @@ std::string not_read_back(const Outcome& outcome, const scenario::Model& model,
   std::string out =
       fmt::format("{} of {} acknowledged records were read back after chaos", read, acked);
   if (deleted > 0) {
-    out += fmt::format("; {} more are gone with their topics, which were deleted", deleted);
+    out += fmt::format("; {} more were deleted with their topics", deleted);
   }
   if (values.removed > 0) {
     out += fmt::format("; {} had been removed by retention or DeleteRecords", values.removed);
   }
   if (values.forgotten > 0) {
-    out += fmt::format("; of {} no broker remembered the offset", values.forgotten);
+    out += fmt::format("; {} were retries whose offset no broker remembered", values.forgotten);
   }
   return out;
 }
@@ -346,7 +345,8 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   if (outcome.violation_count > 0 || lost) {
     outcome.verdict = Verdict::kFail;
     if (lost && run.plan().model.budget == scenario::BudgetKind::kKeep) {
-      outcome.reasons.push_back("lost within the budget: " + outcome.explained[0].explanation);
+      outcome.reasons.push_back("data loss within the fault budget: " +
+                                outcome.explained[0].explanation);
     }
   } else if (!run.unrest().empty()) {
     outcome.verdict = Verdict::kInconclusive;

@@ -21,7 +21,7 @@ std::string after_more_time(const Run& run) {
   }
   const std::string more = to_string(longer.world().now() - run.world().now());
   if (!longer.over() || !longer.unrest().empty())
-    return fmt::format("{} more would not have sufficed", more);
+    return fmt::format("another {} would not have been enough", more);
   return fmt::format("it converges {} later, as a run without the phase \"quiesce\" shows", more);
 }
 

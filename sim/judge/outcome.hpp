@@ -86,7 +86,7 @@ struct Experiment {
 
 inline constexpr checkers::Property kEnsure{
     "ENSURE", "an assertion of the program holds",
-    "What must be true if the code is right; a failed one is a bug of the program itself."};
+    "An internal assertion must hold. If one fails, Logarium itself has a bug."};
 
 struct Outcome {
   bool lab = false;

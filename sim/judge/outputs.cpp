@@ -34,9 +34,9 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
                            ? std::nullopt
                            : checkers::stored_batch(run.world(), partition, entry);
     if (!batch) {
-      out.undecided =
-          fmt::format("{}-{} cannot be read back whole: records were removed, or no replica runs",
-                      partition.promise.name, partition.ref.partition.value());
+      out.undecided = fmt::format(
+          "{}-{} cannot be read back completely: records were removed, or no replica is running",
+          partition.promise.name, partition.ref.partition.value());
       return;
     }
     if (batch->is_control()) continue;

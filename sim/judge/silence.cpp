@@ -140,7 +140,7 @@ void add_hindrances(const Run& run, Uuid topic, std::vector<std::string>& reason
   }
   for (const auto& [error, partition] : refused) reasons.push_back(error_words(error, partition));
   for (const auto& [error, requests] : run.hindrances().injected()) {
-    reasons.push_back(fmt::format("a fault had requests answered with {}",
+    reasons.push_back(fmt::format("a fault made requests fail with {}",
                                   protocol::name_of(static_cast<ErrorCode>(error))));
   }
   if (worst == nullptr) return;
@@ -305,9 +305,10 @@ Silence silence_of(const Run& run) {
       const Unread unread = unread_by(run, group);
       any_heard = any_heard || unread.heard;
       if (unread.heard || !unread.where) continue;
-      const std::string_view why = unread.began                  ? "no broker delivered any"
-                                   : group.client->group.empty() ? "no broker told where they begin"
-                                                                 : "its group gave it to nobody";
+      const std::string_view why = unread.began ? "no broker delivered any"
+                                   : group.client->group.empty()
+                                       ? "no broker returned their start offset"
+                                       : "its group assigned it to no member";
       silent.push_back(fmt::format("{} read nothing, although {} has records: {}",
                                    names_of(run, group), *unread.where, why));
     }

@@ -92,7 +92,7 @@ class Exporter {
     }
     model_ = with_own_labels(std::move(model_));
     leave_out_what_does_not_read();
-    model_.story = "A run of the lab, with simulated clients in the place of the real ones.";
+    model_.story = "A lab run, with simulated clients instead of the real ones.";
     if (!left_out_.empty())
       model_.story += fmt::format(" Left out: {}.", fmt::join(left_out_, "; "));
     return scenario::write(model_);

@@ -43,14 +43,13 @@ std::optional<HttpResponse> misrouted(const HttpRequest& request) {
     return one.path.ends_with('/') ? request.path.starts_with(one.path) : request.path == one.path;
   });
   if (route == kRoutes.end()) {
-    return http_error(404,
-                      fmt::format("there is no route {}; there are /faults, /faults/ID, /wait, "
-                                  "/state, /records/TOPIC, /verdict and /scenario",
-                                  request.path));
+    return http_error(404, fmt::format("there is no route {}; the routes are /faults, /faults/ID, "
+                                       "/wait, /state, /records/TOPIC, /verdict and /scenario",
+                                       request.path));
   }
   if (fmt::format(" {},", route->methods).find(' ' + request.method + ',') == std::string::npos) {
     HttpResponse refusal =
-        http_error(405, fmt::format("{} takes {}", request.path, route->methods));
+        http_error(405, fmt::format("{} accepts only {}", request.path, route->methods));
     refusal.headers.emplace_back("Allow", route->methods);
     return refusal;
   }
@@ -87,17 +86,19 @@ std::optional<HttpResponse> denial_of(const HttpRequest& request, const std::str
     return found == request.headers.end() ? std::string() : found->second;
   };
   if (request.headers.contains("origin")) {
-    return http_error(403, "a request with an Origin comes from a web page, and is not served");
+    return http_error(
+        403, "requests with an Origin header are refused, because they come from web pages");
   }
   if (token.empty()) {
     const std::string host = host_in(header("host"));
     if (host.empty() || live::is_loopback(host)) return std::nullopt;
-    return http_error(403, "without --token-file only loopback names are served as Host");
+    return http_error(403, "without --token-file, the Host header must be a loopback name");
   }
   const std::string given = header("authorization");
   const bool bearer = given.starts_with("Bearer ") || given.starts_with("bearer ");
   if (bearer && is_same_secret(given.substr(given.find(' ') + 1), token)) return std::nullopt;
-  HttpResponse denial = http_error(401, "this needs the header \"Authorization: Bearer TOKEN\"");
+  HttpResponse denial =
+      http_error(401, "the request needs the header \"Authorization: Bearer TOKEN\"");
   denial.headers.emplace_back("WWW-Authenticate", "Bearer");
   return denial;
 }
@@ -130,7 +131,7 @@ Control::Reply Control::route(Ticket ticket, const HttpRequest& request) {
   const std::string& path = request.path;
   const bool posts = request.method == "POST";
   if (posts && held_.size() >= kHeldMax) {
-    return http_error(429, fmt::format("{} requests are held already", kHeldMax));
+    return http_error(429, fmt::format("too many requests: {} are already waiting", kHeldMax));
   }
   const std::string name = path.substr(std::min(path.find('/', 1), path.size() - 1) + 1);
   if (path == "/faults") return of_faults(ticket, request);
@@ -171,11 +172,12 @@ Control::Reply Control::post_faults(Ticket ticket, const std::string& body) {
   if (const auto* refusal = std::get_if<Refusal>(&read)) return refused(*refusal);
   FaultsRequest& request = std::get<FaultsRequest>(read);
   if (lab_.run().over() || lab_.run().driver().stage() != scenario::Stage::kChaos) {
-    return http_error(Refusal::kConflict, "the scenario's chaos is over");
+    return http_error(Refusal::kConflict, "the scenario's chaos phase has ended");
   }
   if (lab_.faults().posted() + request.faults.size() > FaultBook::kPostedMax) {
-    return http_error(
-        429, fmt::format("a lab takes {} faults; \"every\" repeats one", FaultBook::kPostedMax));
+    return http_error(429,
+                      fmt::format("a lab accepts at most {} faults; use \"every\" to repeat one",
+                                  FaultBook::kPostedMax));
   }
   lab_.faults().label(request.faults);
   const std::vector<std::string> ids = lab_.faults().add(request.faults);
@@ -227,11 +229,11 @@ Control::Reply Control::post_wait(Ticket ticket, const std::string& body) {
   const auto is_met = [this, id] { return lab_.waits().is_met(id); };
   const auto tell = [=, this, since = lab_.run().world().now()] {
     const std::string waited = in_seconds(lab_.run().world().now() - since);
-    server_.answer(ticket, is_met()
-                               ? HttpResponse{.body = fmt::format("{{\"waited_s\": {}}}\n", waited)}
-                               : http_error(Refusal::kConflict,
-                                            fmt::format("not true within {}: {}", to_string(within),
-                                                        lab_.waits().unmet_text(id))));
+    server_.answer(
+        ticket, is_met() ? HttpResponse{.body = fmt::format("{{\"waited_s\": {}}}\n", waited)}
+                         : http_error(Refusal::kConflict,
+                                      fmt::format("condition not met within {}: {}",
+                                                  to_string(within), lab_.waits().unmet_text(id))));
   };
   hold(ticket, within, {is_met, tell, [this, id] { lab_.waits().remove(id); }});
   return std::nullopt;
@@ -265,7 +267,7 @@ void Control::hold_for_rest(Ticket ticket, VerdictRequest request,
     take(verdict_of(
         lab_, request.judging,
         why.empty() ? why
-                    : fmt::format("not at rest within {}: {}", to_string(request.within), why)));
+                    : fmt::format("not converged within {}: {}", to_string(request.within), why)));
   };
   hold(ticket, request.within, {is_ready, judge});
 }

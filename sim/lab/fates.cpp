@@ -69,9 +69,9 @@ std::string twice_text(const StoredRecord& stored, Place first, const Fate* repe
                                           : std::string("a record");
   const std::string why =
       repeated == nullptr
-          ? "it was sent as a new record, which no idempotent producer can recognise"
+          ? "it was sent again as a new record, which an idempotent producer cannot detect"
       : repeated->last->batch.has_producer_id()
-          ? "its producer sent it again under another id or epoch"
+          ? "its producer sent it again with a different producer id or epoch"
           : "its client sent it again, and is not idempotent (enable.idempotence)";
   return fmt::format("{} is in {}-{} at offset {} and in {}-{} at offset {}: {}", what,
                      stored.topic, first.partition.value(), first.offset.value(), stored.topic,

@@ -47,16 +47,17 @@ void add_remarks_of(const run::Run& run, std::size_t index, FaultStatus& status)
   const bool one_client = action.from.size() == 1 && !one_client_of(action.from.front()).empty();
   if (selects_messages(action.kind) && counts && !one_client) {
     status.remarks.emplace_back(
-        "nth and count go by arrival, which may differ from run to run unless \"from\" names one "
-        "client");
+        "nth and count follow the order of arrival, which may differ between runs unless \"from\" "
+        "names one client");
   }
   const Duration early = run.driver().outcomes()[index].early;
   if (action.kind != ActionKind::kExpire || status.tally.hits == 0 || !action.topic.empty()) return;
   const std::string what = action.transaction.empty()
                                ? fmt::format("session of {}", fmt::join(status.targets, ", "))
                                : "transaction of " + action.transaction;
-  status.remarks.push_back(fmt::format("{} ended {} early; the clients' own timers did not move",
-                                       printable(what), to_string(milliseconds(early.whole_ms()))));
+  status.remarks.push_back(
+      fmt::format("{} expired {} early; the clients' own timers were not advanced", printable(what),
+                  to_string(milliseconds(early.whole_ms()))));
 }
 
 }  // namespace

@@ -269,7 +269,7 @@ Result<> Gateway::tend() {
       continue;
     }
     const auto complain = [this](const std::string& why) {
-      parts_.log.line(live::Level::kWarning, "-", "cannot accept: " + why);
+      parts_.log.line(live::Level::kWarning, "-", "cannot accept a connection: " + why);
     };
     const auto take = [this, i](live::OwnedFd socket) { accept(i, std::move(socket)); };
     if (Result<> opened = port.open(parts_.loop, take, complain); !opened) return opened;

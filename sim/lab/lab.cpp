@@ -28,7 +28,7 @@ Result<std::vector<Gateway::Door>> bind_doors(const LabOptions& options) {
   const std::int64_t brokers = options.plan->model.cluster.brokers.value();
   if (options.port != 0 && options.port + brokers - 1 > 0xffff) {
     return Error{
-        fmt::format("ports from {} on do not suffice for {} brokers", options.port, brokers)};
+        fmt::format("there are not enough ports from {} up for {} brokers", options.port, brokers)};
   }
   const std::string host = options.advertised_host.empty() ? live::advertised_host(options.host)
                                                            : options.advertised_host;
@@ -208,7 +208,7 @@ std::string Lab::unrest() const {
   for (const NodeIndex server : run_.driver().roster().servers) {
     if (world.state(server) == world::ProcessState::kUp) continue;
     const std::string& why = world.gave_up(server);
-    return fmt::format("{} does not run{}{}", world.name(server), why.empty() ? "" : ": ", why);
+    return fmt::format("{} is not running{}{}", world.name(server), why.empty() ? "" : ": ", why);
   }
   for (const NodeIndex broker : run_.driver().roster().brokers) {
     const bool serves = state.node(broker).broker_state == note::BrokerState::kRunning;

@@ -34,8 +34,9 @@ std::string missing_client(const Clients& clients, const std::string& pattern) {
   }
   constexpr std::size_t kShown = 5;
   heard.resize(std::min(heard.size(), kShown));
-  return fmt::format("no client has had the client.id \"{}\"{}", pattern,
-                     heard.empty() ? "" : fmt::format("; there came {}", fmt::join(heard, ", ")));
+  return fmt::format(
+      "no client has used the client.id \"{}\"{}", pattern,
+      heard.empty() ? "" : fmt::format("; clients seen: {}", fmt::join(heard, ", ")));
 }
 
 std::string missing_in(const run::Run& run, const Clients& clients,
@@ -71,13 +72,13 @@ std::string hint_at_names(const run::Run& run, const Clients& clients,
 
 std::string without_trigger(const scenario::Fault& fault, const scenario::Progress& progress) {
   if (fault.when) {
-    return fmt::format("its trigger did not come: {} (seen {} times)", when_text(*fault.when),
+    return fmt::format("its trigger did not occur: {} (seen {} times)", when_text(*fault.when),
                        progress.occurrences);
   }
-  if (!fault.after.empty()) return fmt::format("it was to come after \"{}\"", fault.after);
+  if (!fault.after.empty()) return fmt::format("it was waiting for fault \"{}\"", fault.after);
   if (fault.every)
-    return "its first time did not come: every " + to_string(Duration{fault.every->least()});
-  return "its time did not come: at " + to_string(fault.at ? fault.at->duration() : Duration{});
+    return "its first interval has not passed: every " + to_string(Duration{fault.every->least()});
+  return "its time was not reached: at " + to_string(fault.at ? fault.at->duration() : Duration{});
 }
 
 // The requests of real clients, measured against a fault of messages as it struck.
@@ -103,7 +104,7 @@ class NearestRequest {
                         protocol::name_of(static_cast<protocol::ApiKey>(key)), client.id,
                         object_of(asked.request, broker), other_api ? "other API" : "",
                         other_api && !reasons.empty() ? ", " : "", fmt::join(reasons, ", "));
-    if (!other_api && reasons.empty()) text_ += "no message that it hits came of it";
+    if (!other_api && reasons.empty()) text_ += "it led to no message that the fault matches";
   }
   [[nodiscard]] std::string text() const { return best_ ? text_ : "no client sent a request"; }
 
@@ -168,10 +169,9 @@ std::string without_message(const run::Run& run, const Clients& clients, std::si
                             std::uint64_t seen) {
   const scenario::Action& action = run.plan().model.faults[index].action;
   if (seen >= static_cast<std::uint64_t>(action.nth.value())) {
-    return fmt::format("{} matched, and its share took none", seen);
+    return fmt::format("{} matched, but \"share\" selected none", seen);
   }
-  if (seen > 0)
-    return fmt::format("{} matched, and it begins with number {}", seen, action.nth.value());
+  if (seen > 0) return fmt::format("{} matched, but \"nth\" is {}", seen, action.nth.value());
   const auto& all = run.driver().realised();
   const auto last = std::find_if(all.rbegin(), all.rend(),
                                  [index](const Realised& one) { return one.fault == index; });
@@ -189,15 +189,15 @@ std::string reason_for_miss(const run::Run& run, const Clients& clients, std::si
   const scenario::Progress progress = run.driver().progress(run.world(), index);
   if (outcome.fired == 0) return without_trigger(fault, progress);
   if (outcome.applied == 0) {
-    if (outcome.over_budget > 0) return "the budget left it out";
+    if (outcome.over_budget > 0) return "the fault budget did not allow it";
     const bool moves = kind == ActionKind::kMoveLeader || kind == ActionKind::kMoveCoordinator;
-    return moves ? "no such broker was in the ISR beside the leader"
-                 : "its target named nobody, or nobody in a state for it";
+    return moves ? "the ISR had no matching broker other than the leader"
+                 : "its target matched nothing, or nothing in a suitable state";
   }
   if (progress.asking) return "the cluster has not answered yet";
   if (is_admin(kind)) return "the cluster answered " + run::not_done_of(run, index).error;
-  if (kind == ActionKind::kExpire) return "no server kept such a deadline";
-  if (!hits_messages(kind)) return "no operation of the disk was hit";
+  if (kind == ActionKind::kExpire) return "no server had such a session or transaction to expire";
+  if (!hits_messages(kind)) return "no disk operation matched";
   return without_message(run, clients, index, progress.tally.seen);
 }
 

@@ -79,14 +79,14 @@ Result<scenario::Plan> plan_of(scenario::Model model, std::uint64_t seed, OwnCli
   scenario::Plan plan = scenario::resolve(model, seed);
   scenario::Model& drawn = plan.model;
   if (drawn.network.mode == scenario::NetworkMode::kDatagram) {
-    return Error{"\"mode\": \"datagram\" is possible in the simulator only: a lab speaks TCP"};
+    return Error{"\"mode\": \"datagram\" works only in the simulator: a lab uses TCP"};
   }
   if (clients == OwnClients::kLeftOut) drawn.clients.clear();
   for (const scenario::Fault& fault : drawn.faults) {
     const std::string why = only_simulated(fault.action, drawn);
     if (!why.empty())
-      return Error{
-          fmt::format("fault {}: {}; --clients runs the scenario's own", fault.label, why)};
+      return Error{fmt::format("fault {}: {}; --clients runs the scenario's simulated clients",
+                               fault.label, why)};
   }
   // Real clients may need coordinators that the scenario's own do not.
   if (const std::int64_t brokers = drawn.cluster.brokers.value(); brokers < kCopiesMax) {

@@ -13,7 +13,8 @@ namespace logarium::lab {
 Result<> Recording::prepare(const std::string& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
-  if (error) return Error{fmt::format("--record: cannot make {}: {}", directory, error.message())};
+  if (error)
+    return Error{fmt::format("--record: cannot create {}: {}", directory, error.message())};
   if (std::filesystem::is_empty(directory, error)) return Ok{};
   return Error{
       fmt::format("--record: {} is not empty; a lab needs a directory of its own", directory)};

@@ -34,7 +34,7 @@ std::optional<Refusal> refusal_of(Findings& findings, int status = Refusal::kNot
 
 Read<Value> parse_body(std::string_view body) {
   const std::optional<std::string> text = unicode_text(body);
-  if (!text) return Refusal{.message = "the body is not written in UTF-8"};
+  if (!text) return Refusal{.message = "the body is not valid UTF-8"};
   scenario::json::Parsed parsed = scenario::json::parse(*text);
   if (parsed.ok) return std::move(parsed.value);
   return Refusal{
@@ -73,7 +73,8 @@ std::optional<Refusal> check_posted(const std::vector<scenario::Fault>& faults,
     const std::string& label = faults[i].label;
     const auto same = [&label](const scenario::Fault& fault) { return fault.label == label; };
     if (!label.empty() && std::any_of(model.faults.begin(), model.faults.end(), same)) {
-      findings.add_at(fault_path(i) + ".label", fmt::format("the label \"{}\" is taken", label));
+      findings.add_at(fault_path(i) + ".label",
+                      fmt::format("the label \"{}\" is already in use", label));
     }
   }
   if (auto refusal = refusal_of(findings, Refusal::kConflict)) return refusal;
@@ -95,7 +96,8 @@ std::optional<Refusal> check_posted(const std::vector<scenario::Fault>& faults,
 struct Lag {
   std::int64_t most = 0;
   void fields(scenario::Visitor& v) {
-    v.integer({"lag", "At most so many records."}, most, {scenario::Unit::kCount, 0, 1LL << 60});
+    v.integer({"lag", "The maximum lag, in records."}, most,
+              {scenario::Unit::kCount, 0, 1LL << 60});
   }
 };
 
@@ -130,17 +132,17 @@ struct VerdictBody {
   void fields(scenario::Visitor& v) {
     static constexpr std::array<std::string_view, 2> kHealWords = {"all", "none"};
     v.word({"heal", "Whether faults end first."}, scenario::words(heal, kHealWords));
-    v.object({"quiesce", "How long rest may take."}, scenario::bound(quiesce));
+    v.object({"quiesce", "How long to wait for convergence."}, scenario::bound(quiesce));
     v.object({"expect", "As in a scenario."}, scenario::bound(judging.expect));
     v.text({"unique", "key, value or header:NAME."}, unique, TextKind::kFree);
-    v.texts({"topics", "Only their records count."}, judging.topics, TextKind::kFree);
+    v.texts({"topics", "Only records of these topics count."}, judging.topics, TextKind::kFree);
     v.texts({"labels", "Only these faults are healed and must have fired."}, judging.labels,
             TextKind::kFree);
   }
 };
 
 void check_measurable(const scenario::Expect& expect, Findings& findings) {
-  constexpr std::string_view kWhy = "is known of simulated clients only";
+  constexpr std::string_view kWhy = "is available only for simulated clients";
   for (const auto& [key, limits] :
        {std::pair{"at least", &expect.at_least}, {"at most", &expect.at_most}}) {
     for (const auto& [name, limit] : *limits) {
@@ -172,8 +174,8 @@ bool is_of_simulated_clients(std::string_view count) {
 std::string only_simulated(const scenario::Action& action, const scenario::Model& model) {
   const ActionKind kind = action.kind;
   if (kind == ActionKind::kDuplicate) {
-    return "\"duplicate\" is possible in the simulator only: TCP gives no message twice. A filter "
-           "of responses makes a client send again";
+    return "\"duplicate\" works only in the simulator: TCP never delivers a message twice. To make "
+           "a client resend, drop responses with \"filter\"";
   }
   if (!model.clients.empty() || is_link(kind) || kind == ActionKind::kErrorCode ||
       kind == ActionKind::kExpire || kind == ActionKind::kHeal) {
@@ -186,8 +188,8 @@ std::string only_simulated(const scenario::Action& action, const scenario::Model
   if (!of_members && std::none_of(action.target.begin(), action.target.end(), names_client))
     return {};
   return fmt::format(
-      "\"{}\" of a client is possible in the simulator only: the process of a real one is the "
-      "test's. \"cut\" silences it, and \"expire\" ends its session",
+      "\"{}\" of a client works only in the simulator: the lab does not control a real client's "
+      "process. Use \"cut\" to isolate it, or \"expire\" to end its session",
       action_name(kind));
 }
 
@@ -210,7 +212,7 @@ Read<FaultsRequest> read_faults(std::string_view body, const scenario::Model& mo
 
 void WaitRequest::fields(scenario::Visitor& v) {
   v.list({"until", "Conditions, as `when` takes them.", Need::kRequired}, scenario::bound(until));
-  v.text({"after", "Events count from when this fault struck."}, after, TextKind::kLabel);
+  v.text({"after", "Events count from when this fault fired."}, after, TextKind::kLabel);
   v.integer({"within", "The deadline."}, within, kHeldTime);
 }
 
@@ -227,7 +229,7 @@ Read<WaitRequest> read_wait(std::string_view body, const scenario::Model& model)
   scenario::Reader(findings).read(value, scenario::bound(out), "");
   if (auto refusal = refusal_of(findings)) return *std::move(refusal);
   if (out.until.empty() || out.until.size() > kConditionsMax) {
-    findings.add_at("until", fmt::format("this takes 1 to {} conditions", kConditionsMax));
+    findings.add_at("until", fmt::format("expected 1 to {} conditions", kConditionsMax));
   }
   const scenario::Names names(model, scenario::Naming::kOpen);
   if (!out.after.empty()) names.label(out.after, "after", findings);
@@ -267,8 +269,8 @@ Read<VerdictRequest> read_verdict(std::string_view body, const scenario::Model& 
   scenario::Reader(findings).read(value, scenario::bound(read), "");
   read.judging.unique = parse_unique(read.unique);
   if (findings.known("unique") && !read.judging.unique && findings.problems().empty()) {
-    findings.add_at("unique",
-                    fmt::format("\"{}\" is none of key, value and header:NAME", read.unique));
+    findings.add_at("unique", fmt::format("\"{}\" is not valid; expected key, value or header:NAME",
+                                          read.unique));
   }
   if (auto refusal = refusal_of(findings)) return *std::move(refusal);
   if (read.judging.expect) {

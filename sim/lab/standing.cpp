@@ -34,10 +34,9 @@ void add_groups(const run::Run& run, const std::vector<std::string>& topics,
                            group->state != note::GroupState::kStable;
     if (out.size() >= enough || (lag.value_or(0) == 0 && !unsettled)) continue;
     out.push_back(fmt::format(
-        "group {} {}{}{}", printable(name), unsettled ? "is in the middle of a rebalance" : "",
+        "group {} {}{}{}", printable(name), unsettled ? "is rebalancing" : "",
         unsettled && lag > 0 ? ", and " : "",
-        lag > 0 ? fmt::format("has a lag of {}: so many records are beyond its commits", *lag)
-                : ""));
+        lag > 0 ? fmt::format("has a lag of {} beyond its committed offsets", *lag) : ""));
   }
 }
 
@@ -53,8 +52,8 @@ void add_open_transactions(const run::Run& run, const std::vector<std::string>& 
     if (stable == partition.ghost_end || !run::fits_any(topics, *topic) || out.size() >= enough)
       continue;
     out.push_back(fmt::format(
-        "a transaction is open in {}-{}: read_committed consumers get nothing from offset {} on",
-        *topic, partition.ref.partition.value(), stable.value()));
+        "a transaction is open in {}-{}: read_committed consumers are blocked at offset {}", *topic,
+        partition.ref.partition.value(), stable.value()));
   }
 }
 
@@ -87,7 +86,7 @@ void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence&
   }
   if (const std::int64_t closed = lab.gateway().unreadable(); closed > 0) {
     stuck.push_back(
-        fmt::format("{} connections did not speak Kafka's protocol: {}", closed, kPlaintext));
+        fmt::format("{} connections did not use the Kafka protocol: {}", closed, kPlaintext));
   }
   if (!any_served && stuck.empty()) evidence.remarks.emplace_back("no client has connected");
   std::vector<std::string>& lines = any_served || wanted ? evidence.remarks : evidence.doubts;
@@ -103,7 +102,7 @@ void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence&
     (wanted ? evidence.remarks : evidence.doubts).emplace_back("no record was acknowledged");
   }
   if (unstored > 0)
-    evidence.remarks.push_back(fmt::format("{} sent with acks=0 are not stored", unstored));
+    evidence.remarks.push_back(fmt::format("{} records sent with acks=0 are not stored", unstored));
 }
 
 void add_left_undone(const Lab& lab, run::Evidence& evidence) {
@@ -111,8 +110,8 @@ void add_left_undone(const Lab& lab, run::Evidence& evidence) {
   add_open_transactions(lab.run(), evidence.topics, evidence.remarks);
   for (const auto& [key, commits] : lab.feed().reads().refused_commits()) {
     evidence.remarks.push_back(fmt::format(
-        "group {} refused {} offset commit{} with {}: it had gone on without the member, as after "
-        "max.poll.interval.ms or session.timeout.ms",
+        "group {} rejected {} offset commit{} with {}: it had rebalanced without the member, for "
+        "example after max.poll.interval.ms or session.timeout.ms",
         printable(key.first), commits, commits == 1 ? "" : "s", protocol::name_of(key.second)));
   }
   for (const std::string& id : lab.feed().reads().ambiguous()) {

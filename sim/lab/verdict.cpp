@@ -26,8 +26,8 @@ void add_duplicates(const Fates& fates, const Judging& judging, run::Evidence& e
   }
   if (found.without == 0) return;
   (found.compared == 0 ? evidence.doubts : evidence.remarks)
-      .push_back(fmt::format("{} records lack what is to be unique, and were not compared",
-                             found.without));
+      .push_back(fmt::format(
+          "{} records lack the field that \"unique\" names, and were not compared", found.without));
 }
 
 // A name that fits nothing would let everything pass.
@@ -83,8 +83,8 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   add_unfitting("topic", judging.topics, topics, evidence);
   if (lab.ledger().totals().full) {
     evidence.doubts.emplace_back(
-        "the lab is full: it keeps every record, and has refused more with POLICY_VIOLATION; "
-        "--memory gives it room");
+        "the lab is full: it keeps every record, and has rejected further records with "
+        "POLICY_VIOLATION; raise --memory");
   }
   return evidence;
 }
@@ -93,7 +93,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
 void leave_out_unknowable(scenario::Expect& expect, std::vector<std::string>& remarks) {
   const auto tell = [&remarks](std::string_view name) {
     remarks.push_back(
-        fmt::format("\"{}\" is known of simulated clients only, and is not judged", name));
+        fmt::format("\"{}\" is available only for simulated clients, and is not checked", name));
   };
   for (auto* limits : {&expect.at_least, &expect.at_most}) {
     std::erase_if(*limits, [&tell](const auto& limit) {
@@ -119,7 +119,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   }
   add_left_undone(lab, evidence);
   if (const std::string why = unrest.empty() && !copy.over() ? lab.unrest() : ""; !why.empty()) {
-    evidence.remarks.push_back("the cluster is not whole: " + why);
+    evidence.remarks.push_back("the cluster is degraded: " + why);
   }
   copy.driver().expect(expect);
   copy.conclude(std::move(unrest));

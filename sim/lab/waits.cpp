@@ -104,7 +104,7 @@ std::string Waits::instead(const Condition& condition) const {
                        group->members, group->generation.value(),
                        !condition.lag ? ""
                        : lag          ? fmt::format(", and its lag is {}", *lag)
-                                      : ", and has had no partition");
+                                      : ", and has never been assigned a partition");
   }
   if (when.what != scenario::when_isr() && when.what != scenario::when_high_watermark()) {
     return fmt::format("seen {} times", triggers_.seen(condition.key).value_or(0));
@@ -120,7 +120,7 @@ std::string Waits::instead(const Condition& condition) const {
 std::string Waits::unmet_text(Id id) const {
   const Wait& wait = waits_.at(id);
   if (!wait.after.empty()) {
-    return fmt::format("fault {} has not struck: {}", wait.after,
+    return fmt::format("fault {} has not fired: {}", wait.after,
                        faults_.status(wait.after).nearest);
   }
   std::vector<std::string> parts;

@@ -71,7 +71,7 @@ Result<> record_long_run(scenario::Model story, std::uint64_t events, const std:
   driver.start(built.world);
   while (built.world.events() < events) {
     if (!driver.step(built.world))
-      return Error{path + ": the story ended before: " + driver.failure()};
+      return Error{path + ": the scenario ended too early: " + driver.failure()};
   }
   if (const Result<> flushed = recorder.flush(); !flushed) return flushed;
   trace::RunInfo info;

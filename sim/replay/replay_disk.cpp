@@ -28,7 +28,7 @@ Result<IoDone> ReplayDisk::answer(const runtime::RecordedIo& recorded) {
   const auto at = std::find_if(issued_.begin(), issued_.end(),
                                [&](const FileOp& op) { return op.id == recorded.id; });
   if (at == issued_.end()) {
-    return Error{fmt::format("no file operation {} waits for an answer", recorded.id.value())};
+    return Error{fmt::format("no file operation {} is pending", recorded.id.value())};
   }
   const FileOp op = std::move(*at);
   issued_.erase(at);
@@ -95,13 +95,13 @@ std::vector<std::string> ReplayDisk::differences(const std::vector<runtime::Reco
     if (recorded.path.ends_with('/')) continue;
     const Inode file = files_.find(recorded.path);
     if (file == FileSystem::kNone || files_.is_directory(file)) {
-      out.push_back(fmt::format("{}: not here, {} bytes recorded", recorded.path, recorded.size));
+      out.push_back(fmt::format("{}: missing, {} bytes recorded", recorded.path, recorded.size));
     } else if (files_.file(file).size() != recorded.size) {
       out.push_back(fmt::format("{}: {} bytes here, {} recorded", recorded.path,
                                 files_.file(file).size(), recorded.size));
     } else if (hash_of(file) != recorded.hash) {
-      out.push_back(fmt::format("{}: other content than was recorded in its {} bytes",
-                                recorded.path, recorded.size));
+      out.push_back(
+          fmt::format("{}: its {} bytes differ from the recording", recorded.path, recorded.size));
     }
   }
   return out;

@@ -52,7 +52,8 @@ Result<std::vector<RecordedLog>> find_logs(const std::string& directory) {
   if (error) return Error{fmt::format("{}: {}", directory, error.message())};
   if (out.empty()) {
     return Error{fmt::format(
-        "{}: no recording: it holds no NODE/*.inputs, as `serve --record` writes them", directory)};
+        "{}: not a recording: it has no NODE/*.inputs files; `serve --record` writes them",
+        directory)};
   }
   std::sort(out.begin(), out.end(),
             [](const RecordedLog& a, const RecordedLog& b) { return a.path < b.path; });

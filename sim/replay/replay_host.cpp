@@ -57,7 +57,7 @@ std::string text_of(const Action& action) {
         } else if constexpr (std::is_same_v<T, Answer>) {
           return fmt::format("command {}", a.command.value());
         } else {
-          return a.clean ? "in good order" : a.reason;
+          return a.clean ? "graceful shutdown" : a.reason;
         }
       },
       action);

@@ -44,7 +44,7 @@ std::string files_text(const std::vector<std::string>& files) {
 
 std::string unknown_entry_text(const runtime::LogDamage& damage) {
   const std::string where = damage.input == 0 ? "its start" : fmt::format("input {}", damage.input);
-  return fmt::format("another version wrote in {} what this one does not know: {}", where,
+  return fmt::format("another version wrote data in {} that this version does not know: {}", where,
                      damage.text);
 }
 
@@ -164,7 +164,7 @@ IncarnationRun::Difference IncarnationRun::before(const InputEntry& entry) {
   if ((entry.kind == EntryKind::kStarted) != (out_.inputs_read == 1)) {
     return misfit("kind", fmt::format("{} as input {}", entry_name(entry.kind), out_.inputs_read));
   }
-  if (host_.exited()) return misfit("kind", "an input after the process ended itself");
+  if (host_.exited()) return misfit("kind", "an input after the process exited");
   if (entry.kind == EntryKind::kWake && runner_.next_deadline() > entry.now.monotonic) {
     const Instant deadline = runner_.next_deadline();
     return ReplayDifference{

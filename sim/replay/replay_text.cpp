@@ -58,10 +58,10 @@ std::string where(const ReplayDifference& difference) {
 // Of a log that another version recorded: what became of the inputs from the first difference on.
 std::string line_behind_difference(const IncarnationReplay& one) {
   if (one.same_sources || one.inputs_read <= one.inputs) return {};
-  std::string out =
-      fmt::format("  {} of {} inputs have another outcome", one.inputs_different, one.inputs_taken);
+  std::string out = fmt::format("  {} of {} inputs have a different outcome", one.inputs_different,
+                                one.inputs_taken);
   if (one.inputs_taken < one.inputs_read) {
-    out += fmt::format("; the {} that follow do not fit any more and were only read",
+    out += fmt::format("; the {} that follow no longer apply and were only read",
                        one.inputs_read - one.inputs_taken);
   }
   return out + '\n';
@@ -69,13 +69,14 @@ std::string line_behind_difference(const IncarnationReplay& one) {
 
 std::string line_of(const IncarnationReplay& one) {
   std::string out = fmt::format("{:<29} ", heading(one));
-  if (one.end == ReplayEnd::kNotReplayed) return out + "not replayed: the one before differs\n";
+  if (one.end == ReplayEnd::kNotReplayed)
+    return out + "not replayed: the previous incarnation differs\n";
   if (one.end == ReplayEnd::kUnreadable) return out + "unreadable: " + one.unreadable + '\n';
   out += fmt::format(
       "{} inputs, {} effects, {} state digests {}; {}", one.inputs, one.effects, one.state_digests,
       one.end == ReplayEnd::kDiffers ? "equal until then" : "equal", end_name(one.end));
   if (one.cut_bytes > 0) {
-    out += fmt::format(", {} bytes of an entry that is not whole", one.cut_bytes);
+    out += fmt::format(", {} bytes of an incomplete entry", one.cut_bytes);
   }
   out += '\n';
   if (one.difference) {
@@ -118,7 +119,7 @@ nlohmann::ordered_json json_of(const IncarnationReplay& one) {
 std::string_view verdict(ReplayResult result) {
   switch (result) {
     case ReplayResult::kUnreadable:
-      return "not all could be read";
+      return "partly unreadable";
     case ReplayResult::kEqual:
       return "equal";
     case ReplayResult::kDamaged:
@@ -158,7 +159,7 @@ std::string to_text(const ReplayReport& report) {
   }
   const ReplayResult result = report.result();
   if (result == ReplayResult::kOtherVersion) {
-    out += "Only the version that made a recording has to replay it as equal.\n";
+    out += "A recording is only guaranteed to replay as equal in the version that made it.\n";
   }
   out += fmt::format("{} incarnations, {} inputs: {}\n", report.incarnations.size(), inputs,
                      verdict(result));

@@ -41,7 +41,7 @@ std::string batch_text(const Outcome& outcome, const checkers::ForkSide::Batch& 
 }
 
 std::string fork_text(const Outcome& outcome, const checkers::Fork& fork) {
-  std::string out = fmt::format("  what differs from offset {} on:\n", fork.at.value());
+  std::string out = fmt::format("  the logs differ from offset {}:\n", fork.at.value());
   for (const checkers::ForkSide* side : {&fork.one, &fork.other}) {
     out += fmt::format("    {:<18}  {}\n", side->log,
                        side->batch ? batch_text(outcome, *side->batch) : "ends there");

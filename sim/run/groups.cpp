@@ -38,7 +38,7 @@ std::string stopped_text(const world::World& world, const std::string& group,
                          const Member& member) {
   const protocol::ErrorCode error = member.application->group_error();
   const bool session = error == protocol::ErrorCode::kInvalidSessionTimeout;
-  return fmt::format("{} is no member of {} any more: {}{}", world.name(member.node), group,
+  return fmt::format("{} is no longer a member of {}: {}{}", world.name(member.node), group,
                      protocol::name_of(error), session ? kSessionBounds : "");
 }
 
@@ -69,13 +69,13 @@ std::string waits_text(const world::World& world, const checkers::ClusterState& 
   if (found == nullptr) return {};
   const std::string waited = to_string(world.now() - found->changed);
   if (found->state == note::GroupState::kPreparingRebalance) {
-    return fmt::format("; for {} it has waited for members to rejoin", waited);
+    return fmt::format("; it has waited {} for members to rejoin", waited);
   }
   if (found->state == note::GroupState::kCompletingRebalance) {
-    return fmt::format("; for {} it has waited for its leader's assignment", waited);
+    return fmt::format("; it has waited {} for its leader's assignment", waited);
   }
   if (found->state == note::GroupState::kReconciling) {
-    return fmt::format("; for {} it has waited for members to give partitions up", waited);
+    return fmt::format("; it has waited {} for members to revoke partitions", waited);
   }
   return {};
 }
@@ -87,7 +87,7 @@ std::string partition_missing_in(const world::World& world, const checkers::Clus
   const TopicPartition name{topic, partition.ref.partition};
   const Member* owner = owner_of(members, name);
   if (owner == nullptr) {
-    return fmt::format("no member of {} has {}{}", group, to_string(name),
+    return fmt::format("no member of {} owns {}{}", group, to_string(name),
                        waits_text(world, state, group));
   }
   if (has_read(world, owner->node, partition)) return {};
@@ -102,8 +102,8 @@ std::string former_owner(const world::World& world, const checkers::GroupState& 
       const checkers::GroupMember* member = group.member(owner.node);
       if (member == nullptr || world.paused(owner.node)) continue;
       if (member->generation < partition.owners.back().assigned_in) {
-        return fmt::format("{} has not learned that {} went on without it", world.name(owner.node),
-                           group.name);
+        return fmt::format("{} has not learned that {} rebalanced without it",
+                           world.name(owner.node), group.name);
       }
     }
   }
@@ -127,7 +127,8 @@ std::string group_missing(const world::World& world, const scenario::Driver& dri
     }
   }
   for (const Member& member : members) {
-    if (!member.application->idle()) return world.name(member.node) + " is still at work";
+    if (!member.application->idle())
+      return world.name(member.node) + " is still processing records";
   }
   const checkers::GroupState* known = state.groups().find(group_ref(group));
   return known == nullptr ? "" : former_owner(world, *known);

@@ -44,8 +44,8 @@ std::string servers_missing(const world::World& world, const scenario::Driver& d
   for (const world::NodeIndex server : driver.roster().servers) {
     if (world.state(server) != world::ProcessState::kUp) {
       const std::string& why = world.gave_up(server);
-      return fmt::format("{} does not run{}{}{}", world.name(server), why.empty() ? "" : ": ", why,
-                         disk_text(world, driver, server));
+      return fmt::format("{} is not running{}{}{}", world.name(server), why.empty() ? "" : ": ",
+                         why, disk_text(world, driver, server));
     }
   }
   for (const world::NodeIndex broker : driver.roster().brokers) {
@@ -65,7 +65,7 @@ bool starts_later(const world::World& world, const scenario::Driver& driver,
 
 std::string clients_missing(const world::World& world, const scenario::Driver& driver) {
   for (const world::NodeIndex client : driver.roster().clients) {
-    if (starts_later(world, driver, client)) return world.name(client) + " starts later";
+    if (starts_later(world, driver, client)) return world.name(client) + " has not started yet";
     const workload::Application* application = world.application(client);
     const workload::History* history = application ? application->history() : nullptr;
     if (history != nullptr && history->unended() > 0) {
@@ -81,7 +81,7 @@ std::string partition_missing(const world::World& world, const PartitionState& p
                               Replicas wanted) {
   if (!partition.leader || partition.leader->value() < 0) return "has no leader";
   const ReplicaState* leader = partition.replica(*partition.leader);
-  if (leader == nullptr || !partition.legitimate(*leader)) return "its leader is not at work";
+  if (leader == nullptr || !partition.legitimate(*leader)) return "its leader is not active";
   for (const NodeId id : partition.replicas) {
     const ReplicaState* replica = partition.replica(id);
     if (!partition.in(partition.isr, id)) {
@@ -90,9 +90,11 @@ std::string partition_missing(const world::World& world, const PartitionState& p
       if (wanted == Replicas::kAll && !stuck) return "a replica is not in the ISR";
       continue;
     }
-    if (replica == nullptr || !partition.current(*replica)) return "a replica is not at work";
+    if (replica == nullptr || !partition.current(*replica))
+      return "a replica is offline or in a different leader epoch";
     if (replica->log_end != leader->log_end) return "a replica has not caught up";
-    if (replica->high_watermark != leader->log_end) return "its end is not committed everywhere";
+    if (replica->high_watermark != leader->log_end)
+      return "a replica's high watermark is not at the log end";
   }
   return {};
 }
@@ -129,7 +131,7 @@ std::string deletions_missing(const scenario::Driver& driver, const ClusterState
     if (!partition.deleted) continue;
     for (const ReplicaState& replica : partition.states) {
       if (!replica.open || !state.node(replica.node).up) continue;
-      return name_of(partition, driver.watch()) + ": a replica of a deleted topic is left";
+      return name_of(partition, driver.watch()) + ": a replica of the deleted topic still exists";
     }
   }
   return {};
@@ -152,7 +154,7 @@ std::string partitions_missing(const world::World& world, const scenario::Driver
     }
     const ReplicaState& leader = *partition.replica(*partition.leader);
     if (all && checkers::isr_change_in_flight(world, partition.ref, leader.node)) {
-      return name_of(partition, driver.watch()) + ": an ISR change has no answer";
+      return name_of(partition, driver.watch()) + ": an ISR change has no response";
     }
   }
   return {};
@@ -192,7 +194,7 @@ std::string places_missing(const world::World& world, const scenario::Driver& dr
 std::string_view rot_text(const world::World& world, const PartitionState& partition) {
   const ReplicaState* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
   const bool rotten = leader != nullptr && checkers::serves_rot(world, partition.ref, leader->node);
-  return rotten ? ", of which bits flipped on its leader's disk" : "";
+  return rotten ? ", and bits flipped in it on the leader's disk" : "";
 }
 
 // Who reads a partition has read all of it. (A quorum that alone was healed may leave consumers
@@ -208,7 +210,7 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
       if (world.application(reader.node) == nullptr) continue;  // a real client
       if (makes_transfers(world, reader.node)) continue;
       if (reader.next > partition.ghost_end) {
-        return fmt::format("{} has not learned that {} lost its end", world.name(reader.node),
+        return fmt::format("{} has not learned that {} was truncated", world.name(reader.node),
                            name_of(partition, driver.watch()));
       }
       // Markers and aborted records are passed without being given out.
@@ -255,9 +257,9 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   const bool all_healed = driver.plan().heal == scenario::HealKind::kAll;
   chatter_.look(world, idle && all_healed && missing_.empty());
   if (missing_.empty()) missing_ = clients_missing(world, driver);
-  if (missing_.empty() && busy_until_ > world.now()) missing_ = "records are still on their way";
+  if (missing_.empty() && busy_until_ > world.now()) missing_ = "records are still in flight";
   if (missing_.empty() && unsettled_until_ > world.now()) {
-    missing_ = "leaders or ISRs changed a moment ago";
+    missing_ = "leaders or ISRs changed recently";
   }
   if (missing_.empty()) missing_ = chatter_.text();
   const world::World::Behind behind = world.most_behind();

@@ -191,7 +191,7 @@ void Run::finish() {
     at_rest = state.rest.look(state.world, state.driver, state.suite.state());
     state.unrest = state.rest.missing();
   } else {
-    state.unrest = "nothing is left to happen";
+    state.unrest = "no events are pending";
   }
   if (std::exchange(state.judged, true)) return;
   // What must come about in time has its time once nothing is overloaded any more.

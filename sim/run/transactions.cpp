@@ -27,16 +27,16 @@ std::string transactions_missing(const world::World& world, const scenario::Driv
   for (const world::NodeIndex client : driver.roster().clients) {
     const workload::TransfersApplication* transfers = transfers_at(world, client);
     if (transfers == nullptr || transfers->done()) continue;
-    return world.name(client) +
-           (transfers->restoring() ? " still restores its balances" : " is still at work");
+    return world.name(client) + (transfers->restoring() ? " is still restoring its balances"
+                                                        : " has not finished its transfers");
   }
   for (const world::NodeIndex broker : driver.roster().brokers) {
     const auto* server = dynamic_cast<const server::ServerNode*>(world.node(broker));
     const txn::Coordinator* coordinator = server == nullptr ? nullptr : server->transactions();
     if (coordinator == nullptr || coordinator->at_rest()) continue;
     return world.name(broker) +
-           " coordinates a transaction that has not ended (one without a producer lasts for its "
-           "transaction.timeout.ms)";
+           " coordinates a transaction that has not ended (without its producer, it stays open "
+           "until transaction.timeout.ms)";
   }
   // A coordinator that has forgotten a transaction is at rest, too. The logs know better.
   for (const checkers::PartitionState& partition : state.partitions()) {

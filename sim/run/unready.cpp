@@ -46,7 +46,7 @@ std::string what_is_not_ready(const world::World& world, const checkers::Cluster
     return node.kind != world::NodeKind::kController;
   };
   std::string names = where([](const NodeState& node) { return !node.up; });
-  if (!names.empty()) return "these servers do not run: " + names;
+  if (!names.empty()) return "these servers are not running: " + names;
   names =
       where([](const NodeState& node) { return node.quorum_role == note::QuorumRole::kLeader; });
   if (names.empty()) return "the controllers do not agree on a leader";
@@ -61,7 +61,7 @@ std::string what_is_not_ready(const world::World& world, const checkers::Cluster
     if (partition.deleted || partition.ref == kMetadataPartition || all) continue;
     return "not all replicas are in sync";
   }
-  return "its topics are not there";
+  return "its topics do not exist yet";
 }
 
 }  // namespace logarium::run

@@ -228,7 +228,7 @@ Result<std::vector<Event>> read_chunk(const Chunk& chunk) {
     }
   }
   if (!decoder.at_end()) return Error{"a chunk has bytes after its last event"};
-  if (time != chunk.to) return Error{"a chunk does not end at the time that it names"};
+  if (time != chunk.to) return Error{"a chunk does not end at its stated time"};
   return events;
 }
 

@@ -191,7 +191,7 @@ Result<> write_rows(const RunFileReader& run, const std::string& path) {
 Result<> export_rows(const RunFileReader& run, const std::string& path) {
   std::error_code failure;
   if (std::filesystem::exists(path, failure)) {
-    return Error{path + ": exists already; name another file, or remove it first"};
+    return Error{path + ": already exists; choose another path, or remove it first"};
   }
   Result<> written = write_rows(run, path);
   if (!written) {

@@ -58,7 +58,7 @@ class FrameFields {
   bool good_ = true;
 };
 
-Error damaged() { return Error{"what the program hands over is damaged"}; }
+Error damaged() { return Error{"the data that the viewer received from logarium is damaged"}; }
 
 }  // namespace
 
@@ -169,7 +169,7 @@ Result<std::optional<FeedItem>> FeedReader::next() {
   if (!begun_) {
     if (rest.size() < kFeedMagic.size()) return std::optional<FeedItem>();
     if (text_of(rest.first(kFeedMagic.size())) != kFeedMagic) {
-      return Error{"logarium and logarium-viewer are of different versions"};
+      return Error{"logarium and logarium-viewer have different versions"};
     }
     begun_ = true;
     at_ += kFeedMagic.size();

@@ -316,7 +316,7 @@ Result<View> decode_keyframe(ByteView bytes, const std::vector<NodeInfo>& nodes,
   KeyframeDecoder decoder(bytes);
   KeyframeCoder::code(decoder, view, kind);
   if (!decoder.good() || !decoder.at_end() || !KeyframeCoder::index(view)) {
-    return Error{"damaged: a keyframe"};
+    return Error{"damaged: a keyframe is invalid"};
   }
   return view;
 }

@@ -47,17 +47,18 @@ Result<bool> is_new(const Database& database) {
 Result<> check_results_kind(const Database& database) {
   const Result<std::int64_t> id = database.query("PRAGMA application_id");
   if (!id || id.value() != kResultsId) {
-    const char* what = !id                            ? "is damaged, or no results file"
-                       : id.value() == kApplicationId ? "is a run file and no results file"
-                                                      : "is no results file";
+    const char* what = !id                            ? "is damaged, or not a results file"
+                       : id.value() == kApplicationId ? "is a run file, not a results file"
+                                                      : "is not a results file";
     return Error{fmt::format("{}; `logarium sweep SCENARIO --results FILE` writes one", what)};
   }
   const Result<std::int64_t> format = database.query("PRAGMA user_version");
   if (!format) return format.error();
   if (format.value() == kResultsFormat) return Ok{};
-  return Error{fmt::format("is a results file of format {}; this program reads format {}{}",
-                           format.value(), kResultsFormat,
-                           format.value() > kResultsFormat ? ": a later Logarium wrote it" : "")};
+  return Error{
+      fmt::format("is a results file of format {}; this program reads format {}{}", format.value(),
+                  kResultsFormat,
+                  format.value() > kResultsFormat ? ": a newer version of Logarium wrote it" : "")};
 }
 
 Result<> write_new(Database& database, const ResultsOf& of) {
@@ -84,7 +85,7 @@ Result<ResultsOf> read_of(const Database& database) {
     find.value().bind(1, std::string_view(key));
     const Result<bool> row = find.value().next();
     if (!row) return row.error();
-    if (!row.value()) return Error{fmt::format("damaged: it does not say its {}", key)};
+    if (!row.value()) return Error{fmt::format("damaged: the metadata key \"{}\" is missing", key)};
     out.*text = find.value().text(0);
     find.value().reset();
   }
@@ -102,7 +103,7 @@ std::string differs(const ResultsOf& file, const ResultsOf& wanted) {
   if (file.name != wanted.name) {
     return fmt::format("holds results of the scenario {}, not of {}", file.name, wanted.name);
   }
-  return fmt::format("holds results of {} with other contents or settings", file.name);
+  return fmt::format("holds results of {} with different contents or settings", file.name);
 }
 
 struct ResultsFile::State {
@@ -157,7 +158,7 @@ Result<ResultsFile> ResultsFile::open(const std::string& path, const ResultsOf& 
   if (!found) return at(path, found.error().message);
   state->of = std::move(found).value();
   if (const std::string why = differs(state->of, of); !why.empty()) {
-    return at(path, why + "; name another file, or remove it first");
+    return at(path, why + "; choose another path, or remove it first");
   }
   if (const Result<> ready = state->prepare(); !ready) return ready.error();
   return ResultsFile(std::move(state));
@@ -219,7 +220,8 @@ Result<std::optional<std::string>> ResultsFile::find(std::uint64_t seed) {
   }
   find.reset();
   if (!row) return at(state_->path, row.error().message);
-  if (!intact) return at(state_->path, fmt::format("damaged: the result of seed {}", seed));
+  if (!intact)
+    return at(state_->path, fmt::format("damaged: the result of seed {} is invalid", seed));
   return out;
 }
 
@@ -251,7 +253,7 @@ Result<std::vector<ResultsPart>> ResultsFile::parts() const {
                    static_cast<std::uint32_t>(one.number(3)), one.text(4)});
     const ResultsPart& part = out.back();
     if (part.last < part.first || part.shard < 1 || part.shard > part.shards) {
-      return at(state_->path, "damaged: it does not say which seeds were asked for");
+      return at(state_->path, "damaged: its range of seeds is invalid");
     }
   }
 }

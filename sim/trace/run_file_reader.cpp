@@ -29,7 +29,7 @@ Result<std::uint64_t> number(const std::string& text, int base) {
   const char* end = text.data() + text.size();
   const auto [stop, error] = std::from_chars(text.data(), end, value, base);
   if (text.empty() || error != std::errc() || stop != end) {
-    return Error{"damaged: \"" + text.substr(0, 40) + "\" is no number"};
+    return Error{"damaged: \"" + text.substr(0, 40) + "\" is not a number"};
   }
   return value;
 }
@@ -37,17 +37,18 @@ Result<std::uint64_t> number(const std::string& text, int base) {
 // The format.
 Result<std::int32_t> check_kind(const Database& database) {
   const Result<std::int64_t> id = database.query("PRAGMA application_id");
-  if (!id) return Error{"is damaged, cut short, or no run file"};
+  if (!id) return Error{"is damaged, truncated, or not a run file"};
   if (id.value() != kApplicationId) {
-    return Error{"is no run file; `logarium run SCENARIO --record FILE` writes one"};
+    return Error{"is not a run file; `logarium run SCENARIO --record FILE` writes one"};
   }
   const Result<std::int64_t> version = database.query("PRAGMA user_version");
   if (!version) return version.error();
   if (version.value() < kOldestFormat || version.value() > kFormatVersion) {
-    return Error{fmt::format(
-        "is a run file of format {}; this program reads formats {} to {}{}", version.value(),
-        kOldestFormat, kFormatVersion,
-        version.value() > kFormatVersion ? ": a later Logarium wrote it, and reads it" : "")};
+    return Error{fmt::format("is a run file of format {}; this program reads formats {} to {}{}",
+                             version.value(), kOldestFormat, kFormatVersion,
+                             version.value() > kFormatVersion
+                                 ? ": open it with the newer version of Logarium that wrote it"
+                                 : "")};
   }
   return static_cast<std::int32_t>(version.value());
 }
@@ -64,7 +65,8 @@ Result<std::map<std::string, std::string>> read_meta(const Database& database) {
   }
   for (const char* key : {"scenario", "scenario_name", "seed", "fingerprint", "verdict", "digest",
                           "events", "outcome"}) {
-    if (!out.contains(key)) return Error{fmt::format("damaged: it does not say its {}", key)};
+    if (!out.contains(key))
+      return Error{fmt::format("damaged: the metadata key \"{}\" is missing", key)};
   }
   return out;
 }
@@ -118,7 +120,7 @@ Result<RunInfo> read_info(const Database& database) {
     if (!row.value()) break;
     const auto expected = static_cast<std::int64_t>(info.nodes.size());
     if (nodes.value().number(0) != expected || expected > kNodesMax) {
-      return Error{"damaged: its nodes are not numbered"};
+      return Error{"damaged: its node numbers are invalid"};
     }
     const auto id = static_cast<std::int32_t>(nodes.value().number(3));
     info.nodes.push_back({nodes.value().text(1), nodes.value().text(2), NodeId(id)});
@@ -164,8 +166,8 @@ KeyframeKind keyframe_kind(std::int32_t format) {
 std::string lacks_of(std::int32_t format) {
   if (format > kOldestFormat) return {};
   return fmt::format(
-      "a run file of format {}: it does not say who sent a message, which messages were lost and "
-      "between whom links failed, and has no index",
+      "a run file of format {}: it does not record senders, lost messages or the endpoints of "
+      "failed links, and has no index",
       format);
 }
 
@@ -228,7 +230,7 @@ Result<Chunk> RunFileReader::chunk(std::size_t chunk) const {
   found.bind(1, static_cast<std::int64_t>(state_->places[chunk].first));
   const Result<bool> there = found.next();
   if (!there) return at(state_->path, there.error().message);
-  if (!there.value()) return at(state_->path, "damaged: a chunk is gone");
+  if (!there.value()) return at(state_->path, "damaged: a chunk is missing");
   Chunk out;
   out.first = state_->places[chunk].first;
   out.events = state_->places[chunk].events;
@@ -240,7 +242,8 @@ Result<Chunk> RunFileReader::chunk(std::size_t chunk) const {
   const ByteView keyframe = found.blob(6);
   out.keyframe.assign(keyframe.begin(), keyframe.end());
   if (out.from.ns < 0 || static_cast<std::int64_t>(chunk_hash(out)) != found.number(4)) {
-    return at(state_->path, fmt::format("damaged: the chunk from event {} on", out.first));
+    return at(state_->path,
+              fmt::format("damaged: the chunk that starts at event {} is invalid", out.first));
   }
   return out;
 }
@@ -255,7 +258,8 @@ Result<std::vector<Event>> RunFileReader::events(std::size_t index) const {
     bool known = event.node < nodes && event.input.sender < nodes;
     for (const Lost& lost : event.lost) known = known && lost.from < nodes && lost.to < nodes;
     if (!known) {
-      return at(state_->path, fmt::format("damaged: event {} is of no node", event.number));
+      return at(state_->path,
+                fmt::format("damaged: event {} refers to an unknown node", event.number));
     }
   }
   return events;
@@ -286,7 +290,7 @@ Result<View> RunFileReader::keyframe(std::size_t index) const {
   if (!view) return at(state_->path, view.error().message);
   if (view.value().event() + 1 != found.value().first) {
     return at(state_->path,
-              fmt::format("damaged: the keyframe before event {}", found.value().first));
+              fmt::format("damaged: the keyframe before event {} is invalid", found.value().first));
   }
   return view;
 }
@@ -300,13 +304,13 @@ Result<std::shared_ptr<const Summary>> RunFileReader::summary() const {
   if (!there.value()) return std::shared_ptr<const Summary>();
   const ByteView bytes = row.value().blob(1);
   if (static_cast<std::int64_t>(hash_bytes(bytes)) != row.value().number(0)) {
-    return at(state_->path, "damaged: its index");
+    return at(state_->path, "damaged: its index is invalid");
   }
   Result<Summary> read =
       decode_summary(bytes, state_->info.nodes.size(), keyframe_kind(state_->format));
   if (!read) return at(state_->path, read.error().message);
   if (read.value().events != state_->info.events) {
-    return at(state_->path, "damaged: its index is of other events");
+    return at(state_->path, "damaged: its index does not match its events");
   }
   return std::make_shared<const Summary>(std::move(read).value());
 }

@@ -37,7 +37,7 @@ Result<> may_replace(const std::string& path) {
   const Result<std::int64_t> id =
       database ? database.value().query("PRAGMA application_id") : Result<std::int64_t>(0);
   if (id && id.value() == kApplicationId) return Ok{};
-  return at(path, "is a file that is no run file; name another, or remove it first");
+  return at(path, "exists and is not a run file; choose another path, or remove it first");
 }
 
 }  // namespace

@@ -222,7 +222,7 @@ Result<Summary> decode_summary(ByteView bytes, std::size_t nodes, KeyframeKind k
     good =
         good && one.sent > 0 && one.sent < one.event && one.event <= out.events && one.time.ns >= 0;
   }
-  if (!good) return Error{"damaged: its index"};
+  if (!good) return Error{"damaged: its index is invalid"};
   return out;
 }
 

@@ -80,7 +80,7 @@ World::Behind World::most_behind() const {
   }
   if (by == Duration{}) return {};
   if (slowest != nullptr) {
-    return {by, "the disk of " + slowest->name + " has had no rest for " + to_string(by)};
+    return {by, "the disk of " + slowest->name + " has been busy for " + to_string(by)};
   }
   return {by, "messages wait " + to_string(by) + " on the link from " + processes_[link.from].name +
                   " to " + processes_[link.to].name};
