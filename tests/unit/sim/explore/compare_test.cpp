@@ -121,7 +121,7 @@ TEST_CASE("an interrupted comparison has the seeds that all variants ended") {
   options.stop = [] { return true; };
   const Comparison none = compare(variants, options);
   CHECK(none.seeds.size() == 0);
-  CHECK(to_text(none) == "interrupted before a seed was done\n");
+  CHECK(to_text(none) == "interrupted before any seed finished\n");
   CHECK(to_html(none).ends_with("</html>\n"));
   CHECK(to_json(none).find("\"interrupted\": true") != std::string::npos);
 }

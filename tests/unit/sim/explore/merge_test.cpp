@@ -78,7 +78,7 @@ TEST_CASE("two parts are one sweep; what one of them lacks is said") {
       merged(folder.keep(1, {passed(1), passed(3)}), folder.keep(2, {passed(2)}, ""));
   REQUIRE(killed);
   CHECK(killed.value().stopped == Stopped::kMissing);
-  CHECK(killed.value().missing == "part 2/2 of seeds 1..4 was killed, or goes on");
+  CHECK(killed.value().missing == "part 2/2 of seeds 1..4 was killed or is still running");
 }
 
 TEST_CASE("files that differ about a seed are no one sweep") {
@@ -87,7 +87,7 @@ TEST_CASE("files that differ about a seed are no one sweep") {
   other.digest = 7;
   const Result<SweepResult> both = merged(folder.keep(1, {passed(1)}), folder.keep(1, {other}));
   REQUIRE_FALSE(both);
-  CHECK(both.error().message.find("differ about seed 1: digests 0000000000000064 and "
+  CHECK(both.error().message.find("disagree on seed 1: digests 0000000000000064 and "
                                   "0000000000000007") != std::string::npos);
 }
 

@@ -113,11 +113,12 @@ TEST_CASE("a limit that a run passes is a failure to shrink, and stays in the sc
 TEST_CASE("a shrunk scenario that keeps only the property says how it fails") {
   ShrinkResult result;
   result.original.reason = "R5: broker-3 lacks committed records";
-  CHECK(to_text(result, "small.json").find("Only the property stayed") == std::string::npos);
+  CHECK(to_text(result, "small.json").find("violates the same property") == std::string::npos);
   CHECK(to_json(result, 1).find("other_way") == std::string::npos);
   result.other_way = "R5: broker-1 lacks others";
   CHECK(to_text(result, "small.json")
-            .find("  Only the property stayed. The small scenario fails like this: R5: broker-1 "
+            .find("  The minimised scenario violates the same property in a different way: R5: "
+                  "broker-1 "
                   "lacks others\n") != std::string::npos);
   CHECK(to_json(result, 1).find("\"other_way\": \"R5: broker-1 lacks others\"") !=
         std::string::npos);

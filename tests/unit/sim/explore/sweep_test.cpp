@@ -74,7 +74,8 @@ TEST_CASE("seeds in which too little happened are inconclusive and listed in ord
   CHECK(result.unclear[0].reason.starts_with("expected at least 100000 acked, saw "));
   const std::string text = to_text(result, "calm.json");
   CHECK(text.find("\n3 seeds inconclusive: expected at least 100000 acked") != std::string::npos);
-  CHECK(text.find("  seeds 1, 2, 3; the shortest run is that of ") != std::string::npos);
+  CHECK(text.find("  seeds 1, 2, 3; seed ") != std::string::npos);
+  CHECK(text.find(" has the shortest run\n") != std::string::npos);
 }
 
 TEST_CASE("seeds that lost records are named, also where that is as expected") {
@@ -87,7 +88,7 @@ TEST_CASE("seeds that lost records are named, also where that is as expected") {
     result.add(one);
   }
   CHECK(result.losses == std::vector<std::uint64_t>{3, 5});
-  CHECK(to_text(result, "x.json").find("explained: seeds 3, 5\n") != std::string::npos);
+  CHECK(to_text(result, "x.json").find("explained data loss: seeds 3, 5\n") != std::string::npos);
 }
 
 TEST_CASE("a group of seeds tells how many acknowledged records they lost") {
@@ -148,7 +149,7 @@ TEST_CASE("a job that ends its process is a failure of its number alone") {
   CHECK(result.failures[0].seed == 2);
   CHECK(result.failures[0].reason.starts_with("CRASH: the simulator crashed: signal 9, Killed"));
   CHECK(result.failures[1].reason.starts_with("CRASH: the simulator crashed: signal 6"));
-  CHECK(result.failures[2].reason == "CRASH: the simulator ended with status 7");
+  CHECK(result.failures[2].reason == "CRASH: the simulator exited with status 7");
   CHECK(groups_of(result).size() == 3);
 }
 

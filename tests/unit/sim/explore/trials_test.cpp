@@ -40,7 +40,8 @@ TrialOptions wanted(const std::string& failure, std::uint32_t jobs) {
 TEST_CASE("an attempt ends with the first violation and is named after it") {
   const SeedResult broken = attempt(failover(kCutsOff), 21, {});
   CHECK(failure_name(broken) == "R20");
-  CHECK(broken.signature.starts_with("R20: node #, a member of the ISR, cut committed records"));
+  CHECK(broken.signature.starts_with(
+      "R20: node #, a member of the ISR, truncated committed records"));
   const SeedResult whole = attempt(failover(""), 21, {});
   CHECK(whole.signature.empty());
   CHECK(whole.events > broken.events);

@@ -95,7 +95,7 @@ TEST_CASE("a run in which nothing was acknowledged is inconclusive and says why"
     const std::string fault = R"json({ "at": "0s", "for": "10s", "error code": {
         "api": "Produce", "error": "NOT_LEADER_OR_FOLLOWER", "target": "brokers" } })json";
     silent_for(run_quiet({.clients = kImpatient, .faults = fault}),
-               nothing + "a fault had requests answered with NOT_LEADER_OR_FOLLOWER");
+               nothing + "a fault made requests fail with NOT_LEADER_OR_FOLLOWER");
   }
   SECTION("no broker within reach") {
     const std::string cut = R"json({ "at": "100ms", "for": "9900ms",

@@ -134,7 +134,7 @@ TEST_CASE("what nobody wrote is said, what is gone is removed") {
   const Files found{file("d2", "xx")};
   const auto different = node.disk.restart(found);
   REQUIRE(different.size() == 1);
-  CHECK(different[0].starts_with("d2: not here"));
+  CHECK(different[0].starts_with("d2: missing"));
   node.answered(node.open(3, "d/1"), IoStatus::kOk);
   CHECK(node.disk.restart({directory("e/"), file("e/empty", "")}).empty());
   node.disk.store("e/empty", 0, Bytes::copy_of("1234"));

@@ -244,7 +244,7 @@ TEST_CASE("a partition that nobody may lead any more is explained by what its re
     REQUIRE(found.causes.size() == 6);  // with two steps of the ISR
     CHECK(found.causes.front().text == "broker-2 stopped uncleanly");
     CHECK(found.causes[4].text == "the disk of broker-1 was wiped");
-    CHECK(found.causes.back().text == "nobody is left in the ISR");
+    CHECK(found.causes.back().text == "the ISR became empty");
     CHECK(to_text(outcome).find("Explained unavailability: no replica may lead orders-0 since") !=
           std::string::npos);
     CHECK(to_json(outcome).find("\"unavailable\": [\n    {\n      \"partition\": \"orders-0\"") !=

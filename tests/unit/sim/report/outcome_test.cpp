@@ -122,7 +122,7 @@ TEST_CASE("a report tells where two logs part, and whose records stand there") {
   batch.order = 5;
   outcome.violations.front().fork = {Offset(7), {"broker-2", batch}, {"broker-3", {}}};
   CHECK(to_text(outcome).find(
-            "  what differs from offset 7 on:\n"
+            "  the logs differ from offset 7:\n"
             "    broker-2            records 7 to 9, written in leader epoch 2 at event 1234, "
             "batch 5 of producer-1\n"
             "    broker-3            ends there\n") != std::string::npos);

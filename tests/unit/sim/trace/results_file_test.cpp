@@ -75,7 +75,8 @@ TEST_CASE("results of another version, scenario or setting are refused with a se
   CHECK(refusal(at.path, other).empty());
   other.scenario = "{ \"name\": \"outage\", \"seed\": 2 }";
   CHECK(refusal(at.path, other) ==
-        ": holds results of outage with other contents or settings; name another file, or remove "
+        ": holds results of outage with different contents or settings; choose another path, or "
+        "remove "
         "it first");
   other.name = "storm";
   CHECK(
@@ -89,7 +90,7 @@ TEST_CASE("results of another version, scenario or setting are refused with a se
 TEST_CASE("what is no results file is left as it is") {
   const ResultsPath at("foreign");
   std::ofstream(at.path) << "seed 7 failed\n";
-  CHECK(refusal(at.path, kOfOutage).starts_with(": is damaged, or no results file"));
+  CHECK(refusal(at.path, kOfOutage).starts_with(": is damaged, or not a results file"));
   CHECK_FALSE(ResultsFile::read(at.path));
   CHECK(std::filesystem::file_size(at.path) == 14);
   std::filesystem::remove(at.path);
@@ -101,7 +102,7 @@ TEST_CASE("what is no results file is left as it is") {
     REQUIRE(run.value().execute("CREATE TABLE meta (key); PRAGMA application_id = " +
                                 std::to_string(kApplicationId)));
   }
-  CHECK(refusal(at.path, kOfOutage).starts_with(": is a run file and no results file"));
+  CHECK(refusal(at.path, kOfOutage).starts_with(": is a run file, not a results file"));
 }
 
 TEST_CASE("a newer format and damaged results are named") {
@@ -116,8 +117,10 @@ TEST_CASE("a newer format and damaged results are named") {
   REQUIRE(database.value().execute("UPDATE seed SET result = 'wrong'"));
   Result<ResultsFile> damaged = ResultsFile::read(at.path);
   REQUIRE(damaged);
-  CHECK(damaged.value().find(7).error().message == at.path + ": damaged: the result of seed 7");
+  CHECK(damaged.value().find(7).error().message ==
+        at.path + ": damaged: the result of seed 7 is invalid");
   REQUIRE(database.value().execute("PRAGMA user_version = 99"));
   CHECK(refusal(at.path, kOfOutage) ==
-        ": is a results file of format 99; this program reads format 1: a later Logarium wrote it");
+        ": is a results file of format 99; this program reads format 1: a newer version of "
+        "Logarium wrote it");
 }

@@ -102,7 +102,7 @@ TEST_CASE("a run file replaces another, but no foreign file") {
   put(folder.file("letter.txt"), "Dear reader");
   const Result<RunFileWriter> refused = RunFileWriter::create(folder.file("letter.txt"));
   REQUIRE_FALSE(refused.ok());
-  CHECK(refused.error().message.find("no run file") != std::string::npos);
+  CHECK(refused.error().message.find("not a run file") != std::string::npos);
   CHECK(bytes_of(folder.file("letter.txt")) == "Dear reader");
   CHECK_FALSE(RunFileWriter::create(folder.file("missing/a.run")).ok());
 }

@@ -67,7 +67,7 @@ TEST_CASE("a disk is behind for as long as it has had no rest") {
   disk.act(disk.node, {open(1, "x"), write(1, 0, "one"), write(1, 3, "two")});
   disk.run(seconds(3));
   CHECK(disk.world.most_behind().by == seconds(3));
-  CHECK(disk.world.most_behind().text == "the disk of a has had no rest for 3 s");
+  CHECK(disk.world.most_behind().text == "the disk of a has been busy for 3 s");
   disk.run(seconds(2));
   CHECK(disk.world.most_behind().text.empty());
   disk.act(disk.node, {write(1, 0, "new")});
