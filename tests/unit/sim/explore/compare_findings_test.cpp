@@ -121,7 +121,7 @@ TEST_CASE("a setting that gives the same runs makes no difference, and that is s
   REQUIRE(without_difference(partly).size() == 1);
   CHECK(without_difference(partly)[0].starts_with(
       "linger.ms makes no difference here between 0 and 6: "
-      "the runs are the same"));
+      "the runs have identical events"));
   const Comparison counted = comparison({"linger.ms"}, {{{"0"}, 1, 7}, {{"5"}, 1, 17}});
   REQUIRE(without_difference(counted).size() == 1);
   CHECK(without_difference(counted)[0].ends_with("all counts are the same in every run."));

@@ -118,8 +118,7 @@ TEST_CASE("a shrunk scenario that keeps only the property says how it fails") {
   result.other_way = "R5: broker-1 lacks others";
   CHECK(to_text(result, "small.json")
             .find("  The minimised scenario violates the same property in a different way: R5: "
-                  "broker-1 "
-                  "lacks others\n") != std::string::npos);
+                  "broker-1 lacks others\n") != std::string::npos);
   CHECK(to_json(result, 1).find("\"other_way\": \"R5: broker-1 lacks others\"") !=
         std::string::npos);
 }

@@ -161,8 +161,8 @@ TEST_CASE("a run in which nothing was read is inconclusive when there was someth
       "config": { "reconnect.backoff.ms": 60000, "reconnect.backoff.max.ms": 60000 } } })json";
   SECTION("cut off") {
     silent_for(run_quiet({.clients = producer + late, .faults = cut, .heal = "quorum"}),
-               "consumer-1 read nothing, although orders-0 has records: no broker told where they "
-               "begin");
+               "consumer-1 read nothing, although orders-0 has records: no broker returned their "
+               "start offset");
   }
   SECTION("as the scenario expects") {
     const Outcome outcome = run_quiet({.clients = producer + late,

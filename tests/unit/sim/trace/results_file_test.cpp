@@ -76,8 +76,7 @@ TEST_CASE("results of another version, scenario or setting are refused with a se
   other.scenario = "{ \"name\": \"outage\", \"seed\": 2 }";
   CHECK(refusal(at.path, other) ==
         ": holds results of outage with different contents or settings; choose another path, or "
-        "remove "
-        "it first");
+        "remove it first");
   other.name = "storm";
   CHECK(
       refusal(at.path, other).starts_with(": holds results of the scenario outage, not of storm"));
