@@ -107,7 +107,7 @@ def test_fault_tells_what_it_saw_hit_and_missed():
         for number, error in enumerate((0, NOT_LEADER, NOT_LEADER)):
             shop.produce(records(1, number), gets=error)
         has(lab.status(fault), state='ended', seen=3, fired=2, fired_at=[2, 3], nearest=None)
-        says(lab.status(fault)['remarks'], 'go by arrival')
+        says(lab.status(fault)['remarks'], 'follow the order of arrival')
         shop.produce(records(1, 3))
         has(lab.status(lab.fault({'crash': 'leader(refunds-0)'})), fired=0, missed=1)
         has(lab.status(lab.fault({'delete topic': 'refunds'})), fired=0, missed=1)
@@ -195,7 +195,7 @@ def test_state_that_is_true_needs_no_time_and_one_that_is_not_is_told():
                 ({'broker fenced': 'any'}, 'seen 0 times')):
             lab.refuses(409, 'POST', '/wait', {'until': until, 'within': '20ms'}, instead)
         lab.refuses(409, 'POST', '/wait', {'until': NEVER, 'after': fault, 'within': '20ms'},
-                    'has not struck')
+                    'has not fired')
 
 
 def test_held_waits_are_answered_by_their_events():

@@ -216,7 +216,7 @@ def test_commit_of_a_removed_member_is_noted():
         stranger = billing.join() | {'MemberId': 'gone'}
         offsets = [{'Name': 'orders', 'Partitions': [{'CommittedOffset': 1}]}]
         billing.ask_coordinator('billing', 'OffsetCommit', 5, Topics=offsets, **stranger)
-        says(lab.judge()['remarks'], 'refused 1 offset commit with UNKNOWN_MEMBER_ID')
+        says(lab.judge()['remarks'], 'rejected 1 offset commit with UNKNOWN_MEMBER_ID')
 
 
 def test_reader_waits_behind_an_open_transaction():

@@ -29,7 +29,7 @@ def test_report_tells_that_nothing_was_written():
         has(lab.judge(), verdict='inconclusive', reasons=['no record was acknowledged'])
         lab.fault(refusing('REQUEST_TIMED_OUT'))
         same(shop.outcome(shop.write(records(2, 3), acks=0)), CLOSED)
-        says(lab.judge()['report'], '2 sent with acks=0 are not stored')
+        says(lab.judge()['report'], '2 records sent with acks=0 are not stored')
 
 
 def test_lag_is_told_expected_and_waited_for():
@@ -54,7 +54,7 @@ def test_open_transaction_is_told():
         bank = WireProducer(lab.ports[1], 'bank', 'orders')
         bank.write('a')
         lab.client().produce(records(2))
-        says(lab.judge()['report'], 'a transaction is open in orders-0', 'from offset 0 on')
+        says(lab.judge()['report'], 'a transaction is open in orders-0', 'are blocked at offset 0')
         has(lab.partition(), last_stable=0, high_watermark=3)
         has(lab.records()[-1], value='a', offset=None, transaction='open')
         bank.end(commit=False)
@@ -65,7 +65,7 @@ def test_open_transaction_is_told():
 def test_cluster_that_is_not_healed_is_told():
     with Lab('--topic', 'orders') as lab:
         lab.fault({'crash': 'brokers'})
-        says(lab.judge(heal='none')['report'], 'not whole: broker-1 does not run')
+        says(lab.judge(heal='none')['report'], 'degraded: broker-1 is not running')
 
 
 def test_command_that_fails_is_told():
@@ -74,7 +74,7 @@ def test_command_that_fails_is_told():
 
 @with_each(({'topics': ['ordrs']}, 'did you mean "orders"?'), ({'labels': ['t7-*']}, 'no fault'),
            ({'expect': {'at most': {'lost in ordrs': 0}}}, 'no topic "ordrs"'),
-           ({'unique': 'header:id'}, 'lack what is to be unique'))
+           ({'unique': 'header:id'}, 'lack the field that "unique" names'))
 def test_name_that_fits_nothing_is_no_pass(case):
     how, reason = case
     with Lab('--topic', 'orders') as lab:

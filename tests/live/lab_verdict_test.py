@@ -358,7 +358,7 @@ def test_expire_aborts_an_open_transaction():
         has(lab.status(lab.fault({'expire': {'transaction': 'bank'}})), fired=1)
         eventually(lambda: bank.described()['TransactionState'] == 'CompleteAbort', 'the abort')
         verdict = lab.passes(acked=1, committed_transactions=0)
-        says(verdict['report'], 'transaction of bank ended', 'early')
+        says(verdict['report'], 'transaction of bank expired', 'early')
 
 
 def test_compaction_loses_nothing():
@@ -415,7 +415,7 @@ def test_expire_ends_the_session_of_a_dead_broker_and_a_live_one_comes_back():
         lab.wait({'isr': 'orders-0', 'size': 2})
         same([one['fenced'] for one in lab.state()['brokers']], [True, False, False])
         lab.wait({'broker unfenced': 'any'}, after=lab.fault({'expire': 'broker(2)'}))
-        says(lab.passes()['report'], 'session of broker(1) ended', 'own timers did not move')
+        says(lab.passes()['report'], 'session of broker(1) expired', 'own timers were not advanced')
 
 
 def test_expire_ends_the_session_of_one_member():
@@ -426,7 +426,7 @@ def test_expire_ends_the_session_of_one_member():
         has(billing.ask_coordinator('billing', 'Heartbeat', 2, **member), ErrorCode=UNKNOWN_MEMBER)
         has(audit.ask_coordinator('audit', 'Heartbeat', 2, **auditor), ErrorCode=0)
         lab.wait({'group': 'billing', 'state': 'empty'})
-        says(lab.passes()['report'], 'session of client(billing-1) ended')
+        says(lab.passes()['report'], 'session of client(billing-1) expired')
 
 
 # ---- what a verdict is asked for ----------------------------------------------------------------
@@ -450,7 +450,7 @@ def test_only_a_post_heals_and_it_waits_for_rest():
             has(verdict['faults'][0], id='kill', state='on')
         verdict = lab.judge(quiesce={'within': '0s'})
         has(verdict, as_expected=False)
-        says(verdict['report'], 'not at rest')
+        says(verdict['report'], 'not converged within')
         has(lab.passes()['faults'][0], state='ended')
         same(len(lab.partition()['isr']), 3)
 
@@ -500,11 +500,11 @@ def test_records_tell_all_of_each():
     (refusing('REQUEST_TIMED_OUT', topic='order'), 'did you mean "orders"?'),
     (refusing('REQUEST_TIMED_OUT', versions='9..12'), 'in version 7: other version'),
     (refusing('REQUEST_TIMED_OUT', target='follower(orders-0)'), 'other broker'),
-    (refusing('REQUEST_TIMED_OUT', nth=2), '1 matched, and it begins with number 2'),
+    (refusing('REQUEST_TIMED_OUT', nth=2), '1 matched, but "nth" is 2'),
     (refusing('REQUEST_TIMED_OUT', api='EndTxn'), 'other API'),
-    ({'cut': {'from': 'client(shpo)', 'to': 'brokers'}}, 'no client has had the client.id "shpo"'),
+    ({'cut': {'from': 'client(shpo)', 'to': 'brokers'}}, 'no client has used the client.id "shpo"'),
     ({'crash': 'leader(order-0)'}, 'did you mean "orders"?'),
-    ({'at': '1h', 'crash': 'brokers'}, 'its time did not come'),
+    ({'at': '1h', 'crash': 'brokers'}, 'its time was not reached'),
     ({'when': {'request': 'Produce', 'nth': 2}, 'crash': 'brokers'}, 'Produce'),
     ({'expire': 'client(billing-1)'}, 'billing-1'),
     ({'expire': {'transaction': 'bank'}}, 'bank'), ({'move coordinator': 'billing'}, 'billing'))

@@ -134,7 +134,7 @@ class Diff(unittest.TestCase):
         self.assertRegex(text, r"isr state .* committed=\{\d\} maximal=\{\d\}")
         self.assertRegex(text, r"isr state .* committed=\{\d,\d,\d\} maximal=\{\d,\d,\d\}")
         self.assertRegex(text, r"isr\.committed: A \{\d\}, B \{\d,\d,\d\}")
-        self.assertRegex(text, r"The same \d+ events, not counting \d+ that tell of faults\.")
+        self.assertRegex(text, r"The same \d+ events, not counting \d+ that report faults\.")
         # One run cuts off what the other one keeps.
         self.assertRegex(text, r"truncations of orders-0\n    A .* from \d+ to \d+ ")
         run("diff", self.small, "--rules-on-b", code=BAD_INPUT)
@@ -151,7 +151,7 @@ class Diff(unittest.TestCase):
     def test_run_files_of_older_versions_are_compared(self):
         format_2 = ROOT / "tests/golden/run-file/format-2.run"
         text = run("diff", format_2, code=DIFFERENT).stdout
-        self.assertIn("does not say who sent a message", text)
+        self.assertIn("does not record senders", text)
         self.assertIn("recorded by a different build", text)
         self.assertTrue(self.diff(format_2, format_2, code=EQUAL)["equal"])
         for version in ("ee2e459", "c08e69f"):

@@ -105,7 +105,7 @@ class Sweeps(unittest.TestCase):
             text=True,
             timeout=SECONDS_MAX,
         )
-        self.assertRegex(done.stdout, r"run it again:  bin/logarium run ")
+        self.assertRegex(done.stdout, r"reproduce it:  bin/logarium run ")
 
     def test_failures_are_grouped_and_each_group_has_its_commands(self):
         text, result = self.sweep(self.mixed, "--seeds", "1..12")
@@ -133,13 +133,13 @@ class Sweeps(unittest.TestCase):
 
         small.write_text("mine", encoding="utf-8")
         text = self.run_program(*shrink, code=1).stdout
-        self.assertIn(f"  not made small: {name}.json already exists\n", text)
-        self.assertIn(f"  make it small: {LAUNCHER} shrink {self.mixed} --seed {seed}\n", text)
+        self.assertIn(f"  not minimised: {name}.json already exists\n", text)
+        self.assertIn(f"  minimise it:   {LAUNCHER} shrink {self.mixed} --seed {seed}\n", text)
         self.assertEqual(small.read_text(encoding="utf-8"), "mine")
         small.unlink()
         text = self.run_program(*shrink, code=1).stdout
-        self.assertIn(f"  made small:    {name}.json (0 faults -> 0, 1 client -> 1)\n", text)
-        self.assertNotIn("make it small", text)
+        self.assertIn(f"  minimised:     {name}.json (0 faults -> 0, 1 client -> 1)\n", text)
+        self.assertNotIn("minimise it", text)
 
     def test_it_ends_at_the_first_failure_with_any_number_of_workers(self):
         everything = self.sweep(self.mixed, "--seeds", "1..12")[1]
@@ -262,15 +262,15 @@ class Sweeps(unittest.TestCase):
             ("SCENARIO is required", seeds),
             ("holds results of the scenario calm", (self.mixed, *seeds, "--results", self.kept)),
             (
-                "other contents or settings",
+                "different contents or settings",
                 (calm, *seeds, "--results", self.kept, "--set", "acks=1"),
             ),
             ("is a run file", (calm, *seeds, "--results", recorded)),
             ("is a folder", (calm, *seeds, "--results", self.folder)),
-            ("or no results file", (calm, *seeds, "--results", calm)),
+            ("or not a results file", (calm, *seeds, "--results", calm)),
             ("is a run file", ("merge", recorded)),
             ("there is no such file", ("merge", none)),
-            ("one report is of one scenario", ("merge", self.kept, mixed)),
+            ("must have the same scenario", ("merge", self.kept, mixed)),
             ("FILE is required", ("merge",)),
             (str(broken), ("merge", broken)),
         ):

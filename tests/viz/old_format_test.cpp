@@ -110,7 +110,7 @@ TEST_CASE("the viewer opens a run file of format 2 and says what it does not tel
   CHECK(viewer.shown().run.trouble.empty());
   const std::string violations = viewer.dump(viz::PanelId::kViolations);
   CHECK(contains(violations, "a run file of format 2"));
-  CHECK(contains(violations, "who sent a message"));
+  CHECK(contains(violations, "does not record senders"));
   CHECK(contains(violations, "has no index"));
 }
 
@@ -126,7 +126,7 @@ TEST_CASE("trace info, show and export read a run file of format 2 and say what 
   const std::string out = scratch("rows.db").string();
   const Ended exported = run_program("trace export " + kOldFile + " --out " + out);
   CHECK(exported.status == 0);
-  CHECK(contains(exported.said, "which messages were lost"));
+  CHECK(contains(exported.said, "senders, lost messages"));
   {
     const auto rows = trace::Database::open(out, trace::Database::Mode::kRead);
     REQUIRE(rows.ok());
@@ -169,7 +169,7 @@ TEST_CASE("a run file of a format to come, or of one long gone, is refused with 
   CHECK(contains(file.error().message, later));
   CHECK(contains(file.error().message, "is a run file of format 9"));
   CHECK(contains(file.error().message, "formats 2 to 5"));
-  CHECK(contains(file.error().message, "a later Logarium wrote it"));
+  CHECK(contains(file.error().message, "newer version of Logarium that wrote it"));
   CHECK_FALSE(viz::open_recorded(later).ok());
   CHECK(run_program("trace show " + later).status == 3);
   const auto gone = trace::RunFileReader::open(with_format(1));
