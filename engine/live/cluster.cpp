@@ -53,7 +53,7 @@ Result<> check_not_within_a_node(const NodePlan& node) {
     return Ok{};
   }
   return Error{
-      fmt::format("{} is the data directory of one node; give --config with its file alone",
+      fmt::format("{} is the data directory of one node; pass only that node's file to --config",
                   directory.parent_path().string())};
 }
 
@@ -79,7 +79,8 @@ Result<std::vector<KafkaDirectory>> inspect_directories(const ClusterPlan& plan)
   }
   if (!voters.empty()) return directories;
   return Error{
-      fmt::format("{} is a directory of Apache Kafka, but no controller has one; copy theirs too",
+      fmt::format("{} was written by Apache Kafka, but no controller has Kafka's metadata log; "
+                  "copy the controllers' directories too",
                   plan.nodes[static_cast<std::size_t>(kafkas - directories.begin())].directory)};
 }
 
@@ -171,7 +172,7 @@ Error Cluster::why_not(Member& member, const ListenerPlan& plan, Error error) {
 
 Result<> Cluster::choose_cluster_id() {
   std::string found = plan_.cluster_id;
-  std::string where = "asked for";
+  std::string where = "configured";
   for (const Member& member : members_) {
     const std::string id = cluster_id_of(member.plan.directory);
     if (id.empty()) continue;
@@ -277,13 +278,13 @@ void Cluster::tell_stranger(Member& member) {
                   theirs.empty() ? "another cluster.id" : "cluster.id " + theirs);
   if (!member.strangers.insert(who).second) return;
   std::string text =
-      fmt::format("{}, this node has {}: they do not work together", who, cluster_id_);
+      fmt::format("{}, this node has {}: they cannot form a cluster", who, cluster_id_);
   if (!quorum->leader()) {
     text += fmt::format(
-        ". The id is made from controller.quorum.voters, which must be written alike in every "
-        "file, and kept in meta.properties. If this is the node that is wrong, stop it and set "
+        ". The id is derived from controller.quorum.voters, which must be identical in every file, "
+        "and is stored in meta.properties. If this node has the wrong id, stop it and set "
         "cluster.id={} in {}/meta.properties",
-        theirs.empty() ? "(that of the others)" : theirs, member.plan.directory);
+        theirs.empty() ? "(the other nodes' id)" : theirs, member.plan.directory);
   }
   log_.line(Level::kWarning, member.host->name(), text);
 }

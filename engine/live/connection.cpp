@@ -69,7 +69,7 @@ void Connection::read() {
     if (n < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) break;
     if (n <= 0) {
       const bool half = frame_ != nullptr || length_filled_ > 0;
-      broken(n < 0 ? words(errno) : half ? "it ended within a frame" : "");
+      broken(n < 0 ? words(errno) : half ? "it closed in the middle of a frame" : "");
       return;
     }
     const auto got = static_cast<std::size_t>(n);
@@ -111,13 +111,13 @@ bool Connection::begin_frame() {
   length_filled_ = 0;
   if (length > frame_bytes_max_) {
     const auto number = static_cast<std::int32_t>(length);
-    return broken("it announced a frame of " + std::to_string(number) + " bytes, and " +
+    return broken("it announced a frame of " + std::to_string(number) + " bytes, but at most " +
                   std::to_string(frame_bytes_max_) + " are allowed");
   }
   // Not touched before it is filled, so a frame that is announced and never sent costs no memory.
   frame_ = take_buffer(length);
   if (!frame_) {
-    return broken("there is no memory for its frame of " + std::to_string(length) + " bytes");
+    return broken("out of memory for a frame of " + std::to_string(length) + " bytes");
   }
   frame_size_ = length;
   frame_filled_ = 0;

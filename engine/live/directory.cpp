@@ -16,7 +16,7 @@ namespace logarium::live {
 Result<DirectoryLock> DirectoryLock::take(const std::string& directory) {
   std::error_code failed;
   std::filesystem::create_directories(directory, failed);
-  if (failed) return Error{"cannot make the directory " + directory + ": " + failed.message()};
+  if (failed) return Error{"cannot create the directory " + directory + ": " + failed.message()};
   const std::string path = directory + "/.lock";
   OwnedFd fd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (fd.get() < 0) return Error{"cannot write to " + directory + ": " + words(errno)};
@@ -33,7 +33,7 @@ Result<TemporaryDirectory> TemporaryDirectory::make() {
   std::string path = std::string(base != nullptr && *base != 0 ? base : "/tmp");
   path += "/logarium-XXXXXX";
   if (::mkdtemp(path.data()) == nullptr) {
-    return Error{"cannot make a temporary directory " + path + ": " + words(errno)};
+    return Error{"cannot create a temporary directory " + path + ": " + words(errno)};
   }
   return TemporaryDirectory(path);
 }

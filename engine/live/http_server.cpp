@@ -62,9 +62,11 @@ HttpRequest plain_request(http::request<http::string_body> message) {
 }
 
 HttpResponse unreadable_request(const boost::beast::error_code& error) {
-  if (error == http::error::body_limit) return http_error(413, "a request has 1 MiB at most");
-  if (error == http::error::header_limit) return http_error(431, "headers have 16 KiB at most");
-  return http_error(400, "this is no HTTP request: " + error.message());
+  if (error == http::error::body_limit)
+    return http_error(413, "the request body is larger than 1 MiB");
+  if (error == http::error::header_limit)
+    return http_error(431, "the request headers are larger than 16 KiB");
+  return http_error(400, "malformed HTTP request: " + error.message());
 }
 
 }  // namespace

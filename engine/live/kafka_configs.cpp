@@ -49,7 +49,7 @@ std::string_view missing_protection(ConfigUse use) {
     case ConfigUse::kAuthentication:
       return "clients and servers are not authenticated";
     case ConfigUse::kAccessControl:
-      return "access is not controlled, every client may do everything";
+      return "ACLs are not enforced, so every client has full access";
     case ConfigUse::kPolicy:
       return "no policy checks topics and their configs";
     case ConfigUse::kApplied:
@@ -109,16 +109,15 @@ void tell_unused_configs(std::string_view where, const Properties& given, Cluste
   for (const auto& [use, names] : unused) {
     const std::string_view missing = missing_protection(use);
     if (missing.empty()) {
-      plan.remarks.push_back(
-          fmt::format("{}: without effect here: {}", where, fmt::join(names, ", ")));
+      plan.remarks.push_back(fmt::format("{}: ignored configs: {}", where, fmt::join(names, ", ")));
     } else {
       plan.warnings.push_back(
-          fmt::format("{}: {}; without effect here: {}", where, missing, fmt::join(names, ", ")));
+          fmt::format("{}: {}; ignored configs: {}", where, missing, fmt::join(names, ", ")));
     }
   }
   if (!unknown.empty()) {
-    plan.warnings.push_back(fmt::format("{}: unknown to Kafka, too, and taken for a plugin's: {}",
-                                        where, fmt::join(unknown, ", ")));
+    plan.warnings.push_back(fmt::format("{}: unknown configs, ignored as plugin configs: {}", where,
+                                        fmt::join(unknown, ", ")));
   }
 }
 

@@ -64,8 +64,8 @@ Result<std::string> completed_meta(const std::string& text, NodeId node) {
   for (const PropertyLine& line : parse_properties(text)) values[line.name] = line.value;
   if (values["version"] == "0") {
     return Error{
-        "it is of a broker that works with ZooKeeper (meta.properties has version 0); "
-        "migrate the cluster to KRaft with Kafka first"};
+        "it belongs to a broker in ZooKeeper mode (meta.properties has version 0); migrate the "
+        "cluster to KRaft with Kafka first"};
   }
   std::string completed;
   if (!values.contains("directory.id")) {
@@ -107,14 +107,12 @@ Result<> check_cluster(const KafkaMetadata& found, NodeId node, const std::set<N
   }
   if (!image.brokers().empty() &&
       !image.features().contains(std::string(metadata::kMetadataVersion))) {
-    return Error{
-        "its metadata.version is too old, of Kafka before 3.3; upgrade it with Kafka first"};
+    return Error{"its metadata.version is too old (before Kafka 3.3); upgrade it with Kafka first"};
   }
   if (!found.voters->empty() && *found.voters != voters) {
-    return Error{
-        fmt::format("its voters are {}, but those of the configuration are {}; the voter "
-                    "set cannot change",
-                    ids_text(*found.voters), ids_text(voters))};
+    return Error{fmt::format(
+        "its voters are {}, but the configured voters are {}; the voter set cannot change",
+        ids_text(*found.voters), ids_text(voters))};
   }
   const metadata::Broker* broker = image.broker(node);
   if (broker != nullptr && broker->directories.size() > 1) {
@@ -187,7 +185,7 @@ Result<KafkaDirectory> KafkaDirectory::inspect(const NodePlan& node,
 Result<> KafkaDirectory::read(const NodePlan& node, const std::set<NodeId>& voters) {
   const fs::path directory = path_;
   if (locked_by_kafka(directory)) {
-    return Error{"Kafka still runs on it; stop Kafka, and take a copy"};
+    return Error{"Kafka is still using it; stop Kafka and copy the directory"};
   }
   const std::string meta = content_of(directory / kMeta);
   if (fs::exists(directory / kTakenOver)) {

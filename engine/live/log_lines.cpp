@@ -58,7 +58,7 @@ void LogLines::sum_up() {
   for (const Level level : {Level::kInfo, Level::kWarning, Level::kError}) {
     const std::int64_t count = std::exchange(in_second_.at(static_cast<std::size_t>(level)), 0);
     if (count <= kPerSecond) continue;
-    line(level, "-", fmt::format("{} more such lines were left out", count - kPerSecond));
+    line(level, "-", fmt::format("{} more lines were suppressed", count - kPerSecond));
   }
 }
 

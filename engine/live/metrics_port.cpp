@@ -29,7 +29,7 @@ std::string MetricsPort::url() const {
 HttpResponse MetricsPort::respond(const HttpRequest& request) const {
   if (request.path != "/metrics") return http_error(404, "this port serves /metrics only");
   if (request.method != "GET" && request.method != "HEAD") {
-    HttpResponse refusal = http_error(405, "/metrics takes GET and HEAD");
+    HttpResponse refusal = http_error(405, "/metrics allows only GET and HEAD");
     refusal.headers.emplace_back("Allow", "GET, HEAD");
     return refusal;
   }

@@ -117,8 +117,7 @@ void NodeHost::close_idle() {
   while (const auto id = idle_.due(now)) {
     log_.limited(
         Level::kInfo, name_,
-        fmt::format("closing the connection of {}: nothing came or left for {} ms, which "
-                    "is connections.max.idle.ms",
+        fmt::format("closing the connection with {}: idle for {} ms (connections.max.idle.ms)",
                     connections_.at(id->value()).connection->peer(), idle_.limit()->count()));
     close(*id);
     give(Disconnected{*id});
@@ -146,7 +145,7 @@ void NodeHost::bad_frame(ConnectionId connection, const Error& error) {
   const auto at = connections_.find(connection.value());
   if (at == connections_.end()) return;
   log_.limited(Level::kWarning, name_,
-               fmt::format("closing the connection of {}: {}", at->second.connection->peer(),
+               fmt::format("closing the connection with {}: {}", at->second.connection->peer(),
                            error.message));
   close(connection);
 }
@@ -157,7 +156,7 @@ void NodeHost::on_broken(Connection& connection, const std::string& reason) {
   if (at == connections_.end() || disconnecting_ == id) return;
   if (!reason.empty() && !opened_by_node(id)) {
     log_.limited(Level::kInfo, name_,
-                 fmt::format("lost the connection of {}: {}", connection.peer(), reason));
+                 fmt::format("lost the connection from {}: {}", connection.peer(), reason));
   }
   // With acks=0 a producer may close while its requests still wait, behind a throttle for example.
   const std::optional<std::size_t> later = at->second.after_unacked;
@@ -168,7 +167,8 @@ void NodeHost::on_broken(Connection& connection, const std::string& reason) {
   draining_.push_back({id, *later});
   if (draining_.size() <= kDrainingMax) return;
   log_.limited(Level::kWarning, name_,
-               "drops records that a closed connection sent with acks=0: too many such wait");
+               "dropping acks=0 records of a closed connection: too many closed connections have "
+               "pending requests");
   const ConnectionId oldest = draining_.front().id;
   draining_.erase(draining_.begin());
   give(Disconnected{oldest});
@@ -277,7 +277,7 @@ void NodeHost::tell_throttle(Open& open, const Message& response) {
   if (step_began_ < open.throttle_quiet_until) return;
   open.throttle_quiet_until = step_began_ + kQuiet;
   log_.limited(Level::kInfo, name_,
-               fmt::format("client {} at {} is over a quota: it waits {} ms after a {}",
+               fmt::format("client {} at {} exceeded a quota: throttled for {} ms after a {}",
                            printable(open.client_id ? *open.client_id : ""),
                            open.connection->peer(), response.throttle_ms(),
                            protocol::name_of(static_cast<protocol::ApiKey>(response.api_key()))));
@@ -310,10 +310,10 @@ void NodeHost::flush() {
     at->second.dirty = false;
     Connection& connection = *at->second.connection;
     if (!connection.flush() || connection.unsent_bytes() <= kUnsentMax) continue;
-    log_.limited(Level::kWarning, name_,
-                 fmt::format("closing the connection of {}: {} bytes of answers wait and are not "
-                             "read",
-                             connection.peer(), connection.unsent_bytes()));
+    log_.limited(
+        Level::kWarning, name_,
+        fmt::format("closing the connection with {}: the peer has not read {} bytes of responses",
+                    connection.peer(), connection.unsent_bytes()));
     close(id);
     inbox_.emplace_back(Disconnected{id});
   }

@@ -166,7 +166,8 @@ void NodeHost::file(FileOp& effect) {
   if (effect.kind == FileOpKind::kRename && effect.to.ends_with("-delete")) {
     log_.limited(
         Level::kInfo, name_,
-        fmt::format("deletes {}: the metadata has no such replica here", printable(effect.path)));
+        fmt::format("deleting {}: the metadata does not assign this replica to this broker",
+                    printable(effect.path)));
   }
   disk_->submit(std::move(effect));
 }
@@ -181,7 +182,7 @@ void NodeHost::notes(std::span<const Note> notes) { watcher_.on_notes(*this, not
 void NodeHost::exit(Exit& effect) { exit_ = effect; }
 
 void NodeHost::recording_failed(const Error& error) {
-  log_.line(Level::kError, name_, "the recording ends here: " + error.message);
+  log_.line(Level::kError, name_, "recording stopped: " + error.message);
 }
 
 // The process of the node is over: what it still had to send was flushed, all else is let go.

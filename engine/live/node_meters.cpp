@@ -223,7 +223,7 @@ void NodeMeters::report(MetricsPage& page) const {
   report_requests(page);
   if (node_.controller() != nullptr) {
     page.add({"kafka_controller_controllerstats_uncleanleaderelections_total",
-              "Leaders that this controller chose from outside ISR and ELR."},
+              "Unclean leader elections (outside the ISR and ELR) by this controller."},
              unclean_elections_);
   }
   if (node_.replicas() == nullptr) return;
@@ -235,33 +235,34 @@ void NodeMeters::report(MetricsPage& page) const {
             "Bytes of batches sent to followers."},
            replication_bytes_out_);
   page.add({"kafka_server_replicamanager_isrshrinks_total",
-            "Times that the ISR of a partition led here became smaller."},
+            "ISR shrinks of partitions that this broker leads."},
            isr_shrinks_);
   page.add({"kafka_server_replicamanager_isrexpands_total",
-            "Times that the ISR of a partition led here became larger."},
+            "ISR expansions of partitions that this broker leads."},
            isr_expands_);
 }
 
 void NodeMeters::report_requests(MetricsPage& page) const {
   for (const auto& [kind, requests] : requests_) {
     for (const auto& [version, count] : requests.by_version) {
-      page.add({"kafka_network_requestmetrics_requests_total", "Requests that came."}, count,
+      page.add({"kafka_network_requestmetrics_requests_total", "Requests received."}, count,
                {{"request", kind}, {"version", std::to_string(version)}});
     }
     for (const auto& [code, count] : requests.by_error) {
       const std::string_view error = protocol::name_of(static_cast<protocol::ErrorCode>(code));
-      page.add({"kafka_network_requestmetrics_errors_total", "Error codes in answers, NONE too."},
+      page.add({"kafka_network_requestmetrics_errors_total",
+                "Error codes in responses, including NONE."},
                count, {{"request", kind}, {"error", error}});
     }
     page.add({"kafka_network_requestmetrics_totaltimems_count", "Requests that were answered."},
              requests.answered, {{"request", kind}});
     report_quantiles(page,
                      {"kafka_network_requestmetrics_totaltimems",
-                      "Milliseconds from a request to its answer, of the latest 1024."},
+                      "Request latency in milliseconds, over the last 1024 requests."},
                      kind, requests.times);
     report_quantiles(page,
                      {"kafka_network_requestmetrics_throttletimems",
-                      "Milliseconds that a quota told the client to wait, of the latest 1024."},
+                      "Quota throttle time in milliseconds, over the last 1024 requests."},
                      kind, requests.throttles);
   }
 }
@@ -271,7 +272,7 @@ void NodeMeters::report_traffic(MetricsPage& page) const {
       {{"kafka_server_brokertopicmetrics_messagesin_total", "Records appended as the leader."},
        &Traffic::messages_in},
       {{"kafka_server_brokertopicmetrics_bytesin_total",
-        "Bytes of batches that producers sent for partitions led here."},
+        "Bytes of batches produced to partitions that this broker leads."},
        &Traffic::bytes_in},
       {{"kafka_server_brokertopicmetrics_bytesout_total", "Bytes of batches sent to consumers."},
        &Traffic::bytes_out},
@@ -279,13 +280,13 @@ void NodeMeters::report_traffic(MetricsPage& page) const {
         "Partitions in Produce requests."},
        &Traffic::produces},
       {{"kafka_server_brokertopicmetrics_failedproducerequests_total",
-        "Partitions with an error in answers to Produce."},
+        "Partitions with an error in Produce responses."},
        &Traffic::failed_produces},
       {{"kafka_server_brokertopicmetrics_totalfetchrequests_total",
-        "Partitions in answers to Fetch."},
+        "Partitions in Fetch responses."},
        &Traffic::fetches},
       {{"kafka_server_brokertopicmetrics_failedfetchrequests_total",
-        "Partitions with an error in answers to Fetch."},
+        "Partitions with an error in Fetch responses."},
        &Traffic::failed_fetches},
   }};
   const metadata::ImageRef image = node_.image();

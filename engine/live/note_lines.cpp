@@ -30,25 +30,25 @@ std::string clause_of(note::RebalanceReason reason, const std::string& member) {
     case RebalanceReason::kMemberLeft:
       return fmt::format("member {} left", member);
     case RebalanceReason::kSessionExpired:
-      return fmt::format("member {} was not heard of for its session timeout", member);
+      return fmt::format("member {} sent no heartbeat within its session timeout", member);
     case RebalanceReason::kSubscriptionChanged:
-      return fmt::format("member {} rejoined with another subscription", member);
+      return fmt::format("member {} rejoined with a different subscription", member);
     case RebalanceReason::kLeaderRejoined:
       return fmt::format("its leader {} rejoined", member);
     case RebalanceReason::kStaticMemberReplaced:
       return fmt::format("static member {} was restarted", member);
     case RebalanceReason::kNoSyncInTime:
-      return fmt::format("member {} did not ask for its assignment in time", member);
+      return fmt::format("member {} did not send SyncGroup in time", member);
     case RebalanceReason::kAssignmentNotStored:
       return "the leader's assignment could not be stored";
     case RebalanceReason::kGroupTooLarge:
       return "it has more members than group.max.size";
     case RebalanceReason::kTopicsChanged:
-      return "topics that it reads came, went or grew";
+      return "subscribed topics were created, deleted or expanded";
     case RebalanceReason::kNotRevokedInTime:
-      return fmt::format("member {} did not give its partitions up in time", member);
+      return fmt::format("member {} did not revoke its partitions in time", member);
     case RebalanceReason::kPartitionsGivenUp:
-      return fmt::format("member {} has given partitions up, for others to get them", member);
+      return fmt::format("member {} revoked partitions for other members to take over", member);
     case RebalanceReason::kProtocolChanged:
       return "only members of the classic protocol are left";
   }
@@ -81,7 +81,7 @@ std::string obstacle_text(const note::CompactionRefused& n) {
       return fmt::format("a transaction wrote at offset {}", n.offset.value());
     case note::CompactionObstacle::kTooManyKeys:
       return fmt::format(
-          "the batch at offset {} has more keys than log.cleaner.dedupe.buffer.size has room for",
+          "the batch at offset {} has more keys than fit in log.cleaner.dedupe.buffer.size",
           n.offset.value());
   }
   return {};
@@ -140,7 +140,7 @@ struct Wording {
   NoteLine operator()(const note::BrokerStateChanged& n) const {
     switch (n.state) {
       case BrokerState::kRunning:
-        return {Level::kInfo, "serves"};
+        return {Level::kInfo, "broker is running"};
       case BrokerState::kPendingControlledShutdown:
         return {Level::kInfo, "controlled shutdown"};
       case BrokerState::kNotRunning:
@@ -166,14 +166,14 @@ struct Wording {
         return {Level::kWarning, name(n.partition) + " has no leader"};
       case ElectionKind::kUnclean:
         return {Level::kWarning,
-                fmt::format("unclean election: {} is led by {} in epoch {}", name(n.partition),
-                            n.leader.value(), n.leader_epoch.value())};
+                fmt::format("unclean election: {} is led by broker {} in epoch {}",
+                            name(n.partition), n.leader.value(), n.leader_epoch.value())};
       case ElectionKind::kClean:
       case ElectionKind::kPreferred:
       case ElectionKind::kElr:
       case ElectionKind::kLastKnown:
         if (internal(n.partition)) return {};
-        return {Level::kInfo, fmt::format("{} is led by {} in epoch {}", name(n.partition),
+        return {Level::kInfo, fmt::format("{} is led by broker {} in epoch {}", name(n.partition),
                                           n.leader.value(), n.leader_epoch.value())};
       case ElectionKind::kInitial:
       case ElectionKind::kKeep:
@@ -182,28 +182,28 @@ struct Wording {
     return {};
   }
   NoteLine operator()(const note::Truncated& n) const {
-    return {Level::kInfo,
-            fmt::format("cut {} from {} to {}", name(n.partition), n.from.value(), n.to.value())};
+    return {Level::kInfo, fmt::format("truncated {} from offset {} to {}", name(n.partition),
+                                      n.from.value(), n.to.value())};
   }
   NoteLine operator()(const note::SegmentDeleted& n) const {
     const bool by_time = n.cause == note::DeleteCause::kTime;
     if (!by_time && n.cause != note::DeleteCause::kSize) return {};
-    return {Level::kInfo,
-            fmt::format("deleted {} from {} to {}, by retention.{}", name(n.partition),
-                        n.base.value(), n.next.value(), by_time ? "ms" : "bytes")};
+    return {Level::kInfo, fmt::format("deleted {} from offset {} to {} because of retention.{}",
+                                      name(n.partition), n.base.value(), n.next.value(),
+                                      by_time ? "ms" : "bytes")};
   }
   NoteLine operator()(const note::SegmentCompacted& n) const {
     if (n.removed == 0) return {};
     if (n.without_key > 0) {
-      return {
-          Level::kWarning,
-          fmt::format("compacted {} from {} to {}: removed {} records, {} of them since they have "
-                      "no key",
-                      name(n.partition), n.base.value(), n.next.value(), n.removed, n.without_key)};
+      return {Level::kWarning, fmt::format("compacted {} from offset {} to {}: removed {} records, "
+                                           "{} of them because they have no key",
+                                           name(n.partition), n.base.value(), n.next.value(),
+                                           n.removed, n.without_key)};
     }
     return {Level::kInfo,
-            fmt::format("compacted {} from {} to {}: {} of {} records are left", name(n.partition),
-                        n.base.value(), n.next.value(), n.records, n.records + n.removed)};
+            fmt::format("compacted {} from offset {} to {}: {} of {} records are left",
+                        name(n.partition), n.base.value(), n.next.value(), n.records,
+                        n.records + n.removed)};
   }
   NoteLine operator()(const note::CompactionRefused& n) const {
     return {Level::kWarning,
@@ -212,26 +212,25 @@ struct Wording {
   NoteLine operator()(const note::OffsetsTopicRefused& n) const {
     return {Level::kWarning,
             fmt::format("consumer groups do not work: the topic __consumer_offsets cannot be "
-                        "created: {}. It needs as many brokers as "
-                        "offsets.topic.replication.factor says",
+                        "created: {}. It needs at least offsets.topic.replication.factor brokers",
                         protocol::name_of(static_cast<protocol::ErrorCode>(n.error)))};
   }
   NoteLine operator()(const note::TransactionTopicRefused& n) const {
-    return {Level::kWarning,
-            fmt::format("transactions do not work: the topic __transaction_state cannot be "
-                        "created: {}. It needs as many brokers as "
-                        "transaction.state.log.replication.factor says",
-                        protocol::name_of(static_cast<protocol::ErrorCode>(n.error)))};
+    return {
+        Level::kWarning,
+        fmt::format("transactions do not work: the topic __transaction_state cannot be created: "
+                    "{}. It needs at least transaction.state.log.replication.factor brokers",
+                    protocol::name_of(static_cast<protocol::ErrorCode>(n.error)))};
   }
   NoteLine operator()(const note::TransactionChanged& n) const {
     const bool late = n.cause == note::TransactionCause::kTimedOut;
     const bool fenced = n.cause == note::TransactionCause::kNewProducer;
     if (n.state != note::TransactionState::kPrepareAbort || !(late || fenced)) return {};
     return {late ? Level::kWarning : Level::kInfo,
-            fmt::format("{}: aborted, since {}; producer {} is fenced by epoch {}",
+            fmt::format("{}: aborted because {}; producer {} is fenced by epoch {}",
                         open_transaction(n.transaction),
                         late ? "it took longer than its transaction.timeout.ms"
-                             : "a producer was initialised with its id",
+                             : "a producer was initialised with the same transactional.id",
                         n.producer.value(), n.epoch.value())};
   }
   NoteLine operator()(const note::RebalanceStarted& n) const {
@@ -239,10 +238,11 @@ struct Wording {
     if (!group) return {};
     const std::string& words = group->rebalance->said;
     const std::string said = words.empty() ? "" : ": " + printable(words);
-    return {Level::kInfo,
-            fmt::format("group {}: rebalance, since {} (generation {}, {})", printable(group->id),
-                        clause_of(n.reason, printable(group->rebalance->cause)) + said,
-                        n.generation.value(), counted_members(group->members))};
+    return {
+        Level::kInfo,
+        fmt::format("group {}: rebalancing because {} (generation {}, {})", printable(group->id),
+                    clause_of(n.reason, printable(group->rebalance->cause)) + said,
+                    n.generation.value(), counted_members(group->members))};
   }
   NoteLine operator()(const note::RebalanceCompleted& n) const {
     const std::optional<KnownGroup> group = find(n.group);
@@ -251,7 +251,7 @@ struct Wording {
                                    printable(group->id), n.generation.value(), to_string(n.took),
                                    counted_members(static_cast<std::size_t>(n.members)));
     if (n.slowest != MemberRef()) {
-      text += fmt::format("; all waited {} for {}{}", to_string(n.waited),
+      text += fmt::format("; the group waited {} for {}{}", to_string(n.waited),
                           printable(group->rebalance->slowest),
                           group->slowest_is_there ? "" : ", which is gone");
     }
@@ -266,7 +266,7 @@ struct Wording {
   NoteLine operator()(const note::RequestRefused& n) const {
     const protocol::ApiEntry* api = protocol::find_api(static_cast<protocol::ApiKey>(n.api_key));
     return {Level::kWarning,
-            fmt::format("closes a connection: version {} of {} is not served at its listener",
+            fmt::format("closing a connection: version {} of {} is not supported on this listener",
                         n.api_version, api == nullptr ? "an unknown API" : api->name)};
   }
   NoteLine operator()(const note::DirectoryOffline&) const {

@@ -139,7 +139,7 @@ Result<std::string> text_from_bytes(std::string_view bytes) {
     for (const char c : bytes) append_utf8(text, static_cast<unsigned char>(c));
   }
   if (text.find('\0') != std::string::npos) {
-    return Error{"is no text: it holds zero bytes; expected UTF-8, UTF-16 or Latin-1"};
+    return Error{"is not a text file: it contains NUL bytes; expected UTF-8, UTF-16 or Latin-1"};
   }
   return text;
 }

@@ -37,7 +37,7 @@ Result<ClusterPlan> plan_quick_cluster(const QuickCluster& options) {
     if (!checked) return checked.error();
   }
   if (options.port != 0 && options.port + options.brokers - 1 > 0xffff) {
-    return Error{"ports from " + std::to_string(options.port) + " on do not suffice for " +
+    return Error{"too few ports from " + std::to_string(options.port) + " to 65535 for " +
                  std::to_string(options.brokers) + " brokers"};
   }
   ClusterPlan plan;

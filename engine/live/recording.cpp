@@ -116,14 +116,14 @@ LastLog last_log(const std::string& folder) {
 Result<std::unique_ptr<Recording>> Recording::open(const RecordingOptions& options) {
   if (lies_within(options.directory, options.data)) {
     return Error{
-        fmt::format("recording: {} lies within the data directory {}; choose one beside it",
+        fmt::format("recording: {} is inside the data directory {}; choose a directory outside it",
                     options.directory, options.data)};
   }
   const std::string folder = options.directory + "/" + options.name;
   std::error_code error;
   fs::create_directories(folder, error);
   if (error) {
-    return Error{fmt::format("recording: cannot make {}: {}", folder, error.message())};
+    return Error{fmt::format("recording: cannot create {}: {}", folder, error.message())};
   }
   const LastLog last = last_log(folder);
   const Incarnation incarnation(last.number + 1);
@@ -181,8 +181,8 @@ Result<> Recording::write(std::span<const ByteView> parts) {
   ended += runtime::kEndedLogExtension;
   if (::rename(path_.c_str(), ended.c_str()) == 0) return written;
   return Error{
-      fmt::format("{}; nor can it be renamed {}: {}; its replay and the next one's will "
-                  "differ",
+      fmt::format("{}; also cannot rename it to {}: {}; the replays of this incarnation and the "
+                  "next will differ",
                   written.error().message, ended, std::strerror(errno))};
 }
 

@@ -149,15 +149,15 @@ Reader::Reader(const ServerFile& file, Entries entries)
   if (variables_.contains("advertised.listeners") && !given("listeners")) {
     const std::string listeners = listeners_for(std::string(value("advertised.listeners")));
     entries_.push_back({"listeners", listeners, kFromEnvironment});
-    variables_["listeners"] = "listeners, made from KAFKA_ADVERTISED_LISTENERS";
+    variables_["listeners"] = "listeners, derived from KAFKA_ADVERTISED_LISTENERS";
   }
   for (const auto& [name, text] : file.overrides)
     entries_.push_back({name, text, kFromCommandLine});
 }
 
 std::string Reader::place_of(const PropertyLine& entry) const {
-  if (entry.line == kFromCommandLine) return "of the command line";
-  if (entry.line == kFromEnvironment) return "of " + variables_.at(entry.name);
+  if (entry.line == kFromCommandLine) return "on the command line";
+  if (entry.line == kFromEnvironment) return "from " + variables_.at(entry.name);
   return fmt::format("in line {}", entry.line);
 }
 
@@ -204,11 +204,11 @@ void Reader::read_identity() {
     return wrong(name, "is missing; set it, or give --node ID");
   }
   const auto id = find(name) == nullptr ? file_.node : parse_node_id(value(name));
-  if (!id) return wrong(name, "expected a number from 0 on");
+  if (!id) return wrong(name, "expected a non-negative integer");
   node_.id = *id;
   id_known_ = true;
   if (file_.node && *file_.node != node_.id) {
-    wrong(name, fmt::format("but --node says {}", file_.node->value()));
+    wrong(name, fmt::format("conflicts with --node {}", file_.node->value()));
   }
   const PropertyLine* other = find("broker.id");
   if (other == nullptr || parse_number(other->value) == node_.id.value()) return;
@@ -314,10 +314,11 @@ void Reader::check_listeners() {
                        [&](const ListenerPlan& plan) { return plan.serves.*role; });
   };
   if (node_.roles.controller && !any(&server::Roles::controller)) {
-    wrong("controller.listener.names", "must name the one of `listeners` that serves the quorum");
+    wrong("controller.listener.names", "must name the controller's listener in `listeners`");
   }
   if (node_.roles.broker && !any(&server::Roles::broker)) {
-    wrong("listeners", "has none for clients beside the controller's");
+    wrong("listeners",
+          "has no listener for clients; a broker needs one that is not a controller listener");
   }
   node_.inter_broker_listener = capitals(value("inter.broker.listener.name"));
   const bool known =
@@ -325,7 +326,7 @@ void Reader::check_listeners() {
       std::any_of(node_.listeners.begin(), node_.listeners.end(), [this](const ListenerPlan& plan) {
         return plan.serves.broker && plan.name == node_.inter_broker_listener;
       });
-  if (!known) wrong("inter.broker.listener.name", "is none of the brokers' `listeners`");
+  if (!known) wrong("inter.broker.listener.name", "is not a broker listener in `listeners`");
 }
 
 void Reader::read_voters() {
@@ -350,7 +351,7 @@ void Reader::read_voters() {
   wrong(kName,
         node_.roles.controller
             ? fmt::format("node {} is a controller and must be among the voters", node_.id.value())
-            : fmt::format("node {} is no controller and must not be among the voters",
+            : fmt::format("node {} is not a controller and must not be among the voters",
                           node_.id.value()));
 }
 
@@ -370,9 +371,10 @@ void Reader::read_own_quorum() {
       return wrong(kName, "expected HOST:PORT, found " + server);
     }
     if (!is_own_controller(*address)) {
-      return wrong(kName, fmt::format("does not tell the ids of the voters; give "
-                                      "controller.quorum.voters=ID@{} too{}",
-                                      server, servers.size() > 1 ? ", and so on" : ""));
+      return wrong(
+          kName,
+          fmt::format("does not include the voters' ids; also set controller.quorum.voters=ID@{}{}",
+                      server, servers.size() > 1 ? ", and so on" : ""));
     }
     plan_.voters[node_.id] = *address;
   }
@@ -403,9 +405,9 @@ void Reader::read_directory() {
   if (directories.empty() && file_.default_log_dir) {
     node_.directory = *file_.default_log_dir;
   } else if (directories.empty()) {
-    wrong("log.dirs", "is missing; where shall the node keep its logs?");
+    wrong("log.dirs", "is missing; set it to the node's log directory");
   } else if (directories.size() > 1) {
-    wrong(name, "one log directory per node is supported");
+    wrong(name, "only one log directory per node is supported");
   } else {
     node_.directory = directories.front();
   }
@@ -426,7 +428,7 @@ void Reader::read_config(const PropertyLine& entry, Properties& properties) {
                  "unknown config" + (near ? "; did you mean " + nearest.name + "?" : ""));
   }
   if (has_effect(*use) && given("config.providers") && entry.value.starts_with("${")) {
-    return wrong(entry.name, "config providers are not supported; give the value itself");
+    return wrong(entry.name, "config providers are not supported; set the value directly");
   }
   if (*use != ConfigUse::kApplied) return;
   ServerConfig alone;

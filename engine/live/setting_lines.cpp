@@ -41,10 +41,10 @@ std::string entity_text(const QuotaEntity& entity) {
 
 // Empty when the entity's quotas can apply.
 std::string_view why_without_effect(const QuotaEntity& entity) {
-  if (entity.ip.present()) return "; without effect here";
+  if (entity.ip.present()) return "; it has no effect in Logarium";
   const bool other_user =
       entity.user.kind == QuotaEntity::Part::Kind::kNamed && entity.user.name != "ANONYMOUS";
-  return other_user ? "; without effect here, since every client is the user ANONYMOUS" : "";
+  return other_user ? "; it has no effect because every client is the user ANONYMOUS" : "";
 }
 
 void add_quota_lines(const metadata::Quotas& before, const metadata::Quotas& after,
@@ -81,7 +81,7 @@ void add_config_lines(const metadata::Image& before, const metadata::Image& afte
     out.push_back({unused ? Level::kWarning : Level::kInfo,
                    fmt::format("config {} of {} is {}{}", printable(name),
                                broker.empty() ? "all brokers" : "broker " + broker, text,
-                               unused ? "; without effect here" : "")});
+                               unused ? "; it has no effect in Logarium" : "")});
   };
   for_each_change(before.config(metadata::ResourceType::kBroker, broker),
                   after.config(metadata::ResourceType::kBroker, broker), tell);

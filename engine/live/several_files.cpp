@@ -27,14 +27,14 @@ std::filesystem::path real_directory(const NodePlan& node) {
 // Why two files cannot be nodes of one cluster; empty when they can.
 std::string conflict_of(const FilePlan& a, const FilePlan& b) {
   if (a.node().id == b.node().id) return fmt::format("both have node.id={}", a.node().id.value());
-  if (a.plan.voters != b.plan.voters) return "controller.quorum.voters is not the same in both";
+  if (a.plan.voters != b.plan.voters) return "they have different controller.quorum.voters";
   if (real_directory(a.node()) == real_directory(b.node())) {
     return fmt::format("both keep their logs in {}; give each its own log.dirs, or use --data",
                        a.node().directory);
   }
   const bool both_named = !a.plan.cluster_id.empty() && !b.plan.cluster_id.empty();
   if (both_named && a.plan.cluster_id != b.plan.cluster_id)
-    return "the cluster's id is not the same in both";
+    return "they have different cluster ids";
   return {};
 }
 

@@ -35,7 +35,7 @@ Result<AddressList> addresses_of(const Endpoint& endpoint, int flags) {
   const int failed = ::getaddrinfo(host.c_str(), port.c_str(), &hints, &found);
   // As in Loop::resolve(): a machine without /etc/hosts knows it all the same.
   if (failed != 0 && host == "localhost") return addresses_of({"127.0.0.1", endpoint.port}, flags);
-  if (failed != 0) return Error{"cannot look up " + host + ": " + ::gai_strerror(failed)};
+  if (failed != 0) return Error{"cannot resolve " + host + ": " + ::gai_strerror(failed)};
   return AddressList(found, &::freeaddrinfo);
 }
 
@@ -64,7 +64,8 @@ Error cannot_listen(const Endpoint& endpoint, const std::string& why) {
 
 Error cannot_listen(const Endpoint& endpoint, int error) {
   const bool in_use = error == EADDRINUSE;
-  return cannot_listen(endpoint, words(error) + (in_use ? " (another process has this port)" : ""));
+  return cannot_listen(endpoint,
+                       words(error) + (in_use ? " (another process is using this port)" : ""));
 }
 
 Result<OwnedFd> bind_to(const Endpoint& endpoint) {

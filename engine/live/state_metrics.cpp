@@ -64,7 +64,7 @@ void report_replica(MetricsPage& page, const replica::Partition& partition,
     page.add(metric, value, {{"topic", partition.topic().name}, {"partition", index}});
   };
   const ReplicaHealth health(partition);
-  add({"kafka_log_log_logstartoffset", "First offset of the replica."},
+  add({"kafka_log_log_logstartoffset", "Log start offset of the replica."},
       partition.log_start().value());
   add({"kafka_log_log_logendoffset", "Offset after the replica's last record."},
       partition.log_end().value());
@@ -75,7 +75,8 @@ void report_replica(MetricsPage& page, const replica::Partition& partition,
       health.replicas);
   add({"kafka_cluster_partition_insyncreplicascount", "Size of the ISR; 0 on a follower."},
       health.in_sync);
-  add({"kafka_cluster_partition_underreplicated", "1 on a leader that misses a replica."},
+  add({"kafka_cluster_partition_underreplicated",
+       "1 on the leader of an under-replicated partition."},
       is_under_replicated(health, placement));
   add({"kafka_cluster_partition_underminisr", "1 on a leader below min.insync.replicas."},
       health.under_min_isr);
@@ -83,7 +84,8 @@ void report_replica(MetricsPage& page, const replica::Partition& partition,
   add({"kafka_cluster_partition_laststableoffsetlag",
        "Committed offsets that an open transaction holds back."},
       partition.high_watermark() - partition.log().last_stable_offset());
-  add({"kafka_topic_partition_current_offset", "High watermark of a partition led here."},
+  add({"kafka_topic_partition_current_offset",
+       "High watermark of a partition that this broker leads."},
       partition.high_watermark().value());
 }
 
@@ -111,25 +113,27 @@ void report_replicas(MetricsPage& page, const replica::Manager& replicas,
     lag_max = std::max(lag_max, *follower->leader_high_watermark - partition->log_end());
   }
   page.add({"kafka_server_replicamanager_partitioncount", "Replicas on the broker."}, all);
-  page.add({"kafka_server_replicamanager_leadercount", "Partitions led here."}, leaders);
+  page.add({"kafka_server_replicamanager_leadercount", "Partitions that this broker leads."},
+           leaders);
   page.add({"kafka_server_replicamanager_offlinereplicacount", "Replicas whose log has failed."},
            offline);
   page.add({"kafka_server_replicamanager_reassigningpartitions",
-            "Partitions led here that are being reassigned."},
+            "Partitions that this broker leads and that are being reassigned."},
            reassigning);
   page.add({"kafka_server_replicamanager_underreplicatedpartitions",
-            "Partitions led here that miss a replica in their ISR."},
+            "Under-replicated partitions that this broker leads."},
            under_replicated);
   page.add({"kafka_server_replicamanager_underminisrpartitioncount",
-            "Partitions led here whose ISR is below min.insync.replicas."},
+            "Partitions that this broker leads with an ISR below min.insync.replicas."},
            under_min_isr);
   page.add({"kafka_server_replicamanager_atminisrpartitioncount",
-            "Partitions led here whose ISR is just min.insync.replicas."},
+            "Partitions that this broker leads with an ISR of exactly min.insync.replicas."},
            at_min_isr);
   page.add({"kafka_server_replicafetchermanager_maxlag",
-            "Most offsets by which a follower here is behind its leader's high watermark."},
+            "Maximum lag of this broker's followers behind the leader's high watermark."},
            lag_max, {{"clientId", "Replica"}});
-  page.add({"kafka_server_delayedoperationpurgatory_purgatorysize", "Requests that wait."},
+  page.add({"kafka_server_delayedoperationpurgatory_purgatorysize",
+            "Requests waiting in the purgatory."},
            static_cast<std::int64_t>(replicas.waiting_produces()),
            {{"delayedOperation", "Produce"}});
 }
@@ -158,7 +162,7 @@ void report_metadata(MetricsPage& page, const metadata::Image& image) {
       {"kafka_controller_kafkacontroller_offlinepartitionscount", "Partitions without a leader."},
       offline);
   page.add({"kafka_controller_kafkacontroller_preferredreplicaimbalancecount",
-            "Partitions that their first replica does not lead."},
+            "Partitions whose leader is not the preferred replica."},
            not_preferred);
 }
 
@@ -166,7 +170,7 @@ void report_metadata(MetricsPage& page, const metadata::Image& image) {
 void report_cluster(MetricsPage& page, const metadata::Image& image) {
   std::int64_t brokers = 0;
   for (const auto& [id, broker] : image.brokers()) brokers += !broker->fenced;
-  page.add({"kafka_brokers", "Brokers that clients are told."}, brokers);
+  page.add({"kafka_brokers", "Unfenced brokers, as listed in Metadata responses."}, brokers);
   for (const auto& [id, topic] : image.topics()) {
     page.add({"kafka_topic_partitions", "Partitions of the topic."},
              static_cast<std::int64_t>(topic->partitions.size()), {{"topic", topic->name}});
@@ -183,8 +187,9 @@ void report_quorum(MetricsPage& page, const raft::Quorum& quorum) {
   page.add({"kafka_server_raft_metrics_high_watermark",
             "High watermark of the metadata log; -1: unknown."},
            quorum.high_watermark().value_or(Offset(-1)).value());
-  page.add({"kafka_server_raft_metrics_log_end_offset", "End of the node's metadata log."},
-           quorum.log_end().value());
+  page.add(
+      {"kafka_server_raft_metrics_log_end_offset", "Log end offset of the node's metadata log."},
+      quorum.log_end().value());
 }
 
 // ---- groups -------------------------------------------------------------------------------------
@@ -224,7 +229,7 @@ std::int64_t report_offsets(MetricsPage& page, const group::OffsetTable& table,
       if (!end) continue;
       // Clients may commit any offset, and the sum must not overflow.
       if (sum) *sum += std::max<std::int64_t>(end->value() - offset, 0);
-      page.add({"kafka_consumergroup_lag", "High watermark less the group's committed offset."},
+      page.add({"kafka_consumergroup_lag", "High watermark minus the group's committed offset."},
                end->value() - offset, labels);
     }
     for (const auto& [topic, sum] : sums) {
@@ -281,9 +286,10 @@ void report_groups(MetricsPage& page, const group::Coordinator& coordinator,
 void report_state(MetricsPage& page, const server::ServerNode& node, NodesOfProcess process) {
   const metadata::ImageRef image = node.image();
   if (node.lifecycle() != nullptr) {
-    page.add({"kafka_server_kafkaserver_brokerstate",
-              "1 starting, 2 recovering, 3 running, 6 asking to stop, 7 stopping."},
-             number_of(node.lifecycle()->state()));
+    page.add(
+        {"kafka_server_kafkaserver_brokerstate",
+         "1 starting, 2 recovering, 3 running, 6 pending controlled shutdown, 7 shutting down."},
+        number_of(node.lifecycle()->state()));
   }
   if (node.replicas() != nullptr) report_replicas(page, *node.replicas(), image.get());
   if (node.quorum() != nullptr && node.quorum()->role_told()) report_quorum(page, *node.quorum());

@@ -144,7 +144,7 @@ TEST_CASE("the end of the stream is told, and whether it came within a frame") {
   send_all(half.peer.get(), framed("one").substr(0, 5));
   half.peer.reset();
   half.run();
-  CHECK(half.broken == "it ended within a frame");
+  CHECK(half.broken == "it closed in the middle of a frame");
 }
 
 TEST_CASE("nothing is read beyond what is wanted, and nothing is lost by waiting") {

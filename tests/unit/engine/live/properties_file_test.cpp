@@ -80,7 +80,7 @@ TEST_CASE("a file may be UTF-8, UTF-16 or Latin-1, with or without a mark") {
   CHECK(text("").empty());
   const auto refused = text_from_bytes({"PK\x03\x04\0\0", 6});
   REQUIRE_FALSE(refused.ok());
-  CHECK(refused.error().message.find("zero bytes") != std::string::npos);
+  CHECK(refused.error().message.find("NUL bytes") != std::string::npos);
 }
 
 }  // namespace logarium::live

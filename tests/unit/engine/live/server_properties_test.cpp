@@ -59,7 +59,7 @@ TEST_CASE("a combined node's file becomes its plan") {
   CHECK(plan.value().voters.at(NodeId(2)) == Endpoint{"::1", 9193});
   CHECK(node.config.topic_defaults.retention_ms == 168LL * 3600 * 1000);
   REQUIRE(plan.value().remarks.size() == 1);
-  CHECK(plan.value().remarks.front().ends_with("without effect here: num.network.threads"));
+  CHECK(plan.value().remarks.front().ends_with("ignored configs: num.network.threads"));
   CHECK(plan.value().warnings.empty());
 }
 
@@ -81,7 +81,8 @@ TEST_CASE("what is wrong is named with file and line") {
         "1@localhost");
   CHECK(error_of(base + "controller.quorum.voters=2@localhost:9093\n")
             .ends_with("node 1 is a controller and must be among the voters"));
-  CHECK(error_of(base + "log.dirs=/a,/b\n").ends_with("one log directory per node is supported"));
+  CHECK(error_of(base + "log.dirs=/a,/b\n")
+            .ends_with("only one log directory per node is supported"));
   CHECK(error_of(base + "listeners=PLAINTEXT://:99999,CONTROLLER://:9093\n")
             .ends_with("expected NAME://HOST:PORT, found PLAINTEXT://:99999"));
   CHECK(error_of(base + "broker.rack=\\u00g0\n").find("four hexadecimal digits") !=
@@ -143,11 +144,11 @@ TEST_CASE("what promises protection and has no effect is warned of by its kind")
   CHECK(warnings.size() == 4);
   CHECK_FALSE(has(warnings, "log.cleanup.policy"));
   CHECK(has(warnings,
-            ": connections are not encrypted; without effect here: "
+            ": connections are not encrypted; ignored configs: "
             "listener.name.plaintext.ssl.truststore.location, ssl.keystore.location"));
-  CHECK(has(warnings, "not authenticated; without effect here: sasl.enabled.mechanisms"));
-  CHECK(has(warnings, "may do everything; without effect here: authorizer.class.name"));
-  CHECK(has(warnings, "taken for a plugin's: my.plugin.url"));
+  CHECK(has(warnings, "not authenticated; ignored configs: sasl.enabled.mechanisms"));
+  CHECK(has(warnings, "has full access; ignored configs: authorizer.class.name"));
+  CHECK(has(warnings, "ignored as plugin configs: my.plugin.url"));
   REQUIRE(plan.value().remarks.size() == 1);
   CHECK(has(plan.value().remarks,
             ": num.io.threads, security.inter.broker.protocol, ssl.client.auth"));
@@ -179,7 +180,8 @@ TEST_CASE("a controller that knows itself alone is the quorum") {
         "controller.quorum.bootstrap.servers=localhost:9093\n"}) {
     const auto refused = plan(other);
     REQUIRE_FALSE(refused.ok());
-    CHECK(refused.error().message.find("give controller.quorum.voters=ID@") != std::string::npos);
+    CHECK(refused.error().message.find("also set controller.quorum.voters=ID@") !=
+          std::string::npos);
   }
 }
 
@@ -241,7 +243,7 @@ TEST_CASE("settings of the command line come after the file's") {
   CHECK_FALSE(plan_from_file({.path = file.path(), .overrides = {{"my.plugin.url", "x"}}}).ok());
   plan = plan_from_file({.path = file.path(), .node = NodeId(2)});
   REQUIRE_FALSE(plan.ok());
-  CHECK(plan.error().message.ends_with("but --node says 2"));
+  CHECK(plan.error().message.ends_with("conflicts with --node 2"));
 }
 
 TEST_CASE("a quick cluster has a port for every broker and at most five voters") {
