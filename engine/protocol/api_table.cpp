@@ -100,16 +100,18 @@ Table client_apis() {
       entry<FetchRequest, FetchResponse>(
           "Reads record batches: consumers, followers and the metadata quorum.", {4, 18}),
       entry<ListOffsetsRequest, ListOffsetsResponse>(
-          "The offset of a timestamp, or the earliest or latest one of a partition.", {1, 11}),
-      entry<MetadataRequest, MetadataResponse>("Brokers, topics and partition leaders.", {0, 13}),
-      entry<ApiVersionsRequest, ApiVersionsResponse>("What a node speaks, and its features.",
+          "Returns a partition's earliest or latest offset, or the offset of a timestamp.",
+          {1, 11}),
+      entry<MetadataRequest, MetadataResponse>("Returns brokers, topics and partition leaders.",
+                                               {0, 13}),
+      entry<ApiVersionsRequest, ApiVersionsResponse>("Returns a node's API versions and features.",
                                                      {0, 4}),
       entry<FindCoordinatorRequest, FindCoordinatorResponse>(
-          "Which broker coordinates a group or a transaction.", {0, 6}),
+          "Finds the coordinator of a group or a transaction.", {0, 6}),
       entry<InitProducerIdRequest, InitProducerIdResponse>("Gives a producer its id and epoch.",
                                                            {0, 5}),
       entry<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(
-          "Where a leader epoch ends in a partition.", {2, 4}),
+          "Returns the end offset of a leader epoch in a partition.", {2, 4}),
   };
 }
 
@@ -124,19 +126,19 @@ Table admin_apis() {
       entry<AlterConfigsRequest, AlterConfigsResponse>(
           "Replaces all dynamic configs of topics, brokers or groups.", {0, 2}),
       entry<DescribeLogDirsRequest, DescribeLogDirsResponse>(
-          "The log directory of a broker, and the size of each replica in it.", {1, 5}),
+          "Returns a broker's log directory and the size of each replica in it.", {1, 5}),
       entry<ListConfigResourcesRequest, ListConfigResourcesResponse>(
-          "Names the topics, brokers and groups that have configs.", {0, 1}),
+          "Lists the topics, brokers and groups that have configs.", {0, 1}),
       entry<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
           "Reads the quotas of users and clients.", {0, 1}),
       entry<AlterClientQuotasRequest, AlterClientQuotasResponse>(
           "Sets or removes quotas of users and clients.", {0, 1}),
       entry<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-          "Tells that no user has a SCRAM credential.", {0, 0}),
+          "Reports that no user has a SCRAM credential.", {0, 0}),
       entry<CreatePartitionsRequest, CreatePartitionsResponse>(
           "Raises the partition count of topics.", {0, 3}),
       entry<ElectLeadersRequest, ElectLeadersResponse>(
-          "Elects the preferred or, uncleanly, any replica as leader.", {0, 2}),
+          "Runs a preferred or an unclean leader election.", {0, 2}),
       entry<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
           "Sets, deletes, appends to or subtracts from single configs.", {0, 1}),
       entry<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
@@ -144,67 +146,66 @@ Table admin_apis() {
       entry<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(
           "Lists the reassignments in progress.", {0, 0}),
       entry<DescribeClusterRequest, DescribeClusterResponse>(
-          "The brokers or controllers of the cluster.", {0, 2}),
+          "Lists the brokers or controllers of the cluster.", {0, 2}),
       entry<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(
-          "Partitions of topics a page at a time, with eligible leader replicas.", {0, 0}),
-      entry<UnregisterBrokerRequest, UnregisterBrokerResponse>(
-          "Removes a broker registration for good.", {0, 0}),
-      entry<DescribeAclsRequest, DescribeAclsResponse>("Tells that there is no access control.",
+          "Lists partitions page by page, with eligible leader replicas.", {0, 0}),
+      entry<UnregisterBrokerRequest, UnregisterBrokerResponse>("Removes a broker's registration.",
+                                                               {0, 0}),
+      entry<DescribeAclsRequest, DescribeAclsResponse>("Reports that there is no access control.",
                                                        {1, 3}),
-      entry<CreateAclsRequest, CreateAclsResponse>("Is refused: there is no access control.",
+      entry<CreateAclsRequest, CreateAclsResponse>("Always fails: there is no access control.",
                                                    {1, 3}),
-      entry<DeleteAclsRequest, DeleteAclsResponse>("Is refused: there is no access control.",
+      entry<DeleteAclsRequest, DeleteAclsResponse>("Always fails: there is no access control.",
                                                    {1, 3}),
       entry<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
-          "Confirms that replicas lie in a broker's one log directory.", {1, 2}),
+          "Confirms that replicas are in a broker's only log directory.", {1, 2}),
       entry<UpdateFeaturesRequest, UpdateFeaturesResponse>(
-          "Confirms the levels that features have, and refuses others.", {0, 2}),
+          "Accepts the current feature levels and rejects changes.", {0, 2}),
   };
 }
 
 Table group_apis() {
   return {
-      entry<OffsetCommitRequest, OffsetCommitResponse>("Stores how far a group has read.", {2, 10}),
-      entry<OffsetFetchRequest, OffsetFetchResponse>("How far groups have read.", {1, 10}),
+      entry<OffsetCommitRequest, OffsetCommitResponse>("Commits a group's offsets.", {2, 10}),
+      entry<OffsetFetchRequest, OffsetFetchResponse>("Returns the committed offsets of groups.",
+                                                     {1, 10}),
       entry<JoinGroupRequest, JoinGroupResponse>(
-          "A member asks to be in the next generation of its group.", {0, 9}),
-      entry<HeartbeatRequest, HeartbeatResponse>(
-          "A member shows its group coordinator that it is alive.", {0, 4}),
+          "Joins a member to the next generation of its group.", {0, 9}),
+      entry<HeartbeatRequest, HeartbeatResponse>("Keeps a group member's session alive.", {0, 4}),
       entry<LeaveGroupRequest, LeaveGroupResponse>("Members leave their group.", {0, 5}),
       entry<SyncGroupRequest, SyncGroupResponse>(
           "Gives the members of a generation their assignments.", {0, 5}),
-      entry<DescribeGroupsRequest, DescribeGroupsResponse>("State and members of classic groups.",
-                                                           {0, 6}),
-      entry<ListGroupsRequest, ListGroupsResponse>("The groups that a broker coordinates.", {0, 5}),
+      entry<DescribeGroupsRequest, DescribeGroupsResponse>(
+          "Returns the state and members of classic groups.", {0, 6}),
+      entry<ListGroupsRequest, ListGroupsResponse>("Lists the groups that a broker coordinates.",
+                                                   {0, 5}),
       entry<DeleteGroupsRequest, DeleteGroupsResponse>("Deletes groups without members.", {0, 2}),
       entry<OffsetDeleteRequest, OffsetDeleteResponse>("Deletes committed offsets of a group.",
                                                        {0, 0}),
       entry<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
-          "A member of a group of the newer protocol joins, lives, leaves and is told what to "
-          "read.",
-          {0, 1}),
+          "Joins, stays in or leaves a KIP-848 group, and returns the assignment.", {0, 1}),
       entry<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
-          "State and members of groups of the newer protocol.", {0, 1}),
+          "Returns the state and members of KIP-848 groups.", {0, 1}),
   };
 }
 
 Table transaction_apis() {
   return {
       entry<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
-          "Adds partitions to a transaction, or tells whether they are in it.", {0, 5}),
+          "Adds partitions to a transaction, or verifies that they are in it.", {0, 5}),
       entry<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>(
-          "A transaction is going to commit offsets of a group.", {0, 4}),
+          "Adds a group's offsets to a transaction.", {0, 4}),
       entry<EndTxnRequest, EndTxnResponse>("Commits or aborts a transaction.", {0, 5}),
       entry<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
-          "A transaction coordinator ends transactions in partitions.", {1, 2}),
+          "Writes commit or abort markers to partitions.", {1, 2}),
       entry<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(
-          "Stores how far a group has read, within a transaction.", {0, 5}),
+          "Commits a group's offsets in a transaction.", {0, 5}),
       entry<DescribeProducersRequest, DescribeProducersResponse>(
-          "The producers that partitions know, and their open transactions.", {0, 0}),
+          "Lists the producers of partitions and their open transactions.", {0, 0}),
       entry<DescribeTransactionsRequest, DescribeTransactionsResponse>(
-          "State and partitions of transactions.", {0, 0}),
+          "Returns the state and partitions of transactions.", {0, 0}),
       entry<ListTransactionsRequest, ListTransactionsResponse>(
-          "The transactions that a broker coordinates.", {0, 2}),
+          "Lists the transactions that a broker coordinates.", {0, 2}),
   };
 }
 
@@ -213,17 +214,17 @@ Table cluster_apis() {
       entry<VoteRequest, VoteResponse>(
           "A candidate of the metadata quorum asks for votes or pre-votes.", {0, 2}),
       entry<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
-          "A new leader of the metadata quorum makes itself known.", {0, 1}),
+          "A new leader of the metadata quorum announces its epoch.", {0, 1}),
       entry<EndQuorumEpochRequest, EndQuorumEpochResponse>(
           "A resigning leader of the metadata quorum names successors.", {0, 1}),
       entry<DescribeQuorumRequest, DescribeQuorumResponse>(
-          "Leader, epoch and replica progress of the metadata quorum.", {0, 2}),
+          "Returns the leader, epoch and replica progress of the metadata quorum.", {0, 2}),
       entry<FetchSnapshotRequest, FetchSnapshotResponse>("Reads a part of a metadata snapshot.",
                                                          {0, 1}),
       entry<AlterPartitionRequest, AlterPartitionResponse>(
           "A leader proposes a new ISR or recovery state to the controller.", {2, 3}),
-      entry<EnvelopeRequest, EnvelopeResponse>(
-          "A request forwarded to the controller for a client.", {0, 0}),
+      entry<EnvelopeRequest, EnvelopeResponse>("Forwards a client's request to the controller.",
+                                               {0, 0}),
       entry<BrokerRegistrationRequest, BrokerRegistrationResponse>(
           "A starting broker registers with the active controller.", {0, 4}),
       entry<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(
@@ -233,7 +234,7 @@ Table cluster_apis() {
       entry<ControllerRegistrationRequest, ControllerRegistrationResponse>(
           "A controller registers its listeners and features.", {0, 0}),
       entry<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse>(
-          "A broker tells in which log directories its replicas lie.", {0, 0}),
+          "A broker reports the log directories of its replicas.", {0, 0}),
   };
 }
 

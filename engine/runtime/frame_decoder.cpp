@@ -41,11 +41,11 @@ Result<Frame> FrameDecoder::decode_answer(ConnectionId connection, const Bytes& 
   if (!id) return id.error();
   const auto at = find(connection);
   if (at == calling_.end() || at->connection != connection || at->expected.empty()) {
-    return Error{fmt::format("response {} to no request", id.value())};
+    return Error{fmt::format("the response with correlation id {} matches no request", id.value())};
   }
   const Expected expected = at->expected.pop_front();
   if (expected.correlation_id != id.value()) {
-    return Error{fmt::format("response {} where {} is the oldest request's correlation id",
+    return Error{fmt::format("the response has correlation id {}, but the oldest request has {}",
                              id.value(), expected.correlation_id)};
   }
   return protocol::decode_response(bytes, static_cast<protocol::ApiKey>(expected.api_key),

@@ -83,7 +83,7 @@ std::uint64_t FieldReader::number(std::string_view name) {
   std::uint64_t value = 0;
   if (get_varint(bytes_, at_, value, kVarlongBytesMax)) return value;
   at_ = std::min(at_, bytes_.size());
-  fail("is no number");
+  fail("is not a number");
   return 0;
 }
 
@@ -105,7 +105,7 @@ std::size_t FieldReader::count(std::string_view name, std::size_t least) {
   const std::uint64_t value = number(name);
   if (failed()) return 0;
   if (value > left() / least) {
-    fail("is more than what follows");
+    fail("exceeds the remaining bytes");
     return 0;
   }
   return value;

@@ -50,7 +50,7 @@ CommandInput get_expire(FieldReader& in) {
   expire->what = static_cast<server::Expire::What>(what);
   const std::int64_t broker = in.signed_number("broker");
   expire->broker = NodeId(static_cast<std::int32_t>(broker));
-  if (expire->broker.value() != broker) in.fail("is no node id");
+  if (expire->broker.value() != broker) in.fail("is not a node id");
   expire->name = in.text("name");
   expire->by = nanoseconds(in.signed_number("time ahead"));
   return {id, std::move(expire)};
@@ -80,22 +80,24 @@ RawInput get_input(FieldReader& in) {
       kHasNotes | kHasRandom | kHasState | kHasFailure | kHasInjected | kHasPeerHost;
   if (raw.flags > kAllFlags) in.fail("are unknown");
   const bool injected = (raw.flags & kHasInjected) != 0;
-  if (injected && raw.entry.kind != EntryKind::kReceived) in.fail("are of a received frame");
+  if (injected && raw.entry.kind != EntryKind::kReceived)
+    in.fail("are valid only for a received frame");
   const bool has_host = (raw.flags & kHasPeerHost) != 0;
-  if (has_host && raw.entry.kind != EntryKind::kAccepted) in.fail("are of an accepted connection");
+  if (has_host && raw.entry.kind != EntryKind::kAccepted)
+    in.fail("are valid only for an accepted connection");
   raw.monotonic_step = in.signed_number("monotonic clock");
   raw.wall_step = in.signed_number("wall clock");
   if (has_connection(raw.entry.kind)) raw.entry.connection = ConnectionId(in.number("connection"));
   if (raw.entry.kind == EntryKind::kAccepted) {
     const std::uint64_t listener = in.number("listener");
-    if (listener > 0xffff) in.fail("is no listener");
+    if (listener > 0xffff) in.fail("is not a listener");
     raw.entry.listener = static_cast<std::uint16_t>(listener);
     if (has_host) raw.entry.peer_host = in.text("peer host");
   }
   if (injected) {
     const std::int64_t error = in.signed_number("injected error");
     const auto code = static_cast<std::int16_t>(error);
-    if (code != error || code == 0) in.fail("is no error code");
+    if (code != error || code == 0) in.fail("is not an error code");
     raw.entry.injected_error = code;
   }
   if (raw.entry.kind == EntryKind::kIoDone) {
@@ -116,7 +118,7 @@ RawInput get_input(FieldReader& in) {
   if (raw.entry.kind == EntryKind::kReceived) {
     static_cast<void>(in.rest("frame"));
   } else if (!in.failed() && in.left() > 0) {
-    in.fail("more follows than belongs to the input");
+    in.fail("unexpected bytes follow the input");
   }
   return raw;
 }
@@ -192,10 +194,10 @@ InputLogReader::Found InputLogReader::read_entry() {
   std::size_t at = 0;
   std::uint64_t length = 0;
   const bool whole = get_varint(prefix, at, length, kLengthBytesMax);
-  if (!whole && prefix.size() >= kLengthBytesMax) return damage("length", "is no number");
+  if (!whole && prefix.size() >= kLengthBytesMax) return damage("length", "is not a number");
   if (!whole || at + kCheckBytes > prefix.size()) return LogEnd{prefix.size()};
   if (prefix[at] != length_check(length) || length > kEntryBytesMax) {
-    return damage("length", fmt::format("{} does not fit its check", length));
+    return damage("length", fmt::format("{} does not match its check byte", length));
   }
   std::uint32_t stored = 0;
   for (std::size_t i = 0; i < 4; ++i) {
@@ -216,11 +218,11 @@ LogDamage InputLogReader::locate(std::vector<std::byte> payload, std::uint32_t s
   const std::uint32_t difference = crc ^ stored;
   for (int byte = 0; byte < 4; ++byte) {
     if ((difference & ~(0xffU << (8 * byte))) == 0) {
-      return damage("checksum", "is not that of the entry");
+      return damage("checksum", "does not match the entry");
     }
   }
   const auto error = single_byte_error(difference, payload.size());
-  if (!error) return damage("entry", "more than one byte is not as it was written");
+  if (!error) return damage("entry", "more than one byte is corrupt");
   const std::byte is = payload[error->position];
   const std::byte was = is ^ static_cast<std::byte>(error->difference);
   payload[error->position] = was;
@@ -239,7 +241,7 @@ InputLogReader::Start InputLogReader::start() {
   const std::size_t there = std::min(buffered(), kInputLogMagic.size());
   const std::string_view magic = text_of(ByteView(buffer_).first(there));
   if (magic != kInputLogMagic.substr(0, there)) {
-    return NotALog{fmt::format("is no input log of format {}", kInputLogMagic.substr(6))};
+    return NotALog{fmt::format("is not an input log of format {}", kInputLogMagic.substr(6))};
   }
   at_ = there;
   if (there < kInputLogMagic.size()) return LogEnd{there};
@@ -249,7 +251,7 @@ InputLogReader::Start InputLogReader::start() {
   if (auto* bad = std::get_if<NotALog>(&found)) return std::move(*bad);
   const Bytes payload = std::get<Bytes>(found);
   FieldReader in(payload.view());
-  if (in.byte("kind") != kStartEntry) return damage("kind", "the first entry is no start");
+  if (in.byte("kind") != kStartEntry) return damage("kind", "the first entry is not a start entry");
   InputLogStart start = get_start(in);
   if (in.failed()) return not_understood(in);
   ++entries_;

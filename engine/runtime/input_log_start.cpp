@@ -21,7 +21,7 @@ Endpoint get_endpoint(FieldReader& in, std::string_view name) {
   Endpoint endpoint;
   endpoint.host = in.text(name);
   const std::uint64_t port = in.number(name);
-  if (port > 0xffff) in.fail("is no port");
+  if (port > 0xffff) in.fail("is not a port");
   endpoint.port = static_cast<std::uint16_t>(port);
   return endpoint;
 }
@@ -115,7 +115,7 @@ void put_setup(std::vector<std::byte>& out, const server::ServerSetup& setup) {
 
 NodeId get_node_id(FieldReader& in, std::string_view name) {
   const std::int64_t id = in.signed_number(name);
-  if (id < 0 || id > 0x7fffffff) in.fail("is no node id");
+  if (id < 0 || id > 0x7fffffff) in.fail("is not a node id");
   return NodeId(static_cast<std::int32_t>(id));
 }
 
@@ -167,7 +167,7 @@ InputLogStart get_start(FieldReader& in) {
   start.fingerprint = in.text("fingerprint");
   start.name = in.text("name");
   const std::uint64_t incarnation = in.number("incarnation");
-  if (incarnation > 0xffffffff) in.fail("is no incarnation");
+  if (incarnation > 0xffffffff) in.fail("is not an incarnation");
   start.incarnation = Incarnation(static_cast<std::uint32_t>(incarnation));
   start.seed = in.fixed64("seed");
   start.setup = get_setup(in);
@@ -182,7 +182,7 @@ InputLogStart get_start(FieldReader& in) {
     if (file.size < 0) in.fail("size is negative");
     start.files.push_back(std::move(file));
   }
-  if (!in.failed() && in.left() > 0) in.fail("more follows than belongs to a start");
+  if (!in.failed() && in.left() > 0) in.fail("unexpected bytes follow the start entry");
   return start;
 }
 
