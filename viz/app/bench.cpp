@@ -41,7 +41,7 @@ class GeneratedRun {
   [[nodiscard]] Result<> make(const ViewerOptions& options) {
     const scenario::ReadResult read = scenario::read_file(options.run);
     if (!read.ok()) {
-      return Error{"--events makes a run of a scenario, and this is none: " +
+      return Error{"--events needs a valid scenario as RUN: " +
                    (read.problems.empty() ? "" : to_string(read.problems.front()))};
     }
     std::error_code failure;

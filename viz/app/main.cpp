@@ -18,7 +18,7 @@ using namespace logarium::viz;
 constexpr const char* kFooter =
     "Without --shot, --dump, --script or --bench a window opens; these four need no display.\n"
     "`logarium view --attach HOST:PORT[,HOST:PORT]` shows a running cluster instead of a RUN;\n"
-    "--timeout-ms N says how long it may take to answer, --set NAME=VALUE sets a config of the "
+    "--timeout-ms N limits the wait for a response; --set NAME=VALUE sets a config of the "
     "client.\n"
     "In the window ? prints all keys and Ctrl+P finds every command.";
 
@@ -67,7 +67,7 @@ int parse_and_view(int argc, char** argv) {
     return static_cast<int>(ViewerExit::kBadInput);
   }
   if (!options.run.empty() && options.feed >= 0) {
-    std::fprintf(stderr, "logarium-viewer: %s: a running cluster takes no RUN\n",
+    std::fprintf(stderr, "logarium-viewer: %s: RUN cannot be combined with --attach\n",
                  options.run.c_str());
     return static_cast<int>(ViewerExit::kBadInput);
   }

@@ -67,9 +67,9 @@ std::string offer(const std::string& folder) {
     scenarios += fmt::format("  {} view {}\n      {}\n", scenario::program_command(), path,
                              story.substr(0, story.find(". ") + 1));
   }
-  if (!scenarios.empty()) out += "\nScenarios, among others in scenarios/:\n" + scenarios;
+  if (!scenarios.empty()) out += "\nExample scenarios (more in scenarios/):\n" + scenarios;
   if (runs.empty()) {
-    out += fmt::format("\nA run file comes from: {} run SCENARIO --record FILE.run\n",
+    out += fmt::format("\nTo record a run file: {} run SCENARIO --record FILE.run\n",
                        scenario::program_command());
   }
   return out;

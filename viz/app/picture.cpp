@@ -46,7 +46,7 @@ Result<Picture> decode_png(const std::vector<std::byte>& bytes) {
   unsigned char* data =
       stb::read_image(reinterpret_cast<const unsigned char*>(bytes.data()),
                       static_cast<int>(bytes.size()), &picture.width, &picture.height, kChannels);
-  if (data == nullptr) return Error{fmt::format("not a PNG that can be read: {}", stb::failure())};
+  if (data == nullptr) return Error{fmt::format("not a readable PNG file: {}", stb::failure())};
   picture.pixels.resize(static_cast<std::size_t>(picture.width) *
                         static_cast<std::size_t>(picture.height));
   std::memcpy(picture.pixels.data(), data, picture.pixels.size() * sizeof(Pixel));

@@ -181,13 +181,13 @@ Actions other_axis(const Asked& asked) {
 
 Actions next_bookmark(const Asked& asked) {
   const auto& marks = asked.state.bookmarks;
-  if (marks.empty()) return tell("no instant is marked; m marks this one");
+  if (marks.empty()) return tell("there are no bookmarks; m sets one");
   const auto after = std::upper_bound(marks.begin(), marks.end(), asked.state.event);
   return {seek_to(asked.index, after == marks.end() ? marks.front() : *after)};
 }
 
 Actions zoom_to_range(const UiState& state) {
-  if (!state.range) return tell("no range is marked; r begins one here");
+  if (!state.range) return tell("no range is marked; r starts one here");
   const EventRange range = in_order(state.range->between);
   const TimeAxis axis = state.window.axis;
   const auto at = [axis](const Place& place) {
@@ -222,14 +222,14 @@ Actions play(const Asked& asked) {
 }
 
 Actions lane_of(const UiState& state, bool hide) {
-  if (state.lane.empty()) return tell("no lane is selected; a click on its name selects it");
+  if (state.lane.empty()) return tell("no lane is selected; click a lane's name");
   if (hide) return {action::HideLane{state.lane}};
   return {action::PinLane{state.lane}};
 }
 
 Actions copy_command(const Shown& shown) {
   if (!shown.violations.here.empty()) return {action::Copy{shown.violations.here}};
-  if (shown.violations.commands.empty()) return tell("no command is known that shows this again");
+  if (shown.violations.commands.empty()) return tell("no command reproduces this view");
   return {action::Copy{shown.violations.commands.front()}};
 }
 
@@ -238,7 +238,7 @@ Actions filter_selection(const Asked& asked) {
     return {action::SetFilter{filter_of(*record, asked.index.labels())}};
   }
   const std::string text = selection_filter(asked);
-  if (text.empty()) return tell("nothing is selected: click a record, an event, a node");
+  if (text.empty()) return tell("nothing is selected: click a record, event or node");
   return {action::SetFilter{text}};
 }
 
@@ -445,9 +445,9 @@ Action resolve(const action::MarkRange& mark, const RunIndex& index) {
 Result<std::uint64_t> find_place(const RunIndex& index, std::string_view text,
                                  RunClock unsigned_times) {
   const auto wrong = [&] {
-    return Error{
-        fmt::format("{}: an event such as 8412, a time such as 12.48s, or +12.48s after ready",
-                    text.empty() ? "nothing" : text)};
+    return Error{fmt::format(
+        "{}: expected an event such as 8412, a time such as 12.48s, or +12.48s after ready",
+        text.empty() ? "nothing" : text)};
   };
   std::string_view digits = text;
   if (!digits.empty() && digits.front() == '#') digits.remove_prefix(1);
@@ -463,7 +463,7 @@ Result<std::uint64_t> find_place(const RunIndex& index, std::string_view text,
       scenario::parse_unit(scenario::Unit::kDuration, text.substr(has_sign ? 1 : 0));
   if (!time.ok || time.value < 0) return wrong();
   if (has_sign && !index.ready()) {
-    return Error{fmt::format("{}: it is not known when the cluster was ready", text)};
+    return Error{fmt::format("{}: the run does not record when the cluster was ready", text)};
   }
   const RunClock clock = has_sign ? index.labels().clock() : unsigned_times;
   const Duration since_zero{text.front() == '-' ? -time.value : time.value};

@@ -161,7 +161,7 @@ Result<> Runner::carry_out(const std::string& verb, Words& words) {
   if (verb == "shot") return shot(words);
   if (verb == "dump") return dump(words);
   if (verb == "expect") return expect(words);
-  return Error{fmt::format("{}: not known; {}", verb, kVerbs)};
+  return Error{fmt::format("{}: unknown action; expected {}", verb, kVerbs)};
 }
 
 Result<> Runner::command(Words& words) {
@@ -179,7 +179,8 @@ Result<> Runner::command(Words& words) {
 Result<> Runner::key(Words& words) {
   const std::string text = words.next();
   const auto shortcut = parse_shortcut(text);
-  if (!shortcut) return Error{"key " + text + ": such as Ctrl+P, Shift+Right, F5, Esc or n"};
+  if (!shortcut)
+    return Error{"key " + text + ": expected a key such as Ctrl+P, Shift+Right, F5, Esc or n"};
   if (shortcut->character != 0) {
     stage_->give(character(shortcut->character));
     return Ok{};
@@ -193,7 +194,8 @@ Result<> Runner::key(Words& words) {
 Result<> Runner::mouse(const std::string& verb, Words& words) {
   const std::string path = words.next();
   const std::optional<Rect> box = viewer_.hits().find(path);
-  if (!box) return Error{fmt::format("{} {}: nothing of this name is on the screen", verb, path)};
+  if (!box)
+    return Error{fmt::format("{} {}: no element with this name is on the screen", verb, path)};
   const auto point = [&box](float part) {
     return ImVec2{box->min.x + box->width() * part, box->centre().y};
   };
@@ -213,8 +215,8 @@ Result<> Runner::mouse(const std::string& verb, Words& words) {
 Result<> Runner::drag(Words& words, const std::function<ImVec2(float)>& point, float from) {
   const auto wrong = [] {
     return Error{
-        "drag: PATH FROM TO, parts of its width such as 0.2 0.6, and ctrl, up PIXELS or down "
-        "PIXELS"};
+        "drag: expected PATH FROM TO (fractions of the width, such as 0.2 0.6), then optionally "
+        "ctrl, up PIXELS or down PIXELS"};
   };
   const auto to = words.number();
   if (!to) return wrong();
@@ -251,7 +253,7 @@ Result<> Runner::select(Words& words) {
   const Labels& labels = viewer_.index().labels();
   if (what == "node") {
     const auto node = labels.find_node(name);
-    if (!node) return Error{"select node " + name + ": the run has none of this name"};
+    if (!node) return Error{"select node " + name + ": not found in this run"};
     viewer_.act(action::SelectNode{*node});
     return Ok{};
   }
@@ -259,7 +261,8 @@ Result<> Runner::select(Words& words) {
     const Result<SnapshotRef> now = viewer_.index().at(viewer_.state().event);
     if (!now) return now.error();
     const auto ref = labels.find_partition(name, now.value()->view);
-    if (!ref) return Error{"select partition " + name + ": there is none of this name now"};
+    if (!ref)
+      return Error{"select partition " + name + ": no such partition exists at this instant"};
     viewer_.act(action::PinPartition{*ref});
     return Ok{};
   }
@@ -269,12 +272,12 @@ Result<> Runner::select(Words& words) {
       viewer_.act(action::SelectGroup{group.ref});
       return Ok{};
     }
-    return Error{"select group " + name + ": the run has none of this name"};
+    return Error{"select group " + name + ": not found in this run"};
   }
   std::int64_t offset = 0;
   const auto [stop, error] = std::from_chars(name.data(), name.data() + name.size(), offset);
   if (what != "offset" || error != std::errc() || stop != name.data() + name.size()) {
-    return Error{"select: node NAME, partition NAME, group NAME or offset NUMBER"};
+    return Error{"select: expected node NAME, partition NAME, group NAME or offset NUMBER"};
   }
   viewer_.act(action::SelectOffset{Offset(offset)});
   return Ok{};
@@ -299,7 +302,7 @@ Result<> Runner::pass(Words& words) {
 
 Result<> Runner::shot(Words& words) {
   const std::string file = words.rest();
-  if (file.empty()) return Error{"shot: FILE"};
+  if (file.empty()) return Error{"shot: expected a file name"};
   settle();
   return write_png(file, stage_->picture());
 }
@@ -308,8 +311,9 @@ Result<> Runner::dump(Words& words) {
   const std::string name = words.next();
   const auto panel = find_panel(name);
   if (!panel) {
-    return Error{"dump " + name +
-                 ": cluster, replicas, topics, timeline, events, violations or metrics"};
+    return Error{
+        "dump " + name +
+        ": expected cluster, replicas, topics, timeline, events, violations, metrics or groups"};
   }
   settle();
   const std::string path = words.rest();
@@ -350,7 +354,7 @@ Result<> Runner::expect(Words& words) {
   } else if (what == "playing") {
     is = state.playing ? "yes" : "no";
   } else {
-    return Error{"expect: event, time, partition, node, focus, filter, range or playing"};
+    return Error{"expect: expected event, time, partition, node, focus, filter, range or playing"};
   }
   if (is == wanted) return Ok{};
   return Error{fmt::format("expect {} {}: it is {}", what, wanted, is)};

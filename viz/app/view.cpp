@@ -47,7 +47,7 @@ Result<> prepare(Viewer& viewer, const ViewerOptions& options) {
     const Result<SnapshotRef> end = viewer.index().at(viewer.index().events());
     if (!end) return end.error();
     const auto ref = viewer.index().labels().find_partition(options.partition, end.value()->view);
-    if (!ref) return Error{"--partition " + options.partition + ": the run has none of this name"};
+    if (!ref) return Error{"--partition " + options.partition + ": not found in this run"};
     viewer.act(action::PinPartition{*ref});
   }
   if (!options.filter.empty()) {
@@ -70,7 +70,7 @@ ViewerExit shoot(Viewer& viewer, const ViewerOptions& options) {
   viewer.tell("");
   Stage stage({options.width, options.height, options.scale});
   for (const std::string& missing : stage.fonts().missing) {
-    complain(missing + " is missing: the picture has another font");
+    complain(missing + " is missing: the picture uses a fallback font");
   }
   stage.settle([&](const Theme& theme, const FrameInput& input) { viewer.frame(theme, input); });
   const Result<> written = write_png(options.shot, stage.picture());
@@ -92,20 +92,21 @@ ViewerExit print(Viewer& viewer, const ViewerOptions& options) {
 
 Result<> check(const ViewerOptions& options) {
   if (!options.dump.empty() && !find_panel(options.dump)) {
-    return Error{"--dump " + options.dump +
-                 ": cluster, replicas, topics, timeline, events, violations, metrics or groups"};
+    return Error{
+        "--dump " + options.dump +
+        ": expected cluster, replicas, topics, timeline, events, violations, metrics or groups"};
   }
   if (!options.preset.empty() && options.preset != "overview" && options.preset != "replication" &&
       options.preset != "groups") {
-    return Error{"--preset " + options.preset + ": overview, replication or groups"};
+    return Error{"--preset " + options.preset + ": expected overview, replication or groups"};
   }
   const int goals = !options.shot.empty() + !options.dump.empty() + !options.script.empty() +
                     static_cast<int>(options.bench);
-  if (goals > 1) return Error{"--shot, --dump, --script and --bench: one of them"};
+  if (goals > 1) return Error{"use only one of --shot, --dump, --script and --bench"};
   if (options.bench && options.feed >= 0) {
-    return Error{"--bench measures with run files and scenarios, not with a running cluster"};
+    return Error{"--bench needs a run file or a scenario, not a running cluster"};
   }
-  if (options.events > 0 && !options.bench) return Error{"--events goes with --bench"};
+  if (options.events > 0 && !options.bench) return Error{"--events requires --bench"};
   return Ok{};
 }
 
@@ -114,7 +115,7 @@ Result<> check(const ViewerOptions& options) {
 Result<std::pair<int, int>> parse_size(const std::string& text) {
   const auto wrong = [&] {
     return Error{"--size " + text +
-                 ": WIDTHxHEIGHT in pixels, such as 1600x900; 320x240 to 16384x16384"};
+                 ": expected WIDTHxHEIGHT in pixels, such as 1600x900; 320x240 to 16384x16384"};
   };
   int width = 0;
   int height = 0;

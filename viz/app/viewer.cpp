@@ -81,7 +81,7 @@ void Viewer::open_to_read() {
   act(jump_to(*index_, *fault, {}));
   act(action::ShowWindow{
       {TimeAxis::kTime, (state_.time - seconds(1)).ns, (state_.time + seconds(9)).ns}});
-  tell("this run has many faults and begins at the first; n goes to the next notable event");
+  tell("this run has many faults and opens at the first; n goes to the next notable event");
 }
 
 void Viewer::show_used_partition() {

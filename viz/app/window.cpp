@@ -297,7 +297,7 @@ Result<> show_window(Viewer& viewer, const ViewerOptions& options) {
     return Error{
         fmt::format("cannot open a window: {}. Without a display, --shot FILE.png, --dump "
                     "PANEL and --script FILE show the same",
-                    why == nullptr ? "no reason is known" : why)};
+                    why == nullptr ? "unknown reason" : why)};
   };
   if (glfwInit() == GLFW_FALSE) return failure();
   glfwWindowHint(GLFW_CONTEXT_VERSION_MAJOR, 3);
@@ -326,7 +326,7 @@ namespace logarium::viz {
 
 Result<> show_window(Viewer&, const ViewerOptions&) {
   return Error{
-      "this build has no window, since GLFW was missing (package libglfw3-dev); --shot "
+      "this build cannot open a window because GLFW was missing (package libglfw3-dev); --shot "
       "FILE.png, --dump PANEL and --script FILE show the same"};
 }
 

@@ -92,7 +92,7 @@ class Parser {
     advance();
     if (token_.kind == TokenKind::kEnd) return nullptr;
     FilterTree out = any_of(0);
-    if (token_.kind == TokenKind::kClose) fail_here("there is no ( for this )", "");
+    if (token_.kind == TokenKind::kClose) fail_here("this ) has no (", "");
     return out;
   }
   // The first mistake; the tree means nothing then.
@@ -140,7 +140,7 @@ class Parser {
     const std::size_t from = next_++;
     const std::size_t end = text_.find('"', next_);
     if (end == std::string_view::npos) {
-      return fail(from, text_.size() - from, "this text has no end", "\"" + rest(next_) + "\"");
+      return fail(from, text_.size() - from, "missing end quote", "\"" + rest(next_) + "\"");
     }
     token_ = {TokenKind::kQuoted, from, end + 1 - from,
               std::string(text_.substr(next_, end - next_))};
@@ -150,7 +150,7 @@ class Parser {
 
   // ---- grammar
   FilterTree any_of(int depth) {
-    if (depth > kDepthMax) fail_here("too many ( within one another", "");
+    if (depth > kDepthMax) fail_here("too many nested parentheses", "");
     FilterTree left = all_of(depth);
     while (token_.kind == TokenKind::kOr) {
       advance();
@@ -174,7 +174,7 @@ class Parser {
     switch (token_.kind) {
       case TokenKind::kNot: {
         advance();
-        if (depth > kDepthMax) fail_here("too many ! one after the other", "");
+        if (depth > kDepthMax) fail_here("too many ! in a row", "");
         auto out = std::make_shared<FilterNode>();
         out->op = FilterOp::kNot;
         out->left = one(depth + 1);
@@ -195,10 +195,10 @@ class Parser {
         return out;
       }
       case TokenKind::kEnd:
-        fail_here("something is missing at the end", "");
+        fail_here("a term is missing at the end", "");
         return text_term("");
       default:
-        fail_here("something is missing before this", "");
+        fail_here("a term is missing before this", "");
         return text_term("");
     }
   }
@@ -232,7 +232,7 @@ class Parser {
     const bool ordered = out->field == FilterField::kTime || out->field == FilterField::kEvent;
     if (!ordered && out->compare != Compare::kIs && out->compare != Compare::kIsNot) {
       fail(token_.at + op_at, values_at - op_at,
-           fmt::format("{} is no number: it is compared by = or !=", name), name + "=");
+           fmt::format("{} is not numeric: use = or !=", name), name + "=");
     }
     out->written = word;
     read_values(*out, name, word, values_at);
@@ -249,7 +249,7 @@ class Parser {
       case '>':
         return equal ? Compare::kAtLeast : Compare::kMore;
       default:
-        if (!equal) fail(token_.at + at, 1, "! stands before a term, or as !=", "!=");
+        if (!equal) fail(token_.at + at, 1, "use ! before a term, or use !=", "!=");
         return Compare::kIsNot;
     }
   }
@@ -263,7 +263,7 @@ class Parser {
     for (const FieldWord& one : kFields) {
       if (one.word != "partition") all += (all.empty() ? "" : ", ") + std::string(one.word);
     }
-    fail(token_.at, name.size(), fmt::format("there is no field \"{}\", only {}", name, all),
+    fail(token_.at, name.size(), fmt::format("unknown field \"{}\"; expected {}", name, all),
          nearest(name, names));
     return FilterField::kText;
   }
@@ -388,7 +388,7 @@ class Parser {
   // Seconds with at most nine decimals, or with a unit; in ns.
   std::int64_t duration_named(const std::string& value, std::size_t at) {
     const auto bad = [&]() {
-      fail(at, value.size(), fmt::format("\"{}\" is no time", value), "12.4, 12.4s or 80ms");
+      fail(at, value.size(), fmt::format("\"{}\" is not a time", value), "12.4, 12.4s or 80ms");
       return std::int64_t{0};
     };
     const std::size_t unit_at = value.find_first_not_of("0123456789.");
@@ -422,7 +422,7 @@ class Parser {
     const char* end = digits.data() + digits.size();
     const auto [stop, failed] = std::from_chars(digits.data(), end, out);
     if (digits.empty() || failed != std::errc() || stop != end || out < 0) {
-      fail(at, value.size(), fmt::format("\"{}\" is no number of an event", value), "8412");
+      fail(at, value.size(), fmt::format("\"{}\" is not an event number", value), "8412");
     }
     return out;
   }
@@ -447,7 +447,7 @@ class Parser {
     const char* begin = slash == std::string::npos ? end : value.data() + slash + 1;
     const auto [stop, failed] = std::from_chars(begin, end, offset);
     if (begin == end || failed != std::errc() || stop != end || offset < 0) {
-      fail(at, value.size(), fmt::format("\"{}\" is no record", value),
+      fail(at, value.size(), fmt::format("\"{}\" is not a record", value),
            example_partition() + "/307");
       return {};
     }
@@ -461,7 +461,7 @@ class Parser {
     const char* begin = dash == std::string::npos ? end : value.data() + dash + 1;
     const auto [stop, failed] = std::from_chars(begin, end, number);
     if (begin == end || failed != std::errc() || stop != end || number < 0) {
-      fail(at, value.size(), fmt::format("\"{}\" is no partition", value), example_partition());
+      fail(at, value.size(), fmt::format("\"{}\" is not a partition", value), example_partition());
       return {};
     }
     return {topic_named(value.substr(0, dash), at), PartitionIndex(number)};

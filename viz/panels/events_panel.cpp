@@ -133,7 +133,7 @@ void draw_rows(Ui& ui, Rect area, const Shown& shown, const UiState& state, Acti
   if (model.rows.empty()) {
     ui.text(cut_top(area, height),
             model.more_before || model.more_after ? "no such event near this instant"
-                                                  : "no event passes the filter",
+                                                  : "no events match the filter",
             colour::kFaint);
   }
   const EventColumns columns = columns_of(ui, model, area.width());

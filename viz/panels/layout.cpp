@@ -106,8 +106,7 @@ void draw_splitters(Ui& ui, const Layout& layout, const UiState& state) {
     ImGui::SetMouseCursor(splitter.upright ? ImGuiMouseCursor_ResizeEW : ImGuiMouseCursor_ResizeNS);
     ui.brush.fill(inset(splitter.grip, ui.px(2)), colour::kSky);
     if (!held)
-      ui.set_tooltip(
-          "Drag to divide the room anew; + and - do it for the panel in focus, = undoes");
+      ui.set_tooltip("Drag to resize the panels; + and - resize the focused panel, = resets");
   }
 }
 

@@ -96,8 +96,8 @@ void draw_whole_log(Ui& ui, Rect line, const ReplicaLane& lane, const OffsetScal
   ImFont* small = ui.brush.theme().fonts.small;
   static_cast<void>(ui.thing("replicas/whole", line,
                              lane.name + " " + lane.cleaning +
-                                 ". Striped: compaction has left the newest record of each key. "
-                                 "The frame is the part that the lanes show."));
+                                 ". Striped: compaction kept the newest record of each key. The "
+                                 "frame is the part that the lanes show."));
   ui.text(cut_left(line, shown.left - line.min.x), "whole log of " + lane.name, colour::kFaint,
           Align::kLeft, small);
   const Rect bar = inset(cut_left(line, line.width() * 0.4F), ui.px(3));

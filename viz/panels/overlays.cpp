@@ -81,7 +81,7 @@ void draw_palette(Ui& ui, const Rect& area, OverlayText& text, Actions& out) {
   cut_top(inside, ui.px(4));
   const std::vector<Command> found = matching_commands(text.typed);
   if (found.empty()) {
-    ui.text(cut_top(inside, ui.px(22)), "no command has these words", colour::kFaint);
+    ui.text(cut_top(inside, ui.px(22)), "no command matches", colour::kFaint);
     return;
   }
   text.chosen = std::min(text.chosen, found.size() - 1);

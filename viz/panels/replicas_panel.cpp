@@ -131,7 +131,7 @@ void draw_record(Ui& ui, Rect line, const Shown& shown, const UiState& state, Ac
   const Rect button = inset(cut_left(line, ui.px(66)), ui.px(1));
   cut_left(line, ui.px(6));
   const std::string tip = fmt::format(
-      "Lists everything that happened to record {} (\\); ] and [ walk along it", offset.value());
+      "Lists everything that happened to record {} (\\); ] and [ step through", offset.value());
   if (ui.button("replicas/follow", button, {"follow \\", tip})) {
     out.emplace_back(action::SelectPartition{shown.record->partition});
     out.emplace_back(action::SelectOffset{offset});

@@ -72,8 +72,8 @@ std::string words_of(const Lane& lane, const TimeSpan& span, const EventRow* tol
   }
   const std::string count = counted(static_cast<std::int64_t>(span.count), "event");
   if (span.counted) {
-    return fmt::format("{} on {} about event {}; zoom in (w) to see of which kinds", count,
-                       lane.title, span.first);
+    return fmt::format("{} on {} near event {}; zoom in (w) to see their kinds", count, lane.title,
+                       span.first);
   }
   return fmt::format("{} on {}, the most notable: event {}, {}, {}", count, lane.title,
                      span.telling, word(span.event_kind), meaning(span.event_kind)) +
@@ -289,10 +289,9 @@ void Drawing::lane(std::size_t index) {
     out_.emplace_back(action::HoverOver{{{}, lane.node, {}}});
   }
   const bool folds = lane.id == kControllersLane || lane.kind == LaneKind::kController;
-  if (ui_.thing(
-          "timeline/lane/" + lane.id, label,
-          what + (folds ? "Click gives each controller a lane of its own, or one to all of them"
-                        : "Click selects; p pins, h hides; wheel: more lanes"))) {
+  if (ui_.thing("timeline/lane/" + lane.id, label,
+                what + (folds ? "Click to fold the controllers into one lane, or to unfold them"
+                              : "Click selects; p pins, h hides; wheel: more lanes"))) {
     if (folds) out_.emplace_back(action::FoldControllers{!state_.folded});
     out_.emplace_back(action::SelectLane{lane.id});
     if (lane.node) out_.emplace_back(action::SelectNode{lane.node});

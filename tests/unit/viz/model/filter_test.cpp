@@ -134,26 +134,27 @@ TEST_CASE("a word that is still being typed does not count yet, a right field do
 TEST_CASE("an error says where, what, and what would be right") {
   CHECK(error_of("kind=ELCT") == "5: there is no kind \"ELCT\" (ELECT)");
   CHECK(error_of("knd=ELECT") ==
-        "0: there is no field \"knd\", only kind, node, broker, controller, client, part, topic, "
+        "0: unknown field \"knd\"; expected kind, node, broker, controller, client, part, topic, "
         "api, from, t, event, record (kind)");
   CHECK(error_of("kind=CRASH node=b9") == "16: there is no node \"b9\" (b1)");
   CHECK(error_of("broker=7") == "7: there is no broker \"7\" (b1)");
   CHECK(error_of("part=ordrs-3") == "5: there is no topic \"ordrs\" (orders)");
-  CHECK(error_of("part=orders") == "5: \"orders\" is no partition (orders-0)");
-  CHECK(error_of("t>soon") == "2: \"soon\" is no time (12.4, 12.4s or 80ms)");
-  CHECK(error_of("t>99999999999999") == "2: \"99999999999999\" is no time (12.4, 12.4s or 80ms)");
-  CHECK(error_of("kind>ELECT") == "4: kind is no number: it is compared by = or != (kind=)");
+  CHECK(error_of("part=orders") == "5: \"orders\" is not a partition (orders-0)");
+  CHECK(error_of("t>soon") == "2: \"soon\" is not a time (12.4, 12.4s or 80ms)");
+  CHECK(error_of("t>99999999999999") ==
+        "2: \"99999999999999\" is not a time (12.4, 12.4s or 80ms)");
+  CHECK(error_of("kind>ELECT") == "4: kind is not numeric: use = or != (kind=)");
   CHECK(error_of("kind=") == "5: kind has no value (kind=ELECT)");
   CHECK(error_of("t>1,2") == "3: only = and != take a list");
-  CHECK(error_of("record=orders-3") == "7: \"orders-3\" is no record (orders-0/307)");
+  CHECK(error_of("record=orders-3") == "7: \"orders-3\" is not a record (orders-0/307)");
   CHECK(error_of("record=ordrs-3/7") == "7: there is no topic \"ordrs\" (orders)");
   CHECK(error_of("(kind=CRASH") == "0: this ( has no )");
-  CHECK(error_of("kind=CRASH)") == "10: there is no ( for this )");
-  CHECK(error_of("kind=CRASH |") == "12: something is missing at the end");
-  CHECK(error_of("| kind=CRASH") == "0: something is missing before this");
-  CHECK(error_of("\"crash") == "0: this text has no end (\"crash\")");
+  CHECK(error_of("kind=CRASH)") == "10: this ) has no (");
+  CHECK(error_of("kind=CRASH |") == "12: a term is missing at the end");
+  CHECK(error_of("| kind=CRASH") == "0: a term is missing before this");
+  CHECK(error_of("\"crash") == "0: missing end quote (\"crash\")");
   CHECK(error_of("api=Fech") == "4: there is no API \"Fech\" (Fetch)");
-  CHECK(error_of(std::string(200, '(')) == "61: too many ( within one another");
+  CHECK(error_of(std::string(200, '(')) == "61: too many nested parentheses");
   const Filter::Parsed parsed = Filter::parse("node=b1 kind=ELCT", kNames);
   CHECK(dump(*parsed.error, "node=b1 kind=ELCT") ==
         "node=b1 kind=ELCT\n"
