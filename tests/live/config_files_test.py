@@ -112,9 +112,9 @@ def what_has_no_effect_is_said_once():
         with Server('--config', path).await_ready() as server:
             lines = server.log_text().splitlines()
             for name, words in (('request.timeout.ms', 'INFO '),
-                                ('authorizer.class.name', 'every client may do everything'),
+                                ('authorizer.class.name', 'every client has full access'),
                                 ('ssl.keystore.location', 'connections are not encrypted'),
-                                ('example.reporter.bootstrap.servers', "a plugin's")):
+                                ('example.reporter.bootstrap.servers', 'plugin configs')):
                 found = [line for line in lines if name in line]
                 check(len(found) == 1 and words in found[0], f'{name}: {found}')
             check('changeit' not in server.log_text(), 'a password in the log')

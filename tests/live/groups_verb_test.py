@@ -85,17 +85,17 @@ def the_log_tells_why_a_group_rebalances():
                        f'the log says: {pattern}')
 
         with member(bootstrap, group, 'orders'):
-            says(rf'rebalance, since member {who} joined \(generation 0, 1 member\)')
+            says(rf'rebalancing because member {who} joined \(generation 0, 1 member\)')
             says(r'generation 1 is stable after [\d.]+ \w+, 1 member')
             hosts = {(line.split()[2], line.split()[-1]) for line in
                      logarium(bootstrap, 'groups', 'describe', group, '--members').splitlines()[1:]
                      if 'rdkafka' in line}
             check(hosts == {('/127.0.0.1', 'classic')}, f'members are at {hosts}')
             with member(bootstrap, group, 'orders'):
-                says(rf'rebalance, since member {who} joined \(generation 1, 2 members\)')
+                says(rf'rebalancing because member {who} joined \(generation 1, 2 members\)')
                 says(r'generation 2 is stable after [\d.]+ \w+, 2 members; '
-                     rf'all waited [\d.]+ \w+ for {who}')
-            says(rf'rebalance, since member {who} left \(generation 2, 1 member\)')
+                     rf'the group waited [\d.]+ \w+ for {who}')
+            says(rf'rebalancing because member {who} left \(generation 2, 1 member\)')
         says(r'no members are left \(generation \d+\)')
 
 

@@ -227,7 +227,7 @@ def meet_a_crowd(first):
                        f'memory returns from {now} kB to {memory} kB')
 
         log = server.log_text()
-        check('more such lines were left out' in log, 'the log says that it is short')
+        check('more lines were suppressed' in log, 'the log says that it is short')
         check(log.count('\n') < 60 * len(without) + 200, f'{log.count(chr(10))} lines in the log')
         producer.send()
         check(server.stop() == 0, f'exit code; log:\n{server.log_text()[-3000:]}')

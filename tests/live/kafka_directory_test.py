@@ -248,7 +248,7 @@ def what_cannot_be_opened_is_refused_and_left_as_it_is() -> None:
     two_directories = (b'\1\0\3' + struct.pack('>i', 1) + bytes(25) + b'\1\1\0\0\0' +
                        b'\1\0\x21\3' + bytes(range(32)))
     changes = {
-        'works with ZooKeeper': lambda k: k.edit('meta.properties', 'version=1', 'version=0'),
+        'in ZooKeeper mode': lambda k: k.edit('meta.properties', 'version=1', 'version=0'),
         'migration from ZooKeeper': lambda k: k.append_metadata(record(21, b'\1')),
         'belongs to node 2': lambda k: k.edit('meta.properties', 'node.id=1', 'node.id=2'),
         'meta.properties is missing': lambda k: (k.data / 'meta.properties').unlink(),
@@ -316,7 +316,7 @@ def a_copy_without_its_file_or_its_controller_is_refused() -> None:
                                   {**voters, 'process.roles': 'controller'})
         code, said = run('--config', controller,
                          '--config', kafkas.config({**voters, 'process.roles': 'broker'}))
-        check(code == 4 and 'no controller has one' in said, f'{code}: {said}')
+        check(code == 4 and "no controller has Kafka's metadata log" in said, f'{code}: {said}')
         check(kafkas.files().keys() == before.keys(), 'files came or went')
 
 
@@ -324,7 +324,7 @@ def a_directory_that_kafka_still_holds_is_refused() -> None:
     with sample() as kafkas, open(kafkas.data / '.lock', 'w', encoding='ascii') as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX)
         code, said = run('--config', kafkas.config())
-        check(code == 4 and 'Kafka still runs' in said, f'{code}: {said}')
+        check(code == 4 and 'Kafka is still using' in said, f'{code}: {said}')
 
 
 if __name__ == '__main__':

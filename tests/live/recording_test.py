@@ -109,7 +109,7 @@ def a_log_that_may_not_grow_ends_and_the_next_is_whole():
         node = Recorded(folder)
         limit = lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (400_000, resource.RLIM_INFINITY))
         with node.serve(preexec_fn=limit) as server, Load(server.await_ready()):
-            eventually(lambda: 'the recording ends here' in server.log_text(), 'the log is at its limit')
+            eventually(lambda: 'recording stopped' in server.log_text(), 'the log is at its limit')
             time.sleep(0.3)
             check(server.process.poll() is None, 'it lives on')
             server.kill()

@@ -118,7 +118,7 @@ def what_cannot_be_had_is_said():
         code, text = run('--port', '0', '--data', data)
         check(code == 4 and 'is in use by another process' in text, f'{code}: {text}')
         code, text = run('--port', str(server.ports()[0]))
-        check(code == 4 and 'another process has this port' in text, f'{code}: {text}')
+        check(code == 4 and 'another process is using this port' in text, f'{code}: {text}')
     for arguments, words in [(('--brokers', '0'), '--brokers'),
                              (('--set', 'num.partitoins=3'), 'num.partitions'),
                              (('--set', 'nothing'), 'NAME=VALUE'),
@@ -159,7 +159,7 @@ def bad_frames_end_their_connection():
             time.sleep(0.11)  # so many lines per second are written
         with Connection(port) as connection:
             connection.socket.sendall(struct.pack('>i', 100) + b'half')
-        eventually(lambda: 'it ended within a frame' in server.log_text(), 'half a frame')
+        eventually(lambda: 'closed in the middle of a frame' in server.log_text(), 'half a frame')
         brokers, _ = metadata(port)
         check(len(brokers) == 3, 'it goes on')
 

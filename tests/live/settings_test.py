@@ -41,7 +41,7 @@ def variables_count_only_when_asked_for() -> None:
             check(server.ready['cluster'] == CLUSTER, f'{server.ready}')
             check(partitions_of_new_topic(server) == 3, 'with --env')
             log = server.log_text()
-            check("a plugin's: home" in log and 'heap' not in log, log)
+            check('plugin configs: home' in log and 'heap' not in log, log)
             check(os.path.isdir(server.ready['data']), 'its data')
             check(server.stop() == 0 and not os.path.exists(server.ready['data']), 'data stays')
         with Server('--brokers', '1', '--port', '0').await_ready() as server:
@@ -117,7 +117,7 @@ def files_that_make_no_cluster_are_refused() -> None:
         for arguments, expected in (
                 (configs(controller, one), f'{controller} and {one}: both keep their logs in'),
                 ((*configs(one, one), *data), 'both have node.id=1'),
-                ((*configs(one, two), *data), 'controller.quorum.voters is not the same'),
+                ((*configs(one, two), *data), 'have different controller.quorum.voters'),
                 ((*configs(controller, one), '--node', '1'),
                  '--node requires exactly one --config')):
             code, text = run(*arguments)

@@ -128,7 +128,7 @@ class Story:
         values = self.writer.write('successor')
         self._cannot_commit(zombie)
         self._commit(values)
-        self._await_log(f'transaction {self.id}: aborted, since a producer was')
+        self._await_log(f'transaction {self.id}: aborted because a producer was')
 
     def timed_out(self):
         name = f'slow-{self.id}'
@@ -137,7 +137,7 @@ class Story:
                    'a record of a short transaction')
         self._commit(self.writer.write('behind-slow'))
         self._cannot_commit(self.writers[-1])
-        self._await_log(f'transaction {name}: aborted, since it took longer')
+        self._await_log(f'transaction {name}: aborted because it took longer')
 
     def offsets(self):
         copy = f'copied-by-{self.client.name}'

@@ -29,7 +29,7 @@ def deleting_many_replicas_is_quiet():
     with Server('--port', '0').await_ready() as server:
         check(create_topic(server.ports()[0], 'many', PARTITIONS, 3) == 0, 'CreateTopics')
         logarium(server.ready['bootstrap'], 'topics', 'delete', 'many')
-        eventually(lambda: 'more such lines were left out' in server.log_text(), 'the summary')
+        eventually(lambda: 'more lines were suppressed' in server.log_text(), 'the summary')
         check_no_warning(server)
 
 

@@ -81,7 +81,7 @@ class TheProgram(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn('orders-0', done.stdout)
         for line, told in (('fly away', 'seek, do, key'), ('do next-electon', 'next-election'),
-                           ('click nowhere', 'nothing of this name'), ('seek 12x', '12.48s'),
+                           ('click nowhere', 'no element with this name'), ('seek 12x', '12.48s'),
                            ('expect event 5', 'it is ' + FIRST), ('dump everything', 'cluster')):
             wrong = view(RUN, '--script', '-', script='# a comment\n' + line + '\n')
             self.assertEqual(wrong.returncode, 3, line)
@@ -98,10 +98,10 @@ class TheProgram(unittest.TestCase):
                 ([RUN, '--scale', '9', '--dump', 'cluster'], 'scale'),
                 ([RUN, '--filter', 'kind=ELCT', '--dump', 'events'], 'ELECT'),
                 ([RUN, '--partition', 'order-0', '--dump', 'replicas'], 'order-0'),
-                ([RUN, '--shot', 'a.png', '--bench'], 'one of them'),
+                ([RUN, '--shot', 'a.png', '--bench'], 'use only one of'),
                 ([RUN, '--preset', 'big', '--dump', 'events'], 'replication'),
-                ([RUN, '--events', '20000'], 'goes with --bench'),
-                ([RUN, '--bench', '--events', '20000'], 'makes a run of a scenario'),
+                ([RUN, '--events', '20000'], 'requires --bench'),
+                ([RUN, '--bench', '--events', '20000'], 'needs a valid scenario'),
                 (['scenarios/schema.json', '--dump', 'events'], 'schema.json')):
             done = view(*arguments)
             self.assertEqual(done.returncode, 3, arguments)
