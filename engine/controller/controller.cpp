@@ -34,8 +34,6 @@ std::optional<Event> Controller::take_event() {
   return event;
 }
 
-bool Controller::handles(std::int16_t api_key) { return is_controller_api(api_key); }
-
 View Controller::view() const {
   return {*active_->image, active_->index, options_.config, options_.rules};
 }

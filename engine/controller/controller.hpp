@@ -68,11 +68,7 @@ class Controller {
   void deactivate(rpc::Port& port);
   [[nodiscard]] bool active() const { return active_.has_value(); }
 
-  // Whether requests of this API come here.
-  [[nodiscard]] static bool handles(std::int16_t api_key);
-  // BrokerRegistration, BrokerHeartbeat, UnregisterBroker, ControllerRegistration, CreateTopics,
-  // DeleteTopics, CreatePartitions, (Incremental)AlterConfigs, AlterClientQuotas, ElectLeaders,
-  // AlterPartitionReassignments, ListPartitionReassignments, AllocateProducerIds, AlterPartition.
+  // REQUIRES: the request's API is a protocol::ControllerApi.
   // Each is answered once, now or later; NOT_CONTROLLER when not active.
   void handle(rpc::Port& port, const rpc::Request& request);
 

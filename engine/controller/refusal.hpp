@@ -1,7 +1,6 @@
 #pragma once
-// Which APIs the controller serves, and the answer that refuses a whole request to one of them:
-// NOT_CONTROLLER from a controller that is not active, and the like. The shapes are the protocol's
-// (engine/protocol/error_response.hpp).
+// The response that refuses a whole request to the controller, for example with NOT_CONTROLLER.
+// Its shape is the protocol's (engine/protocol/error_response.hpp).
 
 #include <string>
 
@@ -10,10 +9,7 @@
 
 namespace logarium::controller {
 
-// Whether the controller serves this API.
-[[nodiscard]] bool is_controller_api(std::int16_t api_key);
-
-// REQUIRES: is_controller_api(request.api_key()).
+// REQUIRES: the request's API is a protocol::ControllerApi.
 [[nodiscard]] MessageRef refuse(const Message& request, protocol::ErrorCode code,
                                 const std::string& message);
 

@@ -13,17 +13,19 @@
 #include "engine/controller/reassignment.hpp"
 #include "engine/controller/refusal.hpp"
 #include "engine/controller/topics.hpp"
+#include "engine/protocol/api_list.hpp"
 #include "engine/protocol/message_tools.hpp"
 
 namespace logarium::controller {
 
 using protocol::ApiKey;
 using protocol::as;
+using protocol::ControllerApi;
 using protocol::ErrorCode;
 
 void Controller::handle(rpc::Port& port, const rpc::Request& request) {
   ENSURE(request.body != nullptr);
-  ENSURE(handles(request.body->api_key()));
+  ENSURE(protocol::api_of(*request.body).on_controller == protocol::ApiOwner::kController);
   if (no_time_left(*request.body, options_.config)) {
     port.answer(request.id, refuse(*request.body, ErrorCode::kRequestTimedOut,
                                    "No time was left to carry it out: timeoutMs is not positive."));
@@ -64,39 +66,41 @@ Decision Controller::decide_within_quota(rpc::Port& port, const rpc::Request& re
 
 Decision Controller::decide(rpc::Port& port, const rpc::Request& request, const View& v) const {
   const Message& body = *request.body;
-  switch (static_cast<ApiKey>(body.api_key())) {
-    case ApiKey::kUnregisterBroker:
+  switch (static_cast<ControllerApi>(body.api_key())) {
+    case ControllerApi::kUnregisterBroker:
       return unregister_broker(v, as<protocol::UnregisterBrokerRequest>(body));
-    case ApiKey::kControllerRegistration:
+    case ControllerApi::kControllerRegistration:
       return register_controller(v, as<protocol::ControllerRegistrationRequest>(body));
-    case ApiKey::kCreateTopics:
+    case ControllerApi::kCreateTopics:
       return create_topics(v, as<protocol::CreateTopicsRequest>(body), port.step.random());
-    case ApiKey::kDeleteTopics:
+    case ControllerApi::kDeleteTopics:
       return delete_topics(v, as<protocol::DeleteTopicsRequest>(body), request.api_version);
-    case ApiKey::kCreatePartitions:
+    case ControllerApi::kCreatePartitions:
       return create_partitions(v, as<protocol::CreatePartitionsRequest>(body), port.step.random());
-    case ApiKey::kAlterConfigs:
+    case ControllerApi::kAlterConfigs:
       return replace_configs(v, as<protocol::AlterConfigsRequest>(body));
-    case ApiKey::kIncrementalAlterConfigs:
+    case ControllerApi::kIncrementalAlterConfigs:
       return alter_configs(v, as<protocol::IncrementalAlterConfigsRequest>(body));
-    case ApiKey::kAlterClientQuotas:
+    case ControllerApi::kAlterClientQuotas:
       return alter_client_quotas(v, as<protocol::AlterClientQuotasRequest>(body));
-    case ApiKey::kElectLeaders:
+    case ControllerApi::kElectLeaders:
       return elect_leaders(v, as<protocol::ElectLeadersRequest>(body));
-    case ApiKey::kAlterPartitionReassignments:
+    case ControllerApi::kAlterPartitionReassignments:
       return alter_reassignments(v, as<protocol::AlterPartitionReassignmentsRequest>(body));
-    case ApiKey::kListPartitionReassignments:
+    case ControllerApi::kListPartitionReassignments:
       return list_reassignments(v, as<protocol::ListPartitionReassignmentsRequest>(body));
-    case ApiKey::kAllocateProducerIds:
+    case ControllerApi::kAllocateProducerIds:
       return allocate_producer_ids(v, as<protocol::AllocateProducerIdsRequest>(body));
-    case ApiKey::kAlterPartition:
+    case ControllerApi::kAlterPartition:
       return alter_partition(v, as<protocol::AlterPartitionRequest>(body), request.api_version);
-    case ApiKey::kAssignReplicasToDirs:
+    case ControllerApi::kAssignReplicasToDirs:
       return assign_replicas_to_directories(v, as<protocol::AssignReplicasToDirsRequest>(body));
-    default:
-      ENSURE(!handles(body.api_key()));
-      return {};
+    case ControllerApi::kBrokerHeartbeat:
+    case ControllerApi::kBrokerRegistration:
+      break;
   }
+  ENSURE(false && "a request that handle() does not pass on");
+  return {};
 }
 
 void Controller::handle_heartbeat(rpc::Port& port, const rpc::Request& request) {

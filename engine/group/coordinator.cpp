@@ -9,11 +9,12 @@
 #include "engine/group/changes.hpp"
 #include "engine/metadata/delta.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/protocol/api_list.hpp"
 #include "engine/protocol/error_response.hpp"
 
 namespace logarium::group {
 
-using protocol::ApiKey;
+using protocol::GroupsApi;
 
 std::optional<Event> Coordinator::next_event() {
   if (events_.empty()) return std::nullopt;
@@ -22,58 +23,36 @@ std::optional<Event> Coordinator::next_event() {
 
 // ---- requests -----------------------------------------------------------------------------------
 
-bool Coordinator::serves(ApiKey key) {
-  switch (key) {
-    case ApiKey::kJoinGroup:
-    case ApiKey::kSyncGroup:
-    case ApiKey::kHeartbeat:
-    case ApiKey::kLeaveGroup:
-    case ApiKey::kOffsetCommit:
-    case ApiKey::kTxnOffsetCommit:
-    case ApiKey::kOffsetFetch:
-    case ApiKey::kOffsetDelete:
-    case ApiKey::kDescribeGroups:
-    case ApiKey::kListGroups:
-    case ApiKey::kDeleteGroups:
-    case ApiKey::kConsumerGroupHeartbeat:
-    case ApiKey::kConsumerGroupDescribe:
-      return true;
-    default:
-      return false;
-  }
-}
-
 void Coordinator::handle(StepContext& step, const Call& call) {
-  switch (static_cast<ApiKey>(call.body->api_key())) {
-    case ApiKey::kJoinGroup:
+  switch (static_cast<GroupsApi>(call.body->api_key())) {
+    case GroupsApi::kJoinGroup:
       return join(step, call);
-    case ApiKey::kSyncGroup:
+    case GroupsApi::kSyncGroup:
       return sync(step, call);
-    case ApiKey::kHeartbeat:
+    case GroupsApi::kHeartbeat:
       return heartbeat(step, call);
-    case ApiKey::kLeaveGroup:
+    case GroupsApi::kLeaveGroup:
       return leave(step, call);
-    case ApiKey::kOffsetCommit:
+    case GroupsApi::kOffsetCommit:
       return commit_offsets(step, call);
-    case ApiKey::kTxnOffsetCommit:
+    case GroupsApi::kTxnOffsetCommit:
       return commit_in_transaction(step, call);
-    case ApiKey::kOffsetFetch:
+    case GroupsApi::kOffsetFetch:
       return fetch_offsets(call);
-    case ApiKey::kOffsetDelete:
+    case GroupsApi::kOffsetDelete:
       return delete_offsets(step, call);
-    case ApiKey::kDescribeGroups:
+    case GroupsApi::kDescribeGroups:
       return describe_groups(call);
-    case ApiKey::kListGroups:
+    case GroupsApi::kListGroups:
       return list_groups(call);
-    case ApiKey::kDeleteGroups:
+    case GroupsApi::kDeleteGroups:
       return delete_groups(step, call);
-    case ApiKey::kConsumerGroupHeartbeat:
+    case GroupsApi::kConsumerGroupHeartbeat:
       return consumer_heartbeat(step, call);
-    case ApiKey::kConsumerGroupDescribe:
+    case GroupsApi::kConsumerGroupDescribe:
       return describe_consumer_groups(call);
-    default:
-      ENSURE(false && "a request that is not a group's");
   }
+  ENSURE(false && "a request that is not a group's");
 }
 
 Coordinator::Place Coordinator::place_of(const std::string& group_id) {

@@ -39,9 +39,8 @@ class Coordinator {
  public:
   explicit Coordinator(const Config& config) : config_(config) {}
 
-  // Any request whose API is a group's: see serves().
+  // REQUIRES: the request's API is a protocol::GroupsApi.
   void handle(StepContext& step, const Call& call);
-  [[nodiscard]] static bool serves(protocol::ApiKey key);
   void on_timer(StepContext& step, Cookie cookie);
   // Committed metadata: which partition a group lives in, and which topics are gone.
   void metadata_applied(const std::shared_ptr<const metadata::Image>& image,

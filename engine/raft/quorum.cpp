@@ -4,7 +4,7 @@
 
 #include "engine/base/note_cluster.hpp"
 #include "engine/log/checkpoint.hpp"
-#include "engine/protocol/api_key.hpp"
+#include "engine/protocol/api_list.hpp"
 
 namespace logarium::raft {
 
@@ -147,23 +147,22 @@ void Quorum::dispatch(rpc::Port& port, const Held& input) {
 }
 
 void Quorum::dispatch(rpc::Port& port, const rpc::Request& request) {
-  using protocol::ApiKey;
-  switch (static_cast<ApiKey>(request.body->api_key())) {
-    case ApiKey::kVote:
+  using protocol::QuorumApi;
+  switch (static_cast<QuorumApi>(request.body->api_key())) {
+    case QuorumApi::kVote:
       return on_vote(port, request);
-    case ApiKey::kBeginQuorumEpoch:
+    case QuorumApi::kBeginQuorumEpoch:
       return on_begin_epoch(port, request);
-    case ApiKey::kEndQuorumEpoch:
+    case QuorumApi::kEndQuorumEpoch:
       return on_end_epoch(port, request);
-    case ApiKey::kFetch:
+    case QuorumApi::kFetch:
       return on_fetch(port, request);
-    case ApiKey::kFetchSnapshot:
+    case QuorumApi::kFetchSnapshot:
       return on_fetch_snapshot(port, request);
-    case ApiKey::kDescribeQuorum:
+    case QuorumApi::kDescribeQuorum:
       return on_describe(port, request);
-    default:
-      ENSURE(false && "a request that is not the quorum's");
   }
+  ENSURE(false && "a request that is not the quorum's");
 }
 
 void Quorum::dispatch(rpc::Port& port, const rpc::Reply& reply) {

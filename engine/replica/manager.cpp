@@ -6,14 +6,14 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "engine/protocol/api_key.hpp"
+#include "engine/protocol/api_list.hpp"
 #include "engine/replica/describe_log_dirs.hpp"
 #include "engine/replica/describe_producers.hpp"
 #include "engine/replica/manager_state.hpp"
 
 namespace logarium::replica {
 
-using protocol::ApiKey;
+using protocol::ReplicasApi;
 
 namespace {
 
@@ -107,34 +107,33 @@ std::optional<Event> Manager::next_event() {
 // ---- inputs -------------------------------------------------------------------------------------
 
 void Manager::handle(rpc::Port& port, const rpc::Request& request) {
+  ENSURE(protocol::api_of(*request.body).on_broker == protocol::ApiOwner::kReplicas);
   Env env = state_->env(port);
-  switch (static_cast<ApiKey>(request.body->api_key())) {
-    case ApiKey::kProduce:
+  switch (static_cast<ReplicasApi>(request.body->api_key())) {
+    case ReplicasApi::kProduce:
       state_->produces.handle(env, request);
       break;
-    case ApiKey::kWriteTxnMarkers:
+    case ReplicasApi::kWriteTxnMarkers:
       state_->produces.write_markers(env, request);
       break;
-    case ApiKey::kDescribeProducers:
+    case ReplicasApi::kDescribeProducers:
       describe_producers(env, request);
       break;
-    case ApiKey::kDescribeLogDirs:
+    case ReplicasApi::kDescribeLogDirs:
       describe_log_dirs(env, request);
       break;
-    case ApiKey::kFetch:
+    case ReplicasApi::kFetch:
       state_->fetches.handle(env, request);
       break;
-    case ApiKey::kListOffsets:
+    case ReplicasApi::kListOffsets:
       state_->offsets.list(env, request);
       break;
-    case ApiKey::kOffsetForLeaderEpoch:
+    case ReplicasApi::kOffsetForLeaderEpoch:
       state_->offsets.for_leader_epoch(env, request);
       break;
-    case ApiKey::kDeleteRecords:
+    case ReplicasApi::kDeleteRecords:
       state_->deletes.handle(env, request);
       break;
-    default:
-      ENSURE(false && "a request that is not the replica manager's");
   }
   state_->settle(env);
 }

@@ -4,11 +4,19 @@
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/protocol/api_table.hpp"
 #include "engine/protocol/error_response.hpp"
 #include "engine/server/asks.hpp"
-#include "engine/server/not_controller.hpp"
 
 namespace logarium::server {
+namespace {
+
+bool says_not_controller(const Message& response) {
+  const protocol::ApiEntry& api = protocol::api_of(response);
+  return api.says_not_controller != nullptr && api.says_not_controller(response);
+}
+
+}  // namespace
 
 void Forwarder::forward(rpc::Port& port, const rpc::Request& request,
                         std::shared_ptr<const std::string> client_id) {
@@ -51,7 +59,7 @@ void Forwarder::give_up(rpc::Port& port, rpc::RequestId id, const Waiting& waiti
 
 void Forwarder::on_reply(rpc::Port& port, const rpc::Reply& reply) {
   const rpc::RequestId id(reply.cookie.value);
-  if (reply.outcome != rpc::Outcome::kAnswered || says_not_controller(reply.body)) {
+  if (reply.outcome != rpc::Outcome::kAnswered || says_not_controller(*reply.body)) {
     retry_later(port, id);
     return;
   }

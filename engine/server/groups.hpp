@@ -21,7 +21,7 @@ class Groups {
 
   // Somebody needs a group's coordinator: the offsets topic is created if there is none.
   void provide_topic(rpc::Port& port, AutoTopics& topics) const { topic_.provide(port, topics); }
-  // REQUIRES: group::Coordinator::serves() the request's API.
+  // REQUIRES: the request's API is a protocol::GroupsApi.
   void handle(const Surroundings& with, const rpc::Request& request, Verifier& verifier);
   // The answer to what handle() asked of the verifier.
   void verified(const Surroundings& with, const Verifier::Verdict& verdict);

@@ -93,7 +93,7 @@ class Process {
   void forward(rpc::Port& port, const rpc::Request& request);
   void answer_with_error(rpc::Port& port, const rpc::Request& request);
   [[nodiscard]] Roles roles_for(const rpc::Request& request) const;
-  [[nodiscard]] Answerer answerer_for(const rpc::Request& request) const;
+  [[nodiscard]] protocol::ApiOwner owner_for(const rpc::Request& request) const;
   [[nodiscard]] HandlerContext context_for(const rpc::Request& request) const;
   // process_expire.cpp
   void take_command(rpc::Port& port, const CommandInput& input);

@@ -10,6 +10,8 @@
 
 namespace logarium::server {
 
+using protocol::ApiOwner;
+
 // A broker opens its listeners when the controller has unfenced it (Kafka: BrokerServer.startup).
 // Before, it knows the cluster as it was, or none, and whoever asked it would rely on that.
 bool Process::listens(std::uint16_t listener) const {
@@ -29,29 +31,26 @@ Roles Process::roles_for(const rpc::Request& request) const {
 
 // A Fetch of the metadata log goes to the quorum, and what a broker would forward stays here when
 // this very process is the active controller.
-Answerer Process::answerer_for(const rpc::Request& request) const {
+ApiOwner Process::owner_for(const rpc::Request& request) const {
   const auto key = static_cast<protocol::ApiKey>(request.body->api_key());
+  const protocol::ApiEntry* api = protocol::find_api(key);
+  if (api == nullptr || !serves_version(*api, request.api_version)) return ApiOwner::kNobody;
   const Roles roles = roles_for(request);
-  const Answerer answerer = answerer_of(key, roles);
-  if (!serves_version(key, request.api_version)) return Answerer::kNobody;
+  const ApiOwner owner = owner_of(*api, roles);
   if (!quorum_) {
-    const bool any_time = answerer == Answerer::kHandlers || answerer == Answerer::kMetadata;
-    return any_time ? answerer : Answerer::kNobody;
+    const bool any_time = owner == ApiOwner::kHandlers || owner == ApiOwner::kMetadata;
+    return any_time ? owner : ApiOwner::kNobody;
   }
   if (key == protocol::ApiKey::kFetch && roles.controller &&
       raft::Quorum::is_metadata_fetch(*request.body)) {
-    return Answerer::kQuorum;
+    return ApiOwner::kQuorum;
   }
-  if (answerer == Answerer::kProducerIds &&
-      protocol::as<protocol::InitProducerIdRequest>(request.body).transactional_id) {
-    return Answerer::kTransactions;
-  }
-  if (answerer != Answerer::kForward || !setup_->roles.controller) return answerer;
+  if (owner != ApiOwner::kForward || !setup_->roles.controller) return owner;
   // What this process forwards to itself is refused while its controller is not active, and tried
   // again: forwarded once more it would come back at once, over and over.
   const bool forwarded = request.connection == ConnectionId{};
-  if (!quorum_->active_epoch() && !forwarded) return answerer;
-  return key == protocol::ApiKey::kDescribeQuorum ? Answerer::kQuorum : Answerer::kController;
+  if (!quorum_->active_epoch() && !forwarded) return owner;
+  return api->on_controller;
 }
 
 HandlerContext Process::context_for(const rpc::Request& request) const {
@@ -95,50 +94,53 @@ void Process::forward(rpc::Port& port, const rpc::Request& request) {
 }
 
 void Process::handle(rpc::Port& port, rpc::Request& request) {
-  const Answerer answerer = answerer_for(request);
+  const ApiOwner owner = owner_for(request);
   if (const metadata::Quotas* in_force = quotas()) {
-    if (answerer != Answerer::kNobody && roles_for(request).broker) {
+    if (owner != ApiOwner::kNobody && roles_for(request).broker) {
       ClientQuotas::admit(port, *in_force, request);
     }
   }
-  if (request.injected_error && answerer != Answerer::kNobody) {
+  if (request.injected_error && owner != ApiOwner::kNobody) {
     answer_with_error(port, request);
     return;
   }
-  switch (answerer) {
-    case Answerer::kNobody:
+  switch (owner) {
+    case ApiOwner::kNobody:
       port.step.note(note::RequestRefused{request.body->api_key(), request.api_version});
       inbound_.close(port.step, request.id);
       return;
-    case Answerer::kHandlers:
+    case ApiOwner::kHandlers:
       port.answer(request.id, answer(context_for(request), request));
       provide_topics(port, *request.body);
       return;
-    case Answerer::kMetadata: {
+    case ApiOwner::kMetadata: {
       MetadataAnswers::Answer made = metadata_.answer(context_for(request), request);
       port.answer(request.id, std::move(made.response));
       if (!made.to_create.empty()) auto_topics_.create(port, made.to_create);
       return;
     }
-    case Answerer::kQuorum:
+    case ApiOwner::kQuorum:
       quorum_->handle(port, request);
       return;
-    case Answerer::kController:
+    case ApiOwner::kController:
       controller_->handle(port, request);
       return;
-    case Answerer::kForward:
+    case ApiOwner::kForward:
       forward(port, request);
       return;
-    case Answerer::kReplicas:
+    case ApiOwner::kReplicas:
       replicas_->handle(port, request);
       return;
-    case Answerer::kProducerIds:
-      producer_ids_.handle(port, request);
-      return;
-    case Answerer::kGroups:
+    case ApiOwner::kGroups:
       groups_->handle({port, *replicas_}, request, verifier_);
       return;
-    case Answerer::kTransactions:
+    case ApiOwner::kTransactions:
+      // A producer without a transactional id needs no coordinator.
+      if (protocol::is<protocol::InitProducerIdRequest>(*request.body) &&
+          !protocol::as<protocol::InitProducerIdRequest>(request.body).transactional_id) {
+        producer_ids_.handle(port, request);
+        return;
+      }
       transactions_->handle({port, *replicas_}, request, producer_ids_);
       provide_topics(port, *request.body);
       return;

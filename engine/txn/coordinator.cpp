@@ -6,36 +6,36 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/config/rules.hpp"
+#include "engine/protocol/api_list.hpp"
 #include "engine/txn/timer.hpp"
 
 namespace logarium::txn {
 
 using coordinator::event::Answer;
-using protocol::ApiKey;
+using protocol::TransactionsApi;
 
 void Coordinator::handle(StepContext& step, const Call& call, const NewProducerId& new_id) {
+  ENSURE(protocol::api_of(*call.body).on_broker == protocol::ApiOwner::kTransactions);
   const Deciding with{config_, new_id, step.wall().unix_ms()};
-  switch (static_cast<ApiKey>(call.body->api_key())) {
-    case ApiKey::kInitProducerId:
+  switch (static_cast<TransactionsApi>(call.body->api_key())) {
+    case TransactionsApi::kInitProducerId:
       init_producer(step, call, with);
       break;
-    case ApiKey::kAddPartitionsToTxn:
+    case TransactionsApi::kAddPartitionsToTxn:
       add_partitions(step, call, with);
       break;
-    case ApiKey::kAddOffsetsToTxn:
+    case TransactionsApi::kAddOffsetsToTxn:
       add_offsets(step, call, with);
       break;
-    case ApiKey::kEndTxn:
+    case TransactionsApi::kEndTxn:
       end_transaction(step, call, with);
       break;
-    case ApiKey::kDescribeTransactions:
+    case TransactionsApi::kDescribeTransactions:
       events_.push_back(Answer{call.id, describe_transactions(call)});
       break;
-    case ApiKey::kListTransactions:
+    case TransactionsApi::kListTransactions:
       events_.push_back(Answer{call.id, list_transactions(call, with.now_ms)});
       break;
-    default:
-      ENSURE(false && "a request that is not for the transaction coordinator");
   }
   flush(step);
 }

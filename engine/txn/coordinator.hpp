@@ -25,8 +25,7 @@ class Coordinator {
 
   explicit Coordinator(const Config& config) : config_(config) {}
 
-  // REQUIRES: the request is InitProducerId with a transactional id, AddPartitionsToTxn,
-  // AddOffsetsToTxn, EndTxn, DescribeTransactions or ListTransactions.
+  // REQUIRES: the API is a protocol::TransactionsApi; InitProducerId has a transactional id.
   void handle(StepContext& step, const Call& call, const NewProducerId& new_id);
   void on_timer(StepContext& step, Cookie cookie, const NewProducerId& new_id);
   // The id's ongoing transaction times out now; says how long before its time. Empty when there is

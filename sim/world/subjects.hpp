@@ -9,15 +9,11 @@
 
 #include "engine/base/message.hpp"
 #include "engine/base/uuid.hpp"
+#include "engine/protocol/touched.hpp"
 
 namespace logarium::world {
 
-// A topic or partition as a message names it. Newer versions have the id in place of the name.
-struct Subject {
-  std::string topic;
-  Uuid id;
-  std::optional<std::int32_t> partition;  // empty: the topic as a whole
-};
+using Subject = protocol::TouchedTopic;
 
 // The partitions that a fault is meant for: one, or all of a topic.
 struct PartitionChoice {
@@ -29,7 +25,7 @@ struct PartitionChoice {
   [[nodiscard]] bool has(const Subject& subject) const;
 };
 
-// Whether requests of the API name partitions, or consumer groups, in a way that is known here.
+// Whether faults may select requests of the API by partition, or by group: its row's FaultFilter.
 [[nodiscard]] bool names_partitions(std::int16_t api_key);
 [[nodiscard]] bool names_groups(std::int16_t api_key);
 

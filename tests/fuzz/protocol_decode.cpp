@@ -32,7 +32,7 @@ void must(bool condition) {
 
 void body(const Bytes& input, Message::Direction way) {
   if (input.size() < 2) return;
-  const auto table = known_apis();
+  const auto table = api_table();
   const ApiEntry& entry = table[static_cast<std::size_t>(input.view()[0]) % table.size()];
   const auto version = static_cast<std::int16_t>(input.view()[1]);
   const auto decode =
@@ -63,7 +63,7 @@ void frame(const Bytes& input) {
 // Every API and every version behind a header: what follows it is the body, or damaged.
 void behind_header(const Bytes& input) {
   if (input.size() < 2) return;
-  const auto table = known_apis();
+  const auto table = api_table();
   const ApiEntry& entry = table[static_cast<std::size_t>(input.view()[0]) % table.size()];
   const auto version = static_cast<std::uint8_t>(input.view()[1]);
   std::vector<std::byte> bytes{std::byte{0}, static_cast<std::byte>(entry.key), std::byte{0},
@@ -87,7 +87,7 @@ void behind_header(const Bytes& input) {
 
 void response_frame(const Bytes& input) {
   if (input.size() < 2) return;
-  const auto table = known_apis();
+  const auto table = api_table();
   const ApiEntry& entry = table[static_cast<std::size_t>(input.view()[0]) % table.size()];
   const auto version = static_cast<std::int16_t>(input.view()[1]);
   if (!entry.versions.contains(version)) return;

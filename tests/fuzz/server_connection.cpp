@@ -218,7 +218,7 @@ std::optional<Bytes> from_stream(ByteView& left) {
 std::optional<Bytes> behind_header(ByteView& left) {
   constexpr std::size_t kChoices = 4;
   if (left.size() < kChoices) return std::nullopt;
-  const auto table = protocol::known_apis();
+  const auto table = protocol::api_table();
   const protocol::ApiEntry& entry = table[static_cast<std::size_t>(left[2]) % table.size()];
   const auto span = static_cast<std::size_t>(entry.kafka.max - entry.kafka.min + 1);
   const auto version = static_cast<std::int16_t>(

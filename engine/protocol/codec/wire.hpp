@@ -1,11 +1,12 @@
 #pragma once
 // The members of Wire<T>. Included by the .cpp files of the messages only, each of which describes
-// its structs and then instantiates Wire explicitly.
+// its structs, instantiates Wire explicitly and defines the row of its API.
 
 #include <memory>
 #include <optional>
 #include <string_view>
 
+#include "engine/protocol/api_row.hpp"
 #include "engine/protocol/codec/compiled.hpp"
 #include "engine/protocol/codec/described.hpp"
 #include "engine/protocol/message_base.hpp"
@@ -115,6 +116,7 @@ MessageRef Wire<T, key, way>::with_throttle_ms([[maybe_unused]] std::int32_t tim
 
 template <class T, ApiKey key, Message::Direction way>
 std::shared_ptr<WireMessage> Wire<T, key, way>::make() {
+  static_assert(listed_api(key).key == key, "write the API's row, then run make_api_list.py");
   return std::make_shared<T>();
 }
 

@@ -23,4 +23,9 @@ template struct Wire<AddOffsetsToTxnRequest, ApiKey::kAddOffsetsToTxn,
 template struct Wire<AddOffsetsToTxnResponse, ApiKey::kAddOffsetsToTxn,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kAddOffsetsToTxnApi =
+    api_row<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse, ApiOwner::kTransactions,
+            ApiOwner::kNobody, code_at_top, touches_fields, FaultFilter::kGroup>(
+        "Adds a group's offsets to a transaction.", {0, 4});
+
 }  // namespace logarium::protocol

@@ -59,4 +59,34 @@ template struct Wire<AddPartitionsToTxnRequest, ApiKey::kAddPartitionsToTxn,
 template struct Wire<AddPartitionsToTxnResponse, ApiKey::kAddPartitionsToTxn,
                      Message::Direction::kResponse>;
 
+// Since this version AddPartitionsToTxn names several transactions (KIP-890).
+constexpr std::int16_t kTransactionBatch = 4;
+
+static void refuse(const AddPartitionsToTxnRequest& request, const ErrorReason& why,
+                   AddPartitionsToTxnResponse& response) {
+  if (why.version >= kTransactionBatch) {
+    response.error_code = why.code;
+    return;
+  }
+  for (const auto& topic : request.v3_and_below_topics) {
+    auto& answered = response.results_by_topic_v3_and_below.emplace_back();
+    answered.name = topic.name;
+    for (const std::int32_t index : topic.partitions) {
+      answered.results_by_partition.push_back({index, why.code});
+    }
+  }
+}
+
+static void touches(const AddPartitionsToTxnRequest& request, TouchedResources& out) {
+  for (const auto& transaction : request.transactions) touches_fields(transaction, out);
+  if (!request.transactions.empty()) return;
+  out.transactional_ids = {request.v3_and_below_transactional_id};
+  add_topics(request.v3_and_below_topics, out);
+}
+
+constinit const ApiEntry kAddPartitionsToTxnApi =
+    api_row<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, ApiOwner::kTransactions,
+            ApiOwner::kNobody, refuse, touches, FaultFilter::kNone>(
+        "Adds partitions to a transaction, or verifies that they are in it.", {0, 5});
+
 }  // namespace logarium::protocol

@@ -23,4 +23,9 @@ template struct Wire<AllocateProducerIdsRequest, ApiKey::kAllocateProducerIds,
 template struct Wire<AllocateProducerIdsResponse, ApiKey::kAllocateProducerIds,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kAllocateProducerIdsApi =
+    api_row<AllocateProducerIdsRequest, AllocateProducerIdsResponse, ApiOwner::kNobody,
+            ApiOwner::kController, code_at_top, touches_nothing, FaultFilter::kNone>(
+        "A broker asks the controller for a block of producer ids.", {0, 0});
+
 }  // namespace logarium::protocol

@@ -47,4 +47,16 @@ template struct Wire<AlterClientQuotasRequest, ApiKey::kAlterClientQuotas,
 template struct Wire<AlterClientQuotasResponse, ApiKey::kAlterClientQuotas,
                      Message::Direction::kResponse>;
 
+static void refuse(const AlterClientQuotasRequest& request, const ErrorReason& why,
+                   AlterClientQuotasResponse& response) {
+  for (const auto& entry : request.entries) {
+    response.entries.push_back({why.code, why.message, entry.entity});
+  }
+}
+
+constinit const ApiEntry kAlterClientQuotasApi =
+    api_row<AlterClientQuotasRequest, AlterClientQuotasResponse, ApiOwner::kForward,
+            ApiOwner::kController, refuse, touches_nothing, FaultFilter::kNone>(
+        "Sets or removes quotas of users and clients.", {0, 1});
+
 }  // namespace logarium::protocol

@@ -40,4 +40,17 @@ void AlterConfigsResponse::describe(V& v, M& m) {
 template struct Wire<AlterConfigsRequest, ApiKey::kAlterConfigs, Message::Direction::kRequest>;
 template struct Wire<AlterConfigsResponse, ApiKey::kAlterConfigs, Message::Direction::kResponse>;
 
+static void refuse(const AlterConfigsRequest& request, const ErrorReason& why,
+                   AlterConfigsResponse& response) {
+  for (const auto& resource : request.resources) {
+    response.responses.push_back(
+        {why.code, why.message, resource.resource_type, resource.resource_name});
+  }
+}
+
+constinit const ApiEntry kAlterConfigsApi =
+    api_row<AlterConfigsRequest, AlterConfigsResponse, ApiOwner::kForward, ApiOwner::kController,
+            refuse, touches_config_resources, FaultFilter::kNone>(
+        "Replaces all dynamic configs of topics, brokers or groups.", {0, 2});
+
 }  // namespace logarium::protocol

@@ -63,4 +63,9 @@ template struct Wire<AlterPartitionRequest, ApiKey::kAlterPartition, Message::Di
 template struct Wire<AlterPartitionResponse, ApiKey::kAlterPartition,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kAlterPartitionApi =
+    api_row<AlterPartitionRequest, AlterPartitionResponse, ApiOwner::kNobody, ApiOwner::kController,
+            code_at_top, touches_fields, FaultFilter::kNone>(
+        "A leader proposes a new ISR or recovery state to the controller.", {2, 3});
+
 }  // namespace logarium::protocol

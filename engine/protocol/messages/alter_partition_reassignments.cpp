@@ -50,4 +50,22 @@ template struct Wire<AlterPartitionReassignmentsRequest, ApiKey::kAlterPartition
 template struct Wire<AlterPartitionReassignmentsResponse, ApiKey::kAlterPartitionReassignments,
                      Message::Direction::kResponse>;
 
+static void refuse(const AlterPartitionReassignmentsRequest& request, const ErrorReason& why,
+                   AlterPartitionReassignmentsResponse& response) {
+  response.error_code = why.code;
+  response.error_message = why.message;
+  for (const auto& topic : request.topics) {
+    auto& answered = response.responses.emplace_back();
+    answered.name = topic.name;
+    for (const auto& partition : topic.partitions) {
+      answered.partitions.push_back({partition.partition_index, why.code, why.message});
+    }
+  }
+}
+
+constinit const ApiEntry kAlterPartitionReassignmentsApi =
+    api_row<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse,
+            ApiOwner::kForward, ApiOwner::kController, refuse, touches_fields, FaultFilter::kNone>(
+        "Starts, changes or cancels reassignments.", {0, 1});
+
 }  // namespace logarium::protocol

@@ -44,4 +44,26 @@ template struct Wire<AlterReplicaLogDirsRequest, ApiKey::kAlterReplicaLogDirs,
 template struct Wire<AlterReplicaLogDirsResponse, ApiKey::kAlterReplicaLogDirs,
                      Message::Direction::kResponse>;
 
+static void refuse(const AlterReplicaLogDirsRequest& request, const ErrorReason& why,
+                   AlterReplicaLogDirsResponse& response) {
+  for (const auto& directory : request.dirs) {
+    for (const auto& topic : directory.topics) {
+      auto& answered = response.results.emplace_back();
+      answered.topic_name = topic.name;
+      for (const std::int32_t index : topic.partitions) {
+        answered.partitions.push_back({index, why.code});
+      }
+    }
+  }
+}
+
+static void touches(const AlterReplicaLogDirsRequest& request, TouchedResources& out) {
+  for (const auto& directory : request.dirs) add_topics(directory.topics, out);
+}
+
+constinit const ApiEntry kAlterReplicaLogDirsApi =
+    api_row<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse, ApiOwner::kHandlers,
+            ApiOwner::kNobody, refuse, touches, FaultFilter::kNone>(
+        "Confirms that replicas are in a broker's only log directory.", {1, 2});
+
 }  // namespace logarium::protocol

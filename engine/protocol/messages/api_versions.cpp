@@ -45,4 +45,20 @@ void ApiVersionsResponse::describe(V& v, M& m) {
 template struct Wire<ApiVersionsRequest, ApiKey::kApiVersions, Message::Direction::kRequest>;
 template struct Wire<ApiVersionsResponse, ApiKey::kApiVersions, Message::Direction::kResponse>;
 
+// KIP-511: UNSUPPORTED_VERSION comes with the versions of this API, so that the client can ask
+// again.
+static void refuse(const ApiVersionsRequest&, const ErrorReason& why,
+                   ApiVersionsResponse& response) {
+  response.error_code = why.code;
+  if (why.code != ErrorCode::kUnsupportedVersion) return;
+  const VersionRange offered = advertised(*find_api(ApiKey::kApiVersions));
+  response.api_keys.push_back(
+      {static_cast<std::int16_t>(ApiKey::kApiVersions), offered.min, offered.max});
+}
+
+constinit const ApiEntry kApiVersionsApi =
+    api_row<ApiVersionsRequest, ApiVersionsResponse, ApiOwner::kHandlers, ApiOwner::kHandlers,
+            refuse, touches_nothing, FaultFilter::kNone>(
+        "Returns a node's API versions and features.", {0, 4});
+
 }  // namespace logarium::protocol

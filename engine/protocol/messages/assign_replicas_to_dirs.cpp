@@ -58,4 +58,17 @@ template struct Wire<AssignReplicasToDirsRequest, ApiKey::kAssignReplicasToDirs,
 template struct Wire<AssignReplicasToDirsResponse, ApiKey::kAssignReplicasToDirs,
                      Message::Direction::kResponse>;
 
+static void touches(const AssignReplicasToDirsRequest& request, TouchedResources& out) {
+  for (const auto& directory : request.directories) {
+    for (const auto& topic : directory.topics) {
+      for (const auto& one : topic.partitions) out.add("", topic.topic_id, one.partition_index);
+    }
+  }
+}
+
+constinit const ApiEntry kAssignReplicasToDirsApi =
+    api_row<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, ApiOwner::kNobody,
+            ApiOwner::kController, code_at_top, touches, FaultFilter::kNone>(
+        "A broker reports the log directories of its replicas.", {0, 0});
+
 }  // namespace logarium::protocol

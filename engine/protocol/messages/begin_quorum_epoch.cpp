@@ -66,4 +66,9 @@ template struct Wire<BeginQuorumEpochRequest, ApiKey::kBeginQuorumEpoch,
 template struct Wire<BeginQuorumEpochResponse, ApiKey::kBeginQuorumEpoch,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kBeginQuorumEpochApi =
+    api_row<BeginQuorumEpochRequest, BeginQuorumEpochResponse, ApiOwner::kNobody, ApiOwner::kQuorum,
+            code_at_top, touches_fields, FaultFilter::kNone>(
+        "A new leader of the metadata quorum announces its epoch.", {0, 1});
+
 }  // namespace logarium::protocol

@@ -28,4 +28,9 @@ template struct Wire<BrokerHeartbeatRequest, ApiKey::kBrokerHeartbeat,
 template struct Wire<BrokerHeartbeatResponse, ApiKey::kBrokerHeartbeat,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kBrokerHeartbeatApi =
+    api_row<BrokerHeartbeatRequest, BrokerHeartbeatResponse, ApiOwner::kNobody,
+            ApiOwner::kController, code_at_top, touches_nothing, FaultFilter::kNone>(
+        "Keeps a broker alive; asks for fencing, unfencing or shutdown.", {0, 1});
+
 }  // namespace logarium::protocol

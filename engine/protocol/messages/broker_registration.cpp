@@ -44,4 +44,9 @@ template struct Wire<BrokerRegistrationRequest, ApiKey::kBrokerRegistration,
 template struct Wire<BrokerRegistrationResponse, ApiKey::kBrokerRegistration,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kBrokerRegistrationApi =
+    api_row<BrokerRegistrationRequest, BrokerRegistrationResponse, ApiOwner::kNobody,
+            ApiOwner::kController, code_at_top, touches_nothing, FaultFilter::kNone>(
+        "A starting broker registers with the active controller.", {0, 4});
+
 }  // namespace logarium::protocol

@@ -61,4 +61,23 @@ template struct Wire<ConsumerGroupDescribeRequest, ApiKey::kConsumerGroupDescrib
 template struct Wire<ConsumerGroupDescribeResponse, ApiKey::kConsumerGroupDescribe,
                      Message::Direction::kResponse>;
 
+static void refuse(const ConsumerGroupDescribeRequest& request, const ErrorReason& why,
+                   ConsumerGroupDescribeResponse& response) {
+  for (const std::string& id : request.group_ids) {
+    auto& group = response.groups.emplace_back();
+    group.group_id = id;
+    group.error_code = why.code;
+    group.error_message = why.message;
+  }
+}
+
+static void touches(const ConsumerGroupDescribeRequest& request, TouchedResources& out) {
+  out.groups = request.group_ids;
+}
+
+constinit const ApiEntry kConsumerGroupDescribeApi =
+    api_row<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, ApiOwner::kGroups,
+            ApiOwner::kNobody, refuse, touches, FaultFilter::kNone>(
+        "Returns the state and members of KIP-848 groups.", {0, 1});
+
 }  // namespace logarium::protocol

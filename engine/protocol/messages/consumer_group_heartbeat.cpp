@@ -45,4 +45,15 @@ template struct Wire<ConsumerGroupHeartbeatRequest, ApiKey::kConsumerGroupHeartb
 template struct Wire<ConsumerGroupHeartbeatResponse, ApiKey::kConsumerGroupHeartbeat,
                      Message::Direction::kResponse>;
 
+static void touches(const ConsumerGroupHeartbeatRequest& request, TouchedResources& out) {
+  out.groups = {request.group_id};
+  if (!request.subscribed_topic_names) return;
+  for (const std::string& name : *request.subscribed_topic_names) out.add(name, kZeroUuid, {});
+}
+
+constinit const ApiEntry kConsumerGroupHeartbeatApi =
+    api_row<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, ApiOwner::kGroups,
+            ApiOwner::kNobody, code_and_text_at_top, touches, FaultFilter::kGroup>(
+        "Joins, stays in or leaves a KIP-848 group, and returns the assignment.", {0, 1});
+
 }  // namespace logarium::protocol

@@ -40,4 +40,9 @@ template struct Wire<ControllerRegistrationRequest, ApiKey::kControllerRegistrat
 template struct Wire<ControllerRegistrationResponse, ApiKey::kControllerRegistration,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kControllerRegistrationApi =
+    api_row<ControllerRegistrationRequest, ControllerRegistrationResponse, ApiOwner::kNobody,
+            ApiOwner::kController, code_and_text_at_top, touches_nothing, FaultFilter::kNone>(
+        "A controller registers its listeners and features.", {0, 0});
+
 }  // namespace logarium::protocol

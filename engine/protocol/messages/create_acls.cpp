@@ -35,4 +35,14 @@ void CreateAclsResponse::describe(V& v, M& m) {
 template struct Wire<CreateAclsRequest, ApiKey::kCreateAcls, Message::Direction::kRequest>;
 template struct Wire<CreateAclsResponse, ApiKey::kCreateAcls, Message::Direction::kResponse>;
 
+static void refuse(const CreateAclsRequest& request, const ErrorReason& why,
+                   CreateAclsResponse& response) {
+  response.results.assign(request.creations.size(), {why.code, why.message});
+}
+
+constinit const ApiEntry kCreateAclsApi =
+    api_row<CreateAclsRequest, CreateAclsResponse, ApiOwner::kHandlers, ApiOwner::kHandlers, refuse,
+            touches_nothing, FaultFilter::kNone>("Always fails: there is no access control.",
+                                                 {1, 3});
+
 }  // namespace logarium::protocol

@@ -41,4 +41,16 @@ template struct Wire<CreatePartitionsRequest, ApiKey::kCreatePartitions,
 template struct Wire<CreatePartitionsResponse, ApiKey::kCreatePartitions,
                      Message::Direction::kResponse>;
 
+static void refuse(const CreatePartitionsRequest& request, const ErrorReason& why,
+                   CreatePartitionsResponse& response) {
+  for (const auto& topic : request.topics) {
+    response.results.push_back({topic.name, why.code, why.message});
+  }
+}
+
+constinit const ApiEntry kCreatePartitionsApi =
+    api_row<CreatePartitionsRequest, CreatePartitionsResponse, ApiOwner::kForward,
+            ApiOwner::kController, refuse, touches_fields, FaultFilter::kNone>(
+        "Raises the partition count of topics.", {0, 3});
+
 }  // namespace logarium::protocol

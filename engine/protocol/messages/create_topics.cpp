@@ -62,4 +62,18 @@ void CreateTopicsResponse::describe(V& v, M& m) {
 template struct Wire<CreateTopicsRequest, ApiKey::kCreateTopics, Message::Direction::kRequest>;
 template struct Wire<CreateTopicsResponse, ApiKey::kCreateTopics, Message::Direction::kResponse>;
 
+static void refuse(const CreateTopicsRequest& request, const ErrorReason& why,
+                   CreateTopicsResponse& response) {
+  for (const auto& topic : request.topics) {
+    auto& result = response.topics.emplace_back();
+    result.name = topic.name;
+    result.error_code = why.code;
+    result.error_message = why.message;
+  }
+}
+
+constinit const ApiEntry kCreateTopicsApi =
+    api_row<CreateTopicsRequest, CreateTopicsResponse, ApiOwner::kForward, ApiOwner::kController,
+            refuse, touches_fields, FaultFilter::kNone>("Creates topics.", {2, 7});
+
 }  // namespace logarium::protocol

@@ -49,4 +49,14 @@ void DeleteAclsResponse::describe(V& v, M& m) {
 template struct Wire<DeleteAclsRequest, ApiKey::kDeleteAcls, Message::Direction::kRequest>;
 template struct Wire<DeleteAclsResponse, ApiKey::kDeleteAcls, Message::Direction::kResponse>;
 
+static void refuse(const DeleteAclsRequest& request, const ErrorReason& why,
+                   DeleteAclsResponse& response) {
+  response.filter_results.assign(request.filters.size(), {why.code, why.message});
+}
+
+constinit const ApiEntry kDeleteAclsApi =
+    api_row<DeleteAclsRequest, DeleteAclsResponse, ApiOwner::kHandlers, ApiOwner::kHandlers, refuse,
+            touches_nothing, FaultFilter::kNone>("Always fails: there is no access control.",
+                                                 {1, 3});
+
 }  // namespace logarium::protocol

@@ -24,4 +24,19 @@ void DeleteGroupsResponse::describe(V& v, M& m) {
 template struct Wire<DeleteGroupsRequest, ApiKey::kDeleteGroups, Message::Direction::kRequest>;
 template struct Wire<DeleteGroupsResponse, ApiKey::kDeleteGroups, Message::Direction::kResponse>;
 
+static void refuse(const DeleteGroupsRequest& request, const ErrorReason& why,
+                   DeleteGroupsResponse& response) {
+  for (const std::string& group : request.groups_names) {
+    response.results.push_back({group, why.code});
+  }
+}
+
+static void touches(const DeleteGroupsRequest& request, TouchedResources& out) {
+  out.groups = request.groups_names;
+}
+
+constinit const ApiEntry kDeleteGroupsApi =
+    api_row<DeleteGroupsRequest, DeleteGroupsResponse, ApiOwner::kGroups, ApiOwner::kNobody, refuse,
+            touches, FaultFilter::kNone>("Deletes groups without members.", {0, 2});
+
 }  // namespace logarium::protocol

@@ -44,4 +44,20 @@ void DeleteRecordsResponse::describe(V& v, M& m) {
 template struct Wire<DeleteRecordsRequest, ApiKey::kDeleteRecords, Message::Direction::kRequest>;
 template struct Wire<DeleteRecordsResponse, ApiKey::kDeleteRecords, Message::Direction::kResponse>;
 
+static void refuse(const DeleteRecordsRequest& request, const ErrorReason& why,
+                   DeleteRecordsResponse& response) {
+  for (const auto& topic : request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name;
+    for (const auto& partition : topic.partitions) {
+      answered.partitions.push_back({partition.partition_index, kNotReported, why.code});
+    }
+  }
+}
+
+constinit const ApiEntry kDeleteRecordsApi =
+    api_row<DeleteRecordsRequest, DeleteRecordsResponse, ApiOwner::kReplicas, ApiOwner::kNobody,
+            refuse, touches_fields, FaultFilter::kPartition>(
+        "Raises the log start offset of partitions.", {0, 2});
+
 }  // namespace logarium::protocol

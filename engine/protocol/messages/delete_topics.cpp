@@ -34,4 +34,24 @@ void DeleteTopicsResponse::describe(V& v, M& m) {
 template struct Wire<DeleteTopicsRequest, ApiKey::kDeleteTopics, Message::Direction::kRequest>;
 template struct Wire<DeleteTopicsResponse, ApiKey::kDeleteTopics, Message::Direction::kResponse>;
 
+// Up to version 5 topics are named in one list, from 6 on by name or id in another.
+static void refuse(const DeleteTopicsRequest& request, const ErrorReason& why,
+                   DeleteTopicsResponse& response) {
+  for (const auto& topic : request.topics) {
+    response.responses.push_back({topic.name, topic.topic_id, why.code, why.message});
+  }
+  for (const std::string& name : request.topic_names) {
+    response.responses.push_back({name, kZeroUuid, why.code, why.message});
+  }
+}
+
+static void touches(const DeleteTopicsRequest& request, TouchedResources& out) {
+  for (const auto& topic : request.topics) out.add(topic.name.value_or(""), topic.topic_id, {});
+  for (const std::string& name : request.topic_names) out.add(name, kZeroUuid, {});
+}
+
+constinit const ApiEntry kDeleteTopicsApi =
+    api_row<DeleteTopicsRequest, DeleteTopicsResponse, ApiOwner::kForward, ApiOwner::kController,
+            refuse, touches, FaultFilter::kNone>("Deletes topics by name or id.", {1, 6});
+
 }  // namespace logarium::protocol

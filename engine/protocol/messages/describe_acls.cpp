@@ -42,4 +42,9 @@ void DescribeAclsResponse::describe(V& v, M& m) {
 template struct Wire<DescribeAclsRequest, ApiKey::kDescribeAcls, Message::Direction::kRequest>;
 template struct Wire<DescribeAclsResponse, ApiKey::kDescribeAcls, Message::Direction::kResponse>;
 
+constinit const ApiEntry kDescribeAclsApi =
+    api_row<DescribeAclsRequest, DescribeAclsResponse, ApiOwner::kHandlers, ApiOwner::kHandlers,
+            code_and_text_at_top, touches_nothing, FaultFilter::kNone>(
+        "Reports that there is no access control.", {1, 3});
+
 }  // namespace logarium::protocol

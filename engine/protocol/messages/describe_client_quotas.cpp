@@ -48,4 +48,9 @@ template struct Wire<DescribeClientQuotasRequest, ApiKey::kDescribeClientQuotas,
 template struct Wire<DescribeClientQuotasResponse, ApiKey::kDescribeClientQuotas,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kDescribeClientQuotasApi =
+    api_row<DescribeClientQuotasRequest, DescribeClientQuotasResponse, ApiOwner::kHandlers,
+            ApiOwner::kNobody, code_and_text_at_top, touches_nothing, FaultFilter::kNone>(
+        "Reads the quotas of users and clients.", {0, 1});
+
 }  // namespace logarium::protocol

@@ -37,4 +37,9 @@ template struct Wire<DescribeClusterRequest, ApiKey::kDescribeCluster,
 template struct Wire<DescribeClusterResponse, ApiKey::kDescribeCluster,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kDescribeClusterApi =
+    api_row<DescribeClusterRequest, DescribeClusterResponse, ApiOwner::kHandlers,
+            ApiOwner::kHandlers, code_and_text_at_top, touches_nothing, FaultFilter::kNone>(
+        "Lists the brokers or controllers of the cluster.", {0, 2});
+
 }  // namespace logarium::protocol

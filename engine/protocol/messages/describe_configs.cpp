@@ -58,4 +58,20 @@ template struct Wire<DescribeConfigsRequest, ApiKey::kDescribeConfigs,
 template struct Wire<DescribeConfigsResponse, ApiKey::kDescribeConfigs,
                      Message::Direction::kResponse>;
 
+static void refuse(const DescribeConfigsRequest& request, const ErrorReason& why,
+                   DescribeConfigsResponse& response) {
+  for (const auto& resource : request.resources) {
+    auto& result = response.results.emplace_back();
+    result.error_code = why.code;
+    result.error_message = why.message;
+    result.resource_type = resource.resource_type;
+    result.resource_name = resource.resource_name;
+  }
+}
+
+constinit const ApiEntry kDescribeConfigsApi =
+    api_row<DescribeConfigsRequest, DescribeConfigsResponse, ApiOwner::kHandlers,
+            ApiOwner::kHandlers, refuse, touches_config_resources, FaultFilter::kNone>(
+        "Reads the configs of topics and brokers.", {1, 4});
+
 }  // namespace logarium::protocol

@@ -42,4 +42,23 @@ template struct Wire<DescribeGroupsRequest, ApiKey::kDescribeGroups, Message::Di
 template struct Wire<DescribeGroupsResponse, ApiKey::kDescribeGroups,
                      Message::Direction::kResponse>;
 
+static void refuse(const DescribeGroupsRequest& request, const ErrorReason& why,
+                   DescribeGroupsResponse& response) {
+  for (const std::string& group : request.groups) {
+    auto& described = response.groups.emplace_back();
+    described.error_code = why.code;
+    described.error_message = why.message;
+    described.group_id = group;
+  }
+}
+
+static void touches(const DescribeGroupsRequest& request, TouchedResources& out) {
+  out.groups = request.groups;
+}
+
+constinit const ApiEntry kDescribeGroupsApi =
+    api_row<DescribeGroupsRequest, DescribeGroupsResponse, ApiOwner::kGroups, ApiOwner::kNobody,
+            refuse, touches, FaultFilter::kNone>("Returns the state and members of classic groups.",
+                                                 {0, 6});
+
 }  // namespace logarium::protocol

@@ -51,4 +51,9 @@ template struct Wire<DescribeLogDirsRequest, ApiKey::kDescribeLogDirs,
 template struct Wire<DescribeLogDirsResponse, ApiKey::kDescribeLogDirs,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kDescribeLogDirsApi =
+    api_row<DescribeLogDirsRequest, DescribeLogDirsResponse, ApiOwner::kReplicas, ApiOwner::kNobody,
+            code_at_top, touches_fields, FaultFilter::kNone>(
+        "Returns a broker's log directory and the size of each replica in it.", {1, 5});
+
 }  // namespace logarium::protocol

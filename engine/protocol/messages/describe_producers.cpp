@@ -50,4 +50,20 @@ template struct Wire<DescribeProducersRequest, ApiKey::kDescribeProducers,
 template struct Wire<DescribeProducersResponse, ApiKey::kDescribeProducers,
                      Message::Direction::kResponse>;
 
+static void refuse(const DescribeProducersRequest& request, const ErrorReason& why,
+                   DescribeProducersResponse& response) {
+  for (const auto& topic : request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name;
+    for (const std::int32_t index : topic.partition_indexes) {
+      answered.partitions.push_back({index, why.code, why.message, {}});
+    }
+  }
+}
+
+constinit const ApiEntry kDescribeProducersApi =
+    api_row<DescribeProducersRequest, DescribeProducersResponse, ApiOwner::kReplicas,
+            ApiOwner::kNobody, refuse, touches_fields, FaultFilter::kNone>(
+        "Lists the producers of partitions and their open transactions.", {0, 0});
+
 }  // namespace logarium::protocol

@@ -72,4 +72,9 @@ template struct Wire<DescribeQuorumRequest, ApiKey::kDescribeQuorum, Message::Di
 template struct Wire<DescribeQuorumResponse, ApiKey::kDescribeQuorum,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kDescribeQuorumApi =
+    api_row<DescribeQuorumRequest, DescribeQuorumResponse, ApiOwner::kForward, ApiOwner::kQuorum,
+            code_and_text_at_top, touches_fields, FaultFilter::kNone>(
+        "Returns the leader, epoch and replica progress of the metadata quorum.", {0, 2});
+
 }  // namespace logarium::protocol

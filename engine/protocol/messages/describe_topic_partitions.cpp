@@ -58,4 +58,23 @@ template struct Wire<DescribeTopicPartitionsRequest, ApiKey::kDescribeTopicParti
 template struct Wire<DescribeTopicPartitionsResponse, ApiKey::kDescribeTopicPartitions,
                      Message::Direction::kResponse>;
 
+static void refuse(const DescribeTopicPartitionsRequest& request, const ErrorReason& why,
+                   DescribeTopicPartitionsResponse& response) {
+  for (const auto& topic : request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name;
+    answered.error_code = why.code;
+  }
+}
+
+static void touches(const DescribeTopicPartitionsRequest& request, TouchedResources& out) {
+  out.all_topics = request.topics.empty();
+  add_topics(request.topics, out);
+}
+
+constinit const ApiEntry kDescribeTopicPartitionsApi =
+    api_row<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, ApiOwner::kHandlers,
+            ApiOwner::kNobody, refuse, touches, FaultFilter::kNone>(
+        "Lists partitions page by page, with eligible leader replicas.", {0, 0});
+
 }  // namespace logarium::protocol

@@ -38,4 +38,22 @@ template struct Wire<DescribeTransactionsRequest, ApiKey::kDescribeTransactions,
 template struct Wire<DescribeTransactionsResponse, ApiKey::kDescribeTransactions,
                      Message::Direction::kResponse>;
 
+static void refuse(const DescribeTransactionsRequest& request, const ErrorReason& why,
+                   DescribeTransactionsResponse& response) {
+  for (const std::string& id : request.transactional_ids) {
+    auto& described = response.transaction_states.emplace_back();
+    described.error_code = why.code;
+    described.transactional_id = id;
+  }
+}
+
+static void touches(const DescribeTransactionsRequest& request, TouchedResources& out) {
+  out.transactional_ids = request.transactional_ids;
+}
+
+constinit const ApiEntry kDescribeTransactionsApi =
+    api_row<DescribeTransactionsRequest, DescribeTransactionsResponse, ApiOwner::kTransactions,
+            ApiOwner::kNobody, refuse, touches, FaultFilter::kNone>(
+        "Returns the state and partitions of transactions.", {0, 0});
+
 }  // namespace logarium::protocol

@@ -42,4 +42,9 @@ template struct Wire<DescribeUserScramCredentialsRequest, ApiKey::kDescribeUserS
 template struct Wire<DescribeUserScramCredentialsResponse, ApiKey::kDescribeUserScramCredentials,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kDescribeUserScramCredentialsApi =
+    api_row<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse,
+            ApiOwner::kHandlers, ApiOwner::kHandlers, code_and_text_at_top, touches_nothing,
+            FaultFilter::kNone>("Reports that no user has a SCRAM credential.", {0, 0});
+
 }  // namespace logarium::protocol

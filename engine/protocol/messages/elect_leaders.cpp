@@ -40,4 +40,26 @@ void ElectLeadersResponse::describe(V& v, M& m) {
 template struct Wire<ElectLeadersRequest, ApiKey::kElectLeaders, Message::Direction::kRequest>;
 template struct Wire<ElectLeadersResponse, ApiKey::kElectLeaders, Message::Direction::kResponse>;
 
+static void refuse(const ElectLeadersRequest& request, const ErrorReason& why,
+                   ElectLeadersResponse& response) {
+  response.error_code = why.code;
+  if (!request.topic_partitions) return;
+  for (const auto& topic : *request.topic_partitions) {
+    auto& answered = response.replica_election_results.emplace_back();
+    answered.topic = topic.topic;
+    for (const std::int32_t partition : topic.partitions) {
+      answered.partition_result.push_back({partition, why.code, why.message});
+    }
+  }
+}
+
+static void touches(const ElectLeadersRequest& request, TouchedResources& out) {
+  add_topics(request.topic_partitions, out);
+}
+
+constinit const ApiEntry kElectLeadersApi =
+    api_row<ElectLeadersRequest, ElectLeadersResponse, ApiOwner::kForward, ApiOwner::kController,
+            refuse, touches, FaultFilter::kNone>("Runs a preferred or an unclean leader election.",
+                                                 {0, 2});
+
 }  // namespace logarium::protocol

@@ -71,4 +71,9 @@ template struct Wire<EndQuorumEpochRequest, ApiKey::kEndQuorumEpoch, Message::Di
 template struct Wire<EndQuorumEpochResponse, ApiKey::kEndQuorumEpoch,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kEndQuorumEpochApi =
+    api_row<EndQuorumEpochRequest, EndQuorumEpochResponse, ApiOwner::kNobody, ApiOwner::kQuorum,
+            code_at_top, touches_fields, FaultFilter::kNone>(
+        "A resigning leader of the metadata quorum names successors.", {0, 1});
+
 }  // namespace logarium::protocol

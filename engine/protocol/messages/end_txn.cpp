@@ -23,4 +23,8 @@ void EndTxnResponse::describe(V& v, M& m) {
 template struct Wire<EndTxnRequest, ApiKey::kEndTxn, Message::Direction::kRequest>;
 template struct Wire<EndTxnResponse, ApiKey::kEndTxn, Message::Direction::kResponse>;
 
+constinit const ApiEntry kEndTxnApi =
+    api_row<EndTxnRequest, EndTxnResponse, ApiOwner::kTransactions, ApiOwner::kNobody, code_at_top,
+            touches_fields, FaultFilter::kNone>("Commits or aborts a transaction.", {0, 5});
+
 }  // namespace logarium::protocol

@@ -20,4 +20,9 @@ void EnvelopeResponse::describe(V& v, M& m) {
 template struct Wire<EnvelopeRequest, ApiKey::kEnvelope, Message::Direction::kRequest>;
 template struct Wire<EnvelopeResponse, ApiKey::kEnvelope, Message::Direction::kResponse>;
 
+constinit const ApiEntry kEnvelopeApi =
+    api_row<EnvelopeRequest, EnvelopeResponse, ApiOwner::kNobody, ApiOwner::kNobody, code_at_top,
+            touches_nothing, FaultFilter::kNone>("Forwards a client's request to the controller.",
+                                                 {0, 0});
+
 }  // namespace logarium::protocol

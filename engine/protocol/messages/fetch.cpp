@@ -119,4 +119,31 @@ void FetchResponse::describe(V& v, M& m) {
 template struct Wire<FetchRequest, ApiKey::kFetch, Message::Direction::kRequest>;
 template struct Wire<FetchResponse, ApiKey::kFetch, Message::Direction::kResponse>;
 
+// Since this version a Fetch is refused at the top of its response alone.
+constexpr std::int16_t kFetchTopLevelOnly = 13;
+
+// The code stands at the top in every version that has the field; older clients look for it in the
+// partitions.
+static void refuse(const FetchRequest& request, const ErrorReason& why, FetchResponse& response) {
+  response.error_code = why.code;
+  response.session_id = request.session_id;
+  if (why.version >= kFetchTopLevelOnly) return;
+  for (const auto& topic : request.topics) {
+    auto& answered = response.responses.emplace_back();
+    answered.topic = topic.topic;
+    answered.topic_id = topic.topic_id;
+    for (const auto& partition : topic.partitions) {
+      auto& one = answered.partitions.emplace_back();
+      one.partition_index = partition.partition;
+      one.error_code = why.code;
+      one.high_watermark = kNotReported;
+    }
+  }
+}
+
+constinit const ApiEntry kFetchApi =
+    api_row<FetchRequest, FetchResponse, ApiOwner::kReplicas, ApiOwner::kQuorum, refuse,
+            touches_fields, FaultFilter::kPartition>(
+        "Reads record batches: consumers, followers and the metadata quorum.", {4, 18});
+
 }  // namespace logarium::protocol

@@ -80,4 +80,9 @@ void FetchSnapshotResponse::describe(V& v, M& m) {
 template struct Wire<FetchSnapshotRequest, ApiKey::kFetchSnapshot, Message::Direction::kRequest>;
 template struct Wire<FetchSnapshotResponse, ApiKey::kFetchSnapshot, Message::Direction::kResponse>;
 
+constinit const ApiEntry kFetchSnapshotApi =
+    api_row<FetchSnapshotRequest, FetchSnapshotResponse, ApiOwner::kNobody, ApiOwner::kQuorum,
+            code_at_top, touches_fields, FaultFilter::kNone>("Reads a part of a metadata snapshot.",
+                                                             {0, 1});
+
 }  // namespace logarium::protocol

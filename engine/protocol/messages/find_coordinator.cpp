@@ -37,4 +37,34 @@ template struct Wire<FindCoordinatorRequest, ApiKey::kFindCoordinator,
 template struct Wire<FindCoordinatorResponse, ApiKey::kFindCoordinator,
                      Message::Direction::kResponse>;
 
+// Since this version FindCoordinator asks for several keys (KIP-699).
+constexpr std::int16_t kCoordinatorBatch = 4;
+
+static void refuse(const FindCoordinatorRequest& request, const ErrorReason& why,
+                   FindCoordinatorResponse& response) {
+  if (why.version < kCoordinatorBatch) {
+    response.error_code = why.code;
+    response.error_message = why.message;
+    response.node_id = kNotReported;
+    response.port = kNotReported;
+    return;
+  }
+  for (const std::string& key : request.coordinator_keys) {
+    response.coordinators.push_back({key, kNotReported, "", kNotReported, why.code, why.message});
+  }
+}
+
+static void touches(const FindCoordinatorRequest& request, TouchedResources& out) {
+  constexpr std::int8_t kGroupKey = 0, kTransactionKey = 1;
+  const auto keys =
+      request.coordinator_keys.empty() ? std::vector{request.key} : request.coordinator_keys;
+  if (request.key_type == kGroupKey) out.groups = keys;
+  if (request.key_type == kTransactionKey) out.transactional_ids = keys;
+}
+
+constinit const ApiEntry kFindCoordinatorApi =
+    api_row<FindCoordinatorRequest, FindCoordinatorResponse, ApiOwner::kHandlers, ApiOwner::kNobody,
+            refuse, touches, FaultFilter::kGroup>(
+        "Finds the coordinator of a group or a transaction.", {0, 6});
+
 }  // namespace logarium::protocol

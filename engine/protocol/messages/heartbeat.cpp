@@ -21,4 +21,8 @@ void HeartbeatResponse::describe(V& v, M& m) {
 template struct Wire<HeartbeatRequest, ApiKey::kHeartbeat, Message::Direction::kRequest>;
 template struct Wire<HeartbeatResponse, ApiKey::kHeartbeat, Message::Direction::kResponse>;
 
+constinit const ApiEntry kHeartbeatApi =
+    api_row<HeartbeatRequest, HeartbeatResponse, ApiOwner::kGroups, ApiOwner::kNobody, code_at_top,
+            touches_fields, FaultFilter::kGroup>("Keeps a group member's session alive.", {0, 4});
+
 }  // namespace logarium::protocol

@@ -43,4 +43,17 @@ template struct Wire<IncrementalAlterConfigsRequest, ApiKey::kIncrementalAlterCo
 template struct Wire<IncrementalAlterConfigsResponse, ApiKey::kIncrementalAlterConfigs,
                      Message::Direction::kResponse>;
 
+static void refuse(const IncrementalAlterConfigsRequest& request, const ErrorReason& why,
+                   IncrementalAlterConfigsResponse& response) {
+  for (const auto& resource : request.resources) {
+    response.responses.push_back(
+        {why.code, why.message, resource.resource_type, resource.resource_name});
+  }
+}
+
+constinit const ApiEntry kIncrementalAlterConfigsApi =
+    api_row<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, ApiOwner::kForward,
+            ApiOwner::kController, refuse, touches_config_resources, FaultFilter::kNone>(
+        "Sets, deletes, appends to or subtracts from single configs.", {0, 1});
+
 }  // namespace logarium::protocol

@@ -28,4 +28,15 @@ template struct Wire<InitProducerIdRequest, ApiKey::kInitProducerId, Message::Di
 template struct Wire<InitProducerIdResponse, ApiKey::kInitProducerId,
                      Message::Direction::kResponse>;
 
+static void refuse(const InitProducerIdRequest&, const ErrorReason& why,
+                   InitProducerIdResponse& response) {
+  response.error_code = why.code;
+  response.producer_epoch = -1;
+}
+
+constinit const ApiEntry kInitProducerIdApi =
+    api_row<InitProducerIdRequest, InitProducerIdResponse, ApiOwner::kTransactions,
+            ApiOwner::kNobody, refuse, touches_fields, FaultFilter::kNone>(
+        "Gives a producer its id and epoch.", {0, 5});
+
 }  // namespace logarium::protocol

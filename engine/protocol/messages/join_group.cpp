@@ -45,4 +45,9 @@ void JoinGroupResponse::describe(V& v, M& m) {
 template struct Wire<JoinGroupRequest, ApiKey::kJoinGroup, Message::Direction::kRequest>;
 template struct Wire<JoinGroupResponse, ApiKey::kJoinGroup, Message::Direction::kResponse>;
 
+constinit const ApiEntry kJoinGroupApi =
+    api_row<JoinGroupRequest, JoinGroupResponse, ApiOwner::kGroups, ApiOwner::kNobody, code_at_top,
+            touches_fields, FaultFilter::kGroup>(
+        "Joins a member to the next generation of its group.", {0, 9});
+
 }  // namespace logarium::protocol

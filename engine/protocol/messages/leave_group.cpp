@@ -35,4 +35,8 @@ void LeaveGroupResponse::describe(V& v, M& m) {
 template struct Wire<LeaveGroupRequest, ApiKey::kLeaveGroup, Message::Direction::kRequest>;
 template struct Wire<LeaveGroupResponse, ApiKey::kLeaveGroup, Message::Direction::kResponse>;
 
+constinit const ApiEntry kLeaveGroupApi =
+    api_row<LeaveGroupRequest, LeaveGroupResponse, ApiOwner::kGroups, ApiOwner::kNobody,
+            code_at_top, touches_fields, FaultFilter::kGroup>("Members leave their group.", {0, 5});
+
 }  // namespace logarium::protocol

@@ -27,4 +27,9 @@ template struct Wire<ListConfigResourcesRequest, ApiKey::kListConfigResources,
 template struct Wire<ListConfigResourcesResponse, ApiKey::kListConfigResources,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kListConfigResourcesApi =
+    api_row<ListConfigResourcesRequest, ListConfigResourcesResponse, ApiOwner::kHandlers,
+            ApiOwner::kNobody, code_at_top, touches_nothing, FaultFilter::kNone>(
+        "Lists the topics, brokers and groups that have configs.", {0, 1});
+
 }  // namespace logarium::protocol

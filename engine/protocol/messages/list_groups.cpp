@@ -28,4 +28,9 @@ void ListGroupsResponse::describe(V& v, M& m) {
 template struct Wire<ListGroupsRequest, ApiKey::kListGroups, Message::Direction::kRequest>;
 template struct Wire<ListGroupsResponse, ApiKey::kListGroups, Message::Direction::kResponse>;
 
+constinit const ApiEntry kListGroupsApi =
+    api_row<ListGroupsRequest, ListGroupsResponse, ApiOwner::kGroups, ApiOwner::kNobody,
+            code_at_top, touches_nothing, FaultFilter::kNone>(
+        "Lists the groups that a broker coordinates.", {0, 5});
+
 }  // namespace logarium::protocol

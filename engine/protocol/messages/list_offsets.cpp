@@ -51,4 +51,22 @@ void ListOffsetsResponse::describe(V& v, M& m) {
 template struct Wire<ListOffsetsRequest, ApiKey::kListOffsets, Message::Direction::kRequest>;
 template struct Wire<ListOffsetsResponse, ApiKey::kListOffsets, Message::Direction::kResponse>;
 
+static void refuse(const ListOffsetsRequest& request, const ErrorReason& why,
+                   ListOffsetsResponse& response) {
+  for (const auto& topic : request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name;
+    for (const auto& partition : topic.partitions) {
+      auto& one = answered.partitions.emplace_back();
+      one.partition_index = partition.partition_index;
+      one.error_code = why.code;
+    }
+  }
+}
+
+constinit const ApiEntry kListOffsetsApi =
+    api_row<ListOffsetsRequest, ListOffsetsResponse, ApiOwner::kReplicas, ApiOwner::kNobody, refuse,
+            touches_fields, FaultFilter::kPartition>(
+        "Returns a partition's earliest or latest offset, or the offset of a timestamp.", {1, 11});
+
 }  // namespace logarium::protocol

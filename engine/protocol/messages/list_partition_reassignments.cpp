@@ -43,4 +43,24 @@ template struct Wire<ListPartitionReassignmentsRequest, ApiKey::kListPartitionRe
 template struct Wire<ListPartitionReassignmentsResponse, ApiKey::kListPartitionReassignments,
                      Message::Direction::kResponse>;
 
+// The partitions asked for come back empty: an entry has no place for a code.
+static void refuse(const ListPartitionReassignmentsRequest& request, const ErrorReason& why,
+                   ListPartitionReassignmentsResponse& response) {
+  response.error_code = why.code;
+  response.error_message = why.message;
+  if (!request.topics) return;
+  for (const auto& topic : *request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name;
+    for (const std::int32_t index : topic.partition_indexes) {
+      answered.partitions.emplace_back().partition_index = index;
+    }
+  }
+}
+
+constinit const ApiEntry kListPartitionReassignmentsApi =
+    api_row<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse,
+            ApiOwner::kForward, ApiOwner::kController, refuse, touches_fields, FaultFilter::kNone>(
+        "Lists the reassignments in progress.", {0, 0});
+
 }  // namespace logarium::protocol

@@ -32,4 +32,9 @@ template struct Wire<ListTransactionsRequest, ApiKey::kListTransactions,
 template struct Wire<ListTransactionsResponse, ApiKey::kListTransactions,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kListTransactionsApi =
+    api_row<ListTransactionsRequest, ListTransactionsResponse, ApiOwner::kTransactions,
+            ApiOwner::kNobody, code_at_top, touches_nothing, FaultFilter::kNone>(
+        "Lists the transactions that a broker coordinates.", {0, 2});
+
 }  // namespace logarium::protocol

@@ -61,4 +61,28 @@ void MetadataResponse::describe(V& v, M& m) {
 template struct Wire<MetadataRequest, ApiKey::kMetadata, Message::Direction::kRequest>;
 template struct Wire<MetadataResponse, ApiKey::kMetadata, Message::Direction::kResponse>;
 
+// A request for all topics names none: before version 13 its answer is empty and says no error.
+static void refuse(const MetadataRequest& request, const ErrorReason& why,
+                   MetadataResponse& response) {
+  response.error_code = why.code;
+  if (!request.topics) return;
+  for (const auto& topic : *request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name.value_or("");
+    answered.topic_id = topic.topic_id;
+    answered.error_code = why.code;
+  }
+}
+
+static void touches(const MetadataRequest& request, TouchedResources& out) {
+  out.all_topics = !request.topics;
+  if (!request.topics) return;
+  for (const auto& topic : *request.topics) out.add(topic.name.value_or(""), topic.topic_id, {});
+}
+
+constinit const ApiEntry kMetadataApi =
+    api_row<MetadataRequest, MetadataResponse, ApiOwner::kMetadata, ApiOwner::kNobody, refuse,
+            touches, FaultFilter::kPartition>("Returns brokers, topics and partition leaders.",
+                                              {0, 13});
+
 }  // namespace logarium::protocol

@@ -52,4 +52,20 @@ void OffsetCommitResponse::describe(V& v, M& m) {
 template struct Wire<OffsetCommitRequest, ApiKey::kOffsetCommit, Message::Direction::kRequest>;
 template struct Wire<OffsetCommitResponse, ApiKey::kOffsetCommit, Message::Direction::kResponse>;
 
+static void refuse(const OffsetCommitRequest& request, const ErrorReason& why,
+                   OffsetCommitResponse& response) {
+  for (const auto& topic : request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name;
+    answered.topic_id = topic.topic_id;
+    for (const auto& partition : topic.partitions) {
+      answered.partitions.push_back({partition.partition_index, why.code});
+    }
+  }
+}
+
+constinit const ApiEntry kOffsetCommitApi =
+    api_row<OffsetCommitRequest, OffsetCommitResponse, ApiOwner::kGroups, ApiOwner::kNobody, refuse,
+            touches_fields, FaultFilter::kPartitionAndGroup>("Commits a group's offsets.", {2, 10});
+
 }  // namespace logarium::protocol

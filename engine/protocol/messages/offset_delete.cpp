@@ -43,4 +43,9 @@ void OffsetDeleteResponse::describe(V& v, M& m) {
 template struct Wire<OffsetDeleteRequest, ApiKey::kOffsetDelete, Message::Direction::kRequest>;
 template struct Wire<OffsetDeleteResponse, ApiKey::kOffsetDelete, Message::Direction::kResponse>;
 
+constinit const ApiEntry kOffsetDeleteApi =
+    api_row<OffsetDeleteRequest, OffsetDeleteResponse, ApiOwner::kGroups, ApiOwner::kNobody,
+            code_at_top, touches_fields, FaultFilter::kNone>(
+        "Deletes committed offsets of a group.", {0, 0});
+
 }  // namespace logarium::protocol

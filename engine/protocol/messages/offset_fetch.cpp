@@ -82,4 +82,46 @@ void OffsetFetchResponse::describe(V& v, M& m) {
 template struct Wire<OffsetFetchRequest, ApiKey::kOffsetFetch, Message::Direction::kRequest>;
 template struct Wire<OffsetFetchResponse, ApiKey::kOffsetFetch, Message::Direction::kResponse>;
 
+// Since this version an OffsetFetch is refused as a whole, or group by group, not by partition.
+constexpr std::int16_t kOffsetFetchWhole = 2;
+
+static void refuse(const OffsetFetchRequest& request, const ErrorReason& why,
+                   OffsetFetchResponse& response) {
+  // Clients look for this one in the partitions alone.
+  const bool unstable = why.code == ErrorCode::kUnstableOffsetCommit;
+  if (!unstable || !request.topics) response.error_code = why.code;
+  for (const auto& group : request.groups) {
+    auto& answered = response.groups.emplace_back();
+    answered.group_id = group.group_id;
+    if (!unstable || !group.topics) {
+      answered.error_code = why.code;
+      continue;
+    }
+    for (const auto& topic : *group.topics) {
+      answered.topics.push_back({topic.name, topic.topic_id, {}});
+      for (const std::int32_t index : topic.partition_indexes) {
+        answered.topics.back().partitions.push_back(
+            {index, kNotReported, kNotReported, "", why.code});
+      }
+    }
+  }
+  if ((why.version >= kOffsetFetchWhole && !unstable) || !request.topics) return;
+  for (const auto& topic : *request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name;
+    for (const std::int32_t index : topic.partition_indexes) {
+      answered.partitions.push_back({index, kNotReported, kNotReported, "", why.code});
+    }
+  }
+}
+
+static void touches(const OffsetFetchRequest& request, TouchedResources& out) {
+  if (request.groups.empty()) touches_fields(request, out);
+  for (const auto& group : request.groups) touches_fields(group, out);
+}
+
+constinit const ApiEntry kOffsetFetchApi =
+    api_row<OffsetFetchRequest, OffsetFetchResponse, ApiOwner::kGroups, ApiOwner::kNobody, refuse,
+            touches, FaultFilter::kGroup>("Returns the committed offsets of groups.", {1, 10});
+
 }  // namespace logarium::protocol

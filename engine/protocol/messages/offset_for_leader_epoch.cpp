@@ -48,4 +48,22 @@ template struct Wire<OffsetForLeaderEpochRequest, ApiKey::kOffsetForLeaderEpoch,
 template struct Wire<OffsetForLeaderEpochResponse, ApiKey::kOffsetForLeaderEpoch,
                      Message::Direction::kResponse>;
 
+static void refuse(const OffsetForLeaderEpochRequest& request, const ErrorReason& why,
+                   OffsetForLeaderEpochResponse& response) {
+  for (const auto& topic : request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.topic = topic.topic;
+    for (const auto& partition : topic.partitions) {
+      auto& one = answered.partitions.emplace_back();
+      one.partition = partition.partition;
+      one.error_code = why.code;
+    }
+  }
+}
+
+constinit const ApiEntry kOffsetForLeaderEpochApi =
+    api_row<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, ApiOwner::kReplicas,
+            ApiOwner::kNobody, refuse, touches_fields, FaultFilter::kPartition>(
+        "Returns the end offset of a leader epoch in a partition.", {2, 4});
+
 }  // namespace logarium::protocol

@@ -74,4 +74,25 @@ void ProduceResponse::describe(V& v, M& m) {
 template struct Wire<ProduceRequest, ApiKey::kProduce, Message::Direction::kRequest>;
 template struct Wire<ProduceResponse, ApiKey::kProduce, Message::Direction::kResponse>;
 
+static void refuse(const ProduceRequest& request, const ErrorReason& why,
+                   ProduceResponse& response) {
+  for (const auto& topic : request.topic_data) {
+    auto& answered = response.responses.emplace_back();
+    answered.name = topic.name;
+    answered.topic_id = topic.topic_id;
+    for (const auto& partition : topic.partition_data) {
+      auto& one = answered.partition_responses.emplace_back();
+      one.index = partition.index;
+      one.error_code = why.code;
+      one.base_offset = kNotReported;
+      one.error_message = why.message;
+    }
+  }
+}
+
+constinit const ApiEntry kProduceApi =
+    api_row<ProduceRequest, ProduceResponse, ApiOwner::kReplicas, ApiOwner::kNobody, refuse,
+            touches_fields, FaultFilter::kPartition>("Appends record batches to partitions.",
+                                                     {3, 13});
+
 }  // namespace logarium::protocol

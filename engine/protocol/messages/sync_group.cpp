@@ -33,4 +33,9 @@ void SyncGroupResponse::describe(V& v, M& m) {
 template struct Wire<SyncGroupRequest, ApiKey::kSyncGroup, Message::Direction::kRequest>;
 template struct Wire<SyncGroupResponse, ApiKey::kSyncGroup, Message::Direction::kResponse>;
 
+constinit const ApiEntry kSyncGroupApi =
+    api_row<SyncGroupRequest, SyncGroupResponse, ApiOwner::kGroups, ApiOwner::kNobody, code_at_top,
+            touches_fields, FaultFilter::kGroup>(
+        "Gives the members of a generation their assignments.", {0, 5});
+
 }  // namespace logarium::protocol

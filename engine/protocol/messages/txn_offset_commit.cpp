@@ -53,4 +53,20 @@ template struct Wire<TxnOffsetCommitRequest, ApiKey::kTxnOffsetCommit,
 template struct Wire<TxnOffsetCommitResponse, ApiKey::kTxnOffsetCommit,
                      Message::Direction::kResponse>;
 
+static void refuse(const TxnOffsetCommitRequest& request, const ErrorReason& why,
+                   TxnOffsetCommitResponse& response) {
+  for (const auto& topic : request.topics) {
+    auto& answered = response.topics.emplace_back();
+    answered.name = topic.name;
+    for (const auto& partition : topic.partitions) {
+      answered.partitions.push_back({partition.partition_index, why.code});
+    }
+  }
+}
+
+constinit const ApiEntry kTxnOffsetCommitApi =
+    api_row<TxnOffsetCommitRequest, TxnOffsetCommitResponse, ApiOwner::kGroups, ApiOwner::kNobody,
+            refuse, touches_fields, FaultFilter::kPartitionAndGroup>(
+        "Commits a group's offsets in a transaction.", {0, 5});
+
 }  // namespace logarium::protocol

@@ -21,4 +21,9 @@ template struct Wire<UnregisterBrokerRequest, ApiKey::kUnregisterBroker,
 template struct Wire<UnregisterBrokerResponse, ApiKey::kUnregisterBroker,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kUnregisterBrokerApi =
+    api_row<UnregisterBrokerRequest, UnregisterBrokerResponse, ApiOwner::kForward,
+            ApiOwner::kController, code_at_top, touches_nothing, FaultFilter::kNone>(
+        "Removes a broker's registration.", {0, 0});
+
 }  // namespace logarium::protocol

@@ -38,4 +38,9 @@ template struct Wire<UpdateFeaturesRequest, ApiKey::kUpdateFeatures, Message::Di
 template struct Wire<UpdateFeaturesResponse, ApiKey::kUpdateFeatures,
                      Message::Direction::kResponse>;
 
+constinit const ApiEntry kUpdateFeaturesApi =
+    api_row<UpdateFeaturesRequest, UpdateFeaturesResponse, ApiOwner::kHandlers, ApiOwner::kHandlers,
+            code_and_text_at_top, touches_nothing, FaultFilter::kNone>(
+        "Accepts the current feature levels and rejects changes.", {0, 2});
+
 }  // namespace logarium::protocol

@@ -61,4 +61,9 @@ void VoteResponse::describe(V& v, M& m) {
 template struct Wire<VoteRequest, ApiKey::kVote, Message::Direction::kRequest>;
 template struct Wire<VoteResponse, ApiKey::kVote, Message::Direction::kResponse>;
 
+constinit const ApiEntry kVoteApi =
+    api_row<VoteRequest, VoteResponse, ApiOwner::kNobody, ApiOwner::kQuorum, code_at_top,
+            touches_fields, FaultFilter::kNone>(
+        "A candidate of the metadata quorum asks for votes or pre-votes.", {0, 2});
+
 }  // namespace logarium::protocol

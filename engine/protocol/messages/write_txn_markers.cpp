@@ -53,4 +53,28 @@ template struct Wire<WriteTxnMarkersRequest, ApiKey::kWriteTxnMarkers,
 template struct Wire<WriteTxnMarkersResponse, ApiKey::kWriteTxnMarkers,
                      Message::Direction::kResponse>;
 
+static void refuse(const WriteTxnMarkersRequest& request, const ErrorReason& why,
+                   WriteTxnMarkersResponse& response) {
+  for (const auto& marker : request.markers) {
+    auto& answered = response.markers.emplace_back();
+    answered.producer_id = marker.producer_id;
+    for (const auto& topic : marker.topics) {
+      auto& result = answered.topics.emplace_back();
+      result.name = topic.name;
+      for (const std::int32_t index : topic.partition_indexes) {
+        result.partitions.push_back({index, why.code});
+      }
+    }
+  }
+}
+
+static void touches(const WriteTxnMarkersRequest& request, TouchedResources& out) {
+  for (const auto& marker : request.markers) add_topics(marker.topics, out);
+}
+
+constinit const ApiEntry kWriteTxnMarkersApi =
+    api_row<WriteTxnMarkersRequest, WriteTxnMarkersResponse, ApiOwner::kReplicas, ApiOwner::kNobody,
+            refuse, touches, FaultFilter::kNone>("Writes commit or abort markers to partitions.",
+                                                 {1, 2});
+
 }  // namespace logarium::protocol

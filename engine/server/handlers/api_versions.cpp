@@ -75,7 +75,7 @@ MessageRef answer_api_versions(const HandlerContext& context, const rpc::Request
     return response;
   }
   for (const ApiEntry& entry : protocol::api_table()) {
-    if (answerer_of(entry.key, context.serves) != Answerer::kNobody) add_range(entry, *response);
+    if (owner_of(entry, context.serves) != protocol::ApiOwner::kNobody) add_range(entry, *response);
   }
   if (request.api_version >= kFeatures) add_features(context, request.api_version, *response);
   return response;

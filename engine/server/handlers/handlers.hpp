@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "engine/metadata/image.hpp"
-#include "engine/protocol/api_key.hpp"
+#include "engine/protocol/api_table.hpp"
 #include "engine/rpc/request.hpp"
 #include "engine/server/setup.hpp"
 
@@ -25,25 +25,13 @@ struct HandlerContext {
   std::string_view listener;
 };
 
-// Who answers a request of this API that came to a listener that serves as these roles.
-enum class Answerer : std::uint8_t {
-  kNobody,      // unknown or not served here: the connection is closed
-  kHandlers,    // answer() below
-  kMetadata,    // MetadataAnswers
-  kQuorum,      // raft::Quorum
-  kController,  // the active controller of this process
-  kForward,     // passed on to the active controller
-  kReplicas,    // replica::Manager
-  kProducerIds,
-  kGroups,        // group::Coordinator
-  kTransactions,  // txn::Coordinator
-};
-[[nodiscard]] Answerer answerer_of(protocol::ApiKey key, Roles roles);
+// The owner of the API at a listener with these roles. With both roles, the broker's comes first.
+[[nodiscard]] protocol::ApiOwner owner_of(const protocol::ApiEntry& api, Roles roles);
 // Whether a server handles this version. ApiVersions is answered whatever its version (KIP-511);
 // of the others what Kafka 4 does not serve closes the connection, Produce below 3 included.
-[[nodiscard]] bool serves_version(protocol::ApiKey key, std::int16_t version);
+[[nodiscard]] bool serves_version(const protocol::ApiEntry& api, std::int16_t version);
 
-// The response. REQUIRES: answerer_of() the request's key is kHandlers.
+// The response. REQUIRES: owner_of() the request's API is kHandlers.
 [[nodiscard]] MessageRef answer(const HandlerContext& context, const rpc::Request& request);
 
 // One per API.

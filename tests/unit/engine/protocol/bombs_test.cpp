@@ -48,7 +48,7 @@ TEST_CASE("a length of two thousand million in twenty bytes makes nobody allocat
   const std::vector<std::vector<int>> patterns = {
       {0x7f, 0xff, 0xff, 0xff},       {0xff, 0xff, 0xff, 0xff, 0x0f},      {0x80}, {0xff}, {0x7f},
       {0x00, 0x7f, 0xff, 0xff, 0xff}, {0x01, 0xff, 0xff, 0xff, 0xff, 0x07}};
-  for (const ApiEntry& entry : known_apis()) {
+  for (const ApiEntry& entry : api_table()) {
     for (std::int16_t version = entry.versions.min; version <= entry.versions.max; ++version) {
       for (const auto& pattern : patterns) {
         for (std::size_t size = 0; size <= 32; ++size) {

@@ -197,7 +197,7 @@ void check_places(const ApiEntry& entry, const Message& request, const Message& 
 
 TEST_CASE("a refusal has its codes where Kafka puts them, in every API and version") {
   Random random(7);
-  for (const ApiEntry& entry : known_apis()) {
+  for (const ApiEntry& entry : api_table()) {
     if (!has_error_response(entry.key)) continue;
     for (std::int16_t version = entry.versions.min; version <= entry.versions.max; ++version) {
       for (int round = 0; round < 10; ++round) {
@@ -216,7 +216,7 @@ TEST_CASE("a refusal has its codes where Kafka puts them, in every API and versi
 }
 
 TEST_CASE("every API but Envelope, which no server answers, can be refused") {
-  for (const ApiEntry& entry : known_apis()) {
+  for (const ApiEntry& entry : api_table()) {
     CAPTURE(entry.name);
     CHECK(has_error_response(entry.key) == (entry.key != ApiKey::kEnvelope));
     CHECK(has_error_response(entry.key) == kExpectations.contains(entry.key));

@@ -8,7 +8,7 @@ namespace logarium::protocol {
 
 TEST_CASE("fields, types, versions, tags and defaults are those of Kafka's definitions") {
   const auto facts = test::load_facts("tests/spec/kafka_fields.txt");
-  REQUIRE(facts.size() > 2 * known_apis().size());
+  REQUIRE(facts.size() > 2 * api_table().size());
   for (const test::MessageFacts& fact : facts) {
     CAPTURE(fact.name, fact.versions.min, fact.versions.max);
     const ApiEntry* entry = find_api(static_cast<ApiKey>(fact.key));
@@ -23,7 +23,7 @@ TEST_CASE("fields, types, versions, tags and defaults are those of Kafka's defin
 }
 
 TEST_CASE("tagged fields are described in the order of their tags") {
-  for (const ApiEntry& entry : known_apis()) {
+  for (const ApiEntry& entry : api_table()) {
     const ApiDoc api = document(entry);
     for (const MessageDoc* message : {&api.request, &api.response}) {
       std::vector<const std::vector<FieldDoc>*> levels{&message->fields};

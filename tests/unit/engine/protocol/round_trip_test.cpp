@@ -18,7 +18,7 @@ namespace {
 // Walks over every message of every API in every version.
 template <class Body>
 void for_each_message(Body body) {
-  for (const ApiEntry& entry : known_apis()) {
+  for (const ApiEntry& entry : api_table()) {
     for (std::int16_t version = entry.versions.min; version <= entry.versions.max; ++version) {
       body(entry, entry.new_request, entry.decode_request, version);
       body(entry, entry.new_response, entry.decode_response, version);
@@ -191,7 +191,7 @@ TEST_CASE("a gathered frame shares long record payloads and is the same on the w
 TEST_CASE("frames of every API and version come back from their bytes") {
   Random random(99);
   const auto client = std::make_shared<const std::string>("a-client");
-  for (const ApiEntry& entry : known_apis()) {
+  for (const ApiEntry& entry : api_table()) {
     for (std::int16_t version = entry.versions.min; version <= entry.versions.max; ++version) {
       CAPTURE(entry.name, version);
       const auto request = entry.new_request();
@@ -292,21 +292,6 @@ TEST_CASE("the newest common version is found, and Produce is advertised from 0"
   CHECK(advertised(*find_api("produce")).min == 0);
   CHECK(find_api("1")->name == "Fetch");
   CHECK(find_api("Fetsch") == nullptr);
-}
-
-TEST_CASE("an API that no server answers yet has its messages, and users do not read of it") {
-  const auto served = api_table();
-  for (const ApiEntry& entry : known_apis()) {
-    CAPTURE(entry.name);
-    REQUIRE(find_api(entry.key) != nullptr);
-    CHECK(find_api(entry.key)->name == entry.name);
-    const auto told = std::count_if(served.begin(), served.end(),
-                                    [&](const ApiEntry& one) { return one.key == entry.key; });
-    CHECK(told == (entry.served ? 1 : 0));
-    CHECK((find_api(entry.name) != nullptr) == entry.served);
-    const std::string key = std::to_string(static_cast<int>(entry.key));
-    CHECK((find_api(key) != nullptr) == entry.served);
-  }
 }
 
 TEST_CASE("a message prints as JSON with Kafka's names") {

@@ -16,7 +16,7 @@ namespace {
 // Of the known APIs, served or not.
 const ApiEntry& entry_of(const nlohmann::json& vector) {
   const auto name = vector["api"].get<std::string>();
-  const auto apis = known_apis();
+  const auto apis = api_table();
   const auto found = std::find_if(apis.begin(), apis.end(),
                                   [&](const ApiEntry& entry) { return entry.name == name; });
   REQUIRE(found != apis.end());
