@@ -11,6 +11,7 @@
 #include "engine/protocol/api_list.hpp"
 #include "engine/protocol/api_table.hpp"
 #include "engine/protocol/error_code.hpp"
+#include "engine/protocol/topic_lists.hpp"
 #include "engine/protocol/touched.hpp"
 
 namespace logarium::protocol {

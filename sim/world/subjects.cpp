@@ -14,6 +14,7 @@
 #include "engine/protocol/messages/offset_for_leader_epoch.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
+#include "engine/protocol/topic_lists.hpp"
 
 namespace logarium::world {
 namespace {
