@@ -190,14 +190,20 @@ logarium_folder(sim/replay LINKS sim_record PRIVATE nlohmann_json::nlohmann_json
 logarium_folder(sim/command COLD LINKS sim_record PRIVATE CLI11::CLI11)
 if(Boost_FOUND)
   logarium_folder(engine/live LINKS engine_runtime PRIVATE Boost::headers Threads::Threads)
-  logarium_folder(sim/attach LINKS sim_trace engine_live)
+  logarium_folder(sim/admin COLD LINKS engine_live)
+  logarium_folder(sim/attach LINKS sim_trace sim_admin)
+  logarium_folder(sim/tools LINKS sim_command sim_admin
+    PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)
   logarium_folder(sim/lab LINKS sim_replay engine_live PRIVATE nlohmann_json::nlohmann_json)
-  logarium_folder(sim/cli LINKS sim_command sim_explore sim_attach sim_lab
+  logarium_folder(sim/cli LINKS sim_tools sim_explore sim_attach sim_lab
     PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)
   # Asio is compiled once, in engine/live/asio.cpp. g++ 12 sees null pointers in its headers.
   target_compile_definitions(engine_live PRIVATE BOOST_ASIO_SEPARATE_COMPILATION)
   set_source_files_properties(engine/live/asio.cpp engine/live/loop.cpp engine/live/http_server.cpp
     PROPERTIES COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
+  # It sees them in CLI11's headers too.
+  set_source_files_properties(sim/tools/options.cpp PROPERTIES
+    COMPILE_OPTIONS "${cold_code};$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
 else()
   message(STATUS "no Boost 1.81: the program logarium is left out; logarium-run has the command run")
 endif()

@@ -1,7 +1,7 @@
 #pragma once
 // Cluster observer: makes notes of what a cluster answers about its brokers, its quorum, its topics
 // and its logs. Only what differs from the answer before becomes a note. It asks nobody itself
-// (cluster_asker.hpp does) and knows no more than the answers say: what followers have committed,
+// (cluster_poller.hpp does) and knows no more than the answers say: what followers have committed,
 // what is on stable storage, and the epochs of other changes than of leaders are -1, not known.
 
 #include <cstdint>

@@ -12,11 +12,11 @@
 #include "engine/config/client_config.hpp"
 #include "engine/live/log_lines.hpp"
 #include "engine/live/loop.hpp"
-#include "sim/attach/cluster_asker.hpp"
+#include "sim/attach/cluster_poller.hpp"
 #include "sim/attach/feed_pipe.hpp"
-#include "sim/cli/cluster_session.hpp"
 #include "sim/cli/viewer_process.hpp"
 #include "sim/command/output.hpp"
+#include "sim/tools/tool.hpp"
 
 namespace logarium::cli {
 namespace {
@@ -39,12 +39,12 @@ std::optional<std::string> value_of(std::string_view name, const std::vector<std
 
 class AttachedView {
  public:
-  AttachedView(const AttachOptions& options, live::ClientPlan plan)
+  AttachedView(const AttachOptions& options, admin::Target target, AdminConfig config)
       : options_(options),
-        asker_(loop_, log_, std::move(plan), options.cluster.bootstrap,
-               {.on_news = [this] { on_news(); },
-                .on_refused = report_refused("view"),
-                .on_reached = [](const std::string& text) { complain("view: " + text); }}) {}
+        admin_(loop_, log_, std::move(target), std::move(config)),
+        poller_(loop_, admin_, options.cluster.bootstrap,
+                {.on_news = [this] { on_news(); },
+                 .on_reached = [](const std::string& text) { complain("view: " + text); }}) {}
 
   ExitCode run() {
     loop_.on_signals({SIGCHLD, SIGINT, SIGTERM, SIGHUP},
@@ -58,8 +58,8 @@ class AttachedView {
 
  private:
   void on_news() {
-    if (!viewer_ && asker_.whole()) begin();
-    if (pipe_) pipe_->write(asker_.feed().take());
+    if (!viewer_ && poller_.whole()) begin();
+    if (pipe_) pipe_->write(poller_.feed().take());
   }
 
   void begin() {
@@ -71,22 +71,13 @@ class AttachedView {
   }
 
   void on_deadline() {
-    const live::Reach& reach = asker_.reach();
-    const std::string within =
-        fmt::format("within {} ms (--timeout-ms)", options_.cluster.timeout_ms);
-    const std::string& where = options_.cluster.bootstrap;
-    if (reach.answered) {
-      fail(ExitCode::kNotAsExpected, fmt::format("the cluster at {} did not return its full "
-                                                 "metadata {}; is that the port of a controller?",
-                                                 where, within));
-    } else if (reach.connected) {
-      fail(ExitCode::kNotAsExpected,
-           fmt::format("{} accepted the connection but sent no Kafka response {}", where, within));
-    } else {
-      fail(ExitCode::kNotAsExpected,
-           fmt::format("cannot reach {} {}; --attach takes HOST:PORT of a running broker", where,
-                       within));
+    if (!admin_.reach().answered) {
+      return fail(ExitCode::kNotAsExpected, admin::unreachable(admin_.reach(), admin_.target()));
     }
+    fail(ExitCode::kNotAsExpected,
+         fmt::format("the cluster at {} did not return its full "
+                     "metadata {}; is that the port of a controller?",
+                     options_.cluster.bootstrap, admin::within_timeout(admin_.target())));
   }
 
   void fail(ExitCode code, const std::string& text) {
@@ -120,7 +111,8 @@ class AttachedView {
   std::optional<pid_t> viewer_;
   std::unique_ptr<attach::FeedPipe> pipe_;
   ExitCode code_ = ExitCode::kAsExpected;
-  attach::ClusterAsker asker_;
+  admin::Client admin_;
+  attach::ClusterPoller poller_;
 };
 
 }  // namespace
@@ -157,21 +149,19 @@ Result<AttachOptions> parse_attach(const std::vector<std::string>& words) {
 }
 
 ExitCode view_attached(const AttachOptions& options) {
-  auto bootstrap = parse_bootstrap(options.cluster.bootstrap, kAttach);
-  auto settings = parse_settings(options.settings, kSet);
+  auto target = parse_target("view", options.cluster, kAttach);
+  auto settings = admin::parse_settings(options.settings, kSet);
   Result<AdminConfig> config =
       settings ? parse_admin_config(settings.value()) : Result<AdminConfig>(settings.error());
   for (const Error* error :
-       {bootstrap ? nullptr : &bootstrap.error(), config ? nullptr : &config.error()}) {
+       {target ? nullptr : &target.error(), config ? nullptr : &config.error()}) {
     if (error == nullptr) continue;
     complain("view: " + error->message);
     return ExitCode::kBadInput;
   }
   // A viewer that went away is found by the write.
   std::signal(SIGPIPE, SIG_IGN);
-  if (config.value().client.client_id.empty()) config.value().client.client_id = "logarium-view";
-  live::ClientPlan plan{"view", std::move(config).value(), std::move(bootstrap).value()};
-  return AttachedView(options, std::move(plan)).run();
+  return AttachedView(options, std::move(target).value(), std::move(config).value()).run();
 }
 
 }  // namespace logarium::cli

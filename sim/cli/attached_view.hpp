@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
-#include "sim/cli/client_verbs.hpp"
+#include "sim/tools/client_verbs.hpp"
 
 namespace logarium::cli {
 

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cli/client_verbs.hpp"
 #include "sim/cli/options.hpp"
 #include "sim/cli/verbs.hpp"
 #include "sim/explore/diff.hpp"
+#include "sim/tools/options.hpp"
 
 namespace {
 
@@ -32,11 +32,8 @@ struct Verbs {
   BenchHuntVerb bench_hunt;
   BenchLiveVerb bench_live;
   BenchGroupsVerb bench_groups;
-  TopicsVerb topics;
-  GroupsVerb groups;
-  ProduceVerb produce;
-  ConsumeVerb consume;
   ChosenVerb chosen;
+  ClientVerbs clients{chosen};
 };
 
 void add_compare(CLI::App& app, Verbs& verbs) {
@@ -296,188 +293,6 @@ void add_bench(CLI::App& app, Verbs& verbs) {
   });
 }
 
-// ---- clients of a running cluster ---------------------------------------------------------------
-
-void add_topics(CLI::App& app, Verbs& verbs) {
-  CLI::App& topics = *app.add_subcommand("topics", "Create, list, describe and delete topics");
-  topics.require_subcommand(1);
-  const auto add = [&](const char* name, const char* help, TopicsVerb::What what) -> CLI::App& {
-    CLI::App& verb = *topics.add_subcommand(name, help);
-    add_cluster(verb, verbs.topics.cluster);
-    verb.callback([&verbs, what] {
-      verbs.topics.what = what;
-      verbs.chosen = [&verbs] { return logarium::cli::topics(verbs.topics); };
-    });
-    return verb;
-  };
-  CLI::App& create = add("create", "Create a topic", TopicsVerb::What::kCreate);
-  create.add_option("NAME", verbs.topics.topic, "Topic")->required();
-  create.add_option("--partitions", verbs.topics.partitions, "By default the cluster's default")
-      ->check(CLI::Range(1, 1'000'000));
-  create
-      .add_option("--replication-factor", verbs.topics.replication_factor,
-                  "By default the cluster's default")
-      ->check(CLI::Range(1, 32'767));
-  create
-      .add_option("--config", verbs.topics.configs, "NAME=VALUE of a topic config; may be repeated")
-      ->allow_extra_args(false);
-  create.add_flag("--if-not-exists", verbs.topics.if_not_exists,
-                  "Succeed if the topic already exists");
-  add("list", "Print the names of all topics", TopicsVerb::What::kList);
-  CLI::App& describe = add("describe", "Print leaders, replicas and ISR of a topic's partitions",
-                           TopicsVerb::What::kDescribe);
-  describe.add_option("NAME", verbs.topics.topic, "Topic; by default all");
-  describe.add_flag("--if-exists", verbs.topics.if_exists, "Succeed if the topic does not exist");
-  CLI::App& remove = add("delete", "Delete a topic", TopicsVerb::What::kDelete);
-  remove.add_option("NAME", verbs.topics.topic, "Topic")->required();
-  remove.add_flag("--if-exists", verbs.topics.if_exists, "Succeed if the topic does not exist");
-}
-
-// Exactly one of these says where to.
-void add_reset_targets(CLI::App& reset, GroupsVerb& verb) {
-  using To = GroupsVerb::To;
-  CLI::App& to = *reset.add_option_group("Reset to", "exactly one");
-  to.require_option(1);
-  const auto flag = [&](const char* name, To target, const char* help) {
-    to.add_flag_callback(
-        name, [&verb, target] { verb.to = target; }, help);
-  };
-  const auto number = [&](const char* name, To target, const char* help) {
-    to.add_option_function<std::int64_t>(
-        name,
-        [&verb, target](std::int64_t given) {
-          verb.to = target;
-          verb.number = given;
-        },
-        help);
-  };
-  flag("--to-earliest", To::kEarliest, "The earliest offset");
-  flag("--to-latest", To::kLatest, "The latest offset");
-  flag("--to-current", To::kCurrent, "The group's current offset");
-  number("--to-offset", To::kOffset, "This offset, or the nearest valid one");
-  number("--shift-by", To::kShift, "Move forward by this many offsets, or back if negative");
-  to.add_option_function<std::string>(
-      "--to-datetime",
-      [&verb](const std::string& given) {
-        verb.to = To::kTime;
-        verb.time = given;
-      },
-      "The first record at or after this time: YYYY-MM-DDTHH:mm:SS, UTC unless it ends with "
-      "+HH:mm");
-}
-
-void add_groups(CLI::App& app, Verbs& verbs) {
-  CLI::App& groups =
-      *app.add_subcommand("groups", "List, describe, reset and delete consumer groups");
-  groups.require_subcommand(1);
-  const auto add = [&](const char* name, const char* help, GroupsVerb::What what) -> CLI::App& {
-    CLI::App& verb = *groups.add_subcommand(name, help);
-    add_cluster(verb, verbs.groups.cluster);
-    verb.callback([&verbs, what] {
-      verbs.groups.what = what;
-      verbs.chosen = [&verbs] { return logarium::cli::groups(verbs.groups); };
-    });
-    return verb;
-  };
-  add("list", "Print the names of all groups", GroupsVerb::What::kList);
-  CLI::App& describe =
-      add("describe", "Print a group's offsets, lag and consumers", GroupsVerb::What::kDescribe);
-  describe.add_option("GROUP", verbs.groups.group, "Group; by default all");
-  const auto show = [&](const char* name, GroupsVerb::Show what, const char* help) {
-    return describe.add_flag_callback(
-        name, [&verbs, what] { verbs.groups.show = what; }, help);
-  };
-  CLI::Option* members = show("--members", GroupsVerb::Show::kMembers, "Print the members instead");
-  show("--state", GroupsVerb::Show::kState, "Print the state and coordinator instead")
-      ->excludes(members);
-  CLI::App& reset = add("reset-offsets", "Reset the offsets of a group that has no active members",
-                        GroupsVerb::What::kResetOffsets);
-  reset.add_option("GROUP", verbs.groups.group, "Group")->required();
-  reset.add_option("--topic", verbs.groups.topic,
-                   "TOPIC or TOPIC:PARTITION[,PARTITION]; by default all with committed offsets");
-  reset.add_flag("--execute", verbs.groups.execute, "Apply the reset; by default it is a dry run");
-  add_reset_targets(reset, verbs.groups);
-  CLI::App& remove = add("delete", "Delete a group and its offsets", GroupsVerb::What::kDelete);
-  remove.add_option("GROUP", verbs.groups.group, "Group")->required();
-}
-
-void add_produce(CLI::App& app, Verbs& verbs) {
-  ProduceVerb& verb = verbs.produce;
-  CLI::App& produce = *app.add_subcommand("produce", "Write lines of stdin to a topic as records");
-  add_cluster(produce, verb.cluster);
-  produce.add_option("TOPIC", verb.topic, "Topic")->required();
-  produce
-      .add_option("--partition", verb.partition,
-                  "Partition to write to; by default chosen by key, or sticky")
-      ->check(CLI::Range(0, 2'147'483'647));
-  produce.add_option("--key-separator", verb.key_separator,
-                     "Separator between key and value; by default there are no keys");
-  produce.add_flag("--raw", verb.raw, "Split at line feeds, and send all other bytes unchanged");
-  produce.add_option("--acks", verb.acks, "all, 1 or 0")
-      ->check(CLI::IsMember({"all", "-1", "1", "0"}))
-      ->capture_default_str();
-  produce.add_option("--compression", verb.compression, "none, gzip, snappy, lz4 or zstd")
-      ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}))
-      ->capture_default_str();
-  produce.add_flag_function(
-      "--idempotence,!--no-idempotence",
-      [&verb](std::int64_t count) { verb.idempotence = count > 0; },
-      "Idempotent producer; by default with --acks all");
-  add_text(produce, "--transactional-id", verb.transactional_id,
-           "Write all lines in one transaction; a failure or Ctrl-C aborts it");
-  produce.add_option("--set", verb.settings, "NAME=VALUE of a producer config; may be repeated")
-      ->allow_extra_args(false);
-  produce.add_flag_callback(
-      "--json", [&verb] { verb.format = Format::kJson; }, "Print a summary as JSON at the end");
-  produce.callback(
-      [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::produce(verbs.produce); }; });
-}
-
-void add_consume(CLI::App& app, Verbs& verbs) {
-  ConsumeVerb& verb = verbs.consume;
-  CLI::App& consume = *app.add_subcommand("consume", "Print the records of a topic");
-  add_cluster(consume, verb.cluster);
-  consume.add_option("TOPIC", verb.topic, "Topic");
-  consume.add_option(
-      "--include", verb.include,
-      "With --group, instead of TOPIC: all topics that match this regular expression");
-  consume.add_option("--group", verb.group,
-                     "Read as a member of this consumer group, from its committed offsets");
-  consume.add_option("--partition", verb.partition, "Partition to read; by default all")
-      ->check(CLI::Range(0, 2'147'483'647));
-  CLI::Option& offset =
-      *consume
-           .add_option("--offset", verb.offset, "earliest, latest, or with --partition a number")
-           ->capture_default_str();
-  consume.add_flag("--from-beginning", verb.from_beginning, "The same as --offset earliest")
-      ->excludes(&offset);
-  consume.add_option("--max-messages", verb.max_messages, "Exit after this many records")
-      ->check(CLI::PositiveNumber);
-  consume.add_flag("--exit-at-end", verb.exit_at_end, "Exit at the current end offsets");
-  consume
-      .add_option("--idle-timeout-ms", verb.idle_timeout_ms,
-                  "Fail if no record arrives for this long; by default --timeout-ms with "
-                  "--exit-at-end, else never")
-      ->check(CLI::PositiveNumber);
-  consume
-      .add_option("--isolation-level", verb.isolation_level,
-                  "read_committed leaves out open and aborted transactions")
-      ->check(CLI::IsMember({"read_uncommitted", "read_committed"}))
-      ->capture_default_str();
-  consume.add_flag("--print-timestamp", verb.print_timestamp,
-                   "Print the timestamp before the value");
-  consume.add_flag("--print-partition", verb.print_partition,
-                   "Print the partition before the value");
-  consume.add_flag("--print-offset", verb.print_offset, "Print the offset before the value");
-  consume.add_flag("--print-key", verb.print_key, "Print the key before the value");
-  consume.add_option("--set", verb.settings, "NAME=VALUE of a consumer config; may be repeated")
-      ->allow_extra_args(false);
-  consume.add_flag_callback(
-      "--json", [&verb] { verb.format = Format::kJson; }, "Print each record as a JSON object");
-  consume.callback(
-      [&verbs] { verbs.chosen = [&verbs] { return logarium::cli::consume(verbs.consume); }; });
-}
-
 // Takes "-- COMMAND..." off the end of the arguments of `lab`; none of it is an option of ours.
 std::vector<std::string> take_lab_command(int& argc, char** argv) {
   if (argc < 2 || std::string_view(argv[1]) != "lab") return {};
@@ -497,11 +312,7 @@ void add_commands(CLI::App& app, Verbs& verbs, const std::vector<std::string>& c
   add_diff(app, verbs.chosen);
   add_serve(app, verbs);
   add_lab(app, verbs.chosen, command);
-  add_topics(app, verbs);
-  add_groups(app, verbs);
-  add_transactions(app, verbs.chosen);
-  add_produce(app, verbs);
-  add_consume(app, verbs);
+  add_client_commands(app, verbs.clients);
   add_scenario(app, verbs);
   add_documents(app, verbs);
   add_trace(app, verbs);

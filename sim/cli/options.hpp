@@ -4,19 +4,15 @@
 #include <string>
 #include <vector>
 
-#include "sim/cli/client_verbs.hpp"
 #include "sim/cli/verbs.hpp"
 #include "sim/command/options.hpp"
 
 namespace logarium::cli {
-
-void add_cluster(CLI::App& app, ClusterOptions& cluster);
 
 void add_sweep(CLI::App& app, ChosenVerb& chosen);
 void add_diff(CLI::App& app, ChosenVerb& chosen);
 // `command`: what stands after "--".
 void add_lab(CLI::App& app, ChosenVerb& chosen, std::vector<std::string> command);
 void add_shrink(CLI::App& app, ChosenVerb& chosen);
-void add_transactions(CLI::App& app, ChosenVerb& chosen);
 
 }  // namespace logarium::cli

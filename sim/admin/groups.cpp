@@ -1,0 +1,139 @@
+#include "sim/admin/groups.hpp"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <utility>
+
+#include "engine/protocol/consumer_protocol.hpp"
+#include "engine/protocol/messages/consumer_group_describe.hpp"
+#include "engine/protocol/messages/delete_groups.hpp"
+#include "engine/protocol/messages/offset_commit.hpp"
+#include "engine/protocol/messages/offset_fetch.hpp"
+
+namespace logarium::admin {
+namespace {
+
+using protocol::ErrorCode;
+using Newer = protocol::ConsumerGroupDescribeResponse::DescribedGroup;
+
+Error told_error(const std::string& id, ErrorCode error) {
+  return Error{fmt::format("group {}: {}", id, name_of(error))};
+}
+
+GroupFacts from_newer(const Newer& newer) {
+  constexpr std::int8_t kClassicMember = 0;
+  GroupFacts group;
+  group.type = "consumer";
+  group.group_id = newer.group_id;
+  group.group_state = newer.group_state;
+  group.protocol_type = std::string(protocol::kConsumerProtocolType);
+  group.protocol_data = newer.assignor_name;
+  for (const auto& member : newer.members) {
+    auto& one = group.members.emplace_back();
+    one.member_id = member.member_id;
+    one.group_instance_id = member.instance_id;
+    one.client_id = member.client_id;
+    one.client_host = member.client_host;
+    protocol::ConsumerProtocolAssignment assignment;
+    for (const auto& topic : member.assignment.topic_partitions) {
+      assignment.assigned_partitions.push_back({topic.topic_name, topic.partitions});
+    }
+    one.member_assignment = protocol::encode_assignment(assignment);
+    group.protocols.emplace_back(member.member_type == kClassicMember ? "classic" : "consumer");
+  }
+  return group;
+}
+
+// What a coordinator says of the group as a whole.
+ErrorCode group_error(const Message& response) {
+  if (protocol::is<protocol::DescribeGroupsResponse>(response)) {
+    const auto& told = static_cast<const protocol::DescribeGroupsResponse&>(response).groups;
+    return told.empty() ? ErrorCode::kNone : told.front().error_code;
+  }
+  if (protocol::is<protocol::DeleteGroupsResponse>(response)) {
+    const auto& told = static_cast<const protocol::DeleteGroupsResponse&>(response).results;
+    return told.empty() ? ErrorCode::kNone : told.front().error_code;
+  }
+  if (protocol::is<protocol::OffsetFetchResponse>(response)) {
+    const auto& told = static_cast<const protocol::OffsetFetchResponse&>(response);
+    return told.groups.empty() ? told.error_code : told.groups.front().error_code;
+  }
+  if (protocol::is<protocol::OffsetCommitResponse>(response)) {
+    const auto& told = static_cast<const protocol::OffsetCommitResponse&>(response).topics;
+    const bool any = !told.empty() && !told.front().partitions.empty();
+    return any ? told.front().partitions.front().error_code : ErrorCode::kNone;
+  }
+  return ErrorCode::kNone;
+}
+
+bool moves(ErrorCode error) {
+  return error == ErrorCode::kCoordinatorLoadInProgress ||
+         error == ErrorCode::kCoordinatorNotAvailable || error == ErrorCode::kNotCoordinator;
+}
+
+}  // namespace
+
+MessageRef offset_fetch_request(const std::string& group) {
+  auto request = std::make_shared<protocol::OffsetFetchRequest>();
+  // In either form: which one is sent depends on the version.
+  request->group_id = group;
+  request->topics.reset();
+  auto& asked = request->groups.emplace_back();
+  asked.group_id = group;
+  asked.topics.reset();
+  return request;
+}
+
+Result<MessageRef> ask_coordinator(Client& admin, const std::string& group,
+                                   const MessageRef& request, std::optional<std::int16_t> newest) {
+  MessageRef response;
+  const auto done = admin.retry(admin.deadline() - Client::kPause, [&]() -> Attempt {
+    const auto broker = admin.coordinator_of(group);
+    if (!broker) return broker.error();
+    const auto result = admin.wait_for({request, broker.value(), admin.brief_timeout(), newest});
+    if (result == nullptr) return Error{"interrupted"};
+    const std::string who =
+        fmt::format("broker {}, the coordinator of group {},", broker.value().value(), group);
+    const std::string within = within_timeout(admin.target());
+    if (result->error == ErrorCode::kRequestTimedOut)
+      return Retry{who + " did not respond " + within};
+    if (result->error != ErrorCode::kNone) {
+      return Error{fmt::format("{} returned {}", who, name_of(result->error))};
+    }
+    response = result->response;
+    if (moves(group_error(*response))) return Retry{who + " was not ready " + within};
+    return Ok{};
+  });
+  if (!done) return done.error();
+  return response;
+}
+
+Result<std::optional<GroupFacts>> describe_group(Client& admin, const std::string& id) {
+  auto request = std::make_shared<protocol::DescribeGroupsRequest>();
+  request->groups = {id};
+  const auto answer = ask_coordinator(admin, id, std::move(request));
+  if (!answer) return answer.error();
+  const auto& classic = protocol::as<protocol::DescribeGroupsResponse>(answer.value()).groups;
+  const ErrorCode error = classic.empty() ? ErrorCode::kGroupIdNotFound : classic[0].error_code;
+  if (error == ErrorCode::kNone && classic[0].group_state != "Dead") {
+    GroupFacts group{classic[0]};
+    group.protocols.assign(group.members.size(), group.type);
+    return std::optional(std::move(group));
+  }
+  if (error != ErrorCode::kNone && error != ErrorCode::kGroupIdNotFound)
+    return told_error(id, error);
+  auto again = std::make_shared<protocol::ConsumerGroupDescribeRequest>();
+  again->group_ids = {id};
+  const auto newer = ask_coordinator(admin, id, std::move(again));
+  // A cluster that does not know the newer protocol has no such groups.
+  if (!newer) return std::optional<GroupFacts>();
+  const auto& groups = protocol::as<protocol::ConsumerGroupDescribeResponse>(newer.value()).groups;
+  if (groups.empty() || groups[0].error_code == ErrorCode::kGroupIdNotFound) {
+    return std::optional<GroupFacts>();
+  }
+  if (groups[0].error_code != ErrorCode::kNone) return told_error(id, groups[0].error_code);
+  return std::optional(from_newer(groups[0]));
+}
+
+}  // namespace logarium::admin

@@ -1,0 +1,36 @@
+#pragma once
+// Requests to the coordinator of a consumer group, whichever protocol its members speak.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/protocol/messages/describe_groups.hpp"
+#include "sim/admin/client.hpp"
+
+namespace logarium::admin {
+
+// OffsetFetch and OffsetCommit name topics up to here, and tell their ids from the next version on.
+// Offsets can outlive the topic, which then has no id.
+inline constexpr std::int16_t kNewestByName = 9;
+
+// OffsetFetch for all offsets of the group, up to version kNewestByName.
+[[nodiscard]] MessageRef offset_fetch_request(const std::string& group);
+
+// The answer of the group's coordinator. Asks again, and whoever coordinates then, while that one
+// is down, still reads the group, or coordinates it no more.
+[[nodiscard]] Result<MessageRef> ask_coordinator(Client& admin, const std::string& group,
+                                                 const MessageRef& request,
+                                                 std::optional<std::int16_t> newest = std::nullopt);
+
+// As the answer for classic groups has it: assignments are those that members read now.
+struct GroupFacts : protocol::DescribeGroupsResponse::DescribedGroup {
+  std::string type = "classic";             // or "consumer", of the newer protocol
+  std::vector<std::string> protocols = {};  // the same of each member
+};
+
+// Empty: there is no such group.
+[[nodiscard]] Result<std::optional<GroupFacts>> describe_group(Client& admin,
+                                                               const std::string& id);
+
+}  // namespace logarium::admin

@@ -1,0 +1,225 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <csignal>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "sim/command/output.hpp"
+#include "sim/tools/client_verbs.hpp"
+#include "sim/tools/group_consumer.hpp"
+#include "sim/tools/record_output.hpp"
+#include "sim/tools/tool.hpp"
+
+namespace logarium::cli {
+namespace {
+
+using client::SeekTarget;
+using Clock = std::chrono::steady_clock;
+
+Result<SeekTarget> start_of(const ConsumeVerb& verb) {
+  SeekTarget target;
+  target.kind = SeekTarget::Kind::kBeginning;
+  if (verb.from_beginning || verb.offset == "earliest") return target;
+  target.kind = SeekTarget::Kind::kEnd;
+  if (verb.offset == "latest") return target;
+  target.kind = SeekTarget::Kind::kOffset;
+  const char* end = verb.offset.data() + verb.offset.size();
+  const auto [at, failed] = std::from_chars(verb.offset.data(), end, target.value);
+  if (failed != std::errc() || at != end || target.value < 0) {
+    return Error{
+        fmt::format("--offset {}: expected earliest, latest, or a number from 0", verb.offset)};
+  }
+  if (!verb.partition) {
+    return Error{fmt::format("--offset {}: a numeric offset requires --partition N", verb.offset)};
+  }
+  return target;
+}
+
+// What makes no sense for a member of a group, which gets its partitions and where to begin from
+// it.
+std::string group_conflict(const ConsumeVerb& verb) {
+  if (verb.include && !verb.topic.empty()) return "give either TOPIC or --include, not both";
+  if (verb.topic.empty() && !verb.include) return "TOPIC is required";
+  if (verb.include && !verb.group) return "--include requires --group NAME";
+  if (!verb.group) return "";
+  if (verb.include && verb.exit_at_end) return "--exit-at-end: needs one TOPIC, not --include";
+  if (verb.group->empty()) return "--group: the name must not be empty";
+  if (verb.partition)
+    return "--partition cannot be used with --group: the group assigns the partitions";
+  if (verb.offset != "latest" && verb.offset != "earliest") {
+    return fmt::format(
+        "--offset {}: a group resumes at its committed offsets; `logarium groups reset-offsets {}` "
+        "changes them",
+        verb.offset, *verb.group);
+  }
+  return "";
+}
+
+Result<ConsumerConfig> config_of(const ConsumeVerb& verb, const SeekTarget& start) {
+  const auto settings = admin::parse_settings(verb.settings, "--set");
+  if (!settings) return settings.error();
+  // Where to go on when retention has removed the position: a number that is not there is an error.
+  std::string reset = "none";
+  if (start.kind == SeekTarget::Kind::kBeginning) reset = "earliest";
+  if (start.kind == SeekTarget::Kind::kEnd) reset = "latest";
+  Properties properties{{"client.id", "logarium-consume"},
+                        {"auto.offset.reset", reset},
+                        {"isolation.level", verb.isolation_level},
+                        {"max.poll.records", "5000"},
+                        {"allow.auto.create.topics", "false"}};
+  if (verb.group) properties["group.id"] = *verb.group;
+  for (const auto& [name, value] : settings.value()) properties[name] = value;
+  auto config = parse_consumer_config(properties);
+  if (!config) return config;
+  for (const std::string& name : unused_client_configs(settings.value(), ClientRole::kConsumer)) {
+    complain("--set " + name + " has no effect here");
+  }
+  for (const std::string& warning : config.value().client.warnings()) complain(warning);
+  return config;
+}
+
+class Consuming {
+ public:
+  Consuming(const ConsumeVerb& verb, admin::Target target, ConsumerConfig config, SeekTarget start)
+      : verb_(verb), target_(std::move(target)), config_(std::move(config)), start_(start) {}
+
+  ExitCode run() {
+    loop_.on_signals({SIGINT, SIGTERM}, [this](int) {
+      interrupted_ = true;
+      loop_.stop();
+    });
+    if (const auto error = look_up()) {
+      if (interrupted_) return ExitCode::kAsExpected;
+      return refused(*error);
+    }
+    host_ = admin::connect(loop_, log_, target_, config_);
+    auto assign = std::make_shared<client::Assign>();
+    for (const PartitionIndex partition : partitions_) {
+      assign->partitions.push_back({{verb_.topic, partition}, start_});
+    }
+    static_cast<void>(host_->call(std::move(assign)));
+    const ExitCode code = poll();
+    output_.say_total();
+    return code;
+  }
+
+ private:
+  static ExitCode refused(const std::string& text) {
+    complain("consume: " + text);
+    return ExitCode::kNotAsExpected;
+  }
+
+  // Which partitions there are, and where they end.
+  std::optional<std::string> look_up() {
+    admin::Client admin(loop_, log_, target_);
+    const auto chosen = chosen_partitions(admin, verb_.topic, verb_.partition);
+    if (!chosen) return chosen.error().message;
+    partitions_ = chosen.value();
+    if (!verb_.exit_at_end) return std::nullopt;
+    const std::int8_t isolation = config_.isolation_level == "read_committed" ? 1 : 0;
+    const auto ends = admin.offsets_at(admin::Client::kAtEnd, verb_.topic, partitions_, isolation);
+    if (!ends) return ends.error().message;
+    for (std::size_t i = 0; i < partitions_.size(); ++i) ends_[partitions_[i]] = ends.value()[i];
+    return std::nullopt;
+  }
+
+  ExitCode poll() {
+    auto idle_since = Clock::now();
+    const auto idle_ms =
+        verb_.idle_timeout_ms
+            ? verb_.idle_timeout_ms
+            : (verb_.exit_at_end ? std::optional(verb_.cluster.timeout_ms) : std::nullopt);
+    while (!interrupted_) {
+      if (output_.full() || at_end()) return ExitCode::kAsExpected;
+      auto command = std::make_shared<client::Poll>();
+      command->wait = kPollWait;
+      const CommandResultRef answer = host_->call(std::move(command));
+      if (answer == nullptr) continue;
+      const auto& result = static_cast<const client::PollResult&>(*answer);
+      const bool moved = has_moved();
+      const bool shown = !result.batches.empty();
+      if (shown || (moved && !verb_.idle_timeout_ms)) idle_since = Clock::now();
+      for (const client::PolledBatch& batch : result.batches) {
+        if (const auto code = output_.take(batch)) return *code;
+      }
+      if (const auto code = output_.flush()) return *code;
+      if (!result.errors.empty()) return refused(poll_error_text(result.errors.front()));
+      if (idle_ms && Clock::now() - idle_since >= std::chrono::milliseconds(*idle_ms)) {
+        return idle(*idle_ms);
+      }
+    }
+    return ExitCode::kAsExpected;
+  }
+
+  ExitCode idle(std::int64_t idle_ms) const {
+    const char* option = verb_.idle_timeout_ms ? "--idle-timeout-ms" : "--timeout-ms";
+    return refused(fmt::format("no record arrived for {} ms ({}){}", idle_ms, option,
+                               throttle_remark(host_->reach())));
+  }
+  // Whether a position has changed since the last call: also by records that are not shown, such as
+  // those of aborted transactions.
+  bool has_moved() {
+    auto positions = host_->positions();
+    const bool moved = positions != positions_;
+    positions_ = std::move(positions);
+    return moved;
+  }
+
+  // Whether every partition was read up to where it ended in the beginning.
+  [[nodiscard]] bool at_end() const {
+    if (!verb_.exit_at_end) return false;
+    return std::all_of(ends_.begin(), ends_.end(), [this](const auto& end) {
+      return std::any_of(positions_.begin(), positions_.end(), [&end](const auto& at) {
+        return at.first.partition == end.first && at.second >= end.second;
+      });
+    });
+  }
+
+  const ConsumeVerb& verb_;
+  admin::Target target_;
+  ConsumerConfig config_;
+  SeekTarget start_;
+  RecordOutput output_{verb_};
+  live::Loop loop_;
+  live::LogLines log_;
+  std::unique_ptr<live::ClientHost> host_;
+  std::vector<PartitionIndex> partitions_;
+  std::map<PartitionIndex, Offset> ends_;                   // with exit_at_end
+  std::vector<std::pair<PartitionRef, Offset>> positions_;  // after the last poll
+  bool interrupted_ = false;
+};
+
+}  // namespace
+
+ExitCode consume(const ConsumeVerb& given) {
+  std::signal(SIGPIPE, SIG_IGN);
+  ConsumeVerb verb = given;
+  // What Kafka's tools call --consumer-property group.id=G.
+  const auto settings = admin::parse_settings(verb.settings, "--set");
+  if (settings && !verb.group && settings.value().contains("group.id")) {
+    verb.group = settings.value().at("group.id");
+  }
+  auto target = parse_target("consume", verb.cluster);
+  std::string wrong = target ? group_conflict(verb) : target.error().message;
+  const auto start = start_of(verb);
+  if (wrong.empty() && !start) wrong = start.error().message;
+  if (wrong.empty()) {
+    auto config = config_of(verb, start.value());
+    if (config && verb.group) {
+      return consume_as_member(verb, std::move(target).value(), std::move(config).value());
+    }
+    if (config) {
+      return Consuming(verb, std::move(target).value(), std::move(config).value(), start.value())
+          .run();
+    }
+    wrong = config.error().message;
+  }
+  complain("consume: " + wrong);
+  return ExitCode::kBadInput;
+}
+
+}  // namespace logarium::cli

@@ -1,0 +1,78 @@
+#include "sim/tools/record_output.hpp"
+
+#include <fmt/format.h>
+
+#include "engine/protocol/records.hpp"
+#include "sim/command/output.hpp"
+
+namespace logarium::cli {
+namespace {
+
+// Printed at once.
+constexpr std::size_t kPrintedBytes = std::size_t{256} * 1024;
+
+}  // namespace
+
+std::string poll_error_text(const client::PollError& error) {
+  using Kind = client::PollError::Kind;
+  const std::string where = to_string(error.partition);
+  const std::string at = error.position ? std::to_string(error.position->value()) : "none";
+  switch (error.kind) {
+    case Kind::kNoOffset:
+      return fmt::format("{} has no offset to start from, and auto.offset.reset is none", where);
+    case Kind::kOutOfRange:
+      return fmt::format("offset {} of {} is out of range: the log begins later or ends earlier",
+                         at, where);
+    case Kind::kTruncated:
+      return fmt::format("{} was truncated below offset {}: records that were read are gone", where,
+                         at);
+    case Kind::kFatal:
+      return fmt::format("{} cannot be read at offset {}: {}", where, at, name_of(error.error));
+  }
+  return where;
+}
+
+std::optional<ExitCode> RecordOutput::take(const client::PolledBatch& batch) {
+  RecordText text{.topic = batch.partition.topic,
+                  .partition = batch.partition.partition,
+                  .timestamp_type = batch.batch.timestamp_type()};
+  next_ = batch.from;
+  protocol::RecordReader reader(batch.batch);
+  protocol::RecordView record;
+  while (!full() && reader.next(record)) {
+    if (record.offset < batch.from) continue;
+    if (record.offset >= batch.next) break;
+    if (verb_.format == Format::kJson) {
+      append_json(text, record, out_);
+    } else {
+      append_text(text, record, columns_, out_);
+    }
+    ++printed_;
+    next_ = record.offset + 1;
+    if (out_.size() < kPrintedBytes) continue;
+    if (const auto code = flush()) return code;
+  }
+  if (!reader.error()) {
+    if (!full()) next_ = batch.next;
+    return std::nullopt;
+  }
+  static_cast<void>(flush());
+  complain(fmt::format("consume: a batch of {} at offset {} is corrupt: {}",
+                       to_string(batch.partition), batch.batch.base_offset.value(),
+                       reader.error()->message));
+  return ExitCode::kNotAsExpected;
+}
+
+std::optional<ExitCode> RecordOutput::flush() {
+  const bool written = out_.empty() || print(out_);
+  out_.clear();
+  if (written) return std::nullopt;
+  complain("consume: cannot write to stdout");
+  return ExitCode::kOwnFailure;
+}
+
+void RecordOutput::say_total() const {
+  complain(fmt::format("Processed a total of {} messages", printed_));
+}
+
+}  // namespace logarium::cli

@@ -1,0 +1,30 @@
+#pragma once
+// What the command-line clients share. `command` is the name that their messages begin with.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/admin/client.hpp"
+#include "sim/command/exit_code.hpp"
+
+namespace logarium::cli {
+
+// A target that reports refused connections on stderr. Error: the addresses are wrong.
+[[nodiscard]] Result<admin::Target> parse_target(const std::string& command,
+                                                 const admin::ClusterOptions& options,
+                                                 std::string_view option = admin::kBootstrapOption);
+// Prints the result of a command, or reports that stdout failed.
+[[nodiscard]] ExitCode print_result(std::string_view command, std::string_view text);
+// All partitions of the topic, or the one of --partition. Error: either does not exist.
+[[nodiscard]] Result<std::vector<PartitionIndex>> chosen_partitions(
+    admin::Client& admin, const std::string& topic, std::optional<std::int32_t> partition,
+    admin::Client::AutoCreate create = admin::Client::AutoCreate::kNo);
+// Why the text is no transactional id; empty when it is one.
+[[nodiscard]] std::string transactional_id_problem(const std::string& id);
+// For the end of a message about what did not happen in time; empty when no quota held the client.
+[[nodiscard]] std::string throttle_remark(const live::Reach& reach);
+
+}  // namespace logarium::cli
