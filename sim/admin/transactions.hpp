@@ -1,7 +1,6 @@
 #pragma once
-// What coordinators and partitions know of transactions (KIP-664), and the two
-// ways to abort one. Each call asks again while coordinators load or leaders change, until the
-// client's deadline. Errors are sentences for people.
+// What coordinators and partitions know of transactions (KIP-664), and the two ways to abort one.
+// Each call asks again while coordinators load or leaders change, until the client's deadline.
 
 #include <cstdint>
 #include <optional>

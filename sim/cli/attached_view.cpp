@@ -150,15 +150,11 @@ Result<AttachOptions> parse_attach(const std::vector<std::string>& words) {
 
 ExitCode view_attached(const AttachOptions& options) {
   auto target = parse_target("view", options.cluster, kAttach);
-  auto settings = admin::parse_settings(options.settings, kSet);
-  Result<AdminConfig> config =
-      settings ? parse_admin_config(settings.value()) : Result<AdminConfig>(settings.error());
-  for (const Error* error :
-       {target ? nullptr : &target.error(), config ? nullptr : &config.error()}) {
-    if (error == nullptr) continue;
-    complain("view: " + error->message);
-    return ExitCode::kBadInput;
-  }
+  if (!target) return bad_input("view", target.error().message);
+  const auto settings = admin::parse_settings(options.settings, kSet);
+  if (!settings) return bad_input("view", settings.error().message);
+  auto config = parse_admin_config(settings.value());
+  if (!config) return bad_input("view", config.error().message);
   // A viewer that went away is found by the write.
   std::signal(SIGPIPE, SIG_IGN);
   return AttachedView(options, std::move(target).value(), std::move(config).value()).run();

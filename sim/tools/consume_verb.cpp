@@ -6,19 +6,31 @@
 #include <csignal>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "sim/command/output.hpp"
 #include "sim/tools/client_verbs.hpp"
-#include "sim/tools/group_consumer.hpp"
 #include "sim/tools/record_output.hpp"
 #include "sim/tools/tool.hpp"
 
 namespace logarium::cli {
 namespace {
 
+using client::OwnershipChange;
 using client::SeekTarget;
 using Clock = std::chrono::steady_clock;
+
+constexpr std::chrono::seconds kGoodbye{5};
+
+// "orders-0, orders-1"
+std::string names_of(const std::set<TopicPartition>& partitions) {
+  std::string out;
+  for (const TopicPartition& partition : partitions) {
+    out += (out.empty() ? "" : ", ") + to_string(partition);
+  }
+  return out;
+}
 
 Result<SeekTarget> start_of(const ConsumeVerb& verb) {
   SeekTarget target;
@@ -82,12 +94,18 @@ Result<ConsumerConfig> config_of(const ConsumeVerb& verb, const SeekTarget& star
   return config;
 }
 
+// Reads until a limit or a signal. A member of a group then commits what was printed, and leaves.
 class Consuming {
  public:
   Consuming(const ConsumeVerb& verb, admin::Target target, ConsumerConfig config, SeekTarget start)
       : verb_(verb), target_(std::move(target)), config_(std::move(config)), start_(start) {}
 
   ExitCode run() {
+    if (verb_.include) {
+      const auto parsed = client::TopicPattern::parse(*verb_.include);
+      if (!parsed) return bad_input("consume", "--include " + parsed.error().message);
+      pattern_ = parsed.value();
+    }
     loop_.on_signals({SIGINT, SIGTERM}, [this](int) {
       interrupted_ = true;
       loop_.stop();
@@ -96,26 +114,70 @@ class Consuming {
       if (interrupted_) return ExitCode::kAsExpected;
       return refused(*error);
     }
-    host_ = admin::connect(loop_, log_, target_, config_);
-    auto assign = std::make_shared<client::Assign>();
-    for (const PartitionIndex partition : partitions_) {
-      assign->partitions.push_back({{verb_.topic, partition}, start_});
+    live::ClientHost::Callbacks callbacks;
+    if (verb_.group) {
+      callbacks.on_end = [this] {
+        ended_ = true;
+        loop_.stop();
+      };
     }
-    static_cast<void>(host_->call(std::move(assign)));
+    host_ = admin::connect(loop_, log_, target_, config_, std::move(callbacks));
+    static_cast<void>(host_->call(verb_.group ? subscription() : assignment()));
     const ExitCode code = poll();
+    if (verb_.group) leave(*host_);
     output_.say_total();
     return code;
   }
 
  private:
-  static ExitCode refused(const std::string& text) {
-    complain("consume: " + text);
-    return ExitCode::kNotAsExpected;
+  static ExitCode refused(const std::string& text) { return refusal("consume", text); }
+
+  [[nodiscard]] CommandRef assignment() const {
+    auto assign = std::make_shared<client::Assign>();
+    for (const PartitionIndex partition : partitions_) {
+      assign->partitions.push_back({{verb_.topic, partition}, start_});
+    }
+    return assign;
+  }
+
+  [[nodiscard]] CommandRef subscription() const {
+    auto subscribe = std::make_shared<client::Subscribe>();
+    subscribe->pattern = pattern_;
+    if (!pattern_) subscribe->topics = {verb_.topic};
+    return subscribe;
+  }
+
+  // Commits what was printed, and tells the group, so that others read on at once. Where nobody
+  // answers, that ends after kGoodbye, or by a second signal.
+  void leave(live::ClientHost& host) {
+    interrupted_ = false;
+    live::LoopTimer patience(loop_);
+    patience.arm(Clock::now() + kGoodbye, [this] {
+      interrupted_ = true;
+      loop_.stop();
+    });
+    if (config_.enable_auto_commit)
+      static_cast<void>(host.call(std::make_shared<client::Commit>()));
+    if (!interrupted_) host.close();
+    if (!interrupted_ && !ended_) host.run();  // who owes its group nothing has ended at once
+    if (ended_) return;
+    complain(
+        fmt::format("consume: group {} does not respond: the last offsets may not be committed, "
+                    "and other members take over after the session timeout",
+                    config_.group_id));
+  }
+
+  std::optional<std::string> look_up() {
+    admin::Client admin(loop_, log_, target_);
+    if (auto error = pattern_ ? std::nullopt : look_up_topic(admin)) return error;
+    if (!verb_.group) return std::nullopt;
+    // A member would wait for its coordinator for ever, and say nothing.
+    const auto coordinator = admin.coordinator_of(config_.group_id);
+    return coordinator ? std::nullopt : std::optional(coordinator.error().message);
   }
 
   // Which partitions there are, and where they end.
-  std::optional<std::string> look_up() {
-    admin::Client admin(loop_, log_, target_);
+  std::optional<std::string> look_up_topic(admin::Client& admin) {
     const auto chosen = chosen_partitions(admin, verb_.topic, verb_.partition);
     if (!chosen) return chosen.error().message;
     partitions_ = chosen.value();
@@ -127,12 +189,17 @@ class Consuming {
     return std::nullopt;
   }
 
+  [[nodiscard]] std::string_view advice(protocol::ErrorCode error) const {
+    if (error == protocol::ErrorCode::kInvalidSessionTimeout) return kSessionBounds;
+    const bool too_new =
+        error == protocol::ErrorCode::kUnsupportedVersion && config_.has_newer_protocol();
+    return too_new ? "; the cluster does not support group.protocol=consumer, try classic" : "";
+  }
+
   ExitCode poll() {
     auto idle_since = Clock::now();
-    const auto idle_ms =
-        verb_.idle_timeout_ms
-            ? verb_.idle_timeout_ms
-            : (verb_.exit_at_end ? std::optional(verb_.cluster.timeout_ms) : std::nullopt);
+    auto idle_ms = verb_.idle_timeout_ms;
+    if (!idle_ms && verb_.exit_at_end && !verb_.group) idle_ms = verb_.cluster.timeout_ms;
     while (!interrupted_) {
       if (output_.full() || at_end()) return ExitCode::kAsExpected;
       auto command = std::make_shared<client::Poll>();
@@ -140,19 +207,52 @@ class Consuming {
       const CommandResultRef answer = host_->call(std::move(command));
       if (answer == nullptr) continue;
       const auto& result = static_cast<const client::PollResult&>(*answer);
-      const bool moved = has_moved();
-      const bool shown = !result.batches.empty();
-      if (shown || (moved && !verb_.idle_timeout_ms)) idle_since = Clock::now();
-      for (const client::PolledBatch& batch : result.batches) {
-        if (const auto code = output_.take(batch)) return *code;
+      if (result.group_error != protocol::ErrorCode::kNone) {
+        return refused(fmt::format("cannot join group {}: {}{}", config_.group_id,
+                                   name_of(result.group_error), advice(result.group_error)));
       }
-      if (const auto code = output_.flush()) return *code;
+      for (const OwnershipChange& change : result.changes) take(change);
+      const bool moved = !verb_.group && has_moved();
+      const bool shown = !result.batches.empty() || !result.changes.empty();
+      if (shown || (moved && !verb_.idle_timeout_ms)) idle_since = Clock::now();
+      if (const auto code = print(result)) return *code;
       if (!result.errors.empty()) return refused(poll_error_text(result.errors.front()));
       if (idle_ms && Clock::now() - idle_since >= std::chrono::milliseconds(*idle_ms)) {
         return idle(*idle_ms);
       }
     }
     return ExitCode::kAsExpected;
+  }
+
+  // What --max-messages leaves is for the group's next reader: the position goes back to it.
+  std::optional<ExitCode> print(const client::PollResult& result) {
+    for (const client::PolledBatch& batch : result.batches) {
+      if (const auto code = output_.take(batch)) return code;
+      if (!verb_.group) continue;
+      if (output_.next() >= batch.next || !returned_.insert(batch.partition).second) continue;
+      auto seek = std::make_shared<client::Seek>();
+      seek->partition = batch.partition;
+      seek->to = {client::SeekTarget::Kind::kOffset, output_.next().value(), std::nullopt};
+      static_cast<void>(host_->call(std::move(seek)));
+    }
+    return output_.flush();
+  }
+
+  void take(const OwnershipChange& change) {
+    for (const TopicPartition& partition : change.partitions) {
+      if (change.kind == OwnershipChange::Kind::kAssigned) {
+        owned_.insert(partition);
+      } else {
+        owned_.erase(partition);
+      }
+    }
+    if (change.kind != OwnershipChange::Kind::kAssigned) return;
+    joined_ = true;
+    complain(owned_.empty()
+                 ? fmt::format("consume: group {} has no partition for this member (generation {})",
+                               config_.group_id, change.generation)
+                 : fmt::format("consume: reads {} for group {} (generation {})", names_of(owned_),
+                               config_.group_id, change.generation));
   }
 
   ExitCode idle(std::int64_t idle_ms) const {
@@ -172,9 +272,21 @@ class Consuming {
   // Whether every partition was read up to where it ended in the beginning.
   [[nodiscard]] bool at_end() const {
     if (!verb_.exit_at_end) return false;
+    if (verb_.group) return joined_ && owned_at_end();
     return std::all_of(ends_.begin(), ends_.end(), [this](const auto& end) {
       return std::any_of(positions_.begin(), positions_.end(), [&end](const auto& at) {
         return at.first.partition == end.first && at.second >= end.second;
+      });
+    });
+  }
+
+  [[nodiscard]] bool owned_at_end() const {
+    const auto positions = host_->positions();
+    return std::all_of(owned_.begin(), owned_.end(), [&](const TopicPartition& owned) {
+      const auto end = ends_.find(owned.partition);
+      return std::any_of(positions.begin(), positions.end(), [&](const auto& at) {
+        return at.first.partition == owned.partition &&
+               (end == ends_.end() || at.second >= end->second);
       });
     });
   }
@@ -183,6 +295,7 @@ class Consuming {
   admin::Target target_;
   ConsumerConfig config_;
   SeekTarget start_;
+  std::optional<client::TopicPattern> pattern_;  // in place of the topic
   RecordOutput output_{verb_};
   live::Loop loop_;
   live::LogLines log_;
@@ -190,7 +303,11 @@ class Consuming {
   std::vector<PartitionIndex> partitions_;
   std::map<PartitionIndex, Offset> ends_;                   // with exit_at_end
   std::vector<std::pair<PartitionRef, Offset>> positions_;  // after the last poll
+  std::set<TopicPartition> owned_;
+  std::set<TopicPartition> returned_;  // with records that were not printed
+  bool joined_ = false;
   bool interrupted_ = false;
+  bool ended_ = false;  // the client
 };
 
 }  // namespace
@@ -204,22 +321,13 @@ ExitCode consume(const ConsumeVerb& given) {
     verb.group = settings.value().at("group.id");
   }
   auto target = parse_target("consume", verb.cluster);
-  std::string wrong = target ? group_conflict(verb) : target.error().message;
+  if (!target) return bad_input("consume", target.error().message);
+  if (const auto wrong = group_conflict(verb); !wrong.empty()) return bad_input("consume", wrong);
   const auto start = start_of(verb);
-  if (wrong.empty() && !start) wrong = start.error().message;
-  if (wrong.empty()) {
-    auto config = config_of(verb, start.value());
-    if (config && verb.group) {
-      return consume_as_member(verb, std::move(target).value(), std::move(config).value());
-    }
-    if (config) {
-      return Consuming(verb, std::move(target).value(), std::move(config).value(), start.value())
-          .run();
-    }
-    wrong = config.error().message;
-  }
-  complain("consume: " + wrong);
-  return ExitCode::kBadInput;
+  if (!start) return bad_input("consume", start.error().message);
+  auto config = config_of(verb, start.value());
+  if (!config) return bad_input("consume", config.error().message);
+  return Consuming(verb, std::move(target).value(), std::move(config).value(), start.value()).run();
 }
 
 }  // namespace logarium::cli

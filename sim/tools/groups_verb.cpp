@@ -80,10 +80,7 @@ class GroupsTool {
   }
 
  private:
-  static ExitCode refused(const std::string& text) {
-    complain("groups: " + text);
-    return ExitCode::kNotAsExpected;
-  }
+  static ExitCode refused(const std::string& text) { return refusal("groups", text); }
   static ExitCode printed(const std::string& text) { return print_result("groups", text); }
   [[nodiscard]] static std::string missing(const std::string& group) {
     return fmt::format("group '{}' does not exist; `logarium groups list` lists the existing ones",
@@ -425,12 +422,9 @@ ExitCode groups(const GroupsVerb& verb) {
   auto target = parse_target("groups", verb.cluster);
   const auto topic = parse_topic(verb.topic);
   const auto time = verb.time.empty() ? Result<std::int64_t>(0) : parse_time(verb.time);
-  for (const Error* error : {target ? nullptr : &target.error(), topic ? nullptr : &topic.error(),
-                             time ? nullptr : &time.error()}) {
-    if (error == nullptr) continue;
-    complain("groups: " + error->message);
-    return ExitCode::kBadInput;
-  }
+  if (!target) return bad_input("groups", target.error().message);
+  if (!topic) return bad_input("groups", topic.error().message);
+  if (!time) return bad_input("groups", time.error().message);
   return GroupsTool(verb, std::move(target).value()).run();
 }
 

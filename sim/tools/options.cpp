@@ -2,7 +2,6 @@
 
 #include <CLI/CLI.hpp>
 #include <limits>
-#include <memory>
 
 namespace logarium::cli {
 namespace {
@@ -15,17 +14,24 @@ void add_cluster(CLI::App& app, ClusterOptions& cluster) {
       ->capture_default_str();
 }
 
+// A subcommand of `parent` that carries out `verb` as `what`.
+template <class Verb>
+CLI::App& add_action(CLI::App& parent, ChosenVerb& chosen, Verb& verb, ExitCode (*run)(const Verb&),
+                     const char* name, const char* help, typename Verb::What what) {
+  CLI::App& command = *parent.add_subcommand(name, help);
+  add_cluster(command, verb.cluster);
+  command.callback([&chosen, &verb, run, what] {
+    verb.what = what;
+    chosen = [&verb, run] { return run(verb); };
+  });
+  return command;
+}
+
 void add_topics(CLI::App& app, ClientVerbs& verbs) {
   CLI::App& topics = *app.add_subcommand("topics", "Create, list, describe and delete topics");
   topics.require_subcommand(1);
   const auto add = [&](const char* name, const char* help, TopicsVerb::What what) -> CLI::App& {
-    CLI::App& verb = *topics.add_subcommand(name, help);
-    add_cluster(verb, verbs.topics.cluster);
-    verb.callback([&verbs, what] {
-      verbs.topics.what = what;
-      verbs.chosen = [&verbs] { return logarium::cli::topics(verbs.topics); };
-    });
-    return verb;
+    return add_action(topics, verbs.chosen, verbs.topics, cli::topics, name, help, what);
   };
   CLI::App& create = add("create", "Create a topic", TopicsVerb::What::kCreate);
   create.add_option("NAME", verbs.topics.topic, "Topic")->required();
@@ -88,13 +94,7 @@ void add_groups(CLI::App& app, ClientVerbs& verbs) {
       *app.add_subcommand("groups", "List, describe, reset and delete consumer groups");
   groups.require_subcommand(1);
   const auto add = [&](const char* name, const char* help, GroupsVerb::What what) -> CLI::App& {
-    CLI::App& verb = *groups.add_subcommand(name, help);
-    add_cluster(verb, verbs.groups.cluster);
-    verb.callback([&verbs, what] {
-      verbs.groups.what = what;
-      verbs.chosen = [&verbs] { return logarium::cli::groups(verbs.groups); };
-    });
-    return verb;
+    return add_action(groups, verbs.chosen, verbs.groups, cli::groups, name, help, what);
   };
   add("list", "Print the names of all groups", GroupsVerb::What::kList);
   CLI::App& describe =
@@ -164,37 +164,31 @@ void add_abort_targets(CLI::App& abort, TransactionsVerb& verb) {
       .excludes(&topic);
 }
 
-void add_transactions(CLI::App& app, ChosenVerb& chosen) {
+void add_transactions(CLI::App& app, ClientVerbs& verbs) {
   using What = TransactionsVerb::What;
-  const auto verb = std::make_shared<TransactionsVerb>();
+  TransactionsVerb& verb = verbs.transactions;
   CLI::App& parent = *app.add_subcommand(
       "transactions", "List and describe transactions, find and abort hanging ones");
   parent.require_subcommand(1);
   const auto add = [&](const char* name, const char* help, What what) -> CLI::App& {
-    CLI::App& command = *parent.add_subcommand(name, help);
-    add_cluster(command, verb->cluster);
-    add_json(command, verb->format);
-    command.callback([&chosen, verb, what] {
-      verb->what = what;
-      chosen = [verb] { return transactions(*verb); };
-    });
+    CLI::App& command = add_action(parent, verbs.chosen, verb, transactions, name, help, what);
+    add_json(command, verb.format);
     return command;
   };
-  add_list_filters(add("list", "Print all transactional ids with their states", What::kList),
-                   *verb);
+  add_list_filters(add("list", "Print all transactional ids with their states", What::kList), verb);
   add_text(add("describe", "Print the coordinator's state of a transaction", What::kDescribe),
-           "ID,--transactional-id", verb->id, "Transactional id; by default all");
+           "ID,--transactional-id", verb.id, "Transactional id; by default all");
   add_replicas(add("describe-producers", "Print the active producers of partitions",
                    What::kDescribeProducers),
-               verb->scope);
+               verb.scope);
   CLI::App& find = add("find-hanging", "Print open transactions that no coordinator will end",
                        What::kFindHanging);
-  add_replicas(find, verb->scope);
-  find.add_option("--max-transaction-timeout", verb->silent_minutes_min,
+  add_replicas(find, verb.scope);
+  find.add_option("--max-transaction-timeout", verb.silent_minutes_min,
                   "Only transactions without a write for this many minutes")
       ->check(CLI::Range(0, 2'147'483'647))
       ->capture_default_str();
-  add_abort_targets(add("abort", "Abort a transaction", What::kAbort), *verb);
+  add_abort_targets(add("abort", "Abort a transaction", What::kAbort), verb);
 }
 
 void add_produce(CLI::App& app, ClientVerbs& verbs) {
@@ -279,7 +273,7 @@ void add_consume(CLI::App& app, ClientVerbs& verbs) {
 void add_client_commands(CLI::App& app, ClientVerbs& verbs) {
   add_topics(app, verbs);
   add_groups(app, verbs);
-  add_transactions(app, verbs.chosen);
+  add_transactions(app, verbs);
   add_produce(app, verbs);
   add_consume(app, verbs);
 }

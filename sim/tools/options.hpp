@@ -11,6 +11,7 @@ struct ClientVerbs {
   ChosenVerb& chosen;
   TopicsVerb topics = {};
   GroupsVerb groups = {};
+  TransactionsVerb transactions = {};
   ProduceVerb produce = {};
   ConsumeVerb consume = {};
 };

@@ -343,14 +343,10 @@ ExitCode produce(const ProduceVerb& verb) {
   std::signal(SIGPIPE, SIG_IGN);
   auto target = parse_target("produce", verb.cluster);
   auto config = config_of(verb);
-  std::string wrong;
-  if (verb.key_separator && verb.key_separator->empty())
-    wrong = "--key-separator must not be empty";
-  if (!config) wrong = config.error().message;
-  if (!target) wrong = target.error().message;
-  if (!wrong.empty()) {
-    complain("produce: " + wrong);
-    return ExitCode::kBadInput;
+  if (!target) return bad_input("produce", target.error().message);
+  if (!config) return bad_input("produce", config.error().message);
+  if (verb.key_separator && verb.key_separator->empty()) {
+    return bad_input("produce", "--key-separator must not be empty");
   }
   return Producing(verb, std::move(target).value(), std::move(config).value()).run();
 }

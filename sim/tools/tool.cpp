@@ -19,6 +19,16 @@ Result<admin::Target> parse_target(const std::string& command, const admin::Clus
   return admin::Target{command, options, option, std::move(bootstrap).value(), report};
 }
 
+ExitCode bad_input(const std::string& command, const std::string& text) {
+  complain(command + ": " + text);
+  return ExitCode::kBadInput;
+}
+
+ExitCode refusal(const std::string& command, const std::string& text) {
+  complain(command + ": " + text);
+  return ExitCode::kNotAsExpected;
+}
+
 ExitCode print_result(std::string_view command, std::string_view text) {
   if (print(text)) return ExitCode::kAsExpected;
   complain(fmt::format("{}: cannot write to stdout", command));

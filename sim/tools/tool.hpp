@@ -16,6 +16,9 @@ namespace logarium::cli {
 [[nodiscard]] Result<admin::Target> parse_target(const std::string& command,
                                                  const admin::ClusterOptions& options,
                                                  std::string_view option = admin::kBootstrapOption);
+// Both print the text to stderr, and return the exit code: 3 and 1.
+[[nodiscard]] ExitCode bad_input(const std::string& command, const std::string& text);
+[[nodiscard]] ExitCode refusal(const std::string& command, const std::string& text);
 // Prints the result of a command, or reports that stdout failed.
 [[nodiscard]] ExitCode print_result(std::string_view command, std::string_view text);
 // All partitions of the topic, or the one of --partition. Error: either does not exist.

@@ -164,10 +164,7 @@ class TopicsTool {
   }
 
  private:
-  static ExitCode refused(const std::string& text) {
-    complain("topics: " + text);
-    return ExitCode::kNotAsExpected;
-  }
+  static ExitCode refused(const std::string& text) { return refusal("topics", text); }
   static ExitCode printed(const std::string& text) { return print_result("topics", text); }
   [[nodiscard]] ExitCode missing() const {
     if (verb_.if_exists) return ExitCode::kAsExpected;
@@ -259,12 +256,8 @@ class TopicsTool {
 ExitCode topics(const TopicsVerb& verb) {
   auto target = parse_target("topics", verb.cluster);
   auto configs = admin::parse_settings(verb.configs, "--config");
-  for (const auto* error :
-       {target ? nullptr : &target.error(), configs ? nullptr : &configs.error()}) {
-    if (error == nullptr) continue;
-    complain("topics: " + error->message);
-    return ExitCode::kBadInput;
-  }
+  if (!target) return bad_input("topics", target.error().message);
+  if (!configs) return bad_input("topics", configs.error().message);
   return TopicsTool(verb, std::move(target).value()).run(std::move(configs).value());
 }
 

@@ -115,9 +115,8 @@ class TransactionsTool {
   ExitCode run() {
     const auto findings = carry_out();
     if (!findings) {
-      complain("transactions: " + findings.error().message +
-               (admin_.unsupported() ? "; this command needs Kafka 3.0 or newer" : ""));
-      return ExitCode::kNotAsExpected;
+      const char* advice = admin_.unsupported() ? "; this command needs Kafka 3.0 or newer" : "";
+      return refusal("transactions", findings.error().message + advice);
     }
     const bool json = verb_.format == Format::kJson;
     if (!print(json ? findings_json(findings.value()) : findings_text(findings.value()))) {
@@ -300,10 +299,7 @@ ExitCode transactions(const TransactionsVerb& verb) {
   }
   if (!pattern) wrong = "--transactional-id-pattern " + pattern.error().message;
   if (!target) wrong = target.error().message;
-  if (!wrong.empty()) {
-    complain("transactions: " + wrong);
-    return ExitCode::kBadInput;
-  }
+  if (!wrong.empty()) return bad_input("transactions", wrong);
   return TransactionsTool(verb, std::move(target).value(), std::move(pattern).value()).run();
 }
 
