@@ -1,4 +1,4 @@
-#include "sim/cli/time_text.hpp"
+#include "sim/tools/time_text.hpp"
 
 #include <chrono>
 #include <cstdio>

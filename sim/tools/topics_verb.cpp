@@ -8,9 +8,9 @@
 #include "engine/protocol/messages/delete_topics.hpp"
 #include "engine/protocol/messages/describe_configs.hpp"
 #include "engine/protocol/messages/describe_topic_partitions.hpp"
-#include "sim/cli/client_verbs.hpp"
-#include "sim/cli/cluster_session.hpp"
 #include "sim/command/output.hpp"
+#include "sim/tools/client_verbs.hpp"
+#include "sim/tools/tool.hpp"
 
 namespace logarium::cli {
 namespace {
@@ -56,9 +56,9 @@ Described described(const MetadataResponse::MetadataResponseTopic& topic) {
   return out;
 }
 
-Result<std::vector<Described>> describe_by_metadata(ClusterSession& session,
+Result<std::vector<Described>> describe_by_metadata(admin::Client& admin,
                                                     const std::string& topic) {
-  auto all = session.all_topics();
+  auto all = admin.topics();
   if (!all) return all.error();
   std::vector<Described> out;
   for (const auto& entry : all.value()) {
@@ -68,15 +68,15 @@ Result<std::vector<Described>> describe_by_metadata(ClusterSession& session,
 }
 
 // The topic, or all when the name is empty; pages are joined.
-Result<std::vector<Described>> describe_topics(ClusterSession& session, const std::string& topic) {
+Result<std::vector<Described>> describe_topics(admin::Client& admin, const std::string& topic) {
   std::vector<Described> out;
   std::optional<DescribeTopicPartitionsRequest::Cursor> cursor;
   for (;;) {
     auto request = std::make_shared<DescribeTopicPartitionsRequest>();
     if (!topic.empty()) request->topics.push_back({topic});
     request->cursor = cursor;
-    const auto answer = session.ask(std::move(request));
-    if (!answer && session.unsupported()) return describe_by_metadata(session, topic);
+    const auto answer = admin.ask(std::move(request));
+    if (!answer && admin.unsupported()) return describe_by_metadata(admin, topic);
     if (!answer) return answer.error();
     const auto& response = protocol::as<DescribeTopicPartitionsResponse>(answer.value());
     for (const Described& entry : response.topics) {
@@ -93,7 +93,7 @@ Result<std::vector<Described>> describe_topics(ClusterSession& session, const st
 }
 
 // Configs that are not defaults, "name=value,...", by topic; empty where a cluster tells none.
-Result<std::map<std::string, std::string>> configs_of(ClusterSession& session,
+Result<std::map<std::string, std::string>> configs_of(admin::Client& admin,
                                                       const std::vector<Described>& topics) {
   auto request = std::make_shared<DescribeConfigsRequest>();
   for (const Described& topic : topics) {
@@ -102,8 +102,8 @@ Result<std::map<std::string, std::string>> configs_of(ClusterSession& session,
   }
   std::map<std::string, std::string> out;
   if (request->resources.empty()) return out;
-  const auto answer = session.ask(std::move(request));
-  if (!answer && session.unsupported()) return out;
+  const auto answer = admin.ask(std::move(request));
+  if (!answer && admin.unsupported()) return out;
   if (!answer) return answer.error();
   for (const auto& result : protocol::as<DescribeConfigsResponse>(answer.value()).results) {
     std::string& text = out[result.resource_name];
@@ -146,8 +146,8 @@ std::string described_text(const Described& topic, const std::string& configs) {
 
 class TopicsTool {
  public:
-  TopicsTool(const TopicsVerb& verb, std::vector<Endpoint> bootstrap)
-      : verb_(verb), session_(loop_, log_, "topics", verb.cluster, std::move(bootstrap)) {}
+  TopicsTool(const TopicsVerb& verb, admin::Target target)
+      : verb_(verb), admin_(loop_, log_, std::move(target)) {}
 
   ExitCode run(Properties configs) {
     switch (verb_.what) {
@@ -164,15 +164,8 @@ class TopicsTool {
   }
 
  private:
-  static ExitCode refused(const std::string& text) {
-    complain("topics: " + text);
-    return ExitCode::kNotAsExpected;
-  }
-  static ExitCode printed(const std::string& text) {
-    if (print(text)) return ExitCode::kAsExpected;
-    complain("topics: cannot write to stdout");
-    return ExitCode::kOwnFailure;
-  }
+  static ExitCode refused(const std::string& text) { return refusal("topics", text); }
+  static ExitCode printed(const std::string& text) { return print_result("topics", text); }
   [[nodiscard]] ExitCode missing() const {
     if (verb_.if_exists) return ExitCode::kAsExpected;
     return refused(fmt::format(
@@ -188,7 +181,7 @@ class TopicsTool {
     topic.replication_factor = verb_.replication_factor.value_or(-1);
     for (auto& [name, value] : configs) topic.configs.push_back({name, std::move(value)});
     request->topics.push_back(std::move(topic));
-    const auto answer = session_.ask(std::move(request));
+    const auto answer = admin_.ask(std::move(request));
     if (!answer) return refused(answer.error().message);
     for (const auto& result : protocol::as<CreateTopicsResponse>(answer.value()).topics) {
       if (result.error_code == ErrorCode::kTopicAlreadyExists && verb_.if_not_exists) continue;
@@ -208,7 +201,7 @@ class TopicsTool {
   }
 
   ExitCode list() {
-    const auto topics = session_.all_topics();
+    const auto topics = admin_.topics();
     if (!topics) return refused(topics.error().message);
     std::string text;
     for (const auto& topic : topics.value()) text += topic.name.value_or("") + "\n";
@@ -216,10 +209,10 @@ class TopicsTool {
   }
 
   ExitCode describe() {
-    const auto topics = describe_topics(session_, verb_.topic);
+    const auto topics = describe_topics(admin_, verb_.topic);
     if (!topics) return refused(topics.error().message);
     if (topics.value().empty() && !verb_.topic.empty()) return missing();
-    const auto configs = configs_of(session_, topics.value());
+    const auto configs = configs_of(admin_, topics.value());
     if (!configs) return refused(configs.error().message);
     std::string text;
     for (const Described& topic : topics.value()) {
@@ -240,7 +233,7 @@ class TopicsTool {
     // By name in either form: which one is sent depends on the version.
     request->topics.push_back({verb_.topic, kZeroUuid});
     request->topic_names.push_back(verb_.topic);
-    const auto answer = session_.ask(std::move(request));
+    const auto answer = admin_.ask(std::move(request));
     if (!answer) return refused(answer.error().message);
     for (const auto& result : protocol::as<DeleteTopicsResponse>(answer.value()).responses) {
       if (result.error_code == ErrorCode::kUnknownTopicOrPartition) return missing();
@@ -255,21 +248,17 @@ class TopicsTool {
   const TopicsVerb& verb_;
   live::Loop loop_;
   live::LogLines log_;
-  ClusterSession session_;
+  admin::Client admin_;
 };
 
 }  // namespace
 
 ExitCode topics(const TopicsVerb& verb) {
-  auto bootstrap = parse_bootstrap(verb.cluster.bootstrap);
-  auto configs = parse_settings(verb.configs, "--config");
-  for (const auto* error :
-       {bootstrap ? nullptr : &bootstrap.error(), configs ? nullptr : &configs.error()}) {
-    if (error == nullptr) continue;
-    complain("topics: " + error->message);
-    return ExitCode::kBadInput;
-  }
-  return TopicsTool(verb, std::move(bootstrap).value()).run(std::move(configs).value());
+  auto target = parse_target("topics", verb.cluster);
+  auto configs = admin::parse_settings(verb.configs, "--config");
+  if (!target) return bad_input("topics", target.error().message);
+  if (!configs) return bad_input("topics", configs.error().message);
+  return TopicsTool(verb, std::move(target).value()).run(std::move(configs).value());
 }
 
 }  // namespace logarium::cli

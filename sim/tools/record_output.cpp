@@ -1,4 +1,4 @@
-#include "sim/cli/record_output.hpp"
+#include "sim/tools/record_output.hpp"
 
 #include <fmt/format.h>
 

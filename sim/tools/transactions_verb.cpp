@@ -7,14 +7,18 @@
 #include <utility>
 
 #include "engine/base/printable.hpp"
-#include "sim/cli/client_verbs.hpp"
-#include "sim/cli/text_table.hpp"
-#include "sim/cli/transaction_admin.hpp"
+#include "sim/admin/transactions.hpp"
 #include "sim/command/output.hpp"
+#include "sim/tools/client_verbs.hpp"
+#include "sim/tools/text_table.hpp"
+#include "sim/tools/tool.hpp"
 
 namespace logarium::cli {
 namespace {
 
+using admin::DescribedTransaction;
+using admin::ListedTransaction;
+using admin::PartitionProducer;
 using Cell = nlohmann::ordered_json;
 
 // What the verb found, for both formats. The column `producer_id` has the heading PRODUCER-ID.
@@ -105,18 +109,14 @@ Findings transaction_findings(const std::vector<DescribedTransaction>& all) {
 
 class TransactionsTool {
  public:
-  TransactionsTool(const TransactionsVerb& verb, std::vector<Endpoint> bootstrap,
-                   client::TopicPattern pattern)
-      : verb_(verb),
-        pattern_(std::move(pattern)),
-        session_(loop_, log_, "transactions", verb.cluster, std::move(bootstrap)) {}
+  TransactionsTool(const TransactionsVerb& verb, admin::Target target, client::TopicPattern pattern)
+      : verb_(verb), pattern_(std::move(pattern)), admin_(loop_, log_, std::move(target)) {}
 
   ExitCode run() {
     const auto findings = carry_out();
     if (!findings) {
-      complain("transactions: " + findings.error().message +
-               (session_.unsupported() ? "; this command needs Kafka 3.0 or newer" : ""));
-      return ExitCode::kNotAsExpected;
+      const char* advice = admin_.unsupported() ? "; this command needs Kafka 3.0 or newer" : "";
+      return refusal("transactions", findings.error().message + advice);
     }
     const bool json = verb_.format == Format::kJson;
     if (!print(json ? findings_json(findings.value()) : findings_text(findings.value()))) {
@@ -129,7 +129,10 @@ class TransactionsTool {
 
  private:
   Result<Findings> carry_out() {
-    if (const auto there = check_scope(); !there) return there.error();
+    if (verb_.scope.topic) {
+      const auto there = chosen_partitions(admin_, *verb_.scope.topic, verb_.scope.partition);
+      if (!there) return there.error();
+    }
     switch (verb_.what) {
       case TransactionsVerb::What::kList:
         return list();
@@ -145,19 +148,9 @@ class TransactionsTool {
     return verb_.id ? abort_everywhere() : abort_in_partition();
   }
 
-  Result<> check_scope() {
-    const ReplicaScope& scope = verb_.scope;
-    if (!scope.topic) return Ok{};
-    const auto count = session_.partitions_of(*scope.topic, ClusterSession::AutoCreate::kNo);
-    if (!count) return count.error();
-    if (!scope.partition || *scope.partition < count.value()) return Ok{};
-    return Error{fmt::format("--partition {}: {} has partitions 0 to {}", *scope.partition,
-                             *scope.topic, count.value() - 1)};
-  }
-
   // Pattern and duration are applied here: brokers before Kafka 4.1 and 3.8 have no such filters.
   Result<Findings> list() {
-    auto listed = admin_.list(verb_.states, {});
+    auto listed = admin::list_transactions(admin_, verb_.states, {});
     if (!listed) return listed.error();
     std::erase_if(listed.value(), [this](const ListedTransaction& one) {
       return verb_.id_pattern && !pattern_.matches(one.told.transactional_id);
@@ -171,7 +164,7 @@ class TransactionsTool {
       for (const ListedTransaction& one : listed.value()) add(one);
       return findings;
     }
-    const auto described = admin_.describe(listed.value());
+    const auto described = admin::describe_transactions(admin_, listed.value());
     if (!described) return described.error();
     for (const DescribedTransaction& one : described.value()) {
       if (one.open() && ms_since(one.told.transaction_start_time_ms) >= *verb_.open_ms_min)
@@ -181,7 +174,7 @@ class TransactionsTool {
   }
 
   Result<DescribedTransaction> named() {
-    const auto found = admin_.describe(*verb_.id);
+    const auto found = admin::describe_transaction(admin_, *verb_.id);
     if (!found) return found.error();
     if (found.value()) return *found.value();
     return Error{
@@ -196,21 +189,21 @@ class TransactionsTool {
       if (!one) return one.error();
       return transaction_findings({one.value()});
     }
-    const auto listed = admin_.list({}, {});
+    const auto listed = admin::list_transactions(admin_, {}, {});
     if (!listed) return listed.error();
-    const auto all = admin_.describe(listed.value());
+    const auto all = admin::describe_transactions(admin_, listed.value());
     if (!all) return all.error();
     return transaction_findings(all.value());
   }
 
   Result<Findings> describe_producers() {
-    const auto all = admin_.producers(verb_.scope);
+    const auto all = admin::describe_producers(admin_, verb_.scope);
     if (!all) return all.error();
     return producer_findings("producers", all.value());
   }
 
   Result<Findings> find_hanging() {
-    auto all = admin_.hanging(verb_.scope);
+    auto all = admin::find_hanging(admin_, verb_.scope);
     if (!all) return all.error();
     const std::chrono::milliseconds silent = std::chrono::minutes(verb_.silent_minutes_min);
     std::erase_if(all.value(), [silent](const PartitionProducer& one) {
@@ -243,7 +236,7 @@ class TransactionsTool {
       return Error{fmt::format("'{}' has no transaction to abort: its state is {}",
                                printable(*verb_.id), printable(state))};
     }
-    if (const auto done = admin_.fence(found.value()); !done) return done.error();
+    if (const auto done = admin::fence(admin_, found.value()); !done) return done.error();
     remarks_.emplace_back("its producer is fenced; what it had not committed is aborted");
     Findings findings{"aborted", {"transactional_id", "producer_id", "partitions"}};
     findings.rows.push_back(
@@ -252,7 +245,7 @@ class TransactionsTool {
   }
 
   Result<Findings> abort_in_partition() {
-    auto open = admin_.producers(verb_.scope);
+    auto open = admin::describe_producers(admin_, verb_.scope);
     if (!open) return open.error();
     std::erase_if(open.value(), [this](const PartitionProducer& one) {
       return one.told.current_txn_start_offset != verb_.start_offset;
@@ -266,7 +259,7 @@ class TransactionsTool {
     if (!verb_.force) {
       if (const auto hangs = check_hanging(open.value().front()); !hangs) return hangs.error();
     }
-    if (const auto done = admin_.write_abort_marker(open.value().front()); !done) {
+    if (const auto done = admin::write_abort_marker(admin_, open.value().front()); !done) {
       return done.error();
     }
     remarks_.emplace_back("aborted");
@@ -275,7 +268,7 @@ class TransactionsTool {
 
   // A marker in one partition would tear a transaction that its producer can still commit.
   Result<> check_hanging(const PartitionProducer& open) {
-    const auto owners = admin_.owners({open});
+    const auto owners = admin::find_owners(admin_, {open});
     if (!owners) return Error{owners.error().message + "; --force skips the coordinator check"};
     const std::optional<std::string>& id = owners.value().front();
     if (!id) return Ok{};
@@ -290,15 +283,14 @@ class TransactionsTool {
   client::TopicPattern pattern_;
   live::Loop loop_;
   live::LogLines log_;
-  ClusterSession session_;
-  TransactionAdmin admin_{session_};
+  admin::Client admin_;
   std::vector<std::string> remarks_;  // for stderr, after the findings
 };
 
 }  // namespace
 
 ExitCode transactions(const TransactionsVerb& verb) {
-  auto bootstrap = parse_bootstrap(verb.cluster.bootstrap);
+  auto target = parse_target("transactions", verb.cluster);
   auto pattern = client::TopicPattern::parse(verb.id_pattern.value_or(".*"));
   std::string wrong = verb.id ? transactional_id_problem(*verb.id) : "";
   const bool placed = verb.scope.topic && verb.scope.partition && verb.start_offset;
@@ -306,12 +298,9 @@ ExitCode transactions(const TransactionsVerb& verb) {
     wrong = "abort needs --topic, --partition and --start-offset, or --transactional-id";
   }
   if (!pattern) wrong = "--transactional-id-pattern " + pattern.error().message;
-  if (!bootstrap) wrong = bootstrap.error().message;
-  if (!wrong.empty()) {
-    complain("transactions: " + wrong);
-    return ExitCode::kBadInput;
-  }
-  return TransactionsTool(verb, std::move(bootstrap).value(), std::move(pattern).value()).run();
+  if (!target) wrong = target.error().message;
+  if (!wrong.empty()) return bad_input("transactions", wrong);
+  return TransactionsTool(verb, std::move(target).value(), std::move(pattern).value()).run();
 }
 
 }  // namespace logarium::cli

@@ -1,4 +1,4 @@
-#include "sim/cli/input_text.hpp"
+#include "sim/tools/input_text.hpp"
 
 #include <algorithm>
 #include <span>

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "engine/client/command.hpp"
-#include "sim/cli/client_verbs.hpp"
-#include "sim/cli/record_text.hpp"
+#include "sim/tools/client_verbs.hpp"
+#include "sim/tools/record_text.hpp"
 
 namespace logarium::cli {
 

@@ -1,5 +1,5 @@
-// Cluster asker: what it asks about consumer groups. A broker lists the groups that it coordinates,
-// so each of them is asked about there.
+// Cluster poller: what it asks about consumer groups. A broker lists the groups that it
+// coordinates, so each of them is asked about there.
 
 #include <fmt/format.h>
 
@@ -9,17 +9,12 @@
 #include "engine/protocol/messages/describe_groups.hpp"
 #include "engine/protocol/messages/list_groups.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
-#include "sim/attach/cluster_asker.hpp"
+#include "sim/admin/groups.hpp"
+#include "sim/attach/cluster_poller.hpp"
 
 namespace logarium::attach {
-namespace {
 
-// OffsetFetch names topics up to here, and tells their ids from the next version on.
-constexpr std::int16_t kNewestByName = 9;
-
-}  // namespace
-
-void ClusterAsker::ask_groups(NodeId broker) {
+void ClusterPoller::ask_groups(NodeId broker) {
   send({std::make_shared<protocol::ListGroupsRequest>(), broker, kBrokerPatience},
        [this, broker](const MessageRef& answer) {
          if (answer == nullptr) return;
@@ -32,7 +27,7 @@ void ClusterAsker::ask_groups(NodeId broker) {
        });
 }
 
-void ClusterAsker::ask_descriptions(NodeId broker) {
+void ClusterPoller::ask_descriptions(NodeId broker) {
   auto classic = std::make_shared<protocol::DescribeGroupsRequest>();
   auto newer = std::make_shared<protocol::ConsumerGroupDescribeRequest>();
   for (const GroupsObserver::Listed& group : groups_.coordinated_by(broker)) {
@@ -56,17 +51,10 @@ void ClusterAsker::ask_descriptions(NodeId broker) {
   }
 }
 
-void ClusterAsker::ask_committed(const std::string& group) {
+void ClusterPoller::ask_committed(const std::string& group) {
   const std::optional<NodeId> coordinator = groups_.coordinator(group);
   if (!coordinator) return;
-  auto request = std::make_shared<protocol::OffsetFetchRequest>();
-  // In either form: which one is sent depends on the version.
-  request->group_id = group;
-  request->topics.reset();
-  auto& asked = request->groups.emplace_back();
-  asked.group_id = group;
-  asked.topics.reset();
-  send({std::move(request), coordinator, kBrokerPatience, kNewestByName},
+  send({admin::offset_fetch_request(group), coordinator, kBrokerPatience, admin::kNewestByName},
        [this, group](const MessageRef& answer) {
          if (answer == nullptr) return;
          groups_.committed(now(), group, protocol::as<protocol::OffsetFetchResponse>(answer));

@@ -1,4 +1,4 @@
-#include "sim/cli/produce_transaction.hpp"
+#include "sim/tools/produce_transaction.hpp"
 
 #include <fmt/format.h>
 

@@ -10,11 +10,11 @@
 #include "engine/base/json_string.hpp"
 #include "engine/base/note_values.hpp"
 #include "engine/live/chunk_reader.hpp"
-#include "sim/cli/client_verbs.hpp"
-#include "sim/cli/cluster_session.hpp"
-#include "sim/cli/input_text.hpp"
-#include "sim/cli/produce_transaction.hpp"
 #include "sim/command/output.hpp"
+#include "sim/tools/client_verbs.hpp"
+#include "sim/tools/input_text.hpp"
+#include "sim/tools/produce_transaction.hpp"
+#include "sim/tools/tool.hpp"
 
 namespace logarium::cli {
 namespace {
@@ -29,7 +29,7 @@ constexpr std::int64_t kComplaintsMax = 10;
 
 // The verb's options as producer configs; --set goes over them.
 Result<ProducerConfig> config_of(const ProduceVerb& verb) {
-  const auto settings = parse_settings(verb.settings, "--set");
+  const auto settings = admin::parse_settings(verb.settings, "--set");
   if (!settings) return settings.error();
   const std::string timeout = std::to_string(verb.cluster.timeout_ms);
   const bool all = verb.acks == "all" || verb.acks == "-1";
@@ -68,19 +68,18 @@ std::string lines_text(const std::vector<std::uint64_t>& lines) {
 
 class Producing {
  public:
-  Producing(const ProduceVerb& verb, std::vector<Endpoint> bootstrap, ProducerConfig config)
-      : verb_(verb), bootstrap_(std::move(bootstrap)), config_(std::move(config)) {}
+  Producing(const ProduceVerb& verb, admin::Target target, ProducerConfig config)
+      : verb_(verb), target_(std::move(target)), config_(std::move(config)) {}
 
   ExitCode run() {
     loop_.on_signals({SIGINT, SIGTERM}, [this](int) { on_signal(); });
     if (!topic_is_there()) return ExitCode::kNotAsExpected;
-    live::ClientPlan plan{"produce", config_, bootstrap_,
-                          milliseconds(config_.delivery_timeout_ms) + seconds(1)};
-    host_ = std::make_unique<live::ClientHost>(
-        loop_, log_, std::move(plan),
-        live::ClientHost::Callbacks{
-            [this](CommandId, const CommandResultRef& result) { on_answer(*result); },
-            report_refused("produce"), [this] { loop_.stop(); }});
+    host_ = admin::connect(
+        loop_, log_, target_, config_,
+        {.on_answer = [this](CommandId, const CommandResultRef& result) { on_answer(*result); },
+         .on_refused = {},
+         .on_end = [this] { loop_.stop(); }},
+        milliseconds(config_.delivery_timeout_ms) + seconds(1));
     if (transactional() && !begin_transaction(*host_)) return ExitCode::kNotAsExpected;
     reader_ = std::make_unique<live::ChunkReader>(
         loop_, STDIN_FILENO,
@@ -115,16 +114,11 @@ class Producing {
   }
 
   bool topic_is_there() {
-    ClusterSession session(loop_, log_, "produce", verb_.cluster, bootstrap_);
-    const auto count = session.partitions_of(verb_.topic, ClusterSession::AutoCreate::kYes);
-    if (!count) {
-      complain("produce: " + count.error().message);
-      return false;
-    }
-    if (!verb_.partition || *verb_.partition < count.value()) return true;
-    complain(fmt::format("produce: --partition {}: {} has partitions 0 to {}", *verb_.partition,
-                         verb_.topic, count.value() - 1));
-    return false;
+    admin::Client admin(loop_, log_, target_);
+    const auto there =
+        chosen_partitions(admin, verb_.topic, verb_.partition, admin::Client::AutoCreate::kYes);
+    if (!there) complain("produce: " + there.error().message);
+    return there.ok();
   }
 
   // The first signal ends reading, the second all. In a transaction each ends one wait.
@@ -319,7 +313,7 @@ class Producing {
   }
 
   const ProduceVerb& verb_;
-  std::vector<Endpoint> bootstrap_;
+  admin::Target target_;
   ProducerConfig config_;
   live::Loop loop_;
   live::LogLines log_;
@@ -347,18 +341,14 @@ class Producing {
 
 ExitCode produce(const ProduceVerb& verb) {
   std::signal(SIGPIPE, SIG_IGN);
-  auto bootstrap = parse_bootstrap(verb.cluster.bootstrap);
+  auto target = parse_target("produce", verb.cluster);
   auto config = config_of(verb);
-  std::string wrong;
-  if (verb.key_separator && verb.key_separator->empty())
-    wrong = "--key-separator must not be empty";
-  if (!config) wrong = config.error().message;
-  if (!bootstrap) wrong = bootstrap.error().message;
-  if (!wrong.empty()) {
-    complain("produce: " + wrong);
-    return ExitCode::kBadInput;
+  if (!target) return bad_input("produce", target.error().message);
+  if (!config) return bad_input("produce", config.error().message);
+  if (verb.key_separator && verb.key_separator->empty()) {
+    return bad_input("produce", "--key-separator must not be empty");
   }
-  return Producing(verb, std::move(bootstrap).value(), std::move(config).value()).run();
+  return Producing(verb, std::move(target).value(), std::move(config).value()).run();
 }
 
 }  // namespace logarium::cli

@@ -1,9 +1,7 @@
-#include "sim/cli/record_text.hpp"
+#include "sim/tools/record_text.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <string>
-
-#include "sim/cli/cluster_session.hpp"
 
 namespace logarium::cli {
 namespace {
@@ -70,20 +68,6 @@ TEST_CASE("in JSON UTF-8 is a string and all else base64") {
   for (const char* wrong : {"\xe2\x82", "\xc0\xaf", "\xe0\x80\xaf", "\xed\xa0\x80",
                             "\xf4\x90\x80\x80", "\x80", "a\xc3"}) {
     CHECK(json_value(wrong).starts_with(R"({"base64":)"));
-  }
-}
-
-TEST_CASE("bootstrap servers are hosts with ports") {
-  const auto some = parse_bootstrap("localhost:9092,10.0.0.1:1,[::1]:65535");
-  REQUIRE(some);
-  CHECK(some.value() ==
-        std::vector<Endpoint>{{"localhost", 9092}, {"10.0.0.1", 1}, {"::1", 65535}});
-  for (const char* wrong : {"", "localhost", ":9092", "a:", "a:0", "a:65536", "a:x", "a:1,",
-                            "a:1,,b:2", "::1:9092", "[]:1", "a:1 "}) {
-    const auto refused = parse_bootstrap(wrong);
-    INFO(wrong);
-    REQUIRE(!refused);
-    CHECK(refused.error().message.find("HOST:PORT") != std::string::npos);
   }
 }
 

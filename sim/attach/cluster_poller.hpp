@@ -1,5 +1,5 @@
 #pragma once
-// Cluster asker: asks a running cluster again and again how it is, as an ordinary client, and has
+// Cluster poller: asks a running cluster again and again how it is, as an ordinary client, and has
 // the observers make notes of the answers. Each question is asked anew kEvery after it was asked
 // last, and later where answers take long; a broker that is slow or down holds up no other
 // question.
@@ -9,10 +9,8 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <vector>
 
-#include "engine/client/command.hpp"
-#include "engine/live/client_host.hpp"
+#include "sim/admin/client.hpp"
 #include "sim/attach/cluster_observer.hpp"
 #include "sim/attach/groups_observer.hpp"
 #include "sim/attach/observed_run.hpp"
@@ -20,7 +18,7 @@
 
 namespace logarium::attach {
 
-class ClusterAsker {
+class ClusterPoller {
  public:
   using Clock = std::chrono::steady_clock;
   static constexpr std::chrono::milliseconds kEvery{400};
@@ -30,23 +28,18 @@ class ClusterAsker {
   struct Callbacks {
     // Answers have come; feed().take() has what they say.
     std::function<void()> on_news;
-    std::function<void(const Endpoint&)> on_refused;
     // The cluster does not answer any more, or does again; in words.
     std::function<void(const std::string&)> on_reached;
   };
 
-  // REQUIRES: loop and log outlive it. `name`: of the run. The asking begins at once.
-  ClusterAsker(live::Loop& loop, live::LogLines& log, live::ClientPlan plan, std::string name,
-               Callbacks callbacks);
+  // REQUIRES: loop and admin outlive it. `name`: of the run. The asking begins at once.
+  ClusterPoller(live::Loop& loop, admin::Client& admin, std::string name, Callbacks callbacks);
 
   [[nodiscard]] trace::FeedWriter& feed() { return feed_; }
   // Every question was answered, or given up, at least once.
   [[nodiscard]] bool whole() const { return whole_; }
-  [[nodiscard]] const live::Reach& reach() const { return host_.reach(); }
 
  private:
-  // Null: nobody answered in time, or the API is not known there.
-  using Handler = std::function<void(const MessageRef&)>;
   struct Question {
     std::function<void()> ask;
     Clock::time_point asked, due;
@@ -54,24 +47,14 @@ class ClusterAsker {
     bool answered = false;  // or given up, once
     bool failed = false;    // a request of now was given up
   };
-  struct Sent {
-    std::string question;
-    Handler handler;
-  };
-  struct Asked {
-    MessageRef request;
-    std::optional<NodeId> broker;  // empty: whoever serves it
-    Duration patience;
-    std::optional<std::int16_t> newest = std::nullopt;  // version that the request is good for
-  };
 
   // Adds the question when it is new; it is asked at once.
   void want(const std::string& name, std::function<void()> ask);
   void wake(Clock::time_point when);
   void ask_due();
   // A request of the question that is being asked.
-  void send(Asked asked, Handler handler);
-  void take_answers();
+  void send(admin::Call call, admin::Client::Handler handler);
+  void publish();
   void settle(const std::string& question, bool answered);
   [[nodiscard]] Instant now() const;
 
@@ -79,7 +62,7 @@ class ClusterAsker {
   void ask_metadata();
   void ask_eligible();
   void ask_offsets(NodeId broker);
-  // Groups, in cluster_asker_groups.cpp.
+  // Groups, in cluster_poller_groups.cpp.
   void ask_groups(NodeId broker);
   void ask_descriptions(NodeId broker);
   void ask_committed(const std::string& group);
@@ -87,6 +70,7 @@ class ClusterAsker {
   void tell_reached(bool reached);
 
   live::Loop& loop_;
+  admin::Client& admin_;
   Callbacks callbacks_;
   std::string bootstrap_;
   Clock::time_point begun_ = Clock::now();
@@ -95,15 +79,13 @@ class ClusterAsker {
   ClusterObserver cluster_{run_};
   GroupsObserver groups_{run_};
   std::map<std::string, Question> questions_;
-  std::string asking_;                  // the question that requests belong to now
-  std::map<std::uint64_t, Sent> sent_;  // by command
-  std::vector<std::pair<CommandId, CommandResultRef>> answers_;  // not yet looked at
+  std::string asking_;       // the question that requests belong to now
+  bool publishing_ = false;  // publish() is posted
   bool whole_ = false;
   bool reached_ = true;
   bool ask_anybody_ = false;  // the next time for metadata
   Clock::time_point armed_for_ = Clock::time_point::max();
   live::LoopTimer timer_;
-  live::ClientHost host_;
 };
 
 }  // namespace logarium::attach

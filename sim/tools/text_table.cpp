@@ -1,4 +1,4 @@
-#include "sim/cli/text_table.hpp"
+#include "sim/tools/text_table.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/attach/cluster_asker.hpp"
+#include "sim/attach/cluster_poller.hpp"
 
 #include <fmt/format.h>
 
@@ -19,7 +19,6 @@ using protocol::DescribeQuorumResponse;
 using protocol::ErrorCode;
 using protocol::ListOffsetsRequest;
 using protocol::ListOffsetsResponse;
-using protocol::MetadataRequest;
 using protocol::MetadataResponse;
 
 constexpr Duration kClusterPatience = seconds(3);
@@ -29,8 +28,8 @@ constexpr int kRest = 4;
 // ListOffsets: who asks, and what for.
 constexpr std::int32_t kConsumer = -1;   // is told the high watermark, by leaders alone
 constexpr std::int32_t kDebugging = -2;  // is told the log's end, by any replica
-constexpr std::int64_t kEnd = -1;
-constexpr std::int64_t kStart = -2;
+constexpr std::int64_t kEnd = admin::Client::kAtEnd;
+constexpr std::int64_t kStart = admin::Client::kAtStart;
 
 std::string addresses(const std::vector<Endpoint>& endpoints) {
   std::string out;
@@ -40,33 +39,25 @@ std::string addresses(const std::vector<Endpoint>& endpoints) {
 
 }  // namespace
 
-ClusterAsker::ClusterAsker(live::Loop& loop, live::LogLines& log, live::ClientPlan plan,
-                           std::string name, Callbacks callbacks)
+ClusterPoller::ClusterPoller(live::Loop& loop, admin::Client& admin, std::string name,
+                             Callbacks callbacks)
     : loop_(loop),
+      admin_(admin),
       callbacks_(std::move(callbacks)),
-      bootstrap_(addresses(plan.bootstrap)),
-      timer_(loop),
-      host_(loop, log, std::move(plan),
-            {.on_answer =
-                 [this](CommandId id, const CommandResultRef& result) {
-                   // It may come while the command is being given.
-                   if (answers_.empty()) loop_.post([this] { take_answers(); });
-                   answers_.emplace_back(id, result);
-                 },
-             .on_refused = callbacks_.on_refused,
-             .on_end = {}}) {
+      bootstrap_(addresses(admin.target().bootstrap)),
+      timer_(loop) {
   feed_.head({std::move(name), true});
   want("quorum", [this] { ask_quorum(); });
 }
 
-Instant ClusterAsker::now() const {
+Instant ClusterPoller::now() const {
   return Instant{
       std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - begun_).count()};
 }
 
 // ---- when ---------------------------------------------------------------------------------------
 
-void ClusterAsker::want(const std::string& name, std::function<void()> ask) {
+void ClusterPoller::want(const std::string& name, std::function<void()> ask) {
   const auto [at, fresh] = questions_.try_emplace(name);
   if (!fresh) return;
   at->second.ask = std::move(ask);
@@ -74,13 +65,13 @@ void ClusterAsker::want(const std::string& name, std::function<void()> ask) {
   wake(at->second.due);
 }
 
-void ClusterAsker::wake(Clock::time_point when) {
+void ClusterPoller::wake(Clock::time_point when) {
   if (when >= armed_for_) return;
   armed_for_ = when;
   timer_.arm(when, [this] { ask_due(); });
 }
 
-void ClusterAsker::ask_due() {
+void ClusterPoller::ask_due() {
   const Clock::time_point at = Clock::now();
   armed_for_ = Clock::time_point::max();
   for (auto& [name, question] : questions_) {
@@ -99,28 +90,19 @@ void ClusterAsker::ask_due() {
   }
 }
 
-void ClusterAsker::send(Asked asked, Handler handler) {
-  auto call = std::make_shared<client::AdminCall>();
-  call->request = std::move(asked.request);
-  call->broker = asked.broker;
-  call->timeout = asked.patience;
-  call->version = asked.newest;
+void ClusterPoller::send(admin::Call call, admin::Client::Handler handler) {
   ++questions_.at(asking_).open;
-  const CommandId id = host_.give(std::move(call));
-  sent_.emplace(id.value(), Sent{asking_, std::move(handler)});
+  admin_.send(std::move(call),
+              [this, name = asking_, hear = std::move(handler)](const MessageRef& answer) {
+                hear(answer);
+                settle(name, answer != nullptr);
+                // Once for all answers of one turn of the loop.
+                if (!std::exchange(publishing_, true)) loop_.post([this] { publish(); });
+              });
 }
 
-void ClusterAsker::take_answers() {
-  for (const auto& [id, result] : std::exchange(answers_, {})) {
-    const auto at = sent_.find(id.value());
-    if (at == sent_.end()) continue;
-    const Sent sent = std::move(at->second);
-    sent_.erase(at);
-    const auto& answer = static_cast<const client::AdminResult&>(*result);
-    const bool answered = answer.error == ErrorCode::kNone;
-    sent.handler(answered ? answer.response : nullptr);
-    settle(sent.question, answered);
-  }
+void ClusterPoller::publish() {
+  publishing_ = false;
   feed_.time(now());
   const auto answered = [](const auto& one) { return one.second.answered; };
   if (!whole_ && reached_ && std::all_of(questions_.begin(), questions_.end(), answered)) {
@@ -130,7 +112,7 @@ void ClusterAsker::take_answers() {
   callbacks_.on_news();
 }
 
-void ClusterAsker::settle(const std::string& name, bool answered) {
+void ClusterPoller::settle(const std::string& name, bool answered) {
   const auto at = questions_.find(name);
   if (at == questions_.end()) return;
   Question& question = at->second;
@@ -147,7 +129,7 @@ void ClusterAsker::settle(const std::string& name, bool answered) {
 
 // ---- what ---------------------------------------------------------------------------------------
 
-void ClusterAsker::ask_quorum() {
+void ClusterPoller::ask_quorum() {
   auto request = std::make_shared<DescribeQuorumRequest>();
   request->topics.push_back({std::string(kMetadataTopic), {{0}}});
   send({std::move(request), std::nullopt, kClusterPatience}, [this](const MessageRef& answer) {
@@ -157,21 +139,18 @@ void ClusterAsker::ask_quorum() {
   });
 }
 
-void ClusterAsker::ask_metadata() {
-  auto request = std::make_shared<MetadataRequest>();
-  request->topics.reset();
-  request->allow_auto_topic_creation = false;
+void ClusterPoller::ask_metadata() {
   // Brokers may be behind each other for a moment, so it is one that is asked; anybody when it is
   // silent.
   const auto broker = std::exchange(ask_anybody_, false) ? std::nullopt : cluster_.controller();
-  send({std::move(request), broker, broker ? kBrokerPatience : kClusterPatience},
+  send({admin::metadata_request(std::nullopt), broker, broker ? kBrokerPatience : kClusterPatience},
        [this, named = broker.has_value()](const MessageRef& answer) {
          ask_anybody_ = named && answer == nullptr;
          if (!ask_anybody_) hear_metadata(answer);
        });
 }
 
-void ClusterAsker::hear_metadata(const MessageRef& answer) {
+void ClusterPoller::hear_metadata(const MessageRef& answer) {
   // A broker that has just started may know of nobody yet.
   const bool good = answer != nullptr && !protocol::as<MetadataResponse>(answer).brokers.empty();
   tell_reached(good);
@@ -184,7 +163,7 @@ void ClusterAsker::hear_metadata(const MessageRef& answer) {
   }
 }
 
-void ClusterAsker::ask_eligible() {
+void ClusterPoller::ask_eligible() {
   // The first page is enough: it is about partitions in trouble.
   auto request = std::make_shared<protocol::DescribeTopicPartitionsRequest>();
   for (const std::string& topic : cluster_.thin_topics()) request->topics.push_back({topic});
@@ -196,7 +175,7 @@ void ClusterAsker::ask_eligible() {
        });
 }
 
-void ClusterAsker::tell_reached(bool reached) {
+void ClusterPoller::tell_reached(bool reached) {
   if (std::exchange(reached_, reached) == reached) return;
   const std::string trouble =
       fmt::format("no response from the cluster at {}; trying again", bootstrap_);
@@ -205,7 +184,7 @@ void ClusterAsker::tell_reached(bool reached) {
 }
 
 // All replicas on one broker: where their logs begin and end, and what leaders have committed.
-void ClusterAsker::ask_offsets(NodeId broker) {
+void ClusterPoller::ask_offsets(NodeId broker) {
   const std::vector<ClusterObserver::Held> held = cluster_.held_by(broker);
   const auto told = std::make_shared<BrokerOffsets>();
   const auto left = std::make_shared<int>(4);

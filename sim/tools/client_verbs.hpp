@@ -8,15 +8,14 @@
 #include <string>
 #include <vector>
 
-#include "sim/cli/verbs.hpp"
+#include "sim/admin/options.hpp"
+#include "sim/command/exit_code.hpp"
+#include "sim/command/run_verb.hpp"
 
 namespace logarium::cli {
 
-// Where the cluster is, and how long an answer may take.
-struct ClusterOptions {
-  std::string bootstrap = "127.0.0.1:9092";  // HOST:PORT[,HOST:PORT]
-  std::int64_t timeout_ms = 30'000;          // from 1
-};
+using admin::ClusterOptions;
+using admin::ReplicaScope;
 
 struct TopicsVerb {
   enum class What : std::uint8_t { kCreate, kList, kDescribe, kDelete };
@@ -48,13 +47,6 @@ struct GroupsVerb {
   bool execute = false;     // reset: else only said what would be done
 };
 [[nodiscard]] ExitCode groups(const GroupsVerb& verb);
-
-// Which replicas are asked.
-struct ReplicaScope {
-  std::optional<std::string> topic;       // empty: all
-  std::optional<std::int32_t> partition;  // empty: all
-  std::optional<std::int32_t> broker;     // empty: the leaders
-};
 
 // Transactions, as kafka-transactions.sh shows and aborts them (KIP-664).
 struct TransactionsVerb {

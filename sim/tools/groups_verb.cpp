@@ -12,25 +12,24 @@
 #include "engine/protocol/messages/list_groups.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
-#include "sim/cli/client_verbs.hpp"
-#include "sim/cli/cluster_session.hpp"
-#include "sim/cli/described_group.hpp"
-#include "sim/cli/text_table.hpp"
-#include "sim/cli/time_text.hpp"
+#include "sim/admin/groups.hpp"
 #include "sim/command/output.hpp"
+#include "sim/tools/client_verbs.hpp"
+#include "sim/tools/text_table.hpp"
+#include "sim/tools/time_text.hpp"
+#include "sim/tools/tool.hpp"
 
 namespace logarium::cli {
 namespace {
 
+using admin::GroupFacts;
+using admin::kNewestByName;
 using protocol::DescribeGroupsResponse;
 using protocol::ErrorCode;
 using DescribedGroup = DescribeGroupsResponse::DescribedGroup;
 using Member = protocol::DescribeGroupsResponse::DescribedGroupMember;
 
 constexpr std::string_view kNothing = "-";
-// OffsetFetch and OffsetCommit name topics up to here, and tell their ids from the next version on.
-// Offsets can outlive the topic, which then has no id.
-constexpr std::int16_t kNewestByName = 9;
 
 // Where a group is in one partition; empty: it has no offset there.
 using Offsets = std::map<TopicPartition, std::optional<Offset>>;
@@ -63,8 +62,8 @@ Result<Chosen> parse_topic(const std::string& text) {
 
 class GroupsTool {
  public:
-  GroupsTool(const GroupsVerb& verb, std::vector<Endpoint> bootstrap)
-      : verb_(verb), session_(loop_, log_, "groups", verb.cluster, std::move(bootstrap)) {}
+  GroupsTool(const GroupsVerb& verb, admin::Target target)
+      : verb_(verb), admin_(loop_, log_, std::move(target)) {}
 
   ExitCode run() {
     switch (verb_.what) {
@@ -81,15 +80,8 @@ class GroupsTool {
   }
 
  private:
-  static ExitCode refused(const std::string& text) {
-    complain("groups: " + text);
-    return ExitCode::kNotAsExpected;
-  }
-  static ExitCode printed(const std::string& text) {
-    if (print(text)) return ExitCode::kAsExpected;
-    complain("groups: cannot write to stdout");
-    return ExitCode::kOwnFailure;
-  }
+  static ExitCode refused(const std::string& text) { return refusal("groups", text); }
+  static ExitCode printed(const std::string& text) { return print_result("groups", text); }
   [[nodiscard]] static std::string missing(const std::string& group) {
     return fmt::format("group '{}' does not exist; `logarium groups list` lists the existing ones",
                        group);
@@ -97,11 +89,11 @@ class GroupsTool {
 
   // Each broker knows the groups that it coordinates.
   Result<std::vector<std::string>> names() {
-    const auto brokers = session_.brokers();
+    const auto brokers = admin_.brokers();
     if (!brokers) return brokers.error();
     std::vector<std::string> names;
     for (const NodeId broker : brokers.value()) {
-      const auto answer = session_.ask(std::make_shared<protocol::ListGroupsRequest>(), broker);
+      const auto answer = admin_.ask(std::make_shared<protocol::ListGroupsRequest>(), broker);
       if (!answer) return answer.error();
       const auto& told = protocol::as<protocol::ListGroupsResponse>(answer.value());
       if (told.error_code != ErrorCode::kNone) {
@@ -125,20 +117,15 @@ class GroupsTool {
   // ---- describing -------------------------------------------------------------------------------
 
   Result<GroupFacts> group(const std::string& id) {
-    auto found = describe_group(session_, id);
+    auto found = admin::describe_group(admin_, id);
     if (!found) return found.error();
     if (!found.value()) return Error{missing(id)};
     return *std::move(found).value();
   }
 
   Result<Offsets> committed(const std::string& id) {
-    auto request = std::make_shared<protocol::OffsetFetchRequest>();
-    request->group_id = id;
-    request->topics.reset();
-    auto& asked = request->groups.emplace_back();
-    asked.group_id = id;
-    asked.topics.reset();
-    const auto answer = session_.ask_coordinator(id, request, kNewestByName);
+    const MessageRef request = admin::offset_fetch_request(id);
+    const auto answer = admin::ask_coordinator(admin_, id, request, kNewestByName);
     if (!answer) return answer.error();
     const auto& told = protocol::as<protocol::OffsetFetchResponse>(answer.value());
     Offsets offsets;
@@ -186,7 +173,7 @@ class GroupsTool {
     }
     std::map<TopicPartition, Offset> ends;
     for (const auto& [topic, partitions] : topics) {
-      const auto found = session_.ends_of(topic, partitions, 0);
+      const auto found = admin_.offsets_at(admin::Client::kAtEnd, topic, partitions);
       if (!found) continue;
       for (std::size_t i = 0; i < partitions.size(); ++i) {
         ends[{topic, partitions[i]}] = found.value()[i];
@@ -254,7 +241,7 @@ class GroupsTool {
       case GroupsVerb::Show::kMembers:
         return members_text(found.value());
       case GroupsVerb::Show::kState: {
-        const auto coordinator = session_.coordinator_of(id);
+        const auto coordinator = admin_.coordinator_of(id);
         if (!coordinator) return coordinator.error();
         return state_text(found.value(), coordinator.value());
       }
@@ -304,7 +291,7 @@ class GroupsTool {
     auto asked = parse_topic(verb_.topic);
     if (!asked) return asked.error();
     Chosen& topic = asked.value();
-    const auto count = session_.partitions_of(topic.topic, ClusterSession::AutoCreate::kNo);
+    const auto count = admin_.partitions_of(topic.topic, admin::Client::AutoCreate::kNo);
     if (!count) return count.error();
     for (std::int32_t i = 0; verb_.topic.find(':') == std::string::npos && i < count.value(); ++i) {
       topic.partitions.emplace_back(i);
@@ -325,16 +312,16 @@ class GroupsTool {
   Result<std::vector<Offset>> targets(const std::string& topic,
                                       const std::vector<PartitionIndex>& partitions,
                                       const Offsets& now) {
-    const auto starts = session_.offsets_at(ClusterSession::kAtStart, topic, partitions);
+    const auto starts = admin_.offsets_at(admin::Client::kAtStart, topic, partitions);
     if (!starts) return starts;
-    const auto ends = session_.offsets_at(ClusterSession::kAtEnd, topic, partitions);
+    const auto ends = admin_.offsets_at(admin::Client::kAtEnd, topic, partitions);
     if (!ends) return ends;
     if (verb_.to == GroupsVerb::To::kEarliest) return starts;
     if (verb_.to == GroupsVerb::To::kLatest) return ends;
     if (verb_.to == GroupsVerb::To::kTime) {
       const auto time = parse_time(verb_.time);
       if (!time) return time.error();
-      return session_.offsets_at(time.value(), topic, partitions);
+      return admin_.offsets_at(time.value(), topic, partitions);
     }
     std::vector<Offset> out;
     for (std::size_t i = 0; i < partitions.size(); ++i) {
@@ -392,7 +379,7 @@ class GroupsTool {
   }
 
   ExitCode commit(const MessageRef& request, const std::string& text) {
-    const auto answer = session_.ask_coordinator(verb_.group, request, kNewestByName);
+    const auto answer = admin::ask_coordinator(admin_, verb_.group, request, kNewestByName);
     if (!answer) return refused(answer.error().message);
     for (const auto& topic : protocol::as<protocol::OffsetCommitResponse>(answer.value()).topics) {
       for (const auto& partition : topic.partitions) {
@@ -407,7 +394,7 @@ class GroupsTool {
   ExitCode remove() {
     auto request = std::make_shared<protocol::DeleteGroupsRequest>();
     request->groups_names = {verb_.group};
-    const auto answer = session_.ask_coordinator(verb_.group, request);
+    const auto answer = admin::ask_coordinator(admin_, verb_.group, request);
     if (!answer) return refused(answer.error().message);
     for (const auto& result :
          protocol::as<protocol::DeleteGroupsResponse>(answer.value()).results) {
@@ -426,22 +413,19 @@ class GroupsTool {
   const GroupsVerb& verb_;
   live::Loop loop_;
   live::LogLines log_;
-  ClusterSession session_;
+  admin::Client admin_;
 };
 
 }  // namespace
 
 ExitCode groups(const GroupsVerb& verb) {
-  auto bootstrap = parse_bootstrap(verb.cluster.bootstrap);
+  auto target = parse_target("groups", verb.cluster);
   const auto topic = parse_topic(verb.topic);
   const auto time = verb.time.empty() ? Result<std::int64_t>(0) : parse_time(verb.time);
-  for (const Error* error : {bootstrap ? nullptr : &bootstrap.error(),
-                             topic ? nullptr : &topic.error(), time ? nullptr : &time.error()}) {
-    if (error == nullptr) continue;
-    complain("groups: " + error->message);
-    return ExitCode::kBadInput;
-  }
-  return GroupsTool(verb, std::move(bootstrap).value()).run();
+  if (!target) return bad_input("groups", target.error().message);
+  if (!topic) return bad_input("groups", topic.error().message);
+  if (!time) return bad_input("groups", time.error().message);
+  return GroupsTool(verb, std::move(target).value()).run();
 }
 
 }  // namespace logarium::cli

@@ -1,4 +1,4 @@
-#include "sim/cli/record_text.hpp"
+#include "sim/tools/record_text.hpp"
 
 #include <fmt/format.h>
 
