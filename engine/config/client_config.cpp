@@ -5,15 +5,153 @@
 #include <optional>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/row.hpp"
 #include "engine/config/value_text.hpp"
 
 namespace logarium {
+namespace config_rows {
+
+using K = ClientValues;
+constexpr Row<K> kClient[] = {
+    {"client.id", &K::client_id, kString, "", "", "Client name that is sent with each request."},
+    {"request.timeout.ms", &K::request_timeout_ms, kLong, "30000", "0..",
+     "How long a client waits for the response to a request."},
+    {"retry.backoff.ms", &K::retry_backoff_ms, kLong, "100", "0..",
+     "Backoff before the first retry of a failed request."},
+    {"retry.backoff.max.ms", &K::retry_backoff_max_ms, kLong, "1000", "0..",
+     "Maximum retry backoff; the backoff doubles, with 20 % jitter."},
+    {"reconnect.backoff.ms", &K::reconnect_backoff_ms, kLong, "50", "0..",
+     "Backoff before the first attempt to reconnect."},
+    {"reconnect.backoff.max.ms", &K::reconnect_backoff_max_ms, kLong, "1000", "0..",
+     "Maximum reconnect backoff. If only reconnect.backoff.ms is set, that is the maximum, too."},
+    {"socket.connection.setup.timeout.ms", &K::socket_connection_setup_timeout_ms, kLong, "10000",
+     "1..", "How long the first attempt to connect may take."},
+    {"socket.connection.setup.timeout.max.ms", &K::socket_connection_setup_timeout_max_ms, kLong,
+     "30000", "1..", "How long an attempt to connect may take after repeated failures."},
+    {"metadata.max.age.ms", &K::metadata_max_age_ms, kLong, "300000", "1..",
+     "Age at which metadata is refreshed even if nothing has changed."},
+    {"metadata.recovery.strategy", &K::metadata_recovery_strategy, kString, "rebootstrap", "",
+     "What a client does when it reaches no known broker: rebootstrap (it returns to the bootstrap "
+     "servers, KIP-899) or none.",
+     Traits{.form = kAnyCase}},
+    {"metadata.recovery.rebootstrap.trigger.ms", &K::metadata_recovery_rebootstrap_trigger_ms,
+     kLong, "300000", "0..",
+     "How long a client tries to get metadata before it returns to the bootstrap servers."},
+};
+
+using P = ProducerValues;
+constexpr Row<P> kProducer[] = {
+    {"acks", &P::acks, kString, "all", "all|-1|0|1",
+     "Which replicas must store a record before it is acknowledged."},
+    {"enable.idempotence", &P::enable_idempotence, kBoolean, "true", "",
+     "Whether sequence numbers keep retries from duplicating or reordering records."},
+    {"retries", &P::retries, kLong, "2147483647", "0..2147483647",
+     "Maximum number of retries of a batch."},
+    {"max.in.flight.requests.per.connection", &P::max_in_flight_requests_per_connection, kLong, "5",
+     "1..", "Maximum number of unanswered requests to one broker."},
+    {"batch.size", &P::batch_size, kLong, "16384", "0..", "Bytes at which a batch is full."},
+    {"linger.ms", &P::linger_ms, kLong, "5", "0..", "How long a batch waits for more records."},
+    {"buffer.memory", &P::buffer_memory, kLong, "33554432", "0..",
+     "Bytes of records that may wait for sending; beyond it the application blocks."},
+    {"max.block.ms", &P::max_block_ms, kLong, "60000", "0..",
+     "How long a record may wait for memory or metadata."},
+    {"delivery.timeout.ms", &P::delivery_timeout_ms, kLong, "120000", "0..",
+     "Time limit for reporting a record's success or failure after it is sent."},
+    {"max.request.size", &P::max_request_size, kLong, "1048576", "0..",
+     "Maximum bytes in one request."},
+    {"compression.type", &P::compression_type, kString, "none", "none|gzip|snappy|lz4|zstd",
+     "Codec of the batches."},
+    {"partitioner.ignore.keys", &P::partitioner_ignore_keys, kBoolean, "false", "",
+     "Whether keyed records are spread like those without a key."},
+    {"partitioner.adaptive.partitioning.enable", &P::partitioner_adaptive_partitioning_enable,
+     kBoolean, "true", "",
+     "Whether records without a key go more often to partitions where fewer batches wait "
+     "(KIP-794)."},
+    {"partitioner.availability.timeout.ms", &P::partitioner_availability_timeout_ms, kLong, "0",
+     "0..2147483647",
+     "How long a broker may accept no request before records without a key avoid it; 0 for no "
+     "limit."},
+    {"transactional.id", &P::transactional_id, kString, "", "",
+     "Id that identifies a transactional producer across restarts; empty for no transactions."},
+    {"transaction.timeout.ms", &P::transaction_timeout_ms, kLong, "60000", "1..",
+     "How long a transaction may be open before its coordinator aborts it."},
+    {"logarium.partitioner", &P::logarium_partitioner, kString, "sticky", "sticky|round-robin",
+     "How records without a key are spread over partitions."},
+};
+
+using C = ConsumerValues;
+constexpr Row<C> kConsumer[] = {
+    {"auto.offset.reset", &C::auto_offset_reset, kString, "latest", "latest|earliest|none",
+     "Where the consumer resumes when its offset is missing or out of range."},
+    {"isolation.level", &C::isolation_level, kString, "read_uncommitted",
+     "read_uncommitted|read_committed",
+     "Whether records of open and aborted transactions are read."},
+    {"max.poll.records", &C::max_poll_records, kLong, "500", "1..",
+     "Maximum number of records in one poll."},
+    {"fetch.min.bytes", &C::fetch_min_bytes, kLong, "1", "0..",
+     "Minimum bytes for a broker to answer a fetch without waiting."},
+    {"fetch.max.wait.ms", &C::fetch_max_wait_ms, kLong, "500", "0..",
+     "How long a broker holds a fetch that has less than fetch.min.bytes."},
+    {"fetch.max.bytes", &C::fetch_max_bytes, kLong, "52428800", "0..",
+     "Maximum bytes to fetch per request."},
+    {"max.partition.fetch.bytes", &C::max_partition_fetch_bytes, kLong, "1048576", "0..",
+     "Maximum bytes to fetch per partition."},
+    {"default.api.timeout.ms", &C::default_api_timeout_ms, kLong, "60000", "0..",
+     "Timeout of calls that do not specify one."},
+    {"client.rack", &C::client_rack, kString, "", "",
+     "The client's rack, for KIP-392 and KIP-881; empty for none."},
+    {"check.crcs", &C::check_crcs, kBoolean, "true", "",
+     "Whether the checksums of fetched batches are verified."},
+    {"allow.auto.create.topics", &C::allow_auto_create_topics, kBoolean, "true", "",
+     "Whether a metadata request for an unknown topic may create it."},
+    {"group.id", &C::group_id, kString, "", "", "The consumer group; empty for none."},
+    {"group.instance.id", &C::group_instance_id, kString, "", "",
+     "Name of a static member, which keeps its partitions over a restart; empty for none."},
+    {"group.protocol", &C::group_protocol, kString, "classic", "",
+     "How the group assigns partitions: classic (its members do) or consumer (the coordinator "
+     "does, KIP-848).",
+     Traits{.form = kAnyCase}},
+    {"group.remote.assignor", &C::group_remote_assignor, kString, "", "",
+     "With group.protocol=consumer: the coordinator's assignor, e.g. uniform or range; empty for "
+     "the coordinator's choice."},
+    {"partition.assignment.strategy", &C::partition_assignment_strategy, kString,
+     "range,cooperative-sticky", "",
+     "Assignors in order of preference: range, roundrobin, sticky, cooperative-sticky.",
+     Traits{.decided_by = "group.remote.assignor"}},
+    {"session.timeout.ms", &C::session_timeout_ms, kLong, "45000", "1..",
+     "Time without a heartbeat after which a member is removed from its group.",
+     Traits{.decided_by = "the broker's group.consumer.session.timeout.ms"}},
+    {"heartbeat.interval.ms", &C::heartbeat_interval_ms, kLong, "3000", "1..",
+     "Time between a member's heartbeats.",
+     Traits{.decided_by = "the broker's group.consumer.heartbeat.interval.ms"}},
+    {"max.poll.interval.ms", &C::max_poll_interval_ms, kLong, "300000", "1..",
+     "Maximum time between two polls; a member that exceeds it leaves its group."},
+    {"enable.auto.commit", &C::enable_auto_commit, kBoolean, "true", "",
+     "Whether the consumer commits its offsets automatically."},
+    {"auto.commit.interval.ms", &C::auto_commit_interval_ms, kLong, "5000", "0..",
+     "Time between automatic offset commits."},
+};
+
+using A = AdminValues;
+constexpr Row<A> kAdmin[] = {
+    {"retries", &A::retries, kLong, "2147483647", "0..2147483647",
+     "Maximum number of retries of a call."},
+    {"default.api.timeout.ms", &A::default_api_timeout_ms, kLong, "60000", "0..",
+     "Timeout of a call, including retries."},
+};
+
+}  // namespace config_rows
 namespace {
+
+using ClientTable = ConfigTable<ClientValues, config_rows::kClient>;
+using ProducerTable = ConfigTable<ProducerValues, config_rows::kProducer>;
+using ConsumerTable = ConfigTable<ConsumerValues, config_rows::kConsumer>;
+using AdminTable = ConfigTable<AdminValues, config_rows::kAdmin>;
 
 // Sequences are checked over a window of five batches per producer and partition.
 constexpr std::int64_t kInFlightMaxIdempotent = 5;
 
-// Kafka's names for producers and consumers that no row has, in order. Each client takes all.
+// Kafka's names that producers and consumers accept even without a row for them, in order.
 constexpr std::array<std::string_view, 43> kUnused{
     "auto.commit.interval.ms",
     "auto.include.jmx.reporter",
@@ -60,30 +198,9 @@ constexpr std::array<std::string_view, 43> kUnused{
     "value.serializer",
 };
 
-// Those of them that make a consumer a member of a group.
-constexpr std::array<std::string_view, 10> kOfMembers{
-    "auto.commit.interval.ms", "enable.auto.commit",   "group.id",
-    "group.instance.id",       "group.protocol",       "group.remote.assignor",
-    "heartbeat.interval.ms",   "max.poll.interval.ms", "partition.assignment.strategy",
-    "session.timeout.ms"};
-
-// What a member of the newer protocol leaves to its coordinator, with the coordinator's config for
-// it. Kafka's consumer refuses them, too.
-struct LeftToCoordinator {
-  std::string_view name, decides;
-};
-constexpr std::array<LeftToCoordinator, 3> kLeftToCoordinator{{
-    {"heartbeat.interval.ms", "the broker's group.consumer.heartbeat.interval.ms"},
-    {"partition.assignment.strategy", "group.remote.assignor"},
-    {"session.timeout.ms", "the broker's group.consumer.session.timeout.ms"},
-}};
-
 bool is_unused(std::string_view name, ClientRole role) {
-  const bool of_members = std::binary_search(kOfMembers.begin(), kOfMembers.end(), name);
-  if (of_members && role == ClientRole::kConsumer) return false;
-  const bool of_partitioner = name == "partitioner.adaptive.partitioning.enable" ||
-                              name == "partitioner.availability.timeout.ms";
-  if (of_partitioner && role == ClientRole::kProducer) return false;
+  if (role == ClientRole::kConsumer && ConsumerTable::find(name) != nullptr) return false;
+  if (role == ClientRole::kProducer && ProducerTable::find(name) != nullptr) return false;
   // Without effect in Kafka, too, as long as security.protocol is PLAINTEXT.
   if (name.starts_with("ssl.") || name.starts_with("sasl.")) return true;
   return std::binary_search(kUnused.begin(), kUnused.end(), name);
@@ -124,8 +241,8 @@ std::optional<Error> settle_client(ClientConfig& client, const Properties& given
   if (client.rebootstraps() || lower_case(client.metadata_recovery_strategy) == "none") {
     return std::nullopt;
   }
-  return Error{"config metadata.recovery.strategy is \"" + client.metadata_recovery_strategy +
-               "\"; allowed is rebootstrap or none"};
+  return wrong_value("metadata.recovery.strategy", client.metadata_recovery_strategy,
+                     "rebootstrap or none");
 }
 
 // A producer that did not ask for idempotence loses it silently when other configs exclude it;
@@ -151,32 +268,8 @@ std::optional<Error> settle_idempotence(ProducerConfig& config, const Properties
 
 }  // namespace
 
-void ClientConfig::fields(FieldVisitor& v) {
-  field(v, "client.id", client_id, kAnyText, "Client name that is sent with each request.");
-  field(v, "request.timeout.ms", request_timeout_ms, kNonNegative,
-        "How long a client waits for the response to a request.");
-  field(v, "retry.backoff.ms", retry_backoff_ms, kNonNegative,
-        "Backoff before the first retry of a failed request.");
-  field(v, "retry.backoff.max.ms", retry_backoff_max_ms, kNonNegative,
-        "Maximum retry backoff; the backoff doubles, with 20 % jitter.");
-  field(v, "reconnect.backoff.ms", reconnect_backoff_ms, kNonNegative,
-        "Backoff before the first attempt to reconnect.");
-  field(
-      v, "reconnect.backoff.max.ms", reconnect_backoff_max_ms, kNonNegative,
-      "Maximum reconnect backoff. If only reconnect.backoff.ms is set, that is the maximum, too.");
-  field(v, "socket.connection.setup.timeout.ms", socket_connection_setup_timeout_ms, kPositive,
-        "How long the first attempt to connect may take.");
-  field(v, "socket.connection.setup.timeout.max.ms", socket_connection_setup_timeout_max_ms,
-        kPositive, "How long an attempt to connect may take after repeated failures.");
-  field(v, "metadata.max.age.ms", metadata_max_age_ms, kPositive,
-        "Age at which metadata is refreshed even if nothing has changed.");
-  field(v, "metadata.recovery.strategy", metadata_recovery_strategy, kAnyText,
-        "What a client does when it reaches no known broker: rebootstrap (it returns to the "
-        "bootstrap servers, KIP-899) or none.");
-  field(v, "metadata.recovery.rebootstrap.trigger.ms", metadata_recovery_rebootstrap_trigger_ms,
-        kNonNegative,
-        "How long a client tries to get metadata before it returns to the bootstrap servers.");
-}
+ClientConfig::ClientConfig() : ClientValues(ClientTable::defaults()) {}
+void ClientConfig::fields(FieldVisitor& v) { ClientTable::visit(*this, v); }
 
 bool ClientConfig::rebootstraps() const {
   return lower_case(metadata_recovery_strategy) == "rebootstrap";
@@ -196,43 +289,11 @@ std::vector<std::string> ClientConfig::warnings() const {
   return out;
 }
 
+ProducerConfig::ProducerConfig() : ProducerValues(ProducerTable::defaults()) {}
 void ProducerConfig::fields(FieldVisitor& v) {
   client.fields(v);
-  field(v, "acks", acks, Words{"all|-1|0|1"},
-        "Which replicas must store a record before it is acknowledged.");
-  field(v, "enable.idempotence", enable_idempotence,
-        "Whether sequence numbers keep retries from duplicating or reordering records.");
-  field(v, "retries", retries, Range{0, 2'147'483'647}, "Maximum number of retries of a batch.");
-  field(v, "max.in.flight.requests.per.connection", max_in_flight_requests_per_connection,
-        kPositive, "Maximum number of unanswered requests to one broker.");
-  field(v, "batch.size", batch_size, kNonNegative, "Bytes at which a batch is full.");
-  field(v, "linger.ms", linger_ms, kNonNegative, "How long a batch waits for more records.");
-  field(v, "buffer.memory", buffer_memory, kNonNegative,
-        "Bytes of records that may wait for sending; beyond it the application blocks.");
-  field(v, "max.block.ms", max_block_ms, kNonNegative,
-        "How long a record may wait for memory or metadata.");
-  field(v, "delivery.timeout.ms", delivery_timeout_ms, kNonNegative,
-        "Time limit for reporting a record's success or failure after it is sent.");
-  field(v, "max.request.size", max_request_size, kNonNegative, "Maximum bytes in one request.");
-  field(v, "compression.type", compression_type, Words{"none|gzip|snappy|lz4|zstd"},
-        "Codec of the batches.");
-  field(v, "partitioner.ignore.keys", partitioner_ignore_keys,
-        "Whether keyed records are spread like those without a key.");
-  field(v, "partitioner.adaptive.partitioning.enable", partitioner_adaptive_partitioning_enable,
-        "Whether records without a key go more often to partitions where fewer batches wait "
-        "(KIP-794).");
-  field(v, "partitioner.availability.timeout.ms", partitioner_availability_timeout_ms,
-        Range{0, 0x7fffffff},
-        "How long a broker may accept no request before records without a key avoid it; 0 for no "
-        "limit.");
-  field(v, "transactional.id", transactional_id, kAnyText,
-        "Id that identifies a transactional producer across restarts; empty for no transactions.");
-  field(v, "transaction.timeout.ms", transaction_timeout_ms, kPositive,
-        "How long a transaction may be open before its coordinator aborts it.");
-  field(v, "logarium.partitioner", logarium_partitioner, Words{"sticky|round-robin"},
-        "How records without a key are spread over partitions.");
+  ProducerTable::visit(*this, v);
 }
-
 void ProducerConfig::describe(StateVisitor& v) const { describe_config(*this, v); }
 
 std::int16_t ProducerConfig::acks_number() const {
@@ -241,52 +302,11 @@ std::int16_t ProducerConfig::acks_number() const {
   return -1;
 }
 
+ConsumerConfig::ConsumerConfig() : ConsumerValues(ConsumerTable::defaults()) {}
 void ConsumerConfig::fields(FieldVisitor& v) {
   client.fields(v);
-  field(v, "auto.offset.reset", auto_offset_reset, Words{"latest|earliest|none"},
-        "Where the consumer resumes when its offset is missing or out of range.");
-  field(v, "isolation.level", isolation_level, Words{"read_uncommitted|read_committed"},
-        "Whether records of open and aborted transactions are read.");
-  field(v, "max.poll.records", max_poll_records, kPositive,
-        "Maximum number of records in one poll.");
-  field(v, "fetch.min.bytes", fetch_min_bytes, kNonNegative,
-        "Minimum bytes for a broker to answer a fetch without waiting.");
-  field(v, "fetch.max.wait.ms", fetch_max_wait_ms, kNonNegative,
-        "How long a broker holds a fetch that has less than fetch.min.bytes.");
-  field(v, "fetch.max.bytes", fetch_max_bytes, kNonNegative, "Maximum bytes to fetch per request.");
-  field(v, "max.partition.fetch.bytes", max_partition_fetch_bytes, kNonNegative,
-        "Maximum bytes to fetch per partition.");
-  field(v, "default.api.timeout.ms", default_api_timeout_ms, kNonNegative,
-        "Timeout of calls that do not specify one.");
-  field(v, "client.rack", client_rack, kAnyText,
-        "The client's rack, for KIP-392 and KIP-881; empty for none.");
-  field(v, "check.crcs", check_crcs, "Whether the checksums of fetched batches are verified.");
-  field(v, "allow.auto.create.topics", allow_auto_create_topics,
-        "Whether a metadata request for an unknown topic may create it.");
-  field(v, "group.id", group_id, kAnyText, "The consumer group; empty for none.");
-  field(v, "group.instance.id", group_instance_id, kAnyText,
-        "Name of a static member, which keeps its partitions over a restart; empty for none.");
-  field(v, "group.protocol", group_protocol, kAnyText,
-        "How the group assigns partitions: classic (its members do) or consumer (the coordinator "
-        "does, KIP-848).");
-  field(
-      v, "group.remote.assignor", group_remote_assignor, kAnyText,
-      "With group.protocol=consumer: the coordinator's assignor, e.g. uniform or range; empty for "
-      "the coordinator's choice.");
-  field(v, "partition.assignment.strategy", partition_assignment_strategy, kAnyText,
-        "Assignors in order of preference: range, roundrobin, sticky, cooperative-sticky.");
-  field(v, "session.timeout.ms", session_timeout_ms, kPositive,
-        "Time without a heartbeat after which a member is removed from its group.");
-  field(v, "heartbeat.interval.ms", heartbeat_interval_ms, kPositive,
-        "Time between a member's heartbeats.");
-  field(v, "max.poll.interval.ms", max_poll_interval_ms, kPositive,
-        "Maximum time between two polls; a member that exceeds it leaves its group.");
-  field(v, "enable.auto.commit", enable_auto_commit,
-        "Whether the consumer commits its offsets automatically.");
-  field(v, "auto.commit.interval.ms", auto_commit_interval_ms, kNonNegative,
-        "Time between automatic offset commits.");
+  ConsumerTable::visit(*this, v);
 }
-
 void ConsumerConfig::describe(StateVisitor& v) const { describe_config(*this, v); }
 
 namespace {
@@ -321,15 +341,14 @@ constexpr std::string_view kNewerProtocol = "consumer";
 std::optional<Error> check_protocol(const ConsumerConfig& config, const Properties& given) {
   const std::string protocol = lower_case(config.group_protocol);
   if (protocol != "classic" && protocol != kNewerProtocol) {
-    return Error{"config group.protocol is \"" + config.group_protocol +
-                 "\"; allowed is classic or consumer"};
+    return wrong_value("group.protocol", config.group_protocol, "classic or consumer");
   }
   if (protocol == "classic") return std::nullopt;
-  for (const auto& [name, decides] : kLeftToCoordinator) {
-    const auto set = given.find(std::string(name));
-    if (set == given.end() || set->second.empty()) continue;
-    return Error{"config " + std::string(name) + " cannot be set with group.protocol=consumer: " +
-                 std::string(decides) + " decides"};
+  for (const auto& [name, value] : given) {
+    const auto* row = ConsumerTable::find(name);
+    if (row == nullptr || row->traits.decided_by.empty() || value.empty()) continue;
+    return Error{"config " + name + " cannot be set with group.protocol=consumer: " +
+                 std::string(row->traits.decided_by) + " decides"};
   }
   return std::nullopt;
 }
@@ -369,13 +388,11 @@ std::vector<std::string> ConsumerConfig::assignors() const {
   return out;
 }
 
+AdminConfig::AdminConfig() : AdminValues(AdminTable::defaults()) {}
 void AdminConfig::fields(FieldVisitor& v) {
   client.fields(v);
-  field(v, "retries", retries, Range{0, 2'147'483'647}, "Maximum number of retries of a call.");
-  field(v, "default.api.timeout.ms", default_api_timeout_ms, kNonNegative,
-        "Timeout of a call, including retries.");
+  AdminTable::visit(*this, v);
 }
-
 void AdminConfig::describe(StateVisitor& v) const { describe_config(*this, v); }
 
 Result<ProducerConfig> parse_producer_config(const Properties& properties) {

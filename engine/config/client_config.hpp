@@ -15,19 +15,21 @@ namespace logarium {
 class StateVisitor;
 
 // What all clients share.
-struct ClientConfig {
+struct ClientValues {
   std::string client_id;
-  std::int64_t request_timeout_ms = 30'000;
-  std::int64_t retry_backoff_ms = 100;
-  std::int64_t retry_backoff_max_ms = 1000;
-  std::int64_t reconnect_backoff_ms = 50;
-  std::int64_t reconnect_backoff_max_ms = 1000;
-  std::int64_t socket_connection_setup_timeout_ms = 10'000;
-  std::int64_t socket_connection_setup_timeout_max_ms = 30'000;
-  std::int64_t metadata_max_age_ms = 300'000;
-  std::string metadata_recovery_strategy = "rebootstrap";  // or none; in any letter case
-  std::int64_t metadata_recovery_rebootstrap_trigger_ms = 300'000;
-
+  std::int64_t request_timeout_ms;
+  std::int64_t retry_backoff_ms;
+  std::int64_t retry_backoff_max_ms;
+  std::int64_t reconnect_backoff_ms;
+  std::int64_t reconnect_backoff_max_ms;
+  std::int64_t socket_connection_setup_timeout_ms;
+  std::int64_t socket_connection_setup_timeout_max_ms;
+  std::int64_t metadata_max_age_ms;
+  std::string metadata_recovery_strategy;  // rebootstrap | none, in any letter case
+  std::int64_t metadata_recovery_rebootstrap_trigger_ms;
+};
+struct ClientConfig : ClientValues {
+  ClientConfig();
   void fields(FieldVisitor& v);
   // Whether the client returns to its bootstrap servers when it reaches no broker (KIP-899).
   [[nodiscard]] bool rebootstraps() const;
@@ -35,60 +37,64 @@ struct ClientConfig {
   [[nodiscard]] std::vector<std::string> warnings() const;
 };
 
-struct ProducerConfig {
-  ClientConfig client;
-  std::string acks = "all";  // all | -1 | 0 | 1
-  bool enable_idempotence = true;
-  std::int64_t retries = 2'147'483'647;
-  std::int64_t max_in_flight_requests_per_connection = 5;
-  std::int64_t batch_size = 16'384;
-  std::int64_t linger_ms = 5;
-  std::int64_t buffer_memory = 32LL * 1024 * 1024;
-  std::int64_t max_block_ms = 60'000;
-  std::int64_t delivery_timeout_ms = 120'000;
-  std::int64_t max_request_size = 1'048'576;
-  std::string compression_type = "none";  // none | gzip | snappy | lz4 | zstd
-  bool partitioner_ignore_keys = false;
-  bool partitioner_adaptive_partitioning_enable = true;
-  std::int64_t partitioner_availability_timeout_ms = 0;  // 0: none
-  std::string transactional_id;                          // empty: no transactions
-  std::int64_t transaction_timeout_ms = 60'000;
+struct ProducerValues {
+  std::string acks;  // all | -1 | 0 | 1
+  bool enable_idempotence;
+  std::int64_t retries;
+  std::int64_t max_in_flight_requests_per_connection;
+  std::int64_t batch_size;
+  std::int64_t linger_ms;
+  std::int64_t buffer_memory;
+  std::int64_t max_block_ms;
+  std::int64_t delivery_timeout_ms;
+  std::int64_t max_request_size;
+  std::string compression_type;  // none | gzip | snappy | lz4 | zstd
+  bool partitioner_ignore_keys;
+  bool partitioner_adaptive_partitioning_enable;
+  std::int64_t partitioner_availability_timeout_ms;  // 0: none
+  std::string transactional_id;                      // empty: no transactions
+  std::int64_t transaction_timeout_ms;
   // Kafka's default partitioner for records without a key ("sticky", KIP-480 and KIP-794), or its
   // RoundRobinPartitioner ("round-robin").
-  std::string logarium_partitioner = "sticky";
-
+  std::string logarium_partitioner;
+};
+struct ProducerConfig : ProducerValues {
+  ClientConfig client;
+  ProducerConfig();
   void fields(FieldVisitor& v);
   void describe(StateVisitor& v) const;
   // 0, 1, or -1 for all.
   [[nodiscard]] std::int16_t acks_number() const;
 };
 
-struct ConsumerConfig {
-  ClientConfig client;
-  std::string auto_offset_reset = "latest";  // latest | earliest | none
-  std::string isolation_level = "read_uncommitted";
-  std::int64_t max_poll_records = 500;
-  std::int64_t fetch_min_bytes = 1;
-  std::int64_t fetch_max_wait_ms = 500;
-  std::int64_t fetch_max_bytes = 52'428'800;
-  std::int64_t max_partition_fetch_bytes = 1'048'576;
-  std::int64_t default_api_timeout_ms = 60'000;
+struct ConsumerValues {
+  std::string auto_offset_reset;  // latest | earliest | none
+  std::string isolation_level;
+  std::int64_t max_poll_records;
+  std::int64_t fetch_min_bytes;
+  std::int64_t fetch_max_wait_ms;
+  std::int64_t fetch_max_bytes;
+  std::int64_t max_partition_fetch_bytes;
+  std::int64_t default_api_timeout_ms;
   std::string client_rack;  // empty: none
-  bool check_crcs = true;
-  bool allow_auto_create_topics = true;
+  bool check_crcs;
+  bool allow_auto_create_topics;
   // Of a member of a group. Without a group.id the others have no effect.
   std::string group_id;
-  std::string group_instance_id;           // of a static member; empty: none
-  std::string group_protocol = "classic";  // classic | consumer, in any letter case
-  std::string group_remote_assignor;       // of the newer protocol; empty: the coordinator chooses
+  std::string group_instance_id;      // of a static member; empty: none
+  std::string group_protocol;         // classic | consumer, in any letter case
+  std::string group_remote_assignor;  // of the newer protocol; empty: the coordinator chooses
   // Names as assignors() gives them, or the names of Kafka's classes.
-  std::string partition_assignment_strategy = "range,cooperative-sticky";
-  std::int64_t session_timeout_ms = 45'000;
-  std::int64_t heartbeat_interval_ms = 3'000;
-  std::int64_t max_poll_interval_ms = 300'000;
-  bool enable_auto_commit = true;
-  std::int64_t auto_commit_interval_ms = 5'000;
-
+  std::string partition_assignment_strategy;
+  std::int64_t session_timeout_ms;
+  std::int64_t heartbeat_interval_ms;
+  std::int64_t max_poll_interval_ms;
+  bool enable_auto_commit;
+  std::int64_t auto_commit_interval_ms;
+};
+struct ConsumerConfig : ConsumerValues {
+  ClientConfig client;
+  ConsumerConfig();
   void fields(FieldVisitor& v);
   void describe(StateVisitor& v) const;
   // Whether its group is of the newer protocol (KIP-848). The coordinator says then how partitions
@@ -98,11 +104,13 @@ struct ConsumerConfig {
   [[nodiscard]] std::vector<std::string> assignors() const;
 };
 
-struct AdminConfig {
+struct AdminValues {
+  std::int64_t retries;
+  std::int64_t default_api_timeout_ms;
+};
+struct AdminConfig : AdminValues {
   ClientConfig client;
-  std::int64_t retries = 2'147'483'647;
-  std::int64_t default_api_timeout_ms = 60'000;
-
+  AdminConfig();
   void fields(FieldVisitor& v);
   void describe(StateVisitor& v) const;
 };

@@ -3,28 +3,16 @@
 #include <algorithm>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/row.hpp"
 #include "engine/config/value_text.hpp"
 
 namespace logarium {
 namespace {
 
-// Kafka compares true and false without regard to case.
-std::optional<bool> parse_flag(std::string_view text) {
-  const std::string lower = lower_case(text);
-  if (lower == "true") return true;
-  if (lower == "false") return false;
-  return std::nullopt;
-}
-
-std::string allowed_range(Range range) {
-  const bool bounded_below = range.low != kAny.low;
-  const bool bounded_above = range.high != kAny.high;
-  if (bounded_below && bounded_above) {
-    return std::to_string(range.low) + " to " + std::to_string(range.high);
-  }
-  if (bounded_below) return std::to_string(range.low) + " or more";
-  if (bounded_above) return std::to_string(range.high) + " or less";
-  return "";
+std::string allowed_range(std::string_view allowed) {
+  if (allowed.empty()) return "";
+  const auto [low, high] = range_of(allowed);
+  return std::to_string(low) + (high == INT64_MAX ? " or more" : " to " + std::to_string(high));
 }
 
 std::string allowed_words(std::string_view words) {
@@ -35,6 +23,32 @@ std::string allowed_words(std::string_view words) {
     out += list[i].empty() ? "nothing" : list[i];
   }
   return out;
+}
+
+// Sets the member from a text. Result: what is allowed if the text is not, else empty.
+std::string read_member(const KafkaConfig& row, ConfigMember member, std::string_view text) {
+  if (member.number != nullptr) {
+    const std::optional<std::int64_t> value = whole_number(without_blanks(text));
+    const Range range = range_of(row.allowed);
+    if (!value || *value < range.low || *value > range.high) {
+      return row.allowed.empty() ? "a whole number"
+                                 : "a whole number, " + allowed_range(row.allowed);
+    }
+    *member.number = *value;
+  } else if (member.flag != nullptr) {
+    const std::string value = lower_case(without_blanks(text));
+    if (value != "true" && value != "false") return "true or false";
+    *member.flag = value == "true";
+  } else {
+    const std::vector<std::string_view> words = parts_of(row.allowed, '|');
+    const bool list = row.allowed.find(',') != std::string_view::npos;
+    std::string value = list ? plain_list(text) : std::string(without_blanks(text));
+    if (!words.empty() && std::find(words.begin(), words.end(), value) == words.end()) {
+      return allowed_words(row.allowed);
+    }
+    *member.text = std::move(value);
+  }
+  return {};
 }
 
 }  // namespace
@@ -73,67 +87,17 @@ std::string nearest_name(std::string_view name, const std::vector<std::string>& 
   return nearest;
 }
 
-void field(FieldVisitor& v, std::string_view name, std::int64_t& member, Range range,
-           std::string_view meaning) {
-  v.number({name, name, meaning, range, {}}, member);
-}
-void field(FieldVisitor& v, std::string_view name, bool& member, std::string_view meaning) {
-  v.flag({name, name, meaning, kAny, {}}, member);
-}
-void field(FieldVisitor& v, std::string_view name, std::string& member, Words words,
-           std::string_view meaning) {
-  v.text({name, name, meaning, kAny, words.allowed}, member);
+Error wrong_value(std::string_view name, std::string_view value, std::string_view allowed) {
+  return Error{"config " + std::string(name) + " is \"" + std::string(value) + "\"; allowed is " +
+               std::string(allowed)};
 }
 
-const std::string* PropertyReader::find(const FieldInfo& info) {
-  const std::string_view name = kind_ == NameKind::kOwn ? info.name : info.server_name;
-  names_.emplace(name);
-  const auto found = properties_.find(std::string(name));
-  return found == properties_.end() ? nullptr : &found->second;
-}
-
-void PropertyReader::wrong(std::string_view name, std::string_view value,
-                           const std::string& allowed) {
-  if (error_) return;
-  error_ = Error{"config " + std::string(name) + " is \"" + std::string(value) + "\"; allowed is " +
-                 allowed};
-}
-
-void PropertyReader::number(const FieldInfo& info, std::int64_t& member) {
-  const std::string* text = find(info);
-  if (text == nullptr) return;
-  const std::optional<std::int64_t> value = whole_number(without_blanks(*text));
-  if (!value || *value < info.range.low || *value > info.range.high) {
-    const std::string range = allowed_range(info.range);
-    wrong(kind_ == NameKind::kOwn ? info.name : info.server_name, *text,
-          range.empty() ? "a whole number" : "a whole number, " + range);
-    return;
-  }
-  member = *value;
-}
-
-void PropertyReader::flag(const FieldInfo& info, bool& member) {
-  const std::string* text = find(info);
-  if (text == nullptr) return;
-  const std::optional<bool> value = parse_flag(without_blanks(*text));
-  if (!value) {
-    wrong(kind_ == NameKind::kOwn ? info.name : info.server_name, *text, "true or false");
-    return;
-  }
-  member = *value;
-}
-
-void PropertyReader::text(const FieldInfo& info, std::string& member) {
-  const std::string* text = find(info);
-  if (text == nullptr) return;
-  const std::vector<std::string_view> words = parts_of(info.words, '|');
-  const bool list = info.words.find(',') != std::string_view::npos;
-  std::string value = list ? plain_list(*text) : std::string(without_blanks(*text));
-  if (!words.empty() && std::find(words.begin(), words.end(), value) == words.end()) {
-    wrong(kind_ == NameKind::kOwn ? info.name : info.server_name, *text, allowed_words(info.words));
-    return;
-  }
-  member = std::move(value);
+void PropertyReader::visit(const KafkaConfig& row, ConfigMember member) {
+  const std::string& name = *names_.emplace(row.name_as(kind_)).first;
+  const auto given = properties_.find(name);
+  if (given == properties_.end()) return;
+  const std::string allowed = read_member(row, member, given->second);
+  if (!allowed.empty() && !error_) error_ = wrong_value(name, given->second, allowed);
 }
 
 Result<> PropertyReader::finish_known() const {
@@ -154,26 +118,22 @@ Result<> PropertyReader::finish() const {
   return Ok{};
 }
 
-void EntryLister::number(const FieldInfo& info, std::int64_t& member) {
-  entries_.push_back({std::string(info.name), std::string(info.server_name), std::to_string(member),
-                      "", "long", allowed_range(info.range), std::string(info.meaning)});
-}
-void EntryLister::flag(const FieldInfo& info, bool& member) {
-  entries_.push_back({std::string(info.name), std::string(info.server_name),
-                      member ? "true" : "false", "", "boolean", "true or false",
-                      std::string(info.meaning)});
-}
-void EntryLister::text(const FieldInfo& info, std::string& member) {
-  entries_.push_back({std::string(info.name), std::string(info.server_name), member, "", "string",
-                      allowed_words(info.words), std::string(info.meaning)});
+void EntryLister::visit(const KafkaConfig& row, ConfigMember member) {
+  const auto add = [&](std::string value, const char* type, std::string allowed) {
+    entries.push_back({std::string(row.name), std::string(row.name_as(NameKind::kServer)),
+                       std::move(value), std::string(row.default_value.value_or("")), type,
+                       std::move(allowed), std::string(row.meaning), row.traits.form});
+  };
+  if (member.number != nullptr)
+    add(std::to_string(*member.number), "long", allowed_range(row.allowed));
+  if (member.flag != nullptr) add(*member.flag ? "true" : "false", "boolean", "true or false");
+  if (member.text != nullptr) add(*member.text, "string", allowed_words(row.allowed));
 }
 
-void StateLister::number(const FieldInfo& info, std::int64_t& member) {
-  out_.number(info.name, member);
+void StateLister::visit(const KafkaConfig& row, ConfigMember member) {
+  if (member.number != nullptr) out_.number(row.name, *member.number);
+  if (member.flag != nullptr) out_.number(row.name, *member.flag ? 1 : 0);
+  if (member.text != nullptr) out_.text(row.name, *member.text);
 }
-void StateLister::flag(const FieldInfo& info, bool& member) {
-  out_.number(info.name, member ? 1 : 0);
-}
-void StateLister::text(const FieldInfo& info, std::string& member) { out_.text(info.name, member); }
 
 }  // namespace logarium

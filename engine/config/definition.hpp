@@ -1,24 +1,9 @@
 #pragma once
-// How a config is defined once: `fields(visitor)` of a config struct names each config by its
-// Kafka name, with its member, its range or allowed words and one line of meaning; the default is
-// the member's initialiser. Parsing, validation, defaults, to text, DescribeConfigs and
-// documentation are visitors. A config struct looks like this:
-//
-//   struct MyConfig {
-//     std::int64_t linger_ms = 5;
-//     std::string acks = "all";
-//     void fields(FieldVisitor& v);        // the table, in the .cpp
-//   };
-//   void MyConfig::fields(FieldVisitor& v) {
-//     field(v, "linger.ms", linger_ms, kNonNegative, "How long a batch waits for more records.");
-//     field(v, "acks", acks, Words{"all|-1|0|1"}, "Which replicas must have a record.");
-//   }
-//
-// and then: parse_config<MyConfig>(properties), config_entries(config), describe_config(config, v).
+// Parsing, listing and describing any config struct. Its `fields(visitor)` shows each member with
+// its row (row.hpp) to a visitor, in the order of the rows.
 
 #include <concepts>
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -32,15 +17,6 @@ namespace logarium {
 
 class StateVisitor;
 
-struct Range {
-  std::int64_t low = std::numeric_limits<std::int64_t>::min();
-  std::int64_t high = std::numeric_limits<std::int64_t>::max();
-};
-inline constexpr Range kAny{};
-inline constexpr Range kPositive{1, std::numeric_limits<std::int64_t>::max()};
-inline constexpr Range kNonNegative{0, std::numeric_limits<std::int64_t>::max()};
-inline constexpr Range kMinusOneOrMore{-1, std::numeric_limits<std::int64_t>::max()};
-
 // Name to text, as in a properties file.
 using Properties = std::map<std::string, std::string>;
 
@@ -52,37 +28,30 @@ using Properties = std::map<std::string, std::string>;
 // name of the other.
 [[nodiscard]] std::size_t letters_apart(std::string_view a, std::string_view b);
 
-// A text with an allowed set of words, e.g. auto.offset.reset. Blanks around the commas of a list
-// do not matter.
-struct Words {
-  std::string_view allowed;  // "latest|earliest|none"; empty: any text
-};
-inline constexpr Words kAnyText{""};
+// "config NAME is "VALUE"; allowed is ALLOWED"
+[[nodiscard]] Error wrong_value(std::string_view name, std::string_view value,
+                                std::string_view allowed);
 
-// One row of a config table.
-struct FieldInfo {
-  std::string_view name;
-  // Of a topic config: the name under which a server's config sets its default. Otherwise `name`.
-  std::string_view server_name;
-  std::string_view meaning;
-  Range range;             // of a number
-  std::string_view words;  // of a text: "latest|earliest|none", empty for any text
+// What a text must be beyond its words. The parse function of its struct checks that.
+enum class TextForm : std::uint8_t { kPlain, kAnyCase, kRatio, kReplicaList };
+
+// Under which name a row is read.
+enum class NameKind : std::uint8_t { kOwn, kServer };
+
+struct KafkaConfig;
+
+// The member that a row sets. Exactly one of the pointers is not null.
+struct ConfigMember {
+  std::int64_t* number = nullptr;
+  bool* flag = nullptr;
+  std::string* text = nullptr;
 };
 
 class FieldVisitor {
  public:
   virtual ~FieldVisitor() = default;
-  virtual void number(const FieldInfo& info, std::int64_t& member) = 0;
-  virtual void flag(const FieldInfo& info, bool& member) = 0;
-  virtual void text(const FieldInfo& info, std::string& member) = 0;
+  virtual void visit(const KafkaConfig& row, ConfigMember member) = 0;
 };
-
-// What a table's rows are written with. The order of rows is the order of every listing.
-void field(FieldVisitor& v, std::string_view name, std::int64_t& member, Range range,
-           std::string_view meaning);
-void field(FieldVisitor& v, std::string_view name, bool& member, std::string_view meaning);
-void field(FieldVisitor& v, std::string_view name, std::string& member, Words words,
-           std::string_view meaning);
 
 template <class C>
 concept Config = std::copyable<C> && requires(C& c, FieldVisitor& v) {
@@ -92,17 +61,15 @@ concept Config = std::copyable<C> && requires(C& c, FieldVisitor& v) {
 // A row with its value, as text.
 struct ConfigEntry {
   std::string name;
-  std::string server_name;  // see FieldInfo
+  std::string server_name;  // the server config that sets a topic config's default, or `name`
   std::string value;
   std::string default_value;
   std::string type;     // "long", "boolean", "string": Kafka's words
   std::string allowed;  // "1 or more", "latest, earliest or none"; empty: anything
   std::string meaning;
+  TextForm form = TextForm::kPlain;
   [[nodiscard]] bool is_default() const { return value == default_value; }
 };
-
-// Under which name a row is read.
-enum class NameKind : std::uint8_t { kOwn, kServer };
 
 // Reads members from properties. One reader may visit several configs; finish() then says what
 // was wrong first: a value out of range with what is allowed, or a name that no row has with the
@@ -111,9 +78,7 @@ class PropertyReader final : public FieldVisitor {
  public:
   PropertyReader(const Properties& properties, NameKind kind)
       : properties_(properties), kind_(kind) {}
-  void number(const FieldInfo& info, std::int64_t& member) override;
-  void flag(const FieldInfo& info, bool& member) override;
-  void text(const FieldInfo& info, std::string& member) override;
+  void visit(const KafkaConfig& row, ConfigMember member) override;
   // A name that no row has and that is no mistake.
   void know(std::string_view name) { names_.emplace(name); }
   [[nodiscard]] Result<> finish() const;
@@ -121,34 +86,23 @@ class PropertyReader final : public FieldVisitor {
   [[nodiscard]] Result<> finish_known() const;
 
  private:
-  const std::string* find(const FieldInfo& info);
-  void wrong(std::string_view name, std::string_view value, const std::string& allowed);
-
   const Properties& properties_;
   NameKind kind_;
   std::set<std::string, std::less<>> names_;
   std::optional<Error> error_;
 };
 
-// Lists rows with their present values; a default is filled in by config_entries.
-class EntryLister final : public FieldVisitor {
- public:
-  void number(const FieldInfo& info, std::int64_t& member) override;
-  void flag(const FieldInfo& info, bool& member) override;
-  void text(const FieldInfo& info, std::string& member) override;
-  [[nodiscard]] std::vector<ConfigEntry>& entries() { return entries_; }
-
- private:
-  std::vector<ConfigEntry> entries_;
+// Lists rows with their present values.
+struct EntryLister final : FieldVisitor {
+  void visit(const KafkaConfig& row, ConfigMember member) override;
+  std::vector<ConfigEntry> entries;
 };
 
 // Shows each row to a StateVisitor under its Kafka name.
 class StateLister final : public FieldVisitor {
  public:
   explicit StateLister(StateVisitor& out) : out_(out) {}
-  void number(const FieldInfo& info, std::int64_t& member) override;
-  void flag(const FieldInfo& info, bool& member) override;
-  void text(const FieldInfo& info, std::string& member) override;
+  void visit(const KafkaConfig& row, ConfigMember member) override;
 
  private:
   StateVisitor& out_;
@@ -169,13 +123,7 @@ template <Config C>
 [[nodiscard]] std::vector<ConfigEntry> config_entries(C config) {
   EntryLister values;
   config.fields(values);
-  EntryLister defaults;
-  C fresh;
-  fresh.fields(defaults);
-  for (std::size_t i = 0; i < values.entries().size(); ++i) {
-    values.entries()[i].default_value = defaults.entries()[i].value;
-  }
-  return std::move(values.entries());
+  return std::move(values.entries);
 }
 
 // The rows that differ from their defaults, as properties: parse_config of them gives `config`.

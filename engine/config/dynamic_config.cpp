@@ -3,28 +3,14 @@
 #include "engine/config/kafka_values.hpp"
 
 namespace logarium {
-namespace {
-
-// Of the configs of one listener only its limits may be set for the whole cluster.
-UpdateMode mode_for_listener(std::string_view listener_and_name) {
-  const std::string_view name = listener_and_name.substr(listener_and_name.find('.') + 1);
-  const bool limit = name == "max.connections" || name == "max.connection.creation.rate" ||
-                     name == "num.network.threads";
-  return limit ? UpdateMode::kClusterWide : UpdateMode::kPerBroker;
-}
-
-// Keys and certificates belong to one listener.
-bool needs_listener(std::string_view name) {
-  return name.starts_with("ssl.keystore.") || name.starts_with("ssl.truststore.") ||
-         name == "ssl.key.password";
-}
-
-}  // namespace
 
 UpdateMode update_mode(std::string_view name) {
   constexpr std::string_view kListener = "listener.name.";
   if (name.starts_with(kListener) && find_kafka_config(name)) {
-    return mode_for_listener(name.substr(kListener.size()));
+    const KafkaConfig* row =
+        find_in(kafka_server_configs(), name.substr(name.find('.', kListener.size()) + 1));
+    const bool limit = row != nullptr && row->traits.listener_limit;
+    return limit ? UpdateMode::kClusterWide : UpdateMode::kPerBroker;
   }
   const KafkaConfig* config = find_in(kafka_server_configs(), name);
   return config == nullptr ? UpdateMode::kReadOnly : config->mode;
@@ -37,7 +23,7 @@ Result<> check_dynamic_config(const std::string& name, const std::string& value,
   if (mode == UpdateMode::kReadOnly || !known) {
     return Error{"config " + name + " cannot be updated dynamically; set it in the server's file"};
   }
-  if (needs_listener(name)) {
+  if (known->traits.needs_listener) {
     return Error{"config " + name + " can be updated for one listener only: listener.name.NAME." +
                  name};
   }
@@ -50,10 +36,10 @@ Result<> check_dynamic_config(const std::string& name, const std::string& value,
 
 Properties dynamic_in_force(const Properties& stored, ConfigScope scope) {
   Properties in_force = stored;
-  std::erase_if(in_force, [](const auto& entry) {
-    return update_mode(entry.first) == UpdateMode::kReadOnly;
+  std::erase_if(in_force, [scope](const auto& entry) {
+    if (update_mode(entry.first) == UpdateMode::kReadOnly) return true;
+    return scope == ConfigScope::kBroker && find_kafka_config(entry.first)->traits.cluster_only;
   });
-  if (scope == ConfigScope::kBroker) in_force.erase("min.insync.replicas");
   return in_force;
 }
 

@@ -4,9 +4,50 @@
 #include <string>
 
 #include "engine/config/kafka_values.hpp"
+#include "engine/config/row.hpp"
 
 namespace logarium {
+namespace config_rows {
+
+using G = GroupValues;
+constexpr Row<G> kGroup[] = {
+    {"consumer.session.timeout.ms", &G::consumer_session_timeout_ms, kInt, "45000", "1..",
+     "Time without a heartbeat after which a member is removed from the group."},
+    {"consumer.heartbeat.interval.ms", &G::consumer_heartbeat_interval_ms, kInt, "5000", "1..",
+     "Heartbeat interval of the group's members."},
+    // Without a member, by name.
+    {"consumer.assignment.interval.ms", kInt, kNoEffect, "1000", "0.."},
+    {"consumer.assignor.offload.enable", kBoolean, kNoEffect, "true", "", kInternal},
+    {"errors.deadletterqueue.copy.record.enable", kBoolean, kNoEffect, "false"},
+    {"errors.deadletterqueue.topic.name", kString, kNoEffect, ""},
+    {"share.assignment.interval.ms", kInt, kNoEffect, "1000", "0.."},
+    {"share.assignor.offload.enable", kBoolean, kNoEffect, "true", "", kInternal},
+    {"share.auto.offset.reset", kString, kNoEffect, "latest"},
+    {"share.delivery.count.limit", kInt, kNoEffect, "5", "2.."},
+    {"share.heartbeat.interval.ms", kInt, kNoEffect, "5000", "1.."},
+    {"share.isolation.level", kString, kNoEffect, "read_uncommitted",
+     "read_committed|read_uncommitted"},
+    {"share.partition.max.record.locks", kInt, kNoEffect, "2000", "100.."},
+    {"share.record.lock.duration.ms", kInt, kNoEffect, "30000", "1000.."},
+    {"share.renew.acknowledge.enable", kBoolean, kNoEffect, "true"},
+    {"share.session.timeout.ms", kInt, kNoEffect, "45000", "1.."},
+    {"streams.acceptable.recovery.lag", kLong, kNoEffect, "10000", "0..", kInternal},
+    {"streams.assignment.interval.ms", kInt, kNoEffect, "1000", "0.."},
+    {"streams.assignor.name", kString, kNoEffect},
+    {"streams.assignor.offload.enable", kBoolean, kNoEffect, "true", "", kInternal},
+    {"streams.heartbeat.interval.ms", kInt, kNoEffect, "5000", "1.."},
+    {"streams.initial.rebalance.delay.ms", kInt, kNoEffect, "3000", "0.."},
+    {"streams.num.standby.replicas", kInt, kNoEffect, "0", "0.."},
+    {"streams.num.warmup.replicas", kInt, kNoEffect, "2", "0..", kInternal},
+    {"streams.rack.aware.assignment.tags", kList, kNoEffect, ""},
+    {"streams.session.timeout.ms", kInt, kNoEffect, "45000", "1.."},
+    {"streams.task.offset.interval.ms", kInt, kNoEffect, "60000", "1..", kInternal},
+};
+
+}  // namespace config_rows
 namespace {
+
+using GroupTable = ConfigTable<GroupValues, config_rows::kGroup>;
 
 struct Bounds {
   const char* what;  // "session.timeout.ms"
@@ -27,15 +68,19 @@ Result<> check(std::int64_t value, const Bounds& bounds) {
 
 }  // namespace
 
-void GroupConfig::fields(FieldVisitor& v) {
-  field(v, "consumer.session.timeout.ms", consumer_session_timeout_ms, kPositive,
-        "Time without a heartbeat after which a member is removed from the group.");
-  field(v, "consumer.heartbeat.interval.ms", consumer_heartbeat_interval_ms, kPositive,
-        "Heartbeat interval of the group's members.");
+std::span<const KafkaConfig> kafka_group_configs() {
+  static const auto configs = sorted_by_name(GroupTable::kafka_configs(UpdateMode::kDynamic));
+  return configs;
 }
 
+GroupConfig::GroupConfig() : GroupValues(GroupTable::defaults()) {}
+void GroupConfig::fields(FieldVisitor& v) { GroupTable::visit(*this, v); }
+
 GroupConfig group_defaults(const BrokerConfig& broker) {
-  return {broker.group_consumer_session_timeout_ms, broker.group_consumer_heartbeat_interval_ms};
+  GroupConfig config;
+  config.consumer_session_timeout_ms = broker.group_consumer_session_timeout_ms;
+  config.consumer_heartbeat_interval_ms = broker.group_consumer_heartbeat_interval_ms;
+  return config;
 }
 
 Result<GroupConfig> parse_group_config(const BrokerConfig& broker, const Properties& overrides) {

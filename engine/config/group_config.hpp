@@ -9,10 +9,12 @@
 
 namespace logarium {
 
-struct GroupConfig {
-  std::int64_t consumer_session_timeout_ms = 45'000;
-  std::int64_t consumer_heartbeat_interval_ms = 5000;
-
+struct GroupValues {
+  std::int64_t consumer_session_timeout_ms;
+  std::int64_t consumer_heartbeat_interval_ms;
+};
+struct GroupConfig : GroupValues {
+  GroupConfig();
   void fields(FieldVisitor& v);
 };
 

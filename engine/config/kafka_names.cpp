@@ -1,7 +1,8 @@
 #include "engine/config/kafka_names.hpp"
 
 #include <algorithm>
-#include <string>
+
+#include "engine/base/ensure.hpp"
 
 namespace logarium {
 namespace {
@@ -16,16 +17,18 @@ std::string_view behind_dot(std::string_view name) {
 
 }  // namespace
 
+std::vector<KafkaConfig> sorted_by_name(std::vector<KafkaConfig> configs) {
+  std::sort(configs.begin(), configs.end(),
+            [](const auto& a, const auto& b) { return a.name < b.name; });
+  for (std::size_t i = 1; i < configs.size(); ++i) ENSURE(configs[i - 1].name != configs[i].name);
+  return configs;
+}
+
 const KafkaConfig* find_in(std::span<const KafkaConfig> table, std::string_view name) {
   const auto at = std::lower_bound(
       table.begin(), table.end(), name,
       [](const KafkaConfig& row, std::string_view wanted) { return row.name < wanted; });
   return at != table.end() && at->name == name ? &*at : nullptr;
-}
-
-const KafkaConfig* server_default_of(std::string_view topic_config) {
-  const KafkaConfig* row = row_of("log." + std::string(topic_config));
-  return row != nullptr ? row : row_of(topic_config);
 }
 
 std::optional<KafkaConfig> find_kafka_config(std::string_view name) {

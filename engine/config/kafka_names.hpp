@@ -2,16 +2,15 @@
 // Every config that Kafka 3.9 or 4.x has for servers, topics and groups: its type, default, range
 // and update mode in Kafka 4.4, and what it does here. tests/live/kafka_config_facts.py compares
 // the tables with Kafka's own definitions.
-//
-// A config with an effect reaches its member through a row of BrokerConfig, TopicConfig or
-// GroupConfig. That row's range is what the engine can work with, and all that holds in a
-// simulation; `serve` checks files and requests by these tables too. Names that Kafka does not have
-// ("logarium.") are only there.
+// They are views of the rows (row.hpp), without the names that Kafka does not have ("logarium.").
 
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
+
+#include "engine/config/definition.hpp"
 
 namespace logarium {
 
@@ -29,7 +28,7 @@ enum class ConfigType : std::int8_t {
 };
 
 enum class ConfigUse : std::uint8_t {
-  kApplied,    // a row of BrokerConfig, TopicConfig or GroupConfig
+  kApplied,    // sets a member of BrokerConfig, TopicConfig or GroupConfig
   kProcess,    // read where a process is set up: identity, roles, listeners, directories
   kRequested,  // read from the metadata, where a request has put it; in a file it has no effect
   kNoEffect,   // accepted, and nothing more
@@ -63,6 +62,23 @@ enum class ConfigStatus : std::uint8_t {
   kRemoved,   // Kafka 3.9 has it, 4.4 does not
 };
 
+// What sets a config apart from most others.
+struct ConfigTraits {
+  std::string_view server_name = {};  // the server config that sets a topic config's default
+  // Kafka's default and range, where ours differ.
+  std::optional<std::string_view> kafka_default = {}, kafka_allowed = {};
+  // Another name for this config. A topic's synonym overrides it; a server's is its fallback.
+  std::string_view synonym_of = {};
+  std::int64_t unit_ms = 0;                 // the unit of a server's synonym; 0 if it has no effect
+  std::string_view unprotected_value = {};  // a security config with this value asks for nothing
+  std::string_view decided_by = {};         // what replaces a consumer config in a KIP-848 group
+  TextForm form = TextForm::kPlain;
+  bool segment_size = false;    // kExceptSegmentBytes lifts Kafka's range
+  bool cluster_only = false;    // all servers must agree on it, so one broker cannot have its own
+  bool listener_limit = false;  // may be set cluster-wide even for one listener
+  bool needs_listener = false;  // can be updated for one listener only
+};
+
 struct KafkaConfig {
   std::string_view name;
   ConfigType type;
@@ -73,7 +89,15 @@ struct KafkaConfig {
   std::string_view allowed = {};
   UpdateMode mode = UpdateMode::kReadOnly;
   ConfigStatus status = ConfigStatus::kCurrent;
+  ConfigTraits traits = {};
+  std::string_view meaning = {};  // empty unless it sets a member
+  [[nodiscard]] std::string_view name_as(NameKind kind) const {
+    return kind == NameKind::kOwn || traits.server_name.empty() ? name : traits.server_name;
+  }
 };
+
+// REQUIRES: no name stands twice.
+[[nodiscard]] std::vector<KafkaConfig> sorted_by_name(std::vector<KafkaConfig> configs);
 
 // Each in the order of names.
 [[nodiscard]] std::span<const KafkaConfig> kafka_server_configs();
@@ -82,9 +106,8 @@ struct KafkaConfig {
 // In one of these; null when it has no such row.
 [[nodiscard]] const KafkaConfig* find_in(std::span<const KafkaConfig> table, std::string_view name);
 
-// The server's config that gives the default of a topic config without a row in TopicConfig; null
-// when there is none.
-[[nodiscard]] const KafkaConfig* server_default_of(std::string_view topic_config);
+// All names of one server config, in the order of precedence.
+[[nodiscard]] std::vector<std::string_view> config_synonyms(std::string_view name);
 
 // The server's row of this name. A name for one listener or one SASL mechanism of it
 // ("listener.name.internal.ssl.keystore.location") has the row of what follows, and never an

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "engine/config/broker_config.hpp"
 #include "engine/config/value_text.hpp"
 
 namespace logarium {
@@ -20,8 +19,8 @@ bool is_allowed(std::string_view allowed, std::string_view value) {
     if (lower_case(choice) == lower_case(value)) return true;
     const std::size_t dots = choice.find("..");
     if (dots == std::string_view::npos || !number) continue;
-    const std::int64_t low = whole_number(choice.substr(0, dots)).value_or(kAny.low);
-    const std::int64_t high = whole_number(choice.substr(dots + 2)).value_or(kAny.high);
+    const std::int64_t low = whole_number(choice.substr(0, dots)).value_or(INT64_MIN);
+    const std::int64_t high = whole_number(choice.substr(dots + 2)).value_or(INT64_MAX);
     if (low <= *number && *number <= high) return true;
   }
   return allowed.empty();
@@ -65,18 +64,15 @@ std::string allowed_in_words(std::string_view allowed) {
 }  // namespace
 
 Result<> check_kafka_value(const KafkaConfig& config, std::string_view value) {
-  const auto wrong = [&](std::string_view allowed) {
-    return Error{"config " + std::string(config.name) + " is \"" + std::string(value) +
-                 "\"; allowed is " + std::string(allowed)};
-  };
   const std::string_view text = without_blanks(value);
   if (const std::string_view type = missed_type(config.type, text); !type.empty()) {
-    return wrong(type);
+    return wrong_value(config.name, value, type);
   }
   if (config.type == ConfigType::kDouble) return Ok{};
   const bool list = config.type == ConfigType::kList;
   for (const std::string_view item : list ? parts_of(text, ',') : std::vector{text}) {
-    if (!is_allowed(config.allowed, item)) return wrong(allowed_in_words(config.allowed));
+    if (is_allowed(config.allowed, item)) continue;
+    return wrong_value(config.name, value, allowed_in_words(config.allowed));
   }
   return Ok{};
 }
@@ -104,20 +100,26 @@ std::string value_as_read(ConfigType type, std::string_view value) {
   return std::string(text);
 }
 
+bool is_segment_size(std::string_view name) {
+  const KafkaConfig* config = find_in(kafka_server_configs(), name);
+  return config != nullptr && config->traits.segment_size;
+}
+
 Result<> check_kafka_ranges(std::string_view enable, std::span<const KafkaConfig> table,
                             const Properties& given) {
   if (enable == "false") return Ok{};
   for (const auto& [name, value] : given) {
-    const bool segment_bytes = name == "segment.bytes" || name == "log.segment.bytes";
-    if (segment_bytes && enable == kExceptSegmentBytes) continue;
     const KafkaConfig* config = find_in(table, name);
     if (config == nullptr) continue;
+    if (config->traits.segment_size && enable == kExceptSegmentBytes) continue;
     const Result<> checked = check_kafka_value(*config, value);
     if (checked) continue;
-    const std::string_view way = name == "segment.bytes"
-                                     ? "internal.segment.bytes may be smaller"
-                                     : "logarium.kafka.ranges.enable=false takes it";
-    return Error{checked.error().message + ", as in Kafka; " + std::string(way)};
+    std::string way = "logarium.kafka.ranges.enable=false takes it";
+    for (const KafkaConfig& other : table) {
+      if (config->traits.segment_size && other.traits.synonym_of == name)
+        way = std::string(other.name) + " may be smaller";
+    }
+    return Error{checked.error().message + ", as in Kafka; " + way};
   }
   return Ok{};
 }
@@ -140,10 +142,9 @@ Properties other_server_configs(const Properties& given) {
   for (const auto& [name, value] : given) {
     const KafkaConfig* config = find_in(kafka_server_configs(), name);
     if (config == nullptr) continue;
+    if (config->use == ConfigUse::kApplied && config->traits.synonym_of.empty()) continue;
     others[name] = config->type == ConfigType::kPassword ? "" : value.substr(0, kToldBytesMax);
   }
-  for (const ConfigEntry& entry : config_entries(BrokerConfig{})) others.erase(entry.name);
-  for (const ConfigEntry& entry : config_entries(TopicConfig{})) others.erase(entry.server_name);
   return others;
 }
 

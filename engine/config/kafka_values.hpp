@@ -23,6 +23,8 @@ namespace logarium {
 // log.segment.bytes may be smaller than kKafkaSegmentBytesMin, as in Kafka 3.9.
 inline constexpr std::string_view kExceptSegmentBytes = "except-segment-bytes";
 inline constexpr std::int64_t kKafkaSegmentBytesMin = 1024 * 1024;
+// Whether that exception is about this server config.
+[[nodiscard]] bool is_segment_size(std::string_view name);
 
 // Whether Kafka takes the values too, as far as `enable`, the value of
 // logarium.kafka.ranges.enable, asks for that. Error: the first that it refuses, and how to get it

@@ -11,31 +11,33 @@ namespace logarium {
 
 class StateVisitor;
 
-struct TopicConfig {
-  std::string cleanup_policy = "delete";  // delete | compact | compact,delete | nothing
-  std::string compression_type = "producer";
-  std::string message_timestamp_type = "CreateTime";  // CreateTime | LogAppendTime
-  std::int64_t message_timestamp_before_max_ms = 9'223'372'036'854'775'807;
-  std::int64_t message_timestamp_after_max_ms = 3'600'000;
-  std::int64_t max_message_bytes = 1'048'588;
-  std::int64_t min_insync_replicas = 1;
-  bool unclean_leader_election_enable = false;
-  std::int64_t segment_bytes = 1024LL * 1024 * 1024;
-  std::int64_t segment_ms = 7LL * 24 * 60 * 60 * 1000;
-  std::int64_t segment_jitter_ms = 0;
-  std::int64_t segment_index_bytes = 10 * 1024 * 1024;
-  std::int64_t index_interval_bytes = 4096;
-  std::int64_t retention_ms = 7LL * 24 * 60 * 60 * 1000;
-  std::int64_t retention_bytes = -1;
-  std::int64_t file_delete_delay_ms = 60'000;
-  std::int64_t flush_messages = 9'223'372'036'854'775'807;
-  std::int64_t flush_ms = 9'223'372'036'854'775'807;
-  std::int64_t delete_retention_ms = 86'400'000;
-  std::int64_t min_compaction_lag_ms = 0;
-  std::int64_t max_compaction_lag_ms = 9'223'372'036'854'775'807;
-  std::string min_cleanable_dirty_ratio = "0.5";  // a number from 0 to 1
-
-  // The table: name, the server's name for the default, member, range or words, meaning.
+// Their rows, with defaults and ranges, are in topic_config.cpp.
+struct TopicValues {
+  std::string cleanup_policy;  // delete | compact | compact,delete | nothing
+  std::string compression_type;
+  std::string message_timestamp_type;  // CreateTime | LogAppendTime
+  std::int64_t message_timestamp_before_max_ms;
+  std::int64_t message_timestamp_after_max_ms;
+  std::int64_t max_message_bytes;
+  std::int64_t min_insync_replicas;
+  bool unclean_leader_election_enable;
+  std::int64_t segment_bytes;
+  std::int64_t segment_ms;
+  std::int64_t segment_jitter_ms;
+  std::int64_t segment_index_bytes;
+  std::int64_t index_interval_bytes;
+  std::int64_t retention_ms;
+  std::int64_t retention_bytes;
+  std::int64_t file_delete_delay_ms;
+  std::int64_t flush_messages;
+  std::int64_t flush_ms;
+  std::int64_t delete_retention_ms;
+  std::int64_t min_compaction_lag_ms;
+  std::int64_t max_compaction_lag_ms;
+  std::string min_cleanable_dirty_ratio;  // a number from 0 to 1
+};
+struct TopicConfig : TopicValues {
+  TopicConfig();
   void fields(FieldVisitor& v);
   void describe(StateVisitor& v) const;
 };

@@ -1,7 +1,5 @@
 #include "engine/controller/config_layers.hpp"
 
-#include <algorithm>
-#include <array>
 #include <utility>
 
 #include "engine/config/dynamic_config.hpp"
@@ -10,27 +8,11 @@
 namespace logarium::controller {
 namespace {
 
-// Names of one config, the one that counts first.
-using ConfigNames = std::array<std::string_view, 3>;
-constexpr std::array<ConfigNames, 4> kChains{{
-    {"log.retention.ms", "log.retention.minutes", "log.retention.hours"},
-    {"log.roll.ms", "log.roll.hours"},
-    {"log.roll.jitter.ms", "log.roll.jitter.hours"},
-    {"log.flush.interval.ms", "log.flush.scheduler.interval.ms"},
-}};
-
-ConfigNames chain_of(std::string_view name) {
-  for (const ConfigNames& chain : kChains) {
-    if (std::find(chain.begin(), chain.end(), name) != chain.end()) return chain;
-  }
-  return {name};
-}
-
 // The defaults of topics that the file's coarser units give by themselves.
 TopicConfig defaults_by_units(const Properties& others) {
   Properties coarse;
   for (const auto& entry : others) {
-    if (chain_of(entry.first).front() != entry.first) coarse.insert(entry);
+    if (config_synonyms(entry.first).front() != entry.first) coarse.insert(entry);
   }
   if (coarse.empty()) return {};
   const Result<ServerConfig> parsed = parse_server_config(coarse);
@@ -61,7 +43,7 @@ std::vector<ConfigSynonym> ConfigLayers::synonyms(std::string_view name) const {
     if (found.empty() && one != name) return;
     found.push_back({std::string(one), std::string(value), source});
   };
-  const ConfigNames chain = chain_of(name);
+  const std::vector<std::string_view> chain = config_synonyms(name);
   for (const auto& [layer, source] : {std::pair{&broker_, ConfigSource::kDynamicBroker},
                                       std::pair{&cluster_, ConfigSource::kDynamicDefaultBroker},
                                       std::pair{&file_, ConfigSource::kStaticBroker}}) {

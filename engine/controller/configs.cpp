@@ -150,13 +150,14 @@ Refusal check_resource(const View& view, const ConfigResource& resource) {
 }
 
 Refusal check_broker_entry(const std::string& name, const std::string& value, ConfigScope scope) {
-  if (!find_kafka_config(name)) {
+  const auto known = find_kafka_config(name);
+  if (!known) {
     const Result<ServerConfig> parsed = parse_server_config({{name, value}});
     if (!parsed) return {ErrorCode::kInvalidConfig, parsed.error().message};
   }
-  if (name == kMinIsr && scope == ConfigScope::kBroker) {
+  if (known && known->traits.cluster_only && scope == ConfigScope::kBroker) {
     return {ErrorCode::kInvalidConfig,
-            "config min.insync.replicas can be set for the cluster or a topic, not for one broker"};
+            "config " + name + " can be set for the cluster or a topic, not for one broker"};
   }
   const Result<> allowed = check_dynamic_config(name, value, scope);
   if (!allowed) return {ErrorCode::kInvalidRequest, allowed.error().message};

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "engine/config/group_config.hpp"
+#include "engine/config/broker_config.hpp"
 #include "engine/config/kafka_values.hpp"
 #include "engine/controller/config_layers.hpp"
 #include "engine/controller/new_partitions.hpp"
@@ -22,21 +22,6 @@ using Answer = DescribeConfigsResponse::DescribeConfigsResult;
 using Line = DescribeConfigsResponse::DescribeConfigsResourceResult;
 
 namespace {
-
-// The rows of a config struct, by name.
-using Rows = std::map<std::string, ConfigEntry, std::less<>>;
-
-void add_rows(Rows& rows, std::vector<ConfigEntry> entries, NameKind names) {
-  for (ConfigEntry& entry : entries) {
-    std::string name = names == NameKind::kOwn ? entry.name : entry.server_name;
-    rows.emplace(std::move(name), std::move(entry));
-  }
-}
-
-const ConfigEntry* row_named(const Rows& rows, std::string_view name) {
-  const auto at = rows.find(name);
-  return at == rows.end() ? nullptr : &at->second;
-}
 
 struct DescribeOptions {
   bool synonyms = false;
@@ -56,9 +41,9 @@ class ConfigLines {
     return std::find(keys.begin(), keys.end(), name) != keys.end();
   }
 
-  // Without a value the first synonym's counts, or else the default. `row`: null without an effect.
+  // Without a value the first synonym's counts, or else the default.
   void add(const KafkaConfig& config, const std::vector<ConfigSynonym>& synonyms,
-           const ConfigEntry* row, std::optional<std::string_view> value = std::nullopt) {
+           std::optional<std::string_view> value = std::nullopt) {
     const ConfigSource source = synonyms.empty() ? ConfigSource::kDefault : synonyms.front().source;
     if (source == ConfigSource::kDefault && config.status != ConfigStatus::kCurrent) return;
     if (!value)
@@ -72,7 +57,7 @@ class ConfigLines {
     line.is_sensitive = config.type == ConfigType::kPassword;
     if (value && !line.is_sensitive) line.value = value_as_read(config.type, *value);
     if (options_.documentation) {
-      line.documentation = row != nullptr                ? row->meaning
+      line.documentation = !config.meaning.empty()       ? config.meaning
                            : can_have_effect(config.use) ? "As in Kafka."
                                                          : "No effect here.";
     }
@@ -105,30 +90,25 @@ std::vector<ConfigSynonym> resource_synonyms(const KafkaConfig& config, const Pr
 void add_topic_lines(ConfigLines& out, const Properties& own, const ConfigLayers& layers,
                      const TopicConfig& of_file) {
   Properties listed = own;
-  listed.erase("internal.segment.bytes");  // it is told apart from segment.bytes
-  Rows rows;
-  add_rows(rows, config_entries(effective_topic_config(of_file, layers.dynamic(), listed)),
-           NameKind::kOwn);
+  // A synonym has a line of its own, and does not change the line of the config that it overrides.
+  for (const KafkaConfig& config : kafka_topic_configs()) {
+    if (!config.traits.synonym_of.empty()) listed.erase(std::string(config.name));
+  }
+  std::map<std::string, std::optional<std::string>> values;
+  for (ConfigEntry& entry :
+       config_entries(effective_topic_config(of_file, layers.dynamic(), listed))) {
+    values[entry.name] = std::move(entry.value);
+  }
   for (const KafkaConfig& config : kafka_topic_configs()) {
     if (!out.wants(config.name)) continue;
-    const ConfigEntry* row = row_named(rows, config.name);
-    const KafkaConfig* of_server = row != nullptr
-                                       ? find_in(kafka_server_configs(), row->server_name)
-                                       : server_default_of(config.name);
     const auto synonyms = resource_synonyms(config, own, ConfigSource::kDynamicTopic, layers,
-                                            of_server != nullptr ? of_server->name : "");
-    if (row != nullptr) {
-      out.add(config, synonyms, row, row->value);
-    } else {
-      out.add(config, synonyms, nullptr);
-    }
+                                            config.traits.server_name);
+    out.add(config, synonyms, values[std::string(config.name)]);
   }
 }
 
 // Also of a group that does not exist: what it would have.
 void add_group_lines(ConfigLines& out, const Properties& own, const ConfigLayers& layers) {
-  Rows rows;
-  add_rows(rows, config_entries(GroupConfig{}), NameKind::kOwn);
   for (const KafkaConfig& config : kafka_group_configs()) {
     if (!out.wants(config.name)) continue;
     const std::string server_name = "group." + std::string(config.name);
@@ -136,7 +116,7 @@ void add_group_lines(ConfigLines& out, const Properties& own, const ConfigLayers
     if (config.default_value && !find_kafka_config(server_name)) {
       synonyms.push_back({std::string(config.name), std::string(*config.default_value)});
     }
-    out.add(config, synonyms, row_named(rows, config.name));
+    out.add(config, synonyms);
   }
 }
 
@@ -145,18 +125,17 @@ KafkaConfig stand_in_row(const std::string& name) {
   KafkaConfig config = find_kafka_config(name).value_or(
       KafkaConfig{name, ConfigType::kString, ConfigUse::kNoEffect});
   config.mode = UpdateMode::kClusterWide;
+  config.meaning = {};
   return config;
 }
 
 void add_broker_lines(ConfigLines& out, const ConfigLayers& layers) {
-  Rows rows;
-  add_rows(rows, config_entries(BrokerConfig{}), NameKind::kServer);
-  add_rows(rows, config_entries(TopicConfig{}), NameKind::kServer);
   for (const KafkaConfig& config : kafka_server_configs()) {
-    if (!out.wants(config.name)) continue;
-    out.add(config, layers.synonyms(config.name), row_named(rows, config.name));
+    if (out.wants(config.name)) out.add(config, layers.synonyms(config.name));
   }
-  // Those that Kafka does not have.
+  // Those that Kafka does not have, by name.
+  std::map<std::string, ConfigEntry> rows;
+  for (const ConfigEntry& row : config_entries(BrokerConfig{})) rows.emplace(row.name, row);
   for (const auto& [name, row] : rows) {
     if (find_kafka_config(name) || !out.wants(name)) continue;
     const ConfigType type = row.type == "boolean" ? ConfigType::kBoolean
@@ -164,11 +143,12 @@ void add_broker_lines(ConfigLines& out, const ConfigLayers& layers) {
                                                   : ConfigType::kString;
     std::vector<ConfigSynonym> synonyms = layers.synonyms(name);
     synonyms.push_back({name, row.default_value, ConfigSource::kDefault});
-    out.add({name, type, ConfigUse::kApplied}, synonyms, &row);
+    out.add({.name = name, .type = type, .use = ConfigUse::kApplied, .meaning = row.meaning},
+            synonyms);
   }
   for (const auto& [name, value] : layers.dynamic()) {
     if (find_in(kafka_server_configs(), name) != nullptr || !out.wants(name)) continue;
-    out.add(stand_in_row(name), layers.synonyms(name), nullptr);
+    out.add(stand_in_row(name), layers.synonyms(name));
   }
 }
 
@@ -176,7 +156,7 @@ void add_broker_lines(ConfigLines& out, const ConfigLayers& layers) {
 void add_cluster_lines(ConfigLines& out, const Properties& dynamic) {
   for (const auto& [name, value] : dynamic) {
     if (!out.wants(name)) continue;
-    out.add(stand_in_row(name), {{name, value, ConfigSource::kDynamicDefaultBroker}}, nullptr);
+    out.add(stand_in_row(name), {{name, value, ConfigSource::kDynamicDefaultBroker}});
     if (out.lines.back().value) out.lines.back().value = value;
   }
 }

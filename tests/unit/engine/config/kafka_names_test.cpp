@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <catch2/catch_test_macros.hpp>
+#include <fstream>
 #include <set>
 #include <string>
 
@@ -13,15 +14,6 @@
 namespace logarium {
 namespace {
 
-// Every name that parse_server_config() gives a meaning.
-std::set<std::string> names_with_rows() {
-  std::set<std::string> names{"log.retention.minutes", "log.retention.hours", "log.roll.hours",
-                              "log.roll.jitter.hours"};
-  for (const ConfigEntry& entry : config_entries(BrokerConfig{})) names.insert(entry.name);
-  for (const ConfigEntry& entry : config_entries(TopicConfig{})) names.insert(entry.server_name);
-  return names;
-}
-
 TEST_CASE("Kafka's names stand once, in order") {
   const auto rows = kafka_server_configs();
   CHECK(rows.size() > 400);
@@ -31,16 +23,25 @@ TEST_CASE("Kafka's names stand once, in order") {
   for (const KafkaConfig& row : rows) CHECK(find_kafka_config(row.name)->use == row.use);
 }
 
-TEST_CASE("the names said to be applied are those that have a row") {
-  const std::set<std::string> with_rows = names_with_rows();
-  for (const KafkaConfig& row : kafka_server_configs()) {
-    INFO(row.name);
-    CHECK((row.use == ConfigUse::kApplied) == with_rows.contains(std::string(row.name)));
-  }
-  for (const std::string& name : with_rows) {
-    INFO(name);
-    CHECK(find_kafka_config(name).has_value() != name.starts_with("logarium."));
-  }
+TEST_CASE("a topic's row also defines the server config for its default") {
+  const KafkaConfig bytes = find_kafka_config("log.segment.bytes").value();
+  CHECK(bytes.default_value == "1073741824");
+  CHECK(bytes.allowed == "1048576..");
+  CHECK(bytes.mode == UpdateMode::kClusterWide);
+  CHECK_FALSE(find_kafka_config("log.retention.ms")->default_value);
+  CHECK(find_kafka_config("log.message.format.version")->mode == UpdateMode::kReadOnly);
+}
+
+TEST_CASE("synonyms are listed from the finest unit to the coarsest") {
+  using Names = std::vector<std::string_view>;
+  const Names retention{"log.retention.ms", "log.retention.minutes", "log.retention.hours"};
+  for (const std::string_view name : retention) CHECK(config_synonyms(name) == retention);
+  CHECK(config_synonyms("log.roll.ms") == Names{"log.roll.ms", "log.roll.hours"});
+  CHECK(config_synonyms("log.roll.jitter.ms") ==
+        Names{"log.roll.jitter.ms", "log.roll.jitter.hours"});
+  CHECK(config_synonyms("log.flush.interval.ms") ==
+        Names{"log.flush.interval.ms", "log.flush.scheduler.interval.ms"});
+  CHECK(config_synonyms("num.partitions") == Names{"num.partitions"});
 }
 
 TEST_CASE("a server takes every name of Kafka's, and topics theirs") {
@@ -53,39 +54,28 @@ TEST_CASE("a server takes every name of Kafka's, and topics theirs") {
     INFO(row.name);
     const std::string value(row.default_value.value_or("1000"));
     CHECK(parse_topic_config({}, {{std::string(row.name), value}}).ok());
-    const KafkaConfig* of_server = server_default_of(row.name);
-    if (has_effect(row.use) || of_server == nullptr) continue;
-    CHECK_FALSE(has_effect(of_server->use));
-    CHECK(of_server->type == row.type);
   }
 }
 
-TEST_CASE("configs of topics and groups are said to be applied when they have a row") {
-  const auto compare = [](std::span<const KafkaConfig> table, const auto& entries) {
-    std::set<std::string> applied, with_rows;
-    for (const KafkaConfig& row : table) {
-      CHECK(find_in(table, row.name) == &row);
-      if (has_effect(row.use)) applied.emplace(row.name);
-    }
-    for (const ConfigEntry& entry : entries) with_rows.insert(entry.name);
-    CHECK(applied == with_rows);
-  };
-  compare(kafka_topic_configs(), config_entries(TopicConfig{}));
-  compare(kafka_group_configs(), config_entries(GroupConfig{}));
-}
-
-TEST_CASE("defaults are Kafka's") {
+// tests/live/kafka_config_facts.py compares that listing with Kafka's own definitions.
+TEST_CASE("defaults are Kafka's, as the released listing has them") {
+  std::ifstream file("tests/released/f308cfd/json/configs.json");
+  std::string listing;
+  REQUIRE(std::getline(file, listing, '\0'));
   std::set<std::string> others;
-  const auto compare = [&](std::span<const KafkaConfig> table, const auto& entries) {
+  const auto compare = [&](const std::string& resource, const auto& entries) {
     for (const ConfigEntry& entry : entries) {
-      const KafkaConfig* row = find_in(table, entry.name);
-      if (row != nullptr && row->default_value.value_or("") != entry.value)
-        others.insert(entry.name);
+      const std::size_t row = listing.find(resource + R"(", "name": ")" + entry.name + '"');
+      if (row == std::string::npos) continue;
+      const std::string ours = entry.value.empty() ? "null" : '"' + entry.value + '"';
+      const std::string_view key = R"("default": )";
+      const std::size_t value = listing.find(key, row) + key.size();
+      if (listing.compare(value, ours.size(), ours) != 0) others.insert(entry.name);
     }
   };
-  compare(kafka_server_configs(), config_entries(BrokerConfig{}));
-  compare(kafka_topic_configs(), config_entries(TopicConfig{}));
-  compare(kafka_group_configs(), config_entries(GroupConfig{}));
+  compare("server", config_entries(BrokerConfig{}));
+  compare("topic", config_entries(TopicConfig{}));
+  compare("group", config_entries(GroupConfig{}));
   // Kafka 3.9 has 10 percent; Kafka 4 acts as with 0.
   CHECK(others == std::set<std::string>{"leader.imbalance.per.broker.percentage"});
 }
