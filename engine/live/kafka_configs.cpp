@@ -9,6 +9,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/config/broker_config.hpp"
 #include "engine/config/kafka_values.hpp"
+#include "engine/config/value_text.hpp"
 
 namespace logarium::live {
 namespace {
@@ -26,19 +27,16 @@ std::vector<std::string> names_of_our_own() {
 
 // "NUM_PARTITIONS" as "num.partitions".
 std::string in_kafkas_letters(std::string_view name) {
-  std::string out(name);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    if (c == '_' || c == '-') c = '.';
-  }
+  std::string out = lower_case(name);
+  for (char& c : out) c = c == '_' || c == '-' ? '.' : c;
   return out;
 }
 
-// A value by which its config asks for no protection.
+// A value by which its config asks for no protection. REQUIRES: Kafka knows the name.
 bool asks_for_nothing(std::string_view name, std::string_view value) {
-  if (value.empty()) return true;
-  if (name == "security.inter.broker.protocol") return in_kafkas_letters(value) == "plaintext";
-  return name == "ssl.client.auth" && value == "none";
+  const ConfigTraits traits = find_kafka_config(name).value().traits;
+  const bool any_case = traits.form == TextForm::kAnyCase;
+  return value.empty() || (any_case ? lower_case(value) : value) == traits.unprotected_value;
 }
 
 // What is missing where a config of this use is set.

@@ -30,10 +30,10 @@ Result<ClusterPlan> plan_quick_cluster(const QuickCluster& options) {
   const auto config = parse_server_config(options.config, start);
   if (!config) return config.error();
   // Any other config behind --set may use this program's wider ranges.
-  if (const auto segment = options.config.find("log.segment.bytes");
-      segment != options.config.end()) {
+  for (const auto& property : options.config) {
+    if (!is_segment_size(property.first)) continue;
     const Result<> checked = check_kafka_ranges(config.value().broker.logarium_kafka_ranges_enable,
-                                                kafka_server_configs(), {*segment});
+                                                kafka_server_configs(), {property});
     if (!checked) return checked.error();
   }
   if (options.port != 0 && options.port + options.brokers - 1 > 0xffff) {

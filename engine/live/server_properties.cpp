@@ -444,7 +444,7 @@ void Reader::read_config(const PropertyLine& entry, Properties& properties) {
 // segments are refused there too, since that happens only on request.
 void Reader::check_ranges(const Properties& properties) {
   for (const auto& property : properties) {
-    if (find(property.first)->line == kFromCommandLine && property.first != "log.segment.bytes")
+    if (find(property.first)->line == kFromCommandLine && !is_segment_size(property.first))
       continue;
     const Result<> checked = check_kafka_ranges(node_.config.broker.logarium_kafka_ranges_enable,
                                                 kafka_server_configs(), {property});
