@@ -1,4 +1,5 @@
 #include "sim/admin/connection.hpp"
+#include "engine/config/value_text.hpp"
 
 #include <fmt/format.h>
 
@@ -11,6 +12,10 @@ namespace {
 Result<Endpoint> parse_endpoint(std::string_view text, std::string_view option) {
   const Error error{fmt::format("{} {}: expected HOST:PORT[,HOST:PORT], for example 127.0.0.1:9092",
                                 option, text)};
+  // Kafka's clients accept a listener's form. Only this protocol is spoken here.
+  constexpr std::string_view kPlaintext = "plaintext://";
+  if (lower_case(text.substr(0, kPlaintext.size())) == kPlaintext)
+    text.remove_prefix(kPlaintext.size());
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos || colon == 0) return error;
   std::string_view host = text.substr(0, colon);

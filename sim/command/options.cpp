@@ -87,6 +87,18 @@ std::string unknown_command(const CLI::App& app, int argc, char** argv) {
          (near.empty() ? "--help lists them" : "did you mean \"" + near + "\"?");
 }
 
+// Kafka's tools take the action as an option, and CLI11 would only say that one is missing.
+std::string missing_subcommand(const CLI::App& app) {
+  if (app.get_subcommands().empty()) return {};
+  const CLI::App& verb = *app.get_subcommands().front();
+  if (verb.get_require_subcommand_min() == 0 || !verb.get_subcommands().empty()) return {};
+  std::string names;
+  for (const CLI::App* one : verb.get_subcommands([](const CLI::App*) { return true; })) {
+    names += (names.empty() ? "" : ", ") + one->get_name();
+  }
+  return fmt::format("logarium {}: a subcommand is required: {}", verb.get_name(), names);
+}
+
 int parse_and_run(CLI::App& app, int argc, char** argv, const ChosenVerb& chosen) {
   if (const std::string problem = unknown_command(app, argc, argv); !problem.empty()) {
     complain(problem);
@@ -98,7 +110,9 @@ int parse_and_run(CLI::App& app, int argc, char** argv, const ChosenVerb& chosen
     // What is misspelt may also be what is missing.
     const bool unknown = dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr ||
                          dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
-    if (const std::string hint = unknown ? misspelt_option(app) : ""; !hint.empty()) {
+    std::string hint = unknown ? missing_subcommand(app) : "";
+    if (unknown && hint.empty()) hint = misspelt_option(app);
+    if (!hint.empty()) {
       complain(hint);
       return static_cast<int>(ExitCode::kBadInput);
     }
@@ -172,7 +186,7 @@ void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen) {
   run.add_option("--record", verb.record, "Write a run file for the viewer");
   run.add_flag("--verify", verb.verify, "Run twice and compare the digests");
   run.add_flag("--explain", verb.explain,
-               "Test the report's advice: run again with each setting that it names halved");
+               "Test the report's advice: run again with each setting that it names changed");
   run.add_flag("--wire", verb.wire, "Serialise and parse every message");
   add_rules_on(run, verb.rules_on);
   add_settings(run, verb.settings);

@@ -90,7 +90,7 @@ run::CheckedRun checked(const RunVerb& verb, const run::Outcome& outcome) {
           outcome.seed,
           outcome.verdict,
           outcome.as_expected,
-          run::reason_of(outcome),
+          run::reason_of(outcome).text(),
           fmt::format("{} run {} --seed {}", scenario::program_command(), outcome.scenario_path,
                       outcome.seed)};
 }

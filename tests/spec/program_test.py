@@ -113,6 +113,8 @@ def codes(folder):
     ):
         code, _, err = run(*arguments)
         must(code == expected, f"{arguments} ends with {code}, not {expected}: {err}")
+    code, _, err = run("topics", "--list")
+    must(code == 3 and "a subcommand is required: create, list" in err, err)
 
 
 def sweeps(calm):
