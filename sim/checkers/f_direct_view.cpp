@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
+#include "engine/base/note_replica.hpp"
 #include "engine/base/note_values.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/raft/quorum.hpp"
@@ -22,6 +24,19 @@ namespace {
 class DirectView final : public CheckerOf<DirectView> {
  public:
   [[nodiscard]] Property property() const override { return kNotesAgree; }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::ReplicaOpened, note::Synced>();
+  }
+  void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    if (const auto* opened = note.get_if<note::ReplicaOpened>()) {
+      if (opened->partition == kMetadataPartition) reopened_.insert(at.node);
+    } else if (const auto& synced = note.get<note::Synced>();
+               synced.partition == kMetadataPartition) {
+      const ReplicaState& told = *state.metadata_log()->replica(state.node(at.node).id);
+      if (synced.end >= told.synced_end) reopened_.erase(at.node);
+    }
+  }
   void check_fully(const ClusterState& state, const world::World& world, const Moment& moment,
                    Findings& findings) override {
     check_quorum(state, world, moment, findings);
@@ -49,9 +64,10 @@ class DirectView final : public CheckerOf<DirectView> {
 
  private:
   // What any member knows to be committed is on the disks of a majority of the voters, and whoever
-  // leads has it. The disk of a voter that is down is known by its notes alone.
-  static void check_quorum(const ClusterState& state, const world::World& world,
-                           const Moment& moment, Findings& findings) {
+  // leads has it. The disk of a voter that is down is known by its notes alone. So is that of one
+  // that has not synced again since it opened its log: after a crash it counts nothing as synced.
+  void check_quorum(const ClusterState& state, const world::World& world, const Moment& moment,
+                    Findings& findings) const {
     Offset committed;
     NodeIndex knows;
     const raft::Quorum* leader = nullptr;
@@ -78,8 +94,8 @@ class DirectView final : public CheckerOf<DirectView> {
     }
     check_majority(state, world, committed, moment, knows, findings);
   }
-  static void check_majority(const ClusterState& state, const world::World& world, Offset committed,
-                             const Moment& moment, NodeIndex knows, Findings& findings) {
+  void check_majority(const ClusterState& state, const world::World& world, Offset committed,
+                      const Moment& moment, NodeIndex knows, Findings& findings) const {
     std::size_t voters = 0;
     std::size_t stable = 0;
     for (std::uint32_t i = 0; i < world.size(); ++i) {
@@ -95,6 +111,7 @@ class DirectView final : public CheckerOf<DirectView> {
       Offset synced;
       if (quorum != nullptr && open) {
         synced = quorum->synced_end();
+        if (reopened_.contains(NodeIndex(i))) synced = std::max(synced, told->synced_end);
       } else if (told != nullptr) {
         synced = told->synced_end;
       }
@@ -195,6 +212,8 @@ class DirectView final : public CheckerOf<DirectView> {
             fmt::format("high watermark {}", leader.high_watermark().value())});
     }
   }
+
+  std::set<NodeIndex> reopened_;
 };
 
 }  // namespace

@@ -199,6 +199,20 @@ TEST_CASE("what the nodes hold shows a broken property without any note") {
   }
 }
 
+TEST_CASE("voters that have reopened their logs after a crash still have what they had synced") {
+  Cluster cluster({});
+  cluster.run_for(seconds(8));
+  cluster.checks_every_event = true;
+  for (std::uint32_t i = 0; i < cluster.world.size(); ++i) {
+    const world::NodeIndex node(i);
+    if (cluster.world.kind(node) != world::NodeKind::kController) continue;
+    REQUIRE(cluster.world.crash(node));
+    REQUIRE(cluster.world.start(node));
+  }
+  cluster.run_for(seconds(5));
+  CHECK_FALSE(cluster.found("Q4"));
+}
+
 TEST_CASE("what never comes about is found at the end") {
   for (const DirectCase& one : kAtEnd) {
     DYNAMIC_SECTION(one.id << ": " << one.what) {
