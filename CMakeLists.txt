@@ -44,7 +44,7 @@ if(LOGARIUM_UNITY)
 endif()
 target_compile_options(logarium_flags INTERFACE
   -Wall -Wextra -Wpedantic ${shadow} -Wconversion -Wsign-conversion -Wold-style-cast
-  -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough
+  -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Werror=switch
   -ffp-contract=off)
 # Another project's compiler settings give other warnings, and its people cannot act on ours.
 if(embedded)
@@ -175,9 +175,11 @@ logarium_folder(engine/server LINKS engine_controller engine_replica engine_grou
 logarium_folder(engine/runtime LINKS engine_server engine_client)
 logarium_folder(sim/workload LINKS engine_client)
 logarium_folder(sim/world LINKS engine_runtime sim_workload)
-logarium_folder(sim/checkers LINKS sim_world engine_server)
+logarium_folder(sim/cluster LINKS engine_base)
+logarium_folder(sim/checkers LINKS sim_world sim_cluster engine_server)
 logarium_folder(sim/scenario COLD LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/trace LINKS engine_protocol PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json)
+logarium_folder(sim/trace LINKS engine_protocol sim_cluster
+  PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json)
 logarium_folder(sim/history LINKS engine_protocol)
 logarium_folder(sim/observers LINKS sim_scenario sim_history)
 logarium_folder(sim/run LINKS sim_observers)

@@ -111,6 +111,7 @@ bool Connection::begin_frame() {
   length_filled_ = 0;
   if (length > frame_bytes_max_) {
     const auto number = static_cast<std::int32_t>(length);
+    oversized_ = true;
     return broken("it announced a frame of " + std::to_string(number) + " bytes, but at most " +
                   std::to_string(frame_bytes_max_) + " are allowed");
   }

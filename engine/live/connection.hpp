@@ -47,6 +47,8 @@ class Connection final : public Descriptor::Owner {
   // Goes on reading after wants_frames() was false.
   void resume();
   [[nodiscard]] bool held() const { return held_; }
+  // It broke because the peer announced a frame above the limit.
+  [[nodiscard]] bool oversized() const { return oversized_; }
 
   // The owner lets go of it: no call of the owner comes any more.
   void abandon() { broken_ = true; }
@@ -84,6 +86,7 @@ class Connection final : public Descriptor::Owner {
   std::size_t frame_size_ = 0;
   std::size_t frame_filled_ = 0;
   bool held_ = false;
+  bool oversized_ = false;
   std::vector<std::byte> kept_;  // came with the last read, after the owner wanted no more
 
   std::deque<Bytes> unsent_;

@@ -24,6 +24,22 @@ Origin records_of(const PartitionState& partition) {
   return {recent_causes(partition), &partition};
 }
 
+Origin with_loss(Origin origin, const PartitionState& partition, const ReplicaState* replica) {
+  using Kind = LossEvent::Kind;
+  if (replica == nullptr) return origin;
+  const auto last = std::find_if(
+      partition.losses.rbegin(), partition.losses.rend(), [replica](const LossEvent& loss) {
+        return loss.replica == replica->id &&
+               (loss.kind == Kind::kWipe || loss.kind == Kind::kTruncation ||
+                loss.kind == Kind::kRecoveryCut);
+      });
+  if (last == partition.losses.rend()) return origin;
+  // A log that has grown since then lacks its records for another reason.
+  if ((last->kind == Kind::kWipe ? Offset(0) : last->from) == replica->log_end)
+    origin.loss = last->cause;
+  return origin;
+}
+
 Origin causes_in(const GroupState& group) { return {group.rebalances, nullptr}; }
 
 Origin causes_in(const GroupState& group, const GroupPartition& partition) {
@@ -42,7 +58,8 @@ void tell(const Property& property, const ClusterState::At& at, Findings& findin
   }
   findings.violation({property, at.event, at.time, at.node, std::move(words.explanation),
                       std::move(words.expected), std::move(words.seen),
-                      std::move(words.origin.causes), std::move(words.fork)});
+                      std::move(words.origin.causes), std::move(words.fork),
+                      std::move(words.origin.loss)});
 }
 
 std::optional<Excuse> out_of_sequence(const ClusterState& state, const PartitionState& partition,

@@ -19,7 +19,11 @@ namespace logarium::checkers {
 struct Origin {
   std::vector<Cause> causes;
   const PartitionState* records_of = nullptr;
+  std::optional<Cause> loss = {};
 };
+// Adds the wipe, truncation or recovery that left the log as short as it is, if one did.
+[[nodiscard]] Origin with_loss(Origin origin, const PartitionState& partition,
+                               const ReplicaState* replica);
 [[nodiscard]] Origin causes_in(const PartitionState& partition);
 [[nodiscard]] Origin records_of(const PartitionState& partition);
 // The last rebalances of the group, and the last changes of the partition's owners in it.

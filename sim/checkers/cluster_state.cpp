@@ -6,7 +6,6 @@
 #include <bit>
 
 #include "engine/base/note_list.hpp"
-#include "engine/base/note_set.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/names.hpp"
@@ -286,17 +285,17 @@ struct ClusterState::Folder {
     state.quorum_role = n.role;
     state.quorum_epoch = n.epoch;
     state.quorum_leader = known(n.leader);
+    self.controllers_.apply(at.node.value(), n);
   }
   void operator()(const note::ControllerActive& n) const {
-    self.controller_epoch_ = std::max(self.controller_epoch_, n.epoch);
+    self.controllers_.apply(at.node.value(), n);
   }
   void operator()(const note::VoteRefused&) const { ++self.counts_.votes_refused; }
 
   // ---- committed metadata -----------------------------------------------------------------------
   void operator()(const note::ReplicaPlaced& n) const {
     PartitionState& partition = self.partition(n.partition);
-    partition.replicas.resize(static_cast<std::size_t>(n.count));
-    partition.replicas[static_cast<std::size_t>(n.position)] = n.node;
+    partition.apply(n);
     partition.placed = at.time;
   }
   // Why the controller looked for another leader, where the notes say so.
@@ -362,12 +361,8 @@ struct ClusterState::Folder {
       partition.untold[expected] = PartitionEpoch(n.partition_epoch.value() - 1);
     }
     const bool new_epoch = n.leader_epoch > partition.leader_epoch;
-    partition.leader = leader;
+    partition.apply(n);
     partition.changed = at.time;
-    partition.leader_epoch = n.leader_epoch;
-    partition.partition_epoch = n.partition_epoch;
-    partition.isr = n.isr;
-    partition.elr = n.elr;
     if (!leader) return;
     partition.leaders.try_emplace(n.leader_epoch, *leader);
     const bool allowed = partition.promise.unclean_leader_election || partition.unclean_asked;
@@ -409,33 +404,30 @@ struct ClusterState::Folder {
     const auto index = self.server_index(id);
     return index ? &self.nodes_[index->value()] : nullptr;
   }
-  enum class Fenced : std::uint8_t { kYes, kNo };
-  void set_fenced(NodeId id, Fenced fenced) const {
-    NodeState* state = broker(id);
+  template <class Change>
+  void change_registration(const Change& n) const {
+    NodeState* state = broker(n.broker);
     if (state == nullptr) return;
-    state->fenced = fenced == Fenced::kYes;
+    state->apply(n);
     state->registration_changed = at.time;
   }
   void operator()(const note::BrokerRegistered& n) const {
     NodeState* state = broker(n.broker);
     if (state == nullptr) return;
     if (state->broker_epoch != n.epoch) state->emptied.reset();
-    state->broker_epoch = n.epoch;
-    state->fenced = true;
-    state->in_controlled_shutdown = false;
     state->silent = false;
-    state->registration_changed = at.time;
+    change_registration(n);
   }
   void operator()(const note::BrokerFenced& n) const {
     ++self.counts_.fenced;
-    set_fenced(n.broker, Fenced::kYes);
+    change_registration(n);
   }
   void operator()(const note::BrokerUnfenced& n) const {
-    set_fenced(n.broker, Fenced::kNo);
+    change_registration(n);
     if (NodeState* state = broker(n.broker)) state->silent = false;
   }
   void operator()(const note::BrokerInControlledShutdown& n) const {
-    if (NodeState* state = broker(n.broker)) state->in_controlled_shutdown = true;
+    if (NodeState* state = broker(n.broker)) state->apply(n);
   }
 
   // ---- clients ----------------------------------------------------------------------------------
@@ -548,17 +540,6 @@ struct ClusterState::Folder {
     }
   }
 };
-
-bool ClusterState::outdated(const At& at, const Note& note) const {
-  constexpr NoteSet kOfController =
-      NoteSet::of<note::TopicCreated, note::TopicDeleted, note::ReplicaPlaced,
-                  note::PartitionCommitted, note::BrokerRegistered, note::BrokerFenced,
-                  note::BrokerUnfenced, note::BrokerInControlledShutdown, note::ShutdownGranted,
-                  note::ReassignmentCompleted, note::SessionExpired>();
-  if (!kOfController.has(note.index())) return false;
-  const QuorumEpoch epoch = nodes_[at.node.value()].quorum_epoch;
-  return epoch.value() >= 0 && epoch < controller_epoch_;
-}
 
 void ClusterState::apply(const At& at, const Note& note) { visit_note(Folder{*this, at}, note); }
 

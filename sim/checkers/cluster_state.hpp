@@ -24,6 +24,7 @@
 #include "sim/checkers/sends.hpp"
 #include "sim/checkers/transaction_ledger.hpp"
 #include "sim/checkers/verdict.hpp"
+#include "sim/cluster/committed.hpp"
 #include "sim/world/disk.hpp"
 #include "sim/world/types.hpp"
 
@@ -179,23 +180,17 @@ struct Reader {
   Offset delivered{-1};  // the end of the last batch that it was given
 };
 
-struct PartitionState {
+struct PartitionState : cluster::Partition {
   PartitionRef ref;
   // Below, some replica was compacted: logs hold what is left there, and what is told of them here
   // is the history that it stands for.
   Offset compacted_below;
   std::size_t index = 0;  // place in ClusterState::partitions(): a key for checkers' own tables
-  // The committed assignment and state (controller's notes).
-  std::vector<NodeId> replicas;
   // Every assignment there was, by the partition epoch that brought it.
   std::map<PartitionEpoch, std::vector<NodeId>> assignments;
   // Partition epochs that no note told of, first to last: a controller that becomes active tells
   // all that its predecessors left untold as one change.
   std::map<PartitionEpoch, PartitionEpoch> untold;
-  std::optional<NodeId> leader;
-  LeaderEpoch leader_epoch{-1};
-  PartitionEpoch partition_epoch{-1};
-  ReplicaSet isr, elr;
   std::uint32_t leader_changes = 0, isr_changes = 0;  // committed
   bool deleted = false;
   Instant changed;  // when the committed state, or that the topic is deleted, became known
@@ -237,7 +232,6 @@ struct PartitionState {
   // The chain of a log that begins with `entry`: what lies below is taken to agree with whoever has
   // the same batch there, or else with the ghost.
   [[nodiscard]] std::uint64_t chain_below(const LogEntry& entry) const;
-  [[nodiscard]] bool in(ReplicaSet set, NodeId id) const;
   // A set of replicas by their places in the assignment of that partition epoch, by their places in
   // today's; who left the assignment is left out. Empty when no note told of that epoch: what the
   // places mean is not known then. That is so for an epoch that is newer than what was told, and
@@ -291,7 +285,7 @@ struct PartitionState {
   void describe(StateVisitor& v) const;
 };
 
-struct NodeState {
+struct NodeState : cluster::Broker {
   NodeId id;
   world::NodeKind kind = world::NodeKind::kClient;
   bool up = false;
@@ -310,10 +304,6 @@ struct NodeState {
   std::optional<NodeId> quorum_leader;
   Offset metadata_applied;  // acts by metadata below
   std::uint64_t image_hash = 0;
-  // As the committed metadata has it (brokers).
-  std::optional<BrokerEpoch> broker_epoch;
-  bool fenced = true;
-  bool in_controlled_shutdown = false;
   bool silent = false;           // its session has expired since it was last unfenced
   Instant registration_changed;  // registered, fenced or unfenced
   // Producers: as their batches say.
@@ -362,10 +352,10 @@ class ClusterState {
   using At = EventAt;
 
   void add_node(NodeIndex node, NodeId id, world::NodeKind kind);
-  // Whether a controller that was deposed, and has not heard of it, tells what it has committed.
-  // The active one told that when it took over. Nobody is to take it for news: it may be long
-  // outdated.
-  [[nodiscard]] bool outdated(const At& at, const Note& note) const;
+  // Such a note is not to be folded.
+  [[nodiscard]] bool outdated(const At& at, const Note& note) const {
+    return controllers_.outdated(at.node.value(), note);
+  }
   // Folds one note. Checkers see it after this.
   void apply(const At& at, const Note& note);
   void set_promise(Uuid topic, const TopicPromise& promise);
@@ -417,7 +407,7 @@ class ClusterState {
   std::vector<PartitionState> partitions_;
   std::vector<NodeState> nodes_;
   std::map<NodeId, NodeIndex> servers_;
-  QuorumEpoch controller_epoch_{-1};  // of the newest controller that was active
+  cluster::Controllers controllers_;
   Counts counts_;
   Sends sends_;
   GroupStates groups_;

@@ -151,11 +151,6 @@ std::uint64_t PartitionState::chain_below(const LogEntry& entry) const {
   return below == 0 ? ghost_first_chain : ghost[below - 1].chain;
 }
 
-bool PartitionState::in(ReplicaSet set, NodeId id) const {
-  const auto at = std::find(replicas.begin(), replicas.end(), id);
-  return at != replicas.end() && (set.value() >> (at - replicas.begin()) & 1) != 0;
-}
-
 bool PartitionState::rewritten(Offset offset) const {
   return std::any_of(cuts.begin(), cuts.end(),
                      [offset](const GhostCut& cut) { return cut.covers(offset); });

@@ -56,7 +56,7 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
             fmt::format("the committed records up to offset {}", partition.ghost_end.value()),
             fmt::format("its log agrees up to offset {} only, and ends at {}",
                         partition.agreement(replica).value(), replica.log_end.value()),
-            records_of(partition),
+            with_loss(records_of(partition), partition, &replica),
             fork_of(state, partition.ref, {name_of(replica.id), replica.entries, replica.log_end},
                     {kCommittedLog, partition.ghost, partition.ghost_end})});
   }

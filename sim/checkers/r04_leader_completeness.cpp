@@ -41,7 +41,7 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
                      cut.to - cut.from, judgement.reason),
          fmt::format("a leader that holds all records below {}", cut.to.value()),
          fmt::format("a log that matches the committed records up to {}", cut.from.value()),
-         {std::move(judgement.causes), nullptr},
+         with_loss({std::move(judgement.causes), nullptr}, partition, leader),
          leader == nullptr ? std::nullopt
                            : fork_of(state, partition.ref,
                                      {name_of(cut.leader), leader->entries, leader->log_end},

@@ -57,7 +57,8 @@ class CandidateCompleteness final : public CheckerOf<CandidateCompleteness> {
              {fmt::format("{} may be elected leader of {} but lacks committed records",
                           name_of(replica.id), name_of(partition.ref)),
               fmt::format("a log end of at least {}", partition.ghost_end.value()),
-              fmt::format("log end {}", replica.log_end.value()), records_of(partition),
+              fmt::format("log end {}", replica.log_end.value()),
+              with_loss(records_of(partition), partition, &replica),
               fork_of(state, partition.ref, {name_of(replica.id), replica.entries, replica.log_end},
                       {kCommittedLog, partition.ghost, partition.ghost_end})});
     }

@@ -112,7 +112,7 @@ class Recovery final : public CheckerOf<Recovery> {
                         promise.power_lost ? "synced before the power loss"
                                            : "written before the process ended"),
             fmt::format("a log from {} to {}", opened.log_start.value(), opened.log_end.value()),
-            causes_in(partition)});
+            with_loss(causes_in(partition), partition, partition.replica(state.node(at.node).id))});
   }
 
   std::vector<note::ReplicaOpened> opening_;  // in this event

@@ -28,7 +28,7 @@ class TruncationBelowCommitted final : public CheckerOf<TruncationBelowCommitted
                         name_of(replica->id), name_of(partition.ref)),
             fmt::format("to keep everything below {}", partition.ghost_end.value()),
             fmt::format("truncated from {} to {}", truncated.from.value(), truncated.to.value()),
-            causes_in(partition)});
+            with_loss(causes_in(partition), partition, replica)});
   }
 };
 

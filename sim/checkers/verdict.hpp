@@ -86,7 +86,8 @@ struct Violation {
   std::string expected;
   std::string seen;
   std::vector<Cause> causes;
-  std::optional<Fork> fork{};  // of properties that compare logs
+  std::optional<Fork> fork{};   // of properties that compare logs
+  std::optional<Cause> loss{};  // by which the replica concerned lost the records that it lacks
 };
 
 // Records that are gone for a reason that the protocol allows: acks=1, an unclean election that

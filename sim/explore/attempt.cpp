@@ -67,14 +67,6 @@ class ViolationWatch {
 
 }  // namespace
 
-std::string failure_name(const SeedResult& result) {
-  if (result.property.empty()) {
-    return result.signature.substr(0, result.signature.find_first_of(":;"));
-  }
-  const bool own = result.property == "ENSURE" || result.property == kCrash;
-  return own ? result.signature : result.property;
-}
-
 SeedResult attempt(run::Run& run, const AttemptLimits& limits) {
   SeedResult result;
   result.seed = run.plan().seed;
@@ -98,10 +90,7 @@ SeedResult attempt(run::Run& run, const AttemptLimits& limits) {
   result.verdict = outcome.verdict;
   const bool violated = !outcome.violations.empty();
   const bool counts = limits.kind == FailureKind::kAny && run.over() && !outcome.as_expected;
-  if (!violated && !counts) return result;
-  if (violated) result.property = outcome.violations.front().property.id;
-  result.reason = reason_of(outcome);
-  result.signature = signature_of(outcome);
+  if (violated || counts) name_failure(outcome, result);
   return result;
 }
 

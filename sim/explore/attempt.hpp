@@ -15,12 +15,6 @@ namespace logarium::explore {
 // kAny: what is wrong at the end counts, too: lost records, no rest, too little of something.
 enum class FailureKind : std::uint8_t { kViolation, kAny };
 
-// What two failures must share to be alike at all: the violated property; of an ENSURE or a crash
-// its words; without a violation the kind of reason ("not at rest at the deadline"). Their
-// signatures tell more: in which way, and how records were lost before. Empty when nothing is
-// wrong.
-[[nodiscard]] std::string failure_name(const SeedResult& result);
-
 struct AttemptLimits {
   FailureKind kind = FailureKind::kViolation;
   // The property that has to be violated, by its id: the run goes on when it is another one. Empty:

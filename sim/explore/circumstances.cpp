@@ -155,7 +155,7 @@ class CircumstanceFinder {
   }
 
   void learn_roles(const scenario::Action& action, Circumstances::OfFault& fault) const {
-    for (const auto* targets : {&action.target, &action.from, &action.to}) {
+    for (const auto* targets : {&action->target, &action->from, &action->to}) {
       for (const std::string& target : *targets) {
         const Nodes named = nodes(target);
         if (named.size() != 1) continue;

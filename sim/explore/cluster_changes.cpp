@@ -18,11 +18,9 @@ std::ptrdiff_t place_of(const std::vector<NodeId>& replicas, NodeId id) {
   return found == replicas.end() ? -1 : found - replicas.begin();
 }
 
-std::string isr_text(const std::vector<NodeId>& replicas, ReplicaSet isr) {
+std::string isr_text(const cluster::Partition& partition) {
   std::vector<std::int32_t> ids;
-  for (std::size_t i = 0; i < replicas.size(); ++i) {
-    if ((isr.value() >> i & 1U) != 0) ids.push_back(replicas[i].value());
-  }
+  for (const NodeId id : partition.members(partition.isr)) ids.push_back(id.value());
   std::sort(ids.begin(), ids.end());
   return fmt::format("{{{}}}", fmt::join(ids, ","));
 }
@@ -56,7 +54,8 @@ struct ChangeTeller::Teller {
   }
   void operator()(const note::PartitionCommitted& n) {
     Partition& partition = self.partitions_[n.partition];
-    const bool new_leader = std::exchange(partition.leader, n.leader) != n.leader;
+    const bool new_leader = partition.leader != n.leader;
+    partition.apply(n);
     std::string key = fmt::format("{} {}", place_of(partition.replicas, n.leader), n.isr.value());
     if (key == partition.last) return;
     partition.last = key;
@@ -68,7 +67,7 @@ struct ChangeTeller::Teller {
       key += " " + kind;
     }
     add(self.name(n.partition), std::move(key),
-        fmt::format("{}, ISR {}", leader, isr_text(partition.replicas, n.isr)));
+        fmt::format("{}, ISR {}", leader, isr_text(partition)));
   }
   void operator()(const note::Truncated& n) {
     if (n.partition == kMetadataPartition || n.to >= n.from) return;
@@ -131,17 +130,17 @@ struct ChangeTeller::Teller {
 
 void ChangeTeller::tell(std::vector<ClusterChange>& out) {
   const trace::Event& event = run_.event();
-  // A partition's assignment stands behind its state.
+  // A partition's assignment may come after its state.
   for (const Note& note : event.notes) {
+    controllers_.apply(event.node, note);
     const auto* placed = note.get_if<note::ReplicaPlaced>();
-    if (placed == nullptr || placed->position < 0 || placed->position >= 32) continue;
-    std::vector<NodeId>& replicas = partitions_[placed->partition].replicas;
-    replicas.resize(static_cast<std::size_t>(std::clamp(placed->count, 0, 32)), NodeId(-1));
-    const auto position = static_cast<std::size_t>(placed->position);
-    if (position < replicas.size()) replicas[position] = placed->node;
+    if (placed != nullptr && !controllers_.outdated(event.node, note))
+      partitions_[placed->partition].apply(*placed);
   }
   Teller teller{*this, event, out};
-  for (const Note& note : event.notes) visit_note(teller, note);
+  for (const Note& note : event.notes) {
+    if (!controllers_.outdated(event.node, note)) visit_note(teller, note);
+  }
 }
 
 std::string ChangeTeller::name(PartitionRef partition) const {

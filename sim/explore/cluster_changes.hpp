@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/cluster/committed.hpp"
 #include "sim/explore/event_stream.hpp"
 #include "sim/explore/fault_words.hpp"
 
@@ -47,10 +48,8 @@ class ChangeTeller {
 
  private:
   struct Teller;
-  struct Partition {
-    std::vector<NodeId> replicas;  // the assignment, in order
-    std::string last;              // key of the last change
-    NodeId leader{-1};
+  struct Partition : cluster::Partition {
+    std::string last;  // key of the last change
     Offset high_watermark;
   };
   [[nodiscard]] std::string name(PartitionRef partition) const;
@@ -61,6 +60,7 @@ class ChangeTeller {
   std::map<GroupRef, std::string> groups_;
   NodesBy by_;
   std::map<PartitionRef, Partition> partitions_;
+  cluster::Controllers controllers_;
   std::pair<Instant, std::int32_t> last_fault_{kNever, 0};  // when, and its number
   FaultNodes struck_;                                       // by that one, as far as it is told
 };

@@ -370,14 +370,6 @@ std::string findings_text(const Ending& of, const Ending& other, char run) {
   return out;
 }
 
-std::string clocks_text(const DiffClock& clock) {
-  if (!clock.a) return "\nTimes count from the start of the runs.\n";
-  const std::string a = in_seconds(*clock.a), b = in_seconds(*clock.b);
-  return fmt::format(
-      "\nTimes count from when the cluster was ready; the viewer and JSON add {} s to {}.\n", a,
-      a == b ? "them" : fmt::format("those of A and {} s to those of B", b));
-}
-
 }  // namespace
 
 std::string to_text(const RunDiff& diff) {
@@ -392,7 +384,8 @@ std::string to_text(const RunDiff& diff) {
   const DiffClock clock(diff);
   return out + "\n" + events_text(diff, clock) + changes_text(diff, clock) + ending_text(diff) +
          findings_text(diff.a.ending, diff.b.ending, 'A') +
-         findings_text(diff.b.ending, diff.a.ending, 'B') + clocks_text(clock);
+         findings_text(diff.b.ending, diff.a.ending, 'B') +
+         (clock.a ? "" : "\nTimes count from the start of the runs.\n");
 }
 
 }  // namespace logarium::explore

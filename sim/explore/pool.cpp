@@ -137,10 +137,7 @@ SeedResult run_seed(const scenario::Model& model, std::uint64_t seed) {
   result.events = outcome.events;
   result.simulated_ns = outcome.simulated.ns;
   result.violated = violated_in(outcome);
-  if (!result.violated.empty()) result.property = result.violated.front().id;
-  result.reason = reason_of(outcome);
-  result.loss_behind = loss_behind(outcome);
-  result.signature = signature_of(outcome);
+  name_failure(outcome, result);
   result.counts = outcome.counts;
   for (const auto& one : outcome.properties) result.properties[std::string(one.id)] = one.tally;
   return result;

@@ -98,6 +98,8 @@ std::string to_line(const SeedResult& result) {
                       {"reason", result.reason},
                       {"loss", result.loss_behind},
                       {"signature", result.signature},
+                      {"failure", result.failure},
+                      {"not read back", result.not_read_back},
                       {"counts", result.counts},
                       {"properties", properties_json(result.properties)}};
   return json.dump(-1, ' ', true, LineJson::error_handler_t::replace) + "\n";
@@ -120,6 +122,10 @@ std::optional<SeedResult> from_line(std::string_view line) {
   reader.take("reason", result.reason);
   reader.take("loss", result.loss_behind);
   reader.take("signature", result.signature);
+  if (json.contains("failure")) {  // Lines of earlier versions have none.
+    reader.take("failure", result.failure);
+    reader.take("not read back", result.not_read_back);
+  }
   reader.take("counts", result.counts);
   reader.take("properties", result.properties);
   if (!reader.ok()) return std::nullopt;

@@ -42,6 +42,10 @@ struct SeedResult {
   std::string reason;       // why it is not as it should be: the first violation, loss or reason
   std::string loss_behind;  // how the accused node lost its records (signature.hpp)
   std::string signature;    // both without particulars, so that like failures have like ones
+  // What two failures must share to be alike at all: the violated property; the signature of an
+  // ENSURE or a crash; else Reason::what without particulars. Empty when nothing is wrong.
+  std::string failure;
+  bool not_read_back = false;  // as in the Outcome
   std::map<std::string, std::int64_t> counts;
   std::map<std::string, checkers::Tally> properties;  // by id
   // Acknowledged records.

@@ -32,8 +32,6 @@ constexpr int kFirstPartPercent = 70;
 // The look at other seeds at the end may take that much more.
 constexpr int kWithLastLookPercent = 110;
 constexpr Duration kQuiesceMost = seconds(60);
-// The end of such a failure's name; without readers any scenario would fail like that.
-constexpr std::string_view kNotReadBack = "were read back after chaos";
 
 Duration whole_seconds(std::int64_t ns) {
   return seconds((ns + seconds(1).ns - 1) / seconds(1).ns);
@@ -139,7 +137,8 @@ class Shrinker {
     }
     starts.push_back(with_own_labels(plan.model));
     starts.push_back(bare());
-    all_read_ = failure_name(wanted).ends_with(kNotReadBack);
+    // Without readers any scenario would fail like that.
+    all_read_ = wanted.not_read_back;
     seed_ = options_.seed;
     for (std::uint64_t seed = 1; others_.size() < kOtherSeeds; ++seed) {
       if (seed != seed_) others_.push_back(seed);
@@ -158,7 +157,7 @@ class Shrinker {
                                 const SeedResult& wanted) {
     percent_ = 1000;
     signature_ = kind_ == FailureKind::kViolation ? wanted.signature : std::string();
-    trials_.emplace(TrialOptions{failure_name(wanted), signature_, kind_, options_.jobs,
+    trials_.emplace(TrialOptions{wanted.failure, signature_, kind_, options_.jobs,
                                  [this] { return time_is_up(); }});
     const std::optional<Found> found = trials_->first(starts, {.seeds = {seed_}});
     if (found || signature_.empty() || !trials_->complete()) return found;

@@ -96,57 +96,7 @@ std::string with_short_lists(std::string text) {
   return text;
 }
 
-// The first node that the explanation names; empty when it names none.
-std::string_view accused_in(std::string_view explanation, const std::vector<std::string>& nodes) {
-  for (const std::string_view piece : pieces_of(explanation)) {
-    if (std::find(nodes.begin(), nodes.end(), piece) != nodes.end()) return piece;
-  }
-  return {};
-}
-
-bool has_words(std::string_view text, std::string_view words) {
-  for (std::size_t at = text.find(words); at != std::string_view::npos;
-       at = text.find(words, at + 1)) {
-    const std::size_t end = at + words.size();
-    const bool begins = at == 0 || !is_word(text[at - 1]);
-    if (begins && (end == text.size() || !is_digit(text[end]))) return true;
-  }
-  return false;
-}
-
-// Where a log ended after the loss that the cause tells of; empty when it tells of none.
-std::string_view end_after(std::string_view cause) {
-  if (cause.find(" was wiped") != std::string_view::npos) return "0";
-  for (const std::string_view before : {" truncated its log from ", " ends at "}) {
-    std::size_t at = cause.find(before);
-    if (at == std::string_view::npos) continue;
-    at += before.size();
-    constexpr std::string_view kTo = " to ";
-    if (const std::size_t to = cause.find(kTo, at); to != std::string_view::npos) {
-      at = to + kTo.size();
-    }
-    std::size_t end = at;
-    while (end < cause.size() && is_digit(cause[end])) ++end;
-    return cause.substr(at, end - at);
-  }
-  return {};
-}
-
 }  // namespace
-
-std::string loss_behind(const run::Outcome& outcome) {
-  if (outcome.violations.empty()) return {};
-  const checkers::Violation& first = outcome.violations.front();
-  const std::string_view accused = accused_in(first.explanation, outcome.node_names);
-  if (accused.empty()) return {};
-  for (auto cause = first.causes.rbegin(); cause != first.causes.rend(); ++cause) {
-    const std::string_view end = end_after(cause->text);
-    if (end.empty() || !has_words(cause->text, accused)) continue;
-    // A log that has grown since then lacks its records for another reason.
-    return has_words(first.seen, end) ? cause->text : std::string();
-  }
-  return {};
-}
 
 std::string without_particulars(std::string_view text, const run::Outcome& names) {
   const Names known(names);
@@ -157,16 +107,23 @@ std::string without_particulars(std::string_view text, const run::Outcome& names
   return with_short_lists(std::move(out));
 }
 
-std::string signature_of(const run::Outcome& outcome) {
+void name_failure(const run::Outcome& outcome, SeedResult& result) {
+  const run::Reason reason = reason_of(outcome);
+  result.reason = reason.text();
+  result.not_read_back = outcome.not_read_back;
   if (outcome.violations.empty()) {
-    // What would help, and what else there is, comes behind a semicolon.
-    const std::string reason = reason_of(outcome);
-    return without_particulars(std::string_view(reason).substr(0, reason.find("; ")), outcome);
+    result.failure = without_particulars(reason.what, outcome);
+    result.signature = without_particulars(reason.problem(), outcome);
+    return;
   }
   const checkers::Violation& first = outcome.violations.front();
-  const std::string loss = loss_behind(outcome);
-  return std::string(first.property.id) + ": " + without_particulars(first.explanation, outcome) +
-         (loss.empty() ? "" : "; before that, " + without_particulars(loss, outcome));
+  result.property = first.property.id;
+  result.signature = result.property + ": " + without_particulars(first.explanation, outcome);
+  if (first.loss) {
+    result.loss_behind = first.loss->text;
+    result.signature += "; before that, " + without_particulars(first.loss->text, outcome);
+  }
+  result.failure = first.property.id == run::kEnsure.id ? result.signature : result.property;
 }
 
 }  // namespace logarium::explore

@@ -9,16 +9,13 @@
 #include <string>
 #include <string_view>
 
+#include "sim/explore/seed_result.hpp"
 #include "sim/judge/outcome.hpp"
 
 namespace logarium::explore {
 
-// How the node that the first violation accuses lost the records that it lacks: "broker-3 truncated
-// its log from 120 to 119". Empty when it lost none, or none of these.
-[[nodiscard]] std::string loss_behind(const run::Outcome& outcome);
-
-// The reason, and the loss behind it, without numbers, names and ids.
-[[nodiscard]] std::string signature_of(const run::Outcome& outcome);
+// Sets what a result says about its failure: property, reason, signature and failure.
+void name_failure(const run::Outcome& outcome, SeedResult& result);
 
 // The text with "#" for numbers, ids and topics, "node #" for names of nodes and "partition #" for
 // partitions, and lists of these cut to one. Names of properties, KIPs and configs stay.

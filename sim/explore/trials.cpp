@@ -105,7 +105,7 @@ class TrialBatch {
     const std::size_t seed = one.seed % plan_.seeds.size();
     Standing& standing = standings_[candidate];
     if (standing.decided) return;
-    const bool alike = failure_name(one) == options_.failure;
+    const bool alike = one.failure == options_.failure;
     const bool as_wanted =
         alike && (options_.signature.empty() || one.signature == options_.signature);
     ++(alike ? standing.failed : standing.other);

@@ -147,7 +147,7 @@ SeedResult Worker::died() {
   result.verdict = run::Verdict::kFail;
   result.property = kCrash;
   result.reason = crash_text(status);
-  result.signature = result.reason;
+  result.failure = result.signature = result.reason;
   seed_.reset();
   return result;
 }

@@ -251,6 +251,19 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
   out["longest rebalance"] = longest.whole_ms();
   out["partition-seconds without owner"] = whole_seconds(partition_time);
   out["time without owner"] = any_time.whole_ms();
+  // A group lags also where it has subscribed and never got as far as an assignment.
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      const history::Reader& reader = run_.history().readers()[id];
+      if (!reader.joins || !reading.wanted || !has_topic(filter, partition.topic)) continue;
+      const checkers::GroupState* group = state.groups().find(group_ref(reader.group));
+      if (!wanted(group_ref(reader.group)) || (group != nullptr && group->find(ref) != nullptr))
+        continue;
+      checkers::GroupPartition uncommitted;
+      uncommitted.ref = ref;
+      out["lag"] += lag_in(state, uncommitted);
+    }
+  }
   std::set<PartitionRef> homes;
   for (const checkers::GroupState& group : state.groups().all()) {
     if (!wanted(group.ref)) continue;
@@ -342,7 +355,8 @@ Counter::Counts Counter::all() const {
     if (own) topics.insert(topic_of(id));
   }
   for (const scenario::Topic& topic : run_.plan().model.topics) topics.insert(topic.name);
-  for (const scenario::Fault& fault : run_.plan().model.faults) topics.insert(fault.action.topic);
+  for (const scenario::Fault& fault : run_.plan().model.faults)
+    topics.insert(fault.action.subjects().topic);
   topics.erase("");
   for (const std::string& topic : topics) {
     Counts own;
@@ -377,6 +391,25 @@ Counter::Counts Counter::all() const {
   return out;
 }
 
+// A group whose clients never found their coordinator may have wanted any record.
+std::int64_t Counter::unclaimed_records(const Filter& filter) const {
+  const std::vector<history::Reader>& readers = run_.history().readers();
+  const bool any = std::any_of(evidence_.doubtful_reads.begin(), evidence_.doubtful_reads.end(),
+                               [&](const auto& search) {
+                                 const auto is_it = [&search](const history::Reader& one) {
+                                   return one.group == search.first;
+                                 };
+                                 return (filter.group.empty() || filter.group == search.first) &&
+                                        std::none_of(readers.begin(), readers.end(), is_it);
+                               });
+  std::int64_t records = 0;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    if (any && !partition.deleted && has_topic(filter, partition.topic))
+      records += partition.end.value();
+  }
+  return records;
+}
+
 std::int64_t Counter::margin_of(const scenario::CountName& name) const {
   if (!evidence_.real_clients) return 0;
   if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks") {
@@ -386,6 +419,17 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     }
     return whole_seconds(longest);
   }
+  if (name.count->name.ends_with("without reads")) {
+    Duration longest;
+    for (const auto& [group, wait] : evidence_.doubtful_reads) {
+      if (name.group.empty() || name.group == group) longest = std::max(longest, wait);
+    }
+    // It may have wanted every partition.
+    const bool summed = name.count->name != "seconds without reads";
+    return whole_seconds(longest) * (summed ? std::ssize(run_.history().partitions()) : 1);
+  }
+  if (name.count->name == "lag" || name.count->name == "undelivered")
+    return unclaimed_records(name);
   Counts counts = within(name);
   if (!name.count->doubtful.empty()) return counts[std::string(name.count->doubtful)];
   if (name.count != scenario::find_count("duplicates")) return 0;

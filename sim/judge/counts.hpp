@@ -36,6 +36,7 @@ class Counter {
   [[nodiscard]] bool has_reader(const Filter& filter, const history::Reader& reader) const;
   [[nodiscard]] bool touches(const Filter& filter, const std::string& topic) const;
   [[nodiscard]] std::string topic_of(Uuid id) const;
+  [[nodiscard]] std::int64_t unclaimed_records(const Filter& filter) const;
   void add_writes(const Filter& filter, Counts& out) const;
   void add_losses(const Filter& filter, Counts& out) const;
   void add_reads(const Filter& filter, Counts& out) const;

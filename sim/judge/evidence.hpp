@@ -30,6 +30,8 @@ struct Evidence {
   std::map<history::ClientId, Transactions> transactions;
   // By topic: for how long a writer could not connect, of which nothing shows that it had work.
   std::map<std::string, Duration> doubtful_waits;
+  // By group: for how long a client that may be one of its consumers had no coordinator.
+  std::map<std::string, Duration> doubtful_reads;
   std::vector<std::string> doubts;  // each makes the run inconclusive
   std::vector<std::string> remarks;
 

@@ -52,9 +52,9 @@ std::string text_of(const Milestones::Entry& entry, const Run& run, const Outcom
 std::string text_of(const scenario::Realised& fired, const Run& run) {
   constexpr std::size_t kNodesShown = 4;
   const scenario::Action& action = run.plan().model.faults[fired.fault].action;
-  const std::vector<NodeIndex>& nodes = !action.target.empty() ? fired.nodes
-                                        : !action.from.empty() ? fired.from
-                                                               : fired.to;
+  const std::vector<NodeIndex>& nodes = !action->target.empty() ? fired.nodes
+                                        : !action->from.empty() ? fired.from
+                                                                : fired.to;
   std::string out = action_text(action);
   for (std::size_t i = 0; i < nodes.size() && nodes.size() <= kNodesShown; ++i) {
     out += (i == 0 ? ": " : ", ") + run.world().name(nodes[i]);

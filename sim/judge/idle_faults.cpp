@@ -1,4 +1,5 @@
 #include "sim/judge/idle_faults.hpp"
+#include "sim/scenario/faults/network.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -10,9 +11,10 @@ namespace {
 
 // A deadline, or messages by more than their API and their ends.
 bool names_what_it_hits(const scenario::Action& action) {
-  if (!selects_messages(action.kind)) return action.kind == scenario::ActionKind::kExpire;
-  return !action.topic.empty() || !action.partition.empty() || !action.group.empty() ||
-         !action.versions.empty() || action.nth.value() > 1;
+  const auto* keys = action.as<scenario::faults::MessageSelection>();
+  if (keys == nullptr) return action.descriptor().layer == scenario::Descriptor::Layer::kDeadline;
+  return !keys->topic.empty() || !keys->partition.empty() || !keys->group.empty() ||
+         !keys->versions.empty() || keys->nth.value() > 1;
 }
 
 bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {

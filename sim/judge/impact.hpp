@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/base/time.hpp"
@@ -27,8 +28,10 @@ struct Impact {
   };
   struct Stretch {
     Instant from, to;
-    std::string why;
+    std::string why;    // the longest cause
     bool open = false;  // it went on when the run ended
+    std::vector<std::pair<Instant, std::string>> phases =
+        {};  // when each cause began; none if only one
   };
   // All that one party waited for one thing.
   struct Wait {

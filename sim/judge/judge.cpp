@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
@@ -213,25 +214,26 @@ bool fails_for_losses(const Outcome& outcome, const scenario::Model& model) {
 }
 
 // What was acknowledged and no consumer of the end phase read; empty when it read all.
-std::string not_read_back(const Outcome& outcome, const scenario::Model& model,
-                          const ValuesRead& values) {
+std::optional<Reason> not_read_back(const Outcome& outcome, const scenario::Model& model,
+                                    const ValuesRead& values) {
   if (model.expect.read_back == scenario::ReadBack::kAny) return {};
   const std::int64_t deleted = outcome.counts.at("acked in deleted topics");
   const std::int64_t read = outcome.counts.at("acked read back");
   const std::int64_t acked = outcome.counts.at("acked") - deleted - values.uncommitted;
   if (read == acked) return {};
-  std::string out =
-      fmt::format("{} of {} acknowledged records were read back after chaos", read, acked);
-  if (deleted > 0) {
-    out += fmt::format("; {} more were deleted with their topics", deleted);
-  }
+  std::vector<std::string> others;
+  if (deleted > 0) others.push_back(fmt::format("{} more were deleted with their topics", deleted));
   if (values.removed > 0) {
-    out += fmt::format("; {} had been removed by retention or DeleteRecords", values.removed);
+    others.push_back(fmt::format("{} had been removed by retention, compaction or DeleteRecords",
+                                 values.removed));
   }
   if (values.forgotten > 0) {
-    out += fmt::format("; {} were retries whose offset no broker remembered", values.forgotten);
+    others.push_back(
+        fmt::format("{} were retries whose offset no broker remembered", values.forgotten));
   }
-  return out;
+  return Reason{
+      fmt::format("{} of {} acknowledged records were read back after chaos", read, acked), "",
+      fmt::format("{}", fmt::join(others, "; "))};
 }
 
 bool has_violation_of(const Outcome& outcome, const std::string& property) {
@@ -251,15 +253,14 @@ std::string seen_text(std::string_view name, std::int64_t seen) {
 
 // What the scenario wants to have happened and did not, and the expectations that cannot be
 // decided.
-std::vector<std::string> too_little(const Outcome& outcome, const Run& run,
-                                    const Counter& counter) {
-  std::vector<std::string> out;
+std::vector<Reason> too_little(const Outcome& outcome, const Run& run, const Counter& counter) {
+  std::vector<Reason> out;
   const scenario::Expect& expect = run.plan().model.expect;
   for (const auto& [name, least] : expect.at_least) {
     if (!outcome.unavailable.empty() && is_traffic(name)) continue;
     if (const std::int64_t seen = outcome.counts.at(name); seen < least) {
-      out.push_back(fmt::format("expected at least {}, saw {}", scenario::count_text(name, least),
-                                seen_text(name, seen)));
+      out.push_back({fmt::format("expected at least {}, saw {}", scenario::count_text(name, least),
+                                 seen_text(name, seen))});
     }
   }
   for (const auto& [name, most] : expect.at_most) {
@@ -267,39 +268,38 @@ std::vector<std::string> too_little(const Outcome& outcome, const Run& run,
     // A limit on something that does not exist would always hold.
     if (const std::string unknown = outcome.lab ? counter.unknown_in(count) : "";
         !unknown.empty()) {
-      out.push_back(printable(unknown));
+      out.push_back({printable(unknown)});
     }
     const std::int64_t seen = outcome.counts.at(name), margin = counter.margin_of(count);
     if (seen > most || seen + margin <= most) continue;
-    out.push_back(fmt::format("cannot decide \"at most {}\": saw {}, and {} more are in doubt",
-                              scenario::count_text(name, most), seen, margin));
+    out.push_back({fmt::format("cannot decide \"at most {}\": saw {}, and {} more are in doubt",
+                               scenario::count_text(name, most), seen, margin)});
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     if (pipeline.undecided.empty()) continue;
-    out.push_back(
-        fmt::format("cannot decide the outputs of {}: {}", pipeline.name(), pipeline.undecided));
+    out.push_back({"cannot decide the outputs of " + pipeline.name(), pipeline.undecided});
   }
   for (const std::string& what : expect.happened) {
-    if (!run.driver().happened(what)) out.push_back("expected to happen: " + what);
+    if (!run.driver().happened(what)) out.push_back({"expected to happen", what});
   }
   for (const IdleFault& idle : outcome.idle_faults) {
-    if (idle.required) out.push_back(to_string(idle));
+    if (idle.required) out.push_back({to_string(idle)});
   }
   return out;
 }
 
-std::vector<std::string> too_much(const Outcome& outcome, const Run& run) {
-  std::vector<std::string> out;
+std::vector<Reason> too_much(const Outcome& outcome, const Run& run) {
+  std::vector<Reason> out;
   for (const auto& [name, most] : run.plan().model.expect.at_most) {
     if (const std::int64_t seen = outcome.counts.at(name); seen > most) {
       const std::string_view where = outcome.lab && name == "duplicates" ? " in the log" : "";
-      out.push_back(fmt::format("expected at most {}{}, saw {}", scenario::count_text(name, most),
-                                where, seen_text(name, seen)));
+      out.push_back({fmt::format("expected at most {}{}, saw {}", scenario::count_text(name, most),
+                                 where, seen_text(name, seen))});
     }
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     if (std::string problem = pipeline.problem(); !problem.empty())
-      out.push_back(std::move(problem));
+      out.push_back({pipeline.name(), std::move(problem)});
   }
   return out;
 }
@@ -309,24 +309,35 @@ bool refused_for_good(const Outcome& outcome) {
                      [](const Refusal& refusal) { return refusal.for_good; });
 }
 
-// A refusal that makes a run inconclusive is a reason; any other is only told.
+// It explains an inconclusive verdict; beside another one it is a remark.
+void add_reason_or_remark(Outcome& outcome, const Reason& reason) {
+  if (outcome.verdict == Verdict::kInconclusive) {
+    outcome.reasons.push_back(reason);
+  } else {
+    outcome.remarks.push_back(reason.text());
+  }
+}
+
 void add_refusals(Outcome& outcome) {
   for (const Refusal& refusal : outcome.refused) {
-    const bool counts = refusal.for_good && outcome.verdict == Verdict::kInconclusive;
-    (counts ? outcome.reasons : outcome.remarks).push_back(to_string(refusal));
+    if (refusal.for_good) {
+      add_reason_or_remark(outcome, reason_for(refusal));
+    } else {
+      outcome.remarks.push_back(to_string(refusal));
+    }
   }
 }
 
 // "not judged: R1, R7: switched off for orders-0 (corrupt-header)", a line for each reason.
-std::vector<std::string> not_judged(const Outcome& outcome) {
+std::vector<Reason> not_judged(const Outcome& outcome) {
   std::map<std::string, std::vector<std::string_view>> ids;
   for (const checkers::PropertyResult& result : outcome.properties) {
     if (!result.not_judged.empty()) ids[result.not_judged].push_back(result.id);
   }
-  std::vector<std::string> lines;
+  std::vector<Reason> lines;
   for (const auto& [reason, list] : ids) {
-    lines.push_back(fmt::format("not judged: {}: {}", fmt::join(list, ", "),
-                                with_topic_names(reason, outcome.topic_names)));
+    lines.push_back({fmt::format("not judged: {}", fmt::join(list, ", ")),
+                     with_topic_names(reason, outcome.topic_names)});
   }
   return lines;
 }
@@ -335,32 +346,32 @@ std::vector<std::string> not_judged(const Outcome& outcome) {
 void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
                   const Counter& counter) {
   const Silence silence = silence_of(run);
-  outcome.remarks.insert(outcome.remarks.end(), silence.of_some.begin(), silence.of_some.end());
-  std::vector<std::string> little = std::exchange(outcome.reasons, {});
-  for (std::string& reason : too_little(outcome, run, counter)) little.push_back(std::move(reason));
-  const std::vector<std::string> much = too_much(outcome, run);
+  for (const Reason& some : silence.of_some) outcome.remarks.push_back(some.text());
+  std::vector<Reason> little = std::exchange(outcome.reasons, {});
+  for (Reason& reason : too_little(outcome, run, counter)) little.push_back(std::move(reason));
+  const std::vector<Reason> much = too_much(outcome, run);
   const bool lost = fails_for_losses(outcome, run.plan().model) || !outcome.unavailable.empty();
-  const std::string unread = not_read_back(outcome, run.plan().model, values);
-  const std::vector<std::string> unjudged = not_judged(outcome);
+  const std::optional<Reason> unread = not_read_back(outcome, run.plan().model, values);
+  const std::vector<Reason> unjudged = not_judged(outcome);
   if (outcome.violation_count > 0 || lost) {
     outcome.verdict = Verdict::kFail;
     if (lost && run.plan().model.budget == scenario::BudgetKind::kKeep) {
-      outcome.reasons.push_back("data loss within the fault budget: " +
-                                outcome.explained[0].explanation);
+      outcome.reasons.push_back(
+          {"data loss within the fault budget", outcome.explained[0].explanation});
     }
   } else if (!run.unrest().empty()) {
     outcome.verdict = Verdict::kInconclusive;
-    outcome.reasons.push_back(unconverged_text(run));
-  } else if (!unread.empty()) {
+    outcome.reasons.push_back(why_not_converged(run));
+  } else if (unread) {
     outcome.verdict = Verdict::kFail;
-    outcome.reasons.push_back(unread);
+    outcome.reasons.push_back(*unread);
+    outcome.not_read_back = true;
   } else if (!little.empty() || !silence.of_all.empty() || refused_for_good(outcome) ||
              !unjudged.empty()) {
     outcome.verdict = Verdict::kInconclusive;
   }
   add_refusals(outcome);
-  auto& lines = outcome.verdict == Verdict::kInconclusive ? outcome.reasons : outcome.remarks;
-  lines.insert(lines.end(), unjudged.begin(), unjudged.end());
+  for (const Reason& reason : unjudged) add_reason_or_remark(outcome, reason);
   // Who is silent may be why there is no rest, so it comes first.
   if (outcome.verdict == Verdict::kInconclusive) {
     outcome.reasons.insert(outcome.reasons.begin(), silence.of_all.begin(), silence.of_all.end());
@@ -374,12 +385,12 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   if (!property.empty()) {
     fits = outcome.verdict == Verdict::kFail && has_violation_of(outcome, property);
   } else if (expected == kPassOrExplainedLoss) {
-    const bool fell_short = outcome.verdict == Verdict::kInconclusive || !unread.empty();
+    const bool fell_short = outcome.verdict == Verdict::kInconclusive || unread;
     fits = outcome.violation_count == 0 && !fell_short;
   } else if (expected == kExplainedLoss) {
     fits = !outcome.explained.empty() && outcome.violation_count == 0;
     if (outcome.explained.empty()) {
-      outcome.reasons.emplace_back("expected an explained loss, saw none");
+      outcome.reasons.push_back({"expected an explained loss, saw none"});
     }
   }
   outcome.verdict_fits = fits;
@@ -449,7 +460,7 @@ Outcome judge(const Run& run, const Evidence& evidence) {
   }
   const Counter counter(run, evidence, outcome, values);
   outcome.counts = counter.all();
-  outcome.reasons = evidence.doubts;
+  for (const std::string& doubt : evidence.doubts) outcome.reasons.push_back({doubt});
   outcome.remarks = evidence.remarks;
   add_failed_sends(outcome, run);
   add_remarks(outcome, run);

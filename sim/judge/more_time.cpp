@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/run/patience.hpp"
+#include "sim/run/unready.hpp"
 
 namespace logarium::run {
 namespace {
@@ -27,18 +28,20 @@ std::string after_more_time(const Run& run) {
 
 }  // namespace
 
-std::string unconverged_text(const Run& run) {
+Reason why_not_converged(const Run& run) {
   ENSURE(run.over());
   const std::optional<Instant> healed = run.driver().healed_at();
-  if (!healed) return run.unrest();
+  if (run.driver().never_ready()) {
+    return {run.driver().failure(), what_is_not_ready(run.world(), run.suite().state())};
+  }
+  if (!healed) return {run.unrest()};
   if (!has_deadline(run.plan().model)) {
-    return fmt::format("not converged {} after the faults ended: {}",
-                       to_string(run.world().now() - *healed), run.unrest());
+    const std::string waited = to_string(run.world().now() - *healed);
+    return {fmt::format("not converged {} after the faults ended", waited), run.unrest()};
   }
   const bool timed_out =
       !run.world().failure() && !run.broken() && run.world().now() >= *run.driver().deadline();
-  return "not converged at the deadline: " + run.unrest() +
-         (timed_out ? "; " + after_more_time(run) : "");
+  return {"not converged at the deadline", run.unrest(), timed_out ? after_more_time(run) : ""};
 }
 
 }  // namespace logarium::run

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/printable.hpp"
+#include "sim/judge/refusals.hpp"
 
 namespace logarium::run {
 
@@ -20,12 +21,13 @@ std::string_view to_string(Verdict verdict) {
   return "?";
 }
 
-std::string to_string(const Refusal& refusal) {
-  return fmt::format("{} was refused{}: {}{}", refusal.action,
-                     refusal.times == 1 ? "" : fmt::format(" {} times", refusal.times),
-                     refusal.error,
-                     refusal.message.empty() ? "" : fmt::format(" ({})", refusal.message));
+Reason reason_for(const Refusal& refusal) {
+  return {refusal.action + " was refused" +
+              (refusal.times == 1 ? "" : fmt::format(" {} times", refusal.times)),
+          refusal.error + (refusal.message.empty() ? "" : " (" + refusal.message + ")")};
 }
+
+std::string to_string(const Refusal& refusal) { return reason_for(refusal).text(); }
 
 std::string_view to_string(IdleFault::Kind kind) {
   switch (kind) {
@@ -83,18 +85,18 @@ std::string with_topic_names(std::string text, const std::map<Uuid, std::string>
   return text;
 }
 
-std::string reason_of(const Outcome& outcome) {
+Reason reason_of(const Outcome& outcome) {
   if (!outcome.violations.empty()) {
     const checkers::Violation& first = outcome.violations.front();
-    return std::string(first.property.id) + ": " + first.explanation;
+    return {std::string(first.property.id), first.explanation};
   }
   if (!outcome.reasons.empty()) return outcome.reasons.front();
-  if (!outcome.explained.empty()) return "explained loss: " + outcome.explained.front().explanation;
+  if (!outcome.explained.empty()) return {"explained loss", outcome.explained.front().explanation};
   if (!outcome.unavailable.empty()) {
-    return "explained unavailability: " + outcome.unavailable.front().explanation;
+    return {"explained unavailability", outcome.unavailable.front().explanation};
   }
   if (outcome.as_expected || outcome.expected.empty()) return {};
-  return "expected " + outcome.expected + ", saw " + std::string(to_string(outcome.verdict));
+  return {"expected " + outcome.expected + ", saw " + std::string(to_string(outcome.verdict))};
 }
 
 }  // namespace logarium::run

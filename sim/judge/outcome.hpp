@@ -16,6 +16,7 @@
 #include "sim/judge/group_report.hpp"
 #include "sim/judge/impact.hpp"
 #include "sim/judge/outputs.hpp"
+#include "sim/judge/reason.hpp"
 #include "sim/judge/records.hpp"
 #include "sim/world/types.hpp"
 
@@ -99,8 +100,9 @@ struct Outcome {
   bool as_expected = false;
   // When it is not as expected: the verdict itself is, and a count or a limit is not.
   bool verdict_fits = false;
-  std::string expected;              // the scenario's words: "pass", "fail: R3"
-  std::vector<std::string> reasons;  // why it is inconclusive or not as expected
+  std::string expected;         // the scenario's words: "pass", "fail: R3"
+  std::vector<Reason> reasons;  // why it is inconclusive or not as expected
+  bool not_read_back = false;   // it fails only because `"read back"` was not met
   std::uint64_t digest = 0;
   std::uint64_t events = 0;
   // When the cluster was ready, from which a scenario's times count; empty when it never was.
@@ -141,9 +143,9 @@ struct Outcome {
 [[nodiscard]] std::string with_topic_names(std::string text,
                                            const std::map<Uuid, std::string>& names);
 
-// Why the run is not as it should be, in one line: its first violation; else the first reason, or
+// Why the run is not as it should be: its first violation; else the first reason, or
 // what was lost or cannot be led any more, or the verdict that was expected; empty when all is
 // well.
-[[nodiscard]] std::string reason_of(const Outcome& outcome);
+[[nodiscard]] Reason reason_of(const Outcome& outcome);
 
 }  // namespace logarium::run

@@ -85,7 +85,7 @@ std::string PipelineResult::problem() const {
     parts.push_back(
         fmt::format("{} outputs are repeated, such as key {}", repeated, keys_text(repeated_keys)));
   }
-  return parts.empty() ? "" : fmt::format("{}: {}", name(), fmt::join(parts, "; "));
+  return fmt::format("{}", fmt::join(parts, "; "));
 }
 
 PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,

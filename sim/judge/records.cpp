@@ -73,7 +73,12 @@ void check_anomaly(Outcome& outcome, const Run& run, const Anomaly& anomaly) {
     const bool unavailable =
         std::any_of(outcome.unavailable.begin(), outcome.unavailable.end(),
                     [&anomaly](const auto& one) { return one.partition == anomaly.partition; });
-    if (outcome.violation_count > 0 || !outcome.explained.empty() || deleted || unavailable) return;
+    // The loss of committed records is judged when the next leader takes over without them.
+    const checkers::PartitionState* state = run.suite().state().find(anomaly.partition);
+    const bool later = state != nullptr && !state->leader && anomaly.offset < state->ghost_end;
+    if (outcome.violation_count > 0 || !outcome.explained.empty() || deleted || unavailable ||
+        later)
+      return;
     return add_violation(
         outcome, run,
         {checkers::kLostWrite,

@@ -17,6 +17,7 @@
 #include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/protocol/messages/incremental_alter_configs.hpp"
 #include "engine/protocol/messages/unregister_broker.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/workload/admin_application.hpp"
 
 namespace logarium::run {
@@ -24,7 +25,7 @@ namespace {
 
 using protocol::ApiKey;
 using protocol::ErrorCode;
-using scenario::ActionKind;
+using scenario::faults::topic_of;
 
 // What the cluster said to an action.
 struct Decision {
@@ -96,21 +97,6 @@ Decision answer_in(const Message& response) {
   }
 }
 
-// Things are as the action wants them.
-bool is_so_already(ActionKind kind, ErrorCode error) {
-  switch (kind) {
-    case ActionKind::kCreateTopic:
-      return error == ErrorCode::kTopicAlreadyExists;
-    case ActionKind::kDeleteTopic:
-      return error == ErrorCode::kUnknownTopicOrPartition;
-    case ActionKind::kMoveLeader:
-    case ActionKind::kMoveCoordinator:
-      return error == ErrorCode::kElectionNotNeeded;
-    default:
-      return false;
-  }
-}
-
 // Nobody decided about the action, or nobody could say what came of it: it may have been done.
 bool is_uncertain(ErrorCode error) {
   return error == ErrorCode::kRequestTimedOut || error == ErrorCode::kNetworkException ||
@@ -130,26 +116,24 @@ const workload::AdminApplication* admin_of(const Run& run) {
 
 // Empty when there is none, or none that is certain.
 std::optional<Decision> answer_to(const workload::AdminApplication& admin, CommandId command,
-                                  ActionKind kind) {
+                                  const scenario::Action& action) {
   const workload::AdminApplication::Outcome* outcome = admin.outcome(command);
   if (outcome == nullptr) return std::nullopt;
   Decision answer = decision_in(*outcome);
-  if (is_so_already(kind, answer.error)) return Decision{};
+  const auto* operation = action.as<scenario::faults::AdminFault>();
+  if (operation != nullptr && operation->already_done(answer.error)) return Decision{};
   return is_uncertain(answer.error) ? std::nullopt : std::optional<Decision>(std::move(answer));
-}
-
-std::string topic_of(const scenario::Action& action) {
-  return action.kind == ActionKind::kCreateTopic ? action.new_topic.name : action.topic;
 }
 
 // "create topic orders"
 std::string words_of(const scenario::Action& action) {
-  std::string object = action.partition.empty() ? topic_of(action) : action.partition;
-  if (object.empty()) object = action.group;
-  if (object.empty())
-    object = action.quota.client_id.empty() ? action.quota.user : action.quota.client_id;
-  if (object.empty()) object = fmt::format("{}", fmt::join(action.target, ", "));
-  return fmt::format("{} {}", action_name(action.kind), object);
+  const scenario::Action::Subjects subjects = action.subjects();
+  std::string object = subjects.partition.empty() ? topic_of(action) : subjects.partition;
+  if (object.empty()) object = subjects.group;
+  if (const auto* quota = action.as<scenario::faults::SetQuota>())
+    object = quota->client_id.empty() ? quota->user : quota->client_id;
+  if (object.empty()) object = fmt::format("{}", fmt::join(action->target, ", "));
+  return fmt::format("{} {}", action.descriptor().name, object);
 }
 
 // Whether the same was done for the topic later, by this fault or another.
@@ -158,10 +142,11 @@ bool done_later(const Run& run, const workload::AdminApplication& admin,
   const auto& faults = run.plan().model.faults;
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const scenario::Action& action = faults[i].action;
-    if (action.kind != refused.kind || topic_of(action) != topic_of(refused)) continue;
+    if (&action.descriptor() != &refused.descriptor() || topic_of(action) != topic_of(refused))
+      continue;
     for (const CommandId later : run.driver().outcomes()[i].commands) {
       if (later <= command) continue;
-      const auto answer = answer_to(admin, later, action.kind);
+      const auto answer = answer_to(admin, later, action);
       if (answer && answer->error == ErrorCode::kNone) return true;
     }
   }
@@ -215,12 +200,12 @@ std::vector<Refusal> refusals_of(const Run& run) {
   const auto& faults = run.plan().model.faults;
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const scenario::Action& action = faults[i].action;
-    const bool topic_in_use =
-        !run.plan().model.expect.topics_may_be_refused &&
-        (action.kind == ActionKind::kCreateTopic || action.kind == ActionKind::kDeleteTopic) &&
-        is_used(run.plan().model, topic_of(action));
+    const bool topic_in_use = !run.plan().model.expect.topics_may_be_refused &&
+                              (action.as<scenario::faults::CreateTopic>() != nullptr ||
+                               action.as<scenario::faults::DeleteTopic>() != nullptr) &&
+                              is_used(run.plan().model, topic_of(action));
     for (const CommandId command : run.driver().outcomes()[i].commands) {
-      const auto answer = answer_to(*admin, command, action.kind);
+      const auto answer = answer_to(*admin, command, action);
       if (!answer || answer->error == ErrorCode::kNone) continue;
       add_refusal(out, {.action = words_of(action),
                         .error = std::string(protocol::name_of(answer->error)),

@@ -21,5 +21,6 @@ struct NotDone {
   std::string error;
 };
 [[nodiscard]] NotDone not_done_of(const Run& run, std::size_t fault);
+[[nodiscard]] Reason reason_for(const Refusal& refusal);
 
 }  // namespace logarium::run

@@ -179,18 +179,18 @@ std::vector<std::string> why_unheard(const Run& run, const Group& group, const S
   return reasons;
 }
 
-std::string unheard_text(const Run& run, const Group& group, const Sent& sent) {
+Reason no_acknowledgement(const Run& run, const Group& group, const Sent& sent) {
   const std::string names = names_of(run, group);
   const std::string& topic = group.client->topic;
   if (sent.begun == 0) {
-    return fmt::format("{} sent nothing to {}: {}", names, topic, never_sent(run, group));
+    return {fmt::format("{} sent nothing to {}", names, topic), never_sent(run, group)};
   }
-  return fmt::format("nothing that {} sent to {} was acknowledged: {}", names, topic,
-                     joined(why_unheard(run, group, sent)));
+  return {fmt::format("nothing that {} sent to {} was acknowledged", names, topic),
+          joined(why_unheard(run, group, sent))};
 }
 
 // Transfers of which none ended as it was meant to; empty when one did.
-std::string untransferred_text(const Run& run, const Group& group) {
+Reason no_transfer(const Run& run, const Group& group) {
   ErrorCode error = ErrorCode::kNone;
   for (const NodeIndex node : group.nodes) {
     const workload::TransactionHistory& made =
@@ -201,10 +201,9 @@ std::string untransferred_text(const Run& run, const Group& group) {
     }
     if (error == ErrorCode::kNone) error = made.last_error();
   }
-  return fmt::format("{} finished no transfer: {}", names_of(run, group),
-                     error == ErrorCode::kNone
-                         ? never_sent(run, group)
-                         : error_words(static_cast<std::int16_t>(error), nullptr));
+  return {names_of(run, group) + " finished no transfer",
+          error == ErrorCode::kNone ? never_sent(run, group)
+                                    : error_words(static_cast<std::int16_t>(error), nullptr)};
 }
 
 // ---- who was to read ----------------------------------------------------------------------------
@@ -267,7 +266,7 @@ bool wants_no_reads(const scenario::Expect& expect) {
   return limit_of(expect.at_most, "consumed", 1) == 0;
 }
 
-void add(std::vector<std::string> silent, bool any_heard, Silence& out) {
+void add(std::vector<Reason> silent, bool any_heard, Silence& out) {
   auto& list = any_heard ? out.of_some : out.of_all;
   list.insert(list.end(), std::make_move_iterator(silent.begin()),
               std::make_move_iterator(silent.end()));
@@ -284,22 +283,22 @@ Silence silence_of(const Run& run) {
   const scenario::Expect& expect = run.plan().model.expect;
   if (!run.driver().ready_at()) return out;
   if (!wants_no_writes(expect)) {
-    std::vector<std::string> silent;
+    std::vector<Reason> silent;
     bool any_heard = false;
     for (const Group& group : groups_of(run, ClientKind::kProducer)) {
       const Sent sent = sent_by(run, group);
       any_heard = any_heard || sent.heard;
-      if (!sent.heard) silent.push_back(unheard_text(run, group, sent));
+      if (!sent.heard) silent.push_back(no_acknowledgement(run, group, sent));
     }
     for (const Group& group : groups_of(run, ClientKind::kTransfers)) {
-      std::string text = untransferred_text(run, group);
-      any_heard = any_heard || text.empty();
-      if (!text.empty()) silent.push_back(std::move(text));
+      Reason reason = no_transfer(run, group);
+      any_heard = any_heard || reason.what.empty();
+      if (!reason.what.empty()) silent.push_back(std::move(reason));
     }
     add(std::move(silent), any_heard, out);
   }
   if (!wants_no_reads(expect)) {
-    std::vector<std::string> silent;
+    std::vector<Reason> silent;
     bool any_heard = false;
     for (const Group& group : groups_of(run, ClientKind::kConsumer)) {
       const Unread unread = unread_by(run, group);
@@ -309,8 +308,9 @@ Silence silence_of(const Run& run) {
                                    : group.client->group.empty()
                                        ? "no broker returned their start offset"
                                        : "its group assigned it to no member";
-      silent.push_back(fmt::format("{} read nothing, although {} has records: {}",
-                                   names_of(run, group), *unread.where, why));
+      silent.push_back({fmt::format("{} read nothing, although {} has records",
+                                    names_of(run, group), *unread.where),
+                        std::string(why)});
     }
     add(std::move(silent), any_heard, out);
   }

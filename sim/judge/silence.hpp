@@ -2,9 +2,9 @@
 // Silence: clients that were to write or read and did not, and why. A run in which nobody wrote, or
 // nobody read although there was something to read, shows nothing about the cluster.
 
-#include <string>
 #include <vector>
 
+#include "sim/judge/reason.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {
@@ -12,9 +12,9 @@ namespace logarium::run {
 struct Silence {
   // By entry of the scenario's clients, when all that were to write were silent, or all that were
   // to read: "nothing that producer-1 sent to orders was acknowledged: ...".
-  std::vector<std::string> of_all;
+  std::vector<Reason> of_all;
   // The same when others of their kind were heard.
-  std::vector<std::string> of_some;
+  std::vector<Reason> of_some;
 };
 
 // Producers with acks=0 have written when they sent something. Consumers that begin at the end have

@@ -91,7 +91,7 @@ Json partitions_json(const run::Run& run) {
         {"leader", placed.leader ? Json(placed.leader->value()) : Json()},
         {"leader_epoch", placed.leader_epoch.value()},
         {"replicas", ids_json(placed.replicas)},
-        {"isr", ids_json(placed.isr)},
+        {"isr", ids_json(placed.members(placed.isr))},
         {"log_start", partition->ghost_start.value()},
         {"high_watermark", partition->ghost_end.value()},
         {"last_stable", stable_end_of(run, *partition).value()},

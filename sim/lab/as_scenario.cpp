@@ -14,6 +14,8 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/lab/plans.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
@@ -62,8 +64,9 @@ void place_in_time(const Lab& lab, std::size_t index, Fault& fault) {
     fault.at = Number::of(came + (fault.at ? fault.at->duration() : Duration{}));
   }
   const scenario::Realised* struck = lab.run().driver().last_realised(fault.label);
-  const bool counted = fault.action.count.value() > 0;
-  const bool open_ended = can_last(fault.action.kind) && !fault.lasts && !fault.until;
+  const auto* selection = fault.action.as<scenario::faults::MessageSelection>();
+  const bool counted = selection != nullptr && selection->hits_max();
+  const bool open_ended = fault.action.descriptor().can_last() && !fault.lasts && !fault.until;
   if (open_ended && struck != nullptr && struck->lasted && !counted) {
     fault.lasts = Number::of(in_whole_ms(*struck->lasted) + milliseconds(1));
   }
@@ -85,7 +88,7 @@ class Exporter {
     for (std::size_t i = 0; i < model_.faults.size(); ++i) {
       Fault& fault = model_.faults[i];
       place_in_time(lab_, i, fault);
-      for (auto* targets : {&fault.action.target, &fault.action.from, &fault.action.to})
+      for (auto* targets : {&fault.action->target, &fault.action->from, &fault.action->to})
         rename(*targets);
       if (fault.when) rename(fault.when->from);
       if (fault.until) rename(fault.until->from);
@@ -109,8 +112,10 @@ class Exporter {
   [[nodiscard]] bool knows_topic(const std::string& name) const {
     const auto is_it = [&name](const scenario::Topic& topic) { return topic.name == name; };
     return std::any_of(model_.topics.begin(), model_.topics.end(), is_it) ||
-           std::any_of(model_.faults.begin(), model_.faults.end(),
-                       [&](const Fault& fault) { return is_it(fault.action.new_topic); });
+           std::any_of(model_.faults.begin(), model_.faults.end(), [&](const Fault& fault) {
+             const auto* creates = fault.action.as<scenario::faults::CreateTopic>();
+             return creates != nullptr && is_it(creates->topic);
+           });
   }
 
   [[nodiscard]] std::vector<std::string> all_topics() const {

@@ -8,11 +8,13 @@
 #include "engine/base/printable.hpp"
 #include "sim/judge/refusals.hpp"
 #include "sim/lab/misses.hpp"
+#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/clock.hpp"
+#include "sim/scenario/faults/network.hpp"
 
 namespace logarium::lab {
 namespace {
 
-using scenario::ActionKind;
 using scenario::Fault;
 
 // "shop" of client(shop); empty for any other target, and for a pattern.
@@ -31,8 +33,8 @@ std::vector<std::string> targets_struck(const run::Run& run, std::size_t index) 
   const scenario::Action& action = run.plan().model.faults[index].action;
   for (const auto* nodes : {&last->nodes, &last->from, &last->to}) {
     // A side that is left out is everybody else.
-    if (nodes == &last->from && action.from.empty()) continue;
-    if (nodes == &last->to && receivers_of(action).empty()) continue;
+    if (nodes == &last->from && action->from.empty()) continue;
+    if (nodes == &last->to && action->receivers().empty()) continue;
     for (const NodeIndex node : *nodes) {
       std::string target = scenario::target_of(node, run.driver().roster());
       if (std::find(out.begin(), out.end(), target) == out.end()) out.push_back(std::move(target));
@@ -43,18 +45,21 @@ std::vector<std::string> targets_struck(const run::Run& run, std::size_t index) 
 
 void add_remarks_of(const run::Run& run, std::size_t index, FaultStatus& status) {
   const scenario::Action& action = run.plan().model.faults[index].action;
-  const bool counts = action.count.value() > 0 || action.nth.value() > 1;
-  const bool one_client = action.from.size() == 1 && !one_client_of(action.from.front()).empty();
-  if (selects_messages(action.kind) && counts && !one_client) {
+  const auto* keys = action.as<scenario::faults::MessageSelection>();
+  const bool counts = keys != nullptr && (keys->hits_max() || keys->nth.value() > 1);
+  const bool one_client = action->from.size() == 1 && !one_client_of(action->from.front()).empty();
+  if (counts && !one_client) {
     status.remarks.emplace_back(
         "nth and count follow the order of arrival, which may differ between runs unless \"from\" "
         "names one client");
   }
   const Duration early = run.driver().outcomes()[index].early;
-  if (action.kind != ActionKind::kExpire || status.tally.hits == 0 || !action.topic.empty()) return;
-  const std::string what = action.transaction.empty()
+  const auto* expire = action.as<scenario::faults::Expire>();
+  status.expires = expire != nullptr;
+  if (expire == nullptr || status.tally.hits == 0 || !expire->retention.empty()) return;
+  const std::string what = expire->transaction.empty()
                                ? fmt::format("session of {}", fmt::join(status.targets, ", "))
-                               : "transaction of " + action.transaction;
+                               : "transaction of " + expire->transaction;
   status.remarks.push_back(
       fmt::format("{} expired {} early; the clients' own timers were not advanced", printable(what),
                   to_string(milliseconds(early.whole_ms()))));
@@ -91,7 +96,7 @@ void FaultBook::enter(std::size_t index) {
 std::vector<std::string> FaultBook::add(const std::vector<Fault>& faults) {
   // A client that is named has its node before it comes, so that faults begin in their order.
   for (const Fault& fault : faults) {
-    for (const auto* side : {&fault.action.from, &fault.action.to, &fault.action.target}) {
+    for (const auto* side : {&fault.action->from, &fault.action->to, &fault.action->target}) {
       for (const std::string& target : *side) {
         const std::string id = one_client_of(target);
         const auto own = run_.world().find(id);
@@ -116,7 +121,8 @@ std::uint64_t FaultBook::fired(const std::string& id) const {
     if (run_.driver().outcomes()[index].applied == 0) continue;
     const scenario::Progress progress = run_.driver().progress(run_.world(), index);
     // What the cluster has not answered yet, or has refused, is not done.
-    const bool asks = progress.asking && is_admin(run_.plan().model.faults[index].action.kind);
+    const bool asks =
+        progress.asking && run_.plan().model.faults[index].action.descriptor().is_admin();
     const std::uint64_t undone = run::not_done_of(run_, index).times + (asks ? 1 : 0);
     hits += progress.tally.hits - std::min(progress.tally.hits, undone);
   }
@@ -159,10 +165,9 @@ FaultStatus FaultBook::status(const std::string& id) const {
   out.targets = targets_struck(run_, last);
   if (out.tally.hits == 0) out.nearest = nearest_miss(run_, clients_, last);
   // Every name has a coordinator, a misspelt one too.
-  const scenario::Action& action = run_.plan().model.faults[last].action;
-  if (out.tally.hits > 0 && action.kind == ActionKind::kMoveCoordinator) {
-    out.nearest = printable(missing_group(run_, action.group));
-  }
+  const auto* moves = run_.plan().model.faults[last].action.as<scenario::faults::MoveCoordinator>();
+  if (out.tally.hits > 0 && moves != nullptr)
+    out.nearest = printable(missing_group(run_, moves->group));
   add_remarks_of(run_, last, out);
   return out;
 }

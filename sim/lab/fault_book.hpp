@@ -23,6 +23,7 @@ struct FaultStatus {
   bool wanted = true;                // a run in which it never fires shows too little
   std::string nearest;               // why it has not fired, or in vain; else empty
   std::vector<std::string> remarks;
+  bool expires = false;  // it is an `expire`
 };
 
 class FaultBook {

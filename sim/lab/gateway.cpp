@@ -84,7 +84,7 @@ bool Gateway::wants_frames(const live::Connection& connection) {
 void Gateway::on_read(live::Connection&) { parts_.wake(); }
 
 void Gateway::on_broken(live::Connection& connection, const std::string& reason) {
-  if (reason.starts_with("it announced")) {
+  if (connection.oversized()) {
     const Line& line = lines_.at(connection.id());
     if (line.client == nullptr && line.uninjected == 0) ++unreadable_;
     parts_.log.limited(live::Level::kWarning, "-",

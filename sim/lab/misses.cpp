@@ -10,13 +10,15 @@
 #include "engine/config/definition.hpp"
 #include "engine/protocol/api_table.hpp"
 #include "sim/judge/refusals.hpp"
+#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/network.hpp"
 
 namespace logarium::lab {
 namespace {
 
-using scenario::ActionKind;
 using scenario::Realised;
 using scenario::TargetKind;
+using scenario::faults::MessageSelection;
 
 std::string there_is_no(std::string_view kind, const std::string& name,
                         const std::vector<std::string>& known) {
@@ -57,13 +59,14 @@ std::string hint_at_names(const run::Run& run, const Clients& clients,
                           const scenario::Fault& fault) {
   const scenario::Action& action = fault.action;
   std::vector<std::string> targets = fault.when ? fault.when->from : std::vector<std::string>{};
-  for (const auto* side : {&action.target, &action.from, &action.to}) {
+  for (const auto* side : {&action->target, &action->from, &action->to}) {
     targets.insert(targets.end(), side->begin(), side->end());
   }
+  const scenario::Action::Subjects named = action.subjects();
   std::string hint;
-  if (!action.partition.empty()) hint = missing_partition(run, action.partition);
-  if (hint.empty() && !action.topic.empty()) hint = missing_topic(run, action.topic);
-  if (hint.empty() && !action.group.empty()) hint = missing_group(run, action.group);
+  if (!named.partition.empty()) hint = missing_partition(run, named.partition);
+  if (hint.empty() && !named.topic.empty()) hint = missing_topic(run, named.topic);
+  if (hint.empty() && !named.group.empty()) hint = missing_group(run, named.group);
   for (const std::string& text : targets) {
     if (hint.empty()) hint = missing_in(run, clients, *scenario::parse_target(text).target);
   }
@@ -81,6 +84,12 @@ std::string without_trigger(const scenario::Fault& fault, const scenario::Progre
   return "its time was not reached: at " + to_string(fault.at ? fault.at->duration() : Duration{});
 }
 
+// A fault that has no such keys selects all messages.
+MessageSelection keys_of(const scenario::Action& action) {
+  const auto* keys = action.as<MessageSelection>();
+  return keys != nullptr ? *keys : MessageSelection{};
+}
+
 // The requests of real clients, measured against a fault of messages as it struck.
 class NearestRequest {
  public:
@@ -88,12 +97,12 @@ class NearestRequest {
       : run_(run),
         action_(action),
         struck_(struck),
-        selection_(scenario::selection_of(
-            action, run.driver().watch().topic_id(scenario::selected_topic(action)))) {}
+        keys_(keys_of(action)),
+        selection_(keys_.selection(run.driver().watch())) {}
 
   void measure(const Client& client, NodeIndex broker, const Client::Asked& asked) {
     const std::vector<std::string_view> reasons = differences(client, broker, asked);
-    const protocol::ApiEntry* api = action_.api.empty() ? nullptr : protocol::find_api(action_.api);
+    const protocol::ApiEntry* api = keys_.api.empty() ? nullptr : protocol::find_api(keys_.api);
     const std::int16_t key = asked.request.body->api_key();
     const bool other_api = api != nullptr && static_cast<std::int16_t>(api->key) != key;
     // Any request of the right API is nearer than one of another; of equals the later one is.
@@ -123,9 +132,9 @@ class NearestRequest {
   [[nodiscard]] std::vector<std::string_view> differences(const Client& client, NodeIndex broker,
                                                           const Client::Asked& asked) const {
     std::vector<std::string_view> out;
-    const bool link = is_link(action_.kind);
-    const bool sends = is_on(action_.from, struck_.from, client);
-    const bool receives = link && is_on(receivers_of(action_), struck_.to, client);
+    const bool link = action_.descriptor().is_link();
+    const bool sends = is_on(action_->from, struck_.from, client);
+    const bool receives = link && is_on(action_->receivers(), struck_.to, client);
     const bool there = has(link ? struck_.to : struck_.nodes, broker);
     const bool back = link && has(struck_.from, broker);
     if (!(sends && there) && !(receives && back)) {
@@ -146,9 +155,9 @@ class NearestRequest {
   // "orders-1", or the broker where the request names no partition.
   [[nodiscard]] std::string object_of(const Frame& request, NodeIndex broker) const {
     std::string where = scenario::target_of(broker, run_.driver().roster());
-    if (!action_.versions.empty()) where += fmt::format(" in version {}", request.api_version);
+    if (!keys_.versions.empty()) where += fmt::format(" in version {}", request.api_version);
     const std::vector<std::string> groups = world::groups_of(*request.body);
-    if (!action_.group.empty() && !groups.empty()) return "group " + groups.front();
+    if (!keys_.group.empty() && !groups.empty()) return "group " + groups.front();
     const std::vector<world::Subject> subjects = world::subjects_of(*request.body);
     if (!selection_.partitions || subjects.empty()) return where;
     const world::Subject& first = subjects.front();
@@ -160,6 +169,7 @@ class NearestRequest {
   const run::Run& run_;
   const scenario::Action& action_;
   const Realised& struck_;
+  MessageSelection keys_;
   world::Selection selection_;
   std::optional<Distance> best_;
   std::string text_;
@@ -168,10 +178,11 @@ class NearestRequest {
 std::string without_message(const run::Run& run, const Clients& clients, std::size_t index,
                             std::uint64_t seen) {
   const scenario::Action& action = run.plan().model.faults[index].action;
-  if (seen >= static_cast<std::uint64_t>(action.nth.value())) {
+  if (seen >= static_cast<std::uint64_t>(keys_of(action).nth.value())) {
     return fmt::format("{} matched, but \"share\" selected none", seen);
   }
-  if (seen > 0) return fmt::format("{} matched, but \"nth\" is {}", seen, action.nth.value());
+  if (seen > 0)
+    return fmt::format("{} matched, but \"nth\" is {}", seen, keys_of(action).nth.value());
   const auto& all = run.driver().realised();
   const auto last = std::find_if(all.rbegin(), all.rend(),
                                  [index](const Realised& one) { return one.fault == index; });
@@ -184,20 +195,21 @@ std::string without_message(const run::Run& run, const Clients& clients, std::si
 
 std::string reason_for_miss(const run::Run& run, const Clients& clients, std::size_t index) {
   const scenario::Fault& fault = run.plan().model.faults[index];
-  const ActionKind kind = fault.action.kind;
+  const scenario::Descriptor& kind = fault.action.descriptor();
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[index];
   const scenario::Progress progress = run.driver().progress(run.world(), index);
   if (outcome.fired == 0) return without_trigger(fault, progress);
   if (outcome.applied == 0) {
     if (outcome.over_budget > 0) return "the fault budget did not allow it";
-    const bool moves = kind == ActionKind::kMoveLeader || kind == ActionKind::kMoveCoordinator;
+    const bool moves = fault.action.as<scenario::faults::Election>() != nullptr;
     return moves ? "the ISR had no matching broker other than the leader"
                  : "its target matched nothing, or nothing in a suitable state";
   }
   if (progress.asking) return "the cluster has not answered yet";
-  if (is_admin(kind)) return "the cluster answered " + run::not_done_of(run, index).error;
-  if (kind == ActionKind::kExpire) return "no server had such a session or transaction to expire";
-  if (!hits_messages(kind)) return "no disk operation matched";
+  if (kind.is_admin()) return "the cluster answered " + run::not_done_of(run, index).error;
+  if (kind.layer == scenario::Descriptor::Layer::kDeadline)
+    return "no server had such a session or transaction to expire";
+  if (!kind.hits_messages()) return "no disk operation matched";
   return without_message(run, clients, index, progress.tally.seen);
 }
 

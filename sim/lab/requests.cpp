@@ -9,11 +9,11 @@
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/check_faults.hpp"
 #include "sim/scenario/counts.hpp"
+#include "sim/scenario/faults/network.hpp"
 
 namespace logarium::lab {
 namespace {
 
-using scenario::ActionKind;
 using scenario::Findings;
 using scenario::Need;
 using scenario::TextKind;
@@ -172,25 +172,22 @@ bool is_of_simulated_clients(std::string_view count) {
 }
 
 std::string only_simulated(const scenario::Action& action, const scenario::Model& model) {
-  const ActionKind kind = action.kind;
-  if (kind == ActionKind::kDuplicate) {
+  const scenario::Descriptor& kind = action.descriptor();
+  if (action.as<scenario::faults::Duplicate>() != nullptr) {
     return "\"duplicate\" works only in the simulator: TCP never delivers a message twice. To make "
            "a client resend, drop responses with \"filter\"";
   }
-  if (!model.clients.empty() || is_link(kind) || kind == ActionKind::kErrorCode ||
-      kind == ActionKind::kExpire || kind == ActionKind::kHeal) {
-    return {};
-  }
+  if (!model.clients.empty() || kind.reaches_real_clients()) return {};
   const auto names_client = [](const std::string& text) {
     return is_client(*scenario::parse_target(text).target);
   };
-  const bool of_members = kind >= ActionKind::kJoin && kind <= ActionKind::kSubscribe;
-  if (!of_members && std::none_of(action.target.begin(), action.target.end(), names_client))
+  const bool of_members = kind.layer == scenario::Descriptor::Layer::kMember;
+  if (!of_members && std::none_of(action->target.begin(), action->target.end(), names_client))
     return {};
   return fmt::format(
       "\"{}\" of a client works only in the simulator: the lab does not control a real client's "
       "process. Use \"cut\" to isolate it, or \"expire\" to end its session",
-      action_name(kind));
+      kind.name);
 }
 
 Read<FaultsRequest> read_faults(std::string_view body, const scenario::Model& model) {

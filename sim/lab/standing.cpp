@@ -114,6 +114,12 @@ void add_left_undone(const Lab& lab, run::Evidence& evidence) {
         "example after max.poll.interval.ms or session.timeout.ms",
         printable(key.first), commits, commits == 1 ? "" : "s", protocol::name_of(key.second)));
   }
+  for (const auto& [group, time] : lab.feed().reads().coordinator_searches()) {
+    evidence.remarks.push_back(fmt::format(
+        "a client looked for the coordinator of group {} for {}; the time without reads "
+        "leaves that out, because the client had not joined yet",
+        printable(group), to_string(milliseconds(time.whole_ms()))));
+  }
   for (const std::string& id : lab.feed().reads().ambiguous()) {
     evidence.remarks.push_back(fmt::format(
         "several groups read one topic with the client.id \"{}\", so each is credited with the "

@@ -50,7 +50,7 @@ void add_faults(const FaultBook& faults, const Judging& judging, run::Evidence& 
     if (!run::fits_any(judging.labels, id)) continue;
     const FaultStatus status = faults.status(id);
     if (status.tally.hits > 0 && status.nearest.empty()) {
-      if (!status.action.starts_with("expire")) continue;
+      if (!status.expires) continue;
       evidence.remarks.insert(evidence.remarks.end(), status.remarks.begin(), status.remarks.end());
     } else if (status.wanted) {
       evidence.doubts.push_back(
@@ -76,6 +76,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   };
   evidence.transactions = lab.ledger().totals().transactions;
   evidence.doubtful_waits = lab.feed().doubtful_waits();
+  evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
   add_duplicates(fates, judging, evidence);
   add_faults(lab.faults(), judging, evidence);
   std::vector<std::string> topics;

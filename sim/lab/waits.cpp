@@ -112,7 +112,7 @@ std::string Waits::instead(const Condition& condition) const {
   if (std::string missing = missing_partition(run_, when.of); !missing.empty()) return missing;
   const scenario::Watch::Partition& partition = watch.partitions().at(*watch.ref_of(when.of));
   std::vector<std::int32_t> isr;
-  for (const NodeId id : partition.isr) isr.push_back(id.value());
+  for (const NodeId id : partition.members(partition.isr)) isr.push_back(id.value());
   return fmt::format("its ISR is [{}], its high watermark {}", fmt::join(isr, ", "),
                      partition.high_watermark.value_or(Offset(0)).value());
 }

@@ -62,7 +62,7 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   Peer& peer = peers_[client.node];
   const Line own = std::move(peer.lines.extract(line).mapped());
   for (const Asked& asked : own.asked) end_attempts(asked.entry);
-  reads_.closed(line);
+  reads_.closed(line, client);
   const bool timed_out = !own.asked.empty() && own.asked.front().overdue < run_.world().now();
   if (!by_client || timed_out || !peer.lines.empty()) return;
   for (const auto& [ref, writing] : std::exchange(peer.writing, {})) {

@@ -34,6 +34,9 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const override;
   [[nodiscard]] client::Blocker read_blocker(NodeIndex client, PartitionRef ref) const override;
   [[nodiscard]] bool connected(NodeIndex client) const override;
+  [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const override {
+    return reads_.joining(client, group);
+  }
 
  private:
   struct Asked {

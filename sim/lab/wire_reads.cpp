@@ -5,6 +5,7 @@
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/fetch.hpp"
+#include "engine/protocol/messages/find_coordinator.hpp"
 #include "engine/protocol/messages/heartbeat.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
@@ -12,6 +13,7 @@
 #include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/sync_group.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
+#include "engine/protocol/touched.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -27,6 +29,15 @@ Uuid id_in(const Topic& topic) {
   return kZeroUuid;
 }
 
+bool names_running_broker(const run::Run& run, const protocol::FindCoordinatorResponse& found) {
+  const bool many = !found.coordinators.empty();
+  const auto error = many ? found.coordinators.front().error_code : found.error_code;
+  const NodeId id(many ? found.coordinators.front().node_id : found.node_id);
+  const std::optional<NodeIndex> broker = run.suite().state().server_index(id);
+  return error == protocol::ErrorCode::kNone && broker && run.world().node(*broker) != nullptr &&
+         !run.world().paused(*broker);
+}
+
 }  // namespace
 
 std::optional<PartitionRef> WireReads::known(const std::string& topic, Uuid id,
@@ -39,7 +50,8 @@ std::optional<PartitionRef> WireReads::known(const std::string& topic, Uuid id,
 void WireReads::requested(Ledger::Line line, const Client& client, const Message& request) {
   if (is<protocol::FetchRequest>(request))
     return fetch(line, client, as<protocol::FetchRequest>(request));
-  hear_membership(client, request);
+  hear_search(client, request);
+  hear_membership(line, client, request);
 }
 
 void WireReads::answered(Ledger::Line line, const Client& client, const Message& request,
@@ -56,13 +68,37 @@ void WireReads::answered(Ledger::Line line, const Client& client, const Message&
   } else if (is<protocol::TxnOffsetCommitResponse>(response)) {
     hear_commit(client, as<protocol::TxnOffsetCommitRequest>(request),
                 as<protocol::TxnOffsetCommitResponse>(response));
+  } else if (is<protocol::FindCoordinatorResponse>(response)) {
+    if (!names_running_broker(run_, as<protocol::FindCoordinatorResponse>(response))) return;
+    for (const std::string& group : protocol::touched_by(request).groups)
+      searching_since_.erase({client.node, group});
   } else {
     hear_assignment(client, request, response);
   }
 }
 
+// Other processes with the same client.id may stay connected after one has died while it joined.
+void WireReads::closed(Ledger::Line line, const Client& client) {
+  constexpr Duration kReconnect = seconds(5);
+  fetches_.erase(line);
+  for (auto& [group, own] : memberships_[client.node]) {
+    if (own.join_line == line)
+      own.joins_until = std::min(own.joins_until, run_.world().now() + kReconnect);
+  }
+}
+
+bool WireReads::joining(NodeIndex client, const std::string& group) const {
+  const auto groups = memberships_.find(client);
+  if (groups == memberships_.end()) return false;
+  const auto own = groups->second.find(group);
+  return own != groups->second.end() && own->second.active &&
+         run_.world().now() < own->second.joins_until;
+}
+
 void WireReads::left(const Client& client) {
   for (auto& [group, membership] : memberships_[client.node]) membership.active = false;
+  std::erase_if(searching_since_,
+                [&client](const auto& one) { return one.first.first == client.node; });
   const auto alone = alone_.find(client.node);
   if (alone == alone_.end()) return;
   for (const auto& [ref, partition] : history().partitions()) {
@@ -102,7 +138,20 @@ void WireReads::subscribe(const std::string& group) {
   history().subscribed(reader, topics, run_.world().now());
 }
 
-void WireReads::hear_membership(const Client& client, const Message& request) {
+// A search lasts while a client repeats FindCoordinator, until it is given a broker that runs.
+void WireReads::hear_search(const Client& client, const Message& request) {
+  if (!is<protocol::FindCoordinatorRequest>(request)) return;
+  const Instant now = run_.world().now();
+  const auto& own = memberships_[client.node];
+  for (const std::string& group : protocol::touched_by(request).groups) {
+    if (const auto member = own.find(group); member != own.end() && member->second.active) continue;
+    const Duration time =
+        now - searching_since_.try_emplace({client.node, group}, now).first->second;
+    if (time > history::kStall) longest_searches_[group] = std::max(longest_searches_[group], time);
+  }
+}
+
+void WireReads::hear_membership(Ledger::Line line, const Client& client, const Message& request) {
   const auto leave = [&](const std::string& group) {
     auto& own = memberships_[client.node];
     if (const auto found = own.find(group); found != own.end()) found->second.active = false;
@@ -110,6 +159,8 @@ void WireReads::hear_membership(const Client& client, const Message& request) {
   if (is<protocol::JoinGroupRequest>(request)) {
     const auto& asked = as<protocol::JoinGroupRequest>(request);
     Membership& own = join(client, asked.group_id);
+    own.join_line = line;
+    own.joins_until = kNever;
     if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
     if (const auto wanted = protocol::decode_subscription(asked.protocols.front().metadata)) {
       own.topics = {wanted.value().topics.begin(), wanted.value().topics.end()};
@@ -119,6 +170,8 @@ void WireReads::hear_membership(const Client& client, const Message& request) {
     const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
     if (asked.member_epoch < 0) return leave(asked.group_id);
     Membership& own = join(client, asked.group_id);
+    own.join_line = line;
+    own.joins_until = asked.member_epoch == 0 ? kNever : Instant{0};
     if (!asked.subscribed_topic_names) return;
     own.topics = {asked.subscribed_topic_names->begin(), asked.subscribed_topic_names->end()};
     subscribe(asked.group_id);
@@ -136,13 +189,16 @@ void WireReads::hear_assignment(const Client& client, const Message& request,
   if (is<protocol::SyncGroupResponse>(response)) {
     const std::string& group = as<protocol::SyncGroupRequest>(request).group_id;
     if (!memberships_[client.node].contains(group)) return;
-    join(client, group);
+    Membership& own = join(client, group);
+    if (as<protocol::SyncGroupResponse>(response).error_code == protocol::ErrorCode::kNone)
+      own.joins_until = Instant{0};
     ++history().reader(reader_of_group(group)).rebalances;
   } else if (is<protocol::ConsumerGroupHeartbeatResponse>(response)) {
     const auto& told = as<protocol::ConsumerGroupHeartbeatResponse>(response);
     const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
     if (!told.assignment || asked.member_epoch < 0) return;
     Membership& own = join(client, asked.group_id);
+    own.joins_until = Instant{0};
     // The coordinator resolves a pattern.
     for (const auto& topic : told.assignment->topic_partitions) {
       if (const std::string* name = run_.driver().watch().name_of(topic.topic_id))

@@ -27,7 +27,7 @@ class WireReads {
   void requested(Ledger::Line line, const Client& client, const Message& request);
   void answered(Ledger::Line line, const Client& client, const Message& request,
                 const Message& response);
-  void closed(Ledger::Line line) { fetches_.erase(line); }
+  void closed(Ledger::Line line, const Client& client);
   // It has closed its last connection.
   void left(const Client& client);
 
@@ -35,8 +35,14 @@ class WireReads {
   [[nodiscard]] std::optional<protocol::ErrorCode> fetches(Ledger::Line line,
                                                            PartitionRef ref) const;
   [[nodiscard]] protocol::ErrorCode last_error(NodeIndex client, PartitionRef ref) const;
+  [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   // Client ids whose fetches fit more than one group.
   [[nodiscard]] const std::set<std::string>& ambiguous() const { return ambiguous_; }
+  // By group: the longest that a client which was no member yet looked for the coordinator. Nothing
+  // shows which topics it wanted, or whether it was a consumer at all.
+  [[nodiscard]] const std::map<std::string, Duration>& coordinator_searches() const {
+    return longest_searches_;
+  }
   // Commits from members that their group had removed or left behind, by group and error.
   using Refused = std::map<std::pair<std::string, protocol::ErrorCode>, std::int64_t>;
   [[nodiscard]] const Refused& refused_commits() const { return refused_; }
@@ -52,6 +58,9 @@ class WireReads {
   struct Membership {
     bool active = false;
     std::set<std::string> topics;  // empty: not known
+    // While it has no assignment: the line of its last request to join, and when it counts as gone.
+    Ledger::Line join_line{};
+    Instant joins_until{0};
   };
   // What may explain the offset that a client fetches next.
   struct Hint {
@@ -65,7 +74,8 @@ class WireReads {
   history::ReaderId reader_of_group(const std::string& group);
   Membership& join(const Client& client, const std::string& group);
   void subscribe(const std::string& group);
-  void hear_membership(const Client& client, const Message& request);
+  void hear_search(const Client& client, const Message& request);
+  void hear_membership(Ledger::Line line, const Client& client, const Message& request);
   void hear_assignment(const Client& client, const Message& request, const Message& response);
   void bind(const Client& client, PartitionRef ref, Fetching& fetching);
   void fetch(Ledger::Line line, const Client& client, const protocol::FetchRequest& request);
@@ -89,6 +99,8 @@ class WireReads {
   std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
   std::set<std::string> ambiguous_;
   Refused refused_;
+  std::map<std::pair<NodeIndex, std::string>, Instant> searching_since_;
+  std::map<std::string, Duration> longest_searches_;
 };
 
 }  // namespace logarium::lab

@@ -290,6 +290,11 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
       for (const NodeIndex any : scene_.driver.roster().brokers) {
         if (auto cause = silent(request.client, any)) return *cause;
       }
+      if (const auto refusal = clues_.refusals.find(request.client);
+          blocker.kind == BlockerKind::kLookup && refusal != clues_.refusals.end() &&
+          refusal->second.api == protocol::ApiKey::kFindCoordinator) {
+        return {Why::kRefused, {}, {}, refusal->second.error};
+      }
       return {blocker.kind == BlockerKind::kProducerId ? Why::kNoProducerId : Why::kNoMetadata};
     case BlockerKind::kReconnectBackoff:
       return {Why::kReconnectBackoff, broker,

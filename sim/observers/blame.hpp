@@ -14,6 +14,7 @@
 #include "engine/client/blocker.hpp"
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/protocol/api_key.hpp"
 #include "sim/history/history.hpp"
 #include "sim/observers/cause.hpp"
 #include "sim/observers/scene.hpp"
@@ -33,6 +34,8 @@ class RealClients {
   [[nodiscard]] virtual client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const = 0;
   [[nodiscard]] virtual client::Blocker read_blocker(NodeIndex client, PartitionRef ref) const = 0;
   [[nodiscard]] virtual bool connected(NodeIndex client) const = 0;
+  // It has asked to join the group, and has no assignment yet.
+  [[nodiscard]] virtual bool joining(NodeIndex client, const std::string& group) const = 0;
 };
 
 // What has happened earlier and is no longer to be seen in the cluster's state.
@@ -51,6 +54,12 @@ struct Clues {
   };
   std::map<NodeIndex, End> ends;  // of each client's last process
   std::map<NodeIndex, Instant> throttled_until;
+  // The error that last refused a step before a client's first fetch, until that step succeeds.
+  struct Refusal {
+    protocol::ApiKey api;
+    protocol::ErrorCode error;
+  };
+  std::map<NodeIndex, Refusal> refusals;
   std::map<ProducerId, Producer> producers;
   std::map<TransactionRef, note::TransactionCause> aborted_by;
   std::map<std::pair<NodeIndex, NodeIndex>, Instant>
@@ -109,6 +118,7 @@ class Blame {
                                const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> of_member(const history::Reader& reader,
                                                NodeIndex member) const;
+  [[nodiscard]] std::optional<Cause> refused(NodeIndex client) const;
   [[nodiscard]] Cause of_rebalance(const history::Reader& reader,
                                    const PartitionState& partition) const;
   [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;

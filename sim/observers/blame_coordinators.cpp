@@ -214,6 +214,18 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
 
 // ---- consumers ----------------------------------------------------------------------------------
 
+// A simulated client says itself what it waits for.
+std::optional<Cause> Blame::refused(NodeIndex client) const {
+  const auto found = clues_.refusals.find(client);
+  if (found == clues_.refusals.end() || scene_.world.application(client) != nullptr ||
+      !real_->connected(client)) {
+    return std::nullopt;
+  }
+  const Cause cause{Why::kRefused, {}, {}, found->second.error};
+  return found->second.api == protocol::ApiKey::kListOffsets ? cause
+                                                             : in_step(cause, Cause::Step::kJoin);
+}
+
 Cause Blame::of_offset_commit(NodeIndex member) const {
   if (scene_.world.paused(member)) return {Why::kPausedClient, member};
   const ConsumerConfig* config = consumer_config(member);
@@ -254,7 +266,8 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
   if (application == nullptr) {
     const Cause cause =
         of_fetch(id, {client, real_->read_blocker(client, partition.ref), &partition});
-    return cause.why == Why::kNoFetch && reader.joins ? of_rebalance(reader, partition) : cause;
+    if (cause.why != Why::kNoFetch) return cause;
+    return reader.joins ? of_rebalance(reader, partition) : refused(client).value_or(cause);
   }
   if (!scene_.state.node(client).up) {
     const auto end = clues_.ends.find(client);
@@ -402,8 +415,9 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
     const auto* application = member_application(scene_.world, member);
     const auto end = clues_.ends.find(member);
     if (application == nullptr) {
-      any = any || (real_->connected(member) && group != nullptr &&
-                    group->state != note::GroupState::kEmpty);
+      const bool has_members = group != nullptr && group->state != note::GroupState::kEmpty;
+      any =
+          any || (real_->connected(member) && has_members) || real_->joining(member, reader.group);
     } else if (scene_.state.node(member).up && application->group_error() != ErrorCode::kNone) {
       idle = {Why::kMemberStopped, member, {}, application->group_error()};
     } else if (scene_.state.node(member).up) {
@@ -431,7 +445,13 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
   if (auto cause = unwritable(home(group::kOffsetsTopic, reader.group)))
     return in_step(*cause, Cause::Step::kJoin);
-  if (group == nullptr) return {Why::kRebalance};
+  bool joining = false;
+  for (const history::ClientId id : reader.clients) {
+    if (auto cause = refused(NodeIndex(id))) return *cause;
+    joining = joining || (real_ != nullptr && real_->joining(NodeIndex(id), reader.group));
+  }
+  if (group == nullptr || (joining && group->state == note::GroupState::kEmpty))
+    return {Why::kRebalance};
   const bool prepares = group->state == note::GroupState::kPreparingRebalance;
   if (prepares && group->generation.value() <= 0) return {Why::kFirstRebalance};
   const checkers::GroupPartition* shared = group->find(partition.ref);

@@ -8,6 +8,12 @@
 #include "engine/base/note_set.hpp"
 #include "engine/base/note_transaction.hpp"
 #include "engine/client/client_node.hpp"
+#include "engine/protocol/messages/consumer_group_heartbeat.hpp"
+#include "engine/protocol/messages/find_coordinator.hpp"
+#include "engine/protocol/messages/join_group.hpp"
+#include "engine/protocol/messages/list_offsets.hpp"
+#include "engine/protocol/messages/offset_fetch.hpp"
+#include "engine/protocol/messages/sync_group.hpp"
 
 namespace logarium::run {
 namespace {
@@ -21,16 +27,65 @@ constexpr NoteSet kWithClues =
                 note::RebalanceCompleted, note::ProducerIdAssigned, note::TransactionChanged,
                 note::FaultBegan>();
 
+template <class Items>
+protocol::ErrorCode first_error_in(const Items& items, protocol::ErrorCode otherwise) {
+  for (const auto& item : items) {
+    if (item.error_code != protocol::ErrorCode::kNone) return item.error_code;
+  }
+  return otherwise;
+}
+
+// Of the responses that a consumer needs before it can fetch; empty for all others.
+std::optional<protocol::ErrorCode> outcome_of_step(const Message& response) {
+  using namespace protocol;
+  if (is<JoinGroupResponse>(response)) return as<JoinGroupResponse>(response).error_code;
+  if (is<SyncGroupResponse>(response)) return as<SyncGroupResponse>(response).error_code;
+  if (is<ConsumerGroupHeartbeatResponse>(response))
+    return as<ConsumerGroupHeartbeatResponse>(response).error_code;
+  if (is<FindCoordinatorResponse>(response)) {
+    const auto& found = as<FindCoordinatorResponse>(response);
+    return first_error_in(found.coordinators, found.error_code);
+  }
+  if (is<OffsetFetchResponse>(response)) {
+    const auto& offsets = as<OffsetFetchResponse>(response);
+    return first_error_in(offsets.groups, offsets.error_code);
+  }
+  if (!is<ListOffsetsResponse>(response)) return std::nullopt;
+  ErrorCode error = ErrorCode::kNone;
+  for (const auto& topic : as<ListOffsetsResponse>(response).topics)
+    error = first_error_in(topic.partitions, error);
+  return error;
+}
+
 }  // namespace
 
+void CauseLog::on_response(NodeIndex client, const Message& response) {
+  using protocol::ErrorCode;
+  const std::optional<ErrorCode> error = outcome_of_step(response);
+  if (!error) return;
+  const auto api = static_cast<protocol::ApiKey>(response.api_key());
+  // These are steps of the protocol.
+  const bool usual = *error == ErrorCode::kNone || *error == ErrorCode::kMemberIdRequired ||
+                     *error == ErrorCode::kRebalanceInProgress ||
+                     *error == ErrorCode::kUnknownMemberId;
+  if (!usual) {
+    clues_.refusals.insert_or_assign(client, Clues::Refusal{api, *error});
+  } else if (const auto last = clues_.refusals.find(client);
+             last != clues_.refusals.end() && last->second.api == api) {
+    clues_.refusals.erase(last);
+  }
+}
+
 void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool quotas) {
-  if (const auto* received = quotas && event.input ? std::get_if<Received>(event.input) : nullptr) {
-    const Duration pause =
-        milliseconds(received->frame.body ? received->frame.body->throttle_ms() : 0);
-    if (pause.ns > 0) {
+  const auto* received = std::get_if<Received>(event.input);
+  if (const Message* message = received == nullptr ? nullptr : received->frame.body.get()) {
+    if (const Duration pause = milliseconds(quotas ? message->throttle_ms() : 0); pause.ns > 0) {
       Instant& until = clues_.throttled_until[event.node];
       until = std::max(until, event.time + pause);
     }
+    const auto api = static_cast<protocol::ApiKey>(message->api_key());
+    if (api != protocol::ApiKey::kFetch && api != protocol::ApiKey::kProduce)
+      on_response(event.node, *message);
   }
   if (event.lost != nullptr && !event.lost->empty() &&
       scene.driver.plan().model.network.mode == scenario::NetworkMode::kDatagram) {
@@ -48,6 +103,7 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
   const client::ClientSetup* setup = library == nullptr ? nullptr : library->setup();
   if (const auto* ended = note.get_if<note::ProcessEnded>()) {
     next_look_ = scene.world.now();
+    clues_.refusals.erase(node);
     if (scene.world.application(node) == nullptr) return;
     const auto member = members_.find(node);
     Clues::End& end = clues_.ends[node];

@@ -36,6 +36,7 @@ class CauseLog {
   [[nodiscard]] std::vector<Phase> phases(const Party& party, const history::Period& period) const;
 
  private:
+  void on_response(NodeIndex client, const Message& response);
   void on_note(const Scene& scene, NodeIndex node, const Note& note);
   void add(const Party& party, const Cause& cause, Instant now);
 

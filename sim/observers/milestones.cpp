@@ -29,8 +29,7 @@ void Milestones::changed(const Scene& scene, const checkers::PartitionState& par
                          bool unclean) {
   using Kind = Entry::Kind;
   if (partition.index >= partitions_.size()) partitions_.resize(partition.index + 1);
-  Before now{true, partition.leader, partition.replicas};
-  std::erase_if(now.isr, [&partition](NodeId id) { return !partition.in(partition.isr, id); });
+  const Before now{true, partition.leader, partition.members(partition.isr)};
   const Before before = std::exchange(partitions_[partition.index], now);
   if (!before.known || metadata::is_internal(partition.promise.name)) return;
   const auto tell = [&](Kind kind, std::optional<NodeIndex> node) {

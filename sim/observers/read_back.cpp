@@ -20,6 +20,15 @@ const checkers::ReplicaState* with_tail(const checkers::PartitionState& partitio
   return found;
 }
 
+// Without a leader nothing says which log counts. What no replica holds is lost in any case.
+Offset end_of_copies(const checkers::PartitionState& partition) {
+  if (partition.leader || partition.deleted) return partition.ghost_end;
+  Offset end = partition.ghost_start;
+  for (const checkers::ReplicaState& replica : partition.states)
+    end = std::max(end, replica.log_end);
+  return end;
+}
+
 }  // namespace
 
 history::Log read_back(const checkers::ClusterState& state, const ClientFeed& feed,
@@ -44,7 +53,12 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
   };
   const checkers::TransactionLedger& ledger = state.transactions();
   log.stored.reserve(partition->ghost.size());
+  const Offset held = end_of_copies(*partition);
   for (const checkers::LogEntry& entry : partition->ghost) {
+    if (entry.base >= held) {
+      add(entry, Kind::kTruncated, log.dropped);
+      continue;
+    }
     using note::TransactionOutcome;
     const TransactionOutcome outcome = ledger.active() ? ledger.outcome_at(*partition, entry.base)
                                                        : TransactionOutcome::kCommitted;

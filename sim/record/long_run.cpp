@@ -8,6 +8,7 @@
 #include "sim/record/live_view.hpp"
 #include "sim/record/recorder.hpp"
 #include "sim/scenario/driver.hpp"
+#include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
@@ -26,8 +27,8 @@ scenario::Fault crash(std::int64_t number) {
   scenario::Fault out;
   out.label = fmt::format("kill-{}", number);
   out.at = scenario::Number::of(kBetweenCrashes * (number + 1));
-  out.action.kind = scenario::ActionKind::kCrash;
-  out.action.target = {"random(broker)"};
+  out.action = scenario::Action(scenario::faults::Crash());
+  out.action->target = {"random(broker)"};
   return out;
 }
 
@@ -35,8 +36,8 @@ scenario::Fault restart(std::int64_t number) {
   scenario::Fault out;
   out.after = fmt::format("kill-{}", number);
   out.delay = scenario::Number::of(kDownFor);
-  out.action.kind = scenario::ActionKind::kRestart;
-  out.action.target = {fmt::format("kill-{}.target", number)};
+  out.action = scenario::Action(scenario::faults::Restart());
+  out.action->target = {fmt::format("kill-{}.target", number)};
   return out;
 }
 

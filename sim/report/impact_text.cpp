@@ -143,7 +143,10 @@ std::string impact_text(const Outcome& outcome) {
   const std::string writes = latency_text("produce", impact.writes);
   const std::string reads = latency_text("end-to-end", impact.end_to_end);
   if (out.empty() && writes.empty() && reads.empty()) return {};
-  if (out.empty()) out = "  no client waited for more than a second\n";
+  if (out.empty()) {
+    out = outcome.lab ? "  the wire shows no write or read that waited for more than a second\n"
+                      : "  no client waited for more than a second\n";
+  }
   if (!writes.empty() || !reads.empty()) {
     out += fmt::format("  {:<9}{}{}{}\n", "latency", writes,
                        writes.empty() || reads.empty() ? "" : "; ", reads);

@@ -165,6 +165,10 @@ Json waits_json(const std::vector<Impact::Wait>& waits, const std::string& who) 
                                   {"to_s", seconds_of(stretch.to.ns)},
                                   {"why", stretch.why},
                                   {"goes_on", stretch.open}});
+      for (const auto& [from, why] : stretch.phases) {
+        out["stretches"].back()["phases"].push_back(
+            {{"from_s", seconds_of(from.ns)}, {"why", why}});
+      }
     }
     list.push_back(std::move(out));
   }
@@ -309,7 +313,8 @@ std::string to_json(const Outcome& outcome) {
   json["groups"] = Json::array();
   for (const GroupReport& group : outcome.groups) json["groups"].push_back(group_json(group));
   json["expected"] = outcome.expected;
-  json["reasons"] = outcome.reasons;
+  json["reasons"] = Json::array();
+  for (const Reason& reason : outcome.reasons) json["reasons"].push_back(reason.text());
   json["remarks"] = outcome.remarks;
   json["properties"] = properties_json(outcome);
   json["excuses"] = Json::array();

@@ -185,7 +185,7 @@ std::string head_text(const Outcome& outcome) {
   std::string out = fmt::format("{}: {}{}\n", outcome.scenario,
                                 misleads ? "not as expected" : to_string(outcome.verdict),
                                 misleads ? "" : judgement_text(outcome));
-  for (const std::string& reason : outcome.reasons) out += "  " + reason + "\n";
+  for (const Reason& reason : outcome.reasons) out += "  " + reason.text() + "\n";
   if (const auto lost = outcome.counts.find("lost"); lost != outcome.counts.end())
     out += lost_text(lost->second);
   if (const auto skipped = outcome.counts.find("skipped");

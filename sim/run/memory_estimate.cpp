@@ -46,7 +46,7 @@ struct Stretches {
 };
 
 bool may_hit_clients(const scenario::Action& action) {
-  return std::any_of(action.target.begin(), action.target.end(), [](const std::string& target) {
+  return std::any_of(action->target.begin(), action->target.end(), [](const std::string& target) {
     return has_part(target, {"client", ".target"}) ||
            !has_part(target, {"broker", "controller", "server", "leader(", "follower(", "isr(",
                               "replicas(", "rack(", "coordinator("});
@@ -54,7 +54,7 @@ bool may_hit_clients(const scenario::Action& action) {
 }
 
 Stretches stretches_of(const scenario::Plan& plan, const scenario::Client& producer) {
-  using scenario::ActionKind;
+  using Layer = scenario::Descriptor::Layer;
   const double start = seconds_in(producer.start.value());
   double whole = std::max(0.0, seconds_in(plan.chaos.ns) - start);
   if (producer.records.value() > 0) {
@@ -64,10 +64,10 @@ Stretches stretches_of(const scenario::Plan& plan, const scenario::Client& produ
   double before_faults = whole, until = whole, lost = 0;
   bool stopped = false, discarded = false;
   for (const scenario::Fault& fault : plan.model.faults) {
-    const ActionKind kind = fault.action.kind;
+    const scenario::Descriptor& kind = fault.action.descriptor();
     stopped = stopped || may_hit_clients(fault.action);
-    discarded = discarded || loses_state(kind) || is_admin(kind) ||
-                kind == ActionKind::kErrorCode || kind == ActionKind::kExpire;
+    discarded = discarded || kind.loses_state() || kind.is_admin() ||
+                kind.layer == Layer::kRequest || kind.layer == Layer::kDeadline;
     const double begins = fault.at ? seconds_in(fault.at->least()) - start : 0;
     before_faults = std::min(before_faults, begins);
     if (fault.lasts) {

@@ -79,7 +79,7 @@ std::string clients_missing(const world::World& world, const scenario::Driver& d
 enum class Replicas : std::uint8_t { kInSync, kAll };
 std::string partition_missing(const world::World& world, const PartitionState& partition,
                               Replicas wanted) {
-  if (!partition.leader || partition.leader->value() < 0) return "has no leader";
+  if (!partition.leader || partition.leader->value() < 0) return "it has no leader";
   const ReplicaState* leader = partition.replica(*partition.leader);
   if (leader == nullptr || !partition.legitimate(*leader)) return "its leader is not active";
   for (const NodeId id : partition.replicas) {

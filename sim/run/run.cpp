@@ -10,6 +10,7 @@
 #include "sim/run/memory.hpp"
 #include "sim/run/patience.hpp"
 #include "sim/run/unready.hpp"
+#include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::run {
 
@@ -24,7 +25,7 @@ Run::State::State(scenario::Built built, const scenario::PlanRef& plan, scenario
   // The clients of a run that is open may set quotas themselves.
   if (openness != scenario::Openness::kClosed) hindrances.watch_quotas();
   for (const scenario::Fault& fault : plan->model.faults) {
-    if (fault.action.kind == scenario::ActionKind::kSetQuota) hindrances.watch_quotas();
+    if (fault.action.as<scenario::faults::SetQuota>() != nullptr) hindrances.watch_quotas();
   }
   watch();
 }

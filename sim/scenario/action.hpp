@@ -1,9 +1,12 @@
 #pragma once
-// Action: what a fault of a scenario does, with everything that any kind of action needs. Which
-// keys a kind has is written once, in action_fields.cpp.
+// Action: what a fault of a scenario does. It is a value that holds one of the types in faults/.
+// Each type has a Descriptor, its keys, its validation, and the calls to a Backend that inject and
+// end it. When a fault fires is not decided here (driver.hpp).
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +17,12 @@
 namespace logarium::scenario {
 
 class Visitor;
+class Backend;
+struct Field;
+struct Hit;
+struct Injection;
+struct Validation;
+enum class TextKind : std::uint8_t;
 
 // A config's value: a text as Kafka's properties have it, a number with a distribution, or one of
 // several texts. Resolving leaves `text` alone.
@@ -34,134 +43,143 @@ struct Topic {
   void fields(Visitor& v);
 };
 
-enum class ActionKind : std::uint8_t {
-  // processes
-  kCrash,
-  kPowerLoss,
-  kRestart,
-  kStop,
-  kWipe,
-  kPause,
-  kResume,
-  kSlowNode,
-  // network
-  kCut,
-  kLoss,
-  kLatency,
-  kDuplicate,
-  kReorder,
-  kBandwidth,
-  kFilter,
-  kReset,
-  // disks
-  kDiskSlow,
-  kDiskFull,
-  kDiskError,
-  kBitRot,
-  // clocks
-  kClockOffset,
-  kClockDrift,
-  kClockStep,
-  // protocol
-  kErrorCode,
-  // deadlines
-  kExpire,
-  // ends
-  kEnd,
-  kHeal,
-  // members of consumer groups
-  kJoin,
-  kLeave,
-  kSubscribe,
-  // admin
-  kMoveLeader,
-  kMoveCoordinator,
-  kReassign,
-  kChangeConfig,
-  kCreateTopic,
-  kDeleteTopic,
-  kAddPartitions,
-  kDeleteRecords,
-  kRemoveBroker,
-  kSetQuota,
-  kThrottleReplication,
-};
-inline constexpr std::size_t kActionKinds = 41;
 // New members that one group may get in the course of a run.
 inline constexpr std::int64_t kJoiningMax = 20;
-// "crash", "power loss", ...: the key in a scenario file.
-[[nodiscard]] std::string_view action_name(ActionKind kind);
-// Sent by the admin client instead of done to the world.
-[[nodiscard]] bool is_admin(ActionKind kind);
-// May take away what a server has stored: power loss, wipe, bit rot.
-[[nodiscard]] bool loses_state(ActionKind kind);
-// Has the sides `from` and `to`.
-[[nodiscard]] bool is_link(ActionKind kind);
-// Goes on, and hits messages meanwhile.
-[[nodiscard]] bool hits_messages(ActionKind kind);
-// Chooses among messages by their API and more: filter, latency, error code.
-[[nodiscard]] bool selects_messages(ActionKind kind);
-// It has fired when it has hit something, not when it has begun.
-[[nodiscard]] bool counts_hits(ActionKind kind);
-[[nodiscard]] bool stops_process(ActionKind kind);
-// Takes "for" and "until".
-[[nodiscard]] bool can_last(ActionKind kind);
 
-enum class WaysKind : std::uint8_t { kBoth, kOneWay };
-enum class MessageKind : std::uint8_t { kAny, kRequest, kResponse };
-enum class ElectionWish : std::uint8_t { kPreferred, kUnclean };
+// What the rest of the program needs to know about a type of fault.
+struct Traits {
+  enum class Layer : std::uint8_t {
+    kProcess,
+    kMember,   // simulated members of consumer groups
+    kLink,     // between the sides `from` and `to`
+    kRequest,  // servers answer differently
+    kDisk,
+    kClock,
+    kDeadline,  // that a server keeps
+    kSchedule,  // other faults
+    kAdmin,     // a request of the admin client
+  };
+  enum class Span : std::uint8_t {
+    kInstant,
+    kRecorded,  // instant, but `end` and `heal` count it as a fault that they ended
+    kLasting,   // takes `for` and `until`
+    kDowntime,  // lasting, and its process is down meanwhile
+  };
+  // For the budget (budget.hpp).
+  enum class Harm : std::uint8_t {
+    kNone,
+    kUncleanStop,
+    kFailingDisk,  // the process is about to stop uncleanly
+    kUnsyncedData,
+    kAllData,
+    kCorruption,
+    kNewReplicas,
+  };
+  // When it counts as fired.
+  enum class Fires : std::uint8_t { kWhenInjected, kOnEachHit };
 
-// What "set quota" says. A quota that is not given stays as it is.
-struct QuotaWish {
-  std::string user, client_id;
-  std::optional<Number> producer_byte_rate, consumer_byte_rate, request_percentage,
-      controller_mutation_rate;
+  Layer layer;
+  Span span;
+  Harm harm;
+  Fires fires;
+
+  // Constructors, so that a missing part does not compile.
+  constexpr Traits(Layer where, Span how_long, Harm damage, Fires when)
+      : layer(where), span(how_long), harm(damage), fires(when) {}
+
+  [[nodiscard]] constexpr bool is_link() const { return layer == Layer::kLink; }
+  [[nodiscard]] constexpr bool is_admin() const { return layer == Layer::kAdmin; }
+  [[nodiscard]] constexpr bool can_last() const {
+    return span == Span::kLasting || span == Span::kDowntime;
+  }
+  [[nodiscard]] constexpr bool hits_messages() const {
+    return can_last() && (is_link() || layer == Layer::kRequest);
+  }
+  // May take away what a server has stored.
+  [[nodiscard]] constexpr bool loses_state() const {
+    return harm == Harm::kUnsyncedData || harm == Harm::kAllData || harm == Harm::kCorruption;
+  }
+  // The process of a real client is out of reach; its connections and its session are not.
+  [[nodiscard]] constexpr bool reaches_real_clients() const {
+    return is_link() || layer == Layer::kRequest || layer == Layer::kDeadline ||
+           layer == Layer::kSchedule;
+  }
 };
 
-struct Action {
-  ActionKind kind = ActionKind::kCrash;
-  std::vector<std::string> target;    // nodes
-  std::vector<std::string> from, to;  // of links; empty: all nodes
-  WaysKind ways = WaysKind::kBoth;
-  Number share = Number::constant(1'000'000);  // of messages, operations or requests
-  Number by = Number::constant(0);  // latency, reorder (per message), disk slow, clocks, expire
-  Number factor = Number::constant(10);  // slow node, disk slow
-  Number limit = Number::constant(0);    // bandwidth, throttle replication
-  Number drift = Number::constant(0);
-  std::string api;  // filter, latency, error code: Kafka's name, "Fetch"; empty: any
-  MessageKind messages = MessageKind::kAny;
-  Number count = Number::constant(0);   // the same: at most so many; 0: no limit
-  Number nth = Number::constant(1);     // the same: from this match on
-  std::string versions;                 // the same: "9..12"; empty: any
-  bool silent = false;                  // filter
-  bool handled = false;                 // error code
-  std::string transaction;              // expire: a transactional id
-  std::vector<std::string> operations;  // disk error: write, read, sync, other; empty: all
-  std::string path;                     // disk error, bit rot: prefix of the file's path
-  std::string error;                    // error code: "NOT_LEADER_OR_FOLLOWER"
-  std::string fault;                    // end: label of a fault that goes on
-  std::string group;                    // join, move coordinator; selects messages
-  Number members = Number::constant(1);
-  std::vector<std::string> topics;  // subscribe
-  std::string topic;
-  std::string partition;               // "orders-0"
-  std::vector<std::int64_t> replicas;  // reassign
-  ElectionWish election = ElectionWish::kPreferred;
-  ConfigMap config;             // change config
-  Topic new_topic;              // create topic
-  std::int64_t partitions = 0;  // add partitions: the new total
-  std::int64_t before = -1;     // delete records: offset; -1: the high watermark
-  QuotaWish quota;
-  void fields_of(int which, Visitor& v);
+struct Descriptor : Traits {
+  std::string_view name;       // the key in a scenario file
+  std::string_view short_key;  // the key that a plain value stands for; empty: none
+  std::string_view meaning;    // for the schema and the manual
+
+  constexpr Descriptor(std::string_view key, std::string_view shorthand, std::string_view sentence,
+                       Traits traits)
+      : Traits(traits), name(key), short_key(shorthand), meaning(sentence) {}
+};
+
+// The base of all types of faults. They derive from it through faults::Described.
+struct FaultType {
+  // The nodes that it names (target.hpp). fields() says which of these keys a type has.
+  std::vector<std::string> target, from, to;
+
+  virtual ~FaultType() = default;
+  [[nodiscard]] virtual const Descriptor& descriptor() const = 0;
+  [[nodiscard]] virtual std::unique_ptr<FaultType> clone() const = 0;
+  virtual void fields(Visitor& v) = 0;
+  // Reports what the keys alone do not show. Targets, topics, partitions and labels are checked
+  // from fields().
+  virtual void validate(const Validation& /*validation*/) const {}
+  // Resolves the targets into the Hit. False when they name nothing.
+  [[nodiscard]] virtual bool aim(Injection& in) const;
+  // Leaves the nodes that it affected in the Hit. False when nothing took effect.
+  virtual bool apply(Injection& in) const = 0;
+  // Required of a type that can last.
+  virtual void undo(Backend& /*backend*/, const Hit& /*hit*/) const {}
+
+  // `to` or `target`, which mean the same where messages are selected.
+  [[nodiscard]] const std::vector<std::string>& receivers() const {
+    return to.empty() ? target : to;
+  }
+};
+
+class Action {
+ public:
+  // A crash without a target.
+  Action();
+  explicit Action(const FaultType& fault) : fault_(fault.clone()) {}
+  Action(const Action& other) : Action(*other.fault_) {}
+  Action(Action&&) = default;
+  Action& operator=(const Action& other) { return *this = Action(other); }
+  Action& operator=(Action&&) = default;
+  ~Action() = default;
+
+  [[nodiscard]] const FaultType* operator->() const { return fault_.get(); }
+  [[nodiscard]] FaultType* operator->() { return fault_.get(); }
+  [[nodiscard]] const Descriptor& descriptor() const { return fault_->descriptor(); }
+  // Null when it is not a T. T may be a base of several types.
+  template <class T>
+  [[nodiscard]] const T* as() const {
+    return dynamic_cast<const T*>(fault_.get());
+  }
+  template <class T>
+  [[nodiscard]] T* as() {
+    return dynamic_cast<T*>(fault_.get());
+  }
+
+  // Each text that its keys hold. `index` is the place in a list.
+  using TextCallback = std::function<void(const Field&, std::optional<std::size_t> index,
+                                          const std::string& text, TextKind)>;
+  void for_each_text(const TextCallback& callback) const;
+  // The existing topic, partition and consumer group that it names; each may be empty.
+  struct Subjects {
+    std::string topic, partition, group;
+  };
+  [[nodiscard]] Subjects subjects() const;
   void fields(Visitor& v);
+
+ private:
+  std::unique_ptr<FaultType> fault_;
 };
-// `to` or `target`, which mean the same where messages are selected.
-[[nodiscard]] inline const std::vector<std::string>& receivers_of(const Action& action) {
-  return action.to.empty() ? action.target : action.to;
-}
-// "9..12" or "9"; empty when it is neither.
-[[nodiscard]] std::optional<std::pair<std::int16_t, std::int16_t>> parse_versions(
-    std::string_view text);
+
 // "crash leader(orders-0)": the action as reports say it.
 [[nodiscard]] std::string action_text(const Action& action);
 

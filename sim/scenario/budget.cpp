@@ -5,9 +5,12 @@
 #include <utility>
 
 #include "engine/base/note_host.hpp"
+#include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::scenario {
 namespace {
+
+using Harm = Descriptor::Harm;
 
 constexpr std::string_view kMinIsr = "min.insync.replicas";
 
@@ -44,8 +47,9 @@ Budget::Budget(const Plan& plan) : keeps_(plan.model.budget == BudgetKind::kKeep
     min_isr_[topic.name] = min_isr_of(topic.config, otherwise);
   }
   for (const Fault& fault : plan.model.faults) {
-    const Topic& topic = fault.action.new_topic;
-    if (fault.action.kind != ActionKind::kCreateTopic) continue;
+    const auto* creates = fault.action.as<faults::CreateTopic>();
+    if (creates == nullptr) continue;
+    const Topic& topic = creates->topic;
     // It may be made again, with less than before.
     const std::int64_t min_isr = min_isr_of(topic.config, otherwise);
     std::int64_t& least = min_isr_.try_emplace(topic.name, min_isr).first->second;
@@ -53,10 +57,11 @@ Budget::Budget(const Plan& plan) : keeps_(plan.model.budget == BudgetKind::kKeep
   }
   // What is committed while the config is lower is no safer when it is raised again.
   for (const Fault& fault : plan.model.faults) {
-    if (fault.action.kind != ActionKind::kChangeConfig) continue;
-    const auto topic = min_isr_.find(fault.action.topic);
+    const auto* change = fault.action.as<faults::ChangeConfig>();
+    if (change == nullptr) continue;
+    const auto topic = min_isr_.find(change->topic);
     if (topic == min_isr_.end()) continue;
-    topic->second = std::min(topic->second, min_isr_of(fault.action.config, topic->second));
+    topic->second = std::min(topic->second, min_isr_of(change->config, topic->second));
   }
 }
 
@@ -67,6 +72,13 @@ std::int64_t Budget::min_isr(PartitionRef partition, std::size_t replicas,
   const auto found = name == nullptr ? min_isr_.end() : min_isr_.find(*name);
   if (found == min_isr_.end()) return 1;
   return std::min(found->second, static_cast<std::int64_t>(replicas));
+}
+
+bool Budget::allows_replicas_of(const Action& action, const Watch& watch) const {
+  if (action.descriptor().harm == Harm::kNewReplicas) return allows_placement();
+  const auto* move = action.as<faults::Reassign>();
+  const auto partition = move == nullptr ? std::nullopt : watch.ref_of(move->partition);
+  return !partition || allows_reassignment(*partition, move->brokers(), watch);
 }
 
 bool Budget::allows_reassignment(PartitionRef partition, const std::vector<NodeId>& target,
@@ -89,25 +101,24 @@ bool Budget::allows_placement() const {
   });
 }
 
-bool Budget::limits(ActionKind kind) {
-  return loses_state(kind) || kind == ActionKind::kCrash || kind == ActionKind::kDiskFull ||
-         kind == ActionKind::kDiskError;
+bool Budget::limits(const Descriptor& kind) {
+  return kind.loses_state() || kind.harm == Harm::kUncleanStop || kind.harm == Harm::kFailingDisk;
 }
 
-bool Budget::allows(ActionKind kind, world::NodeIndex node, const Roster& roster,
+bool Budget::allows(const Descriptor& kind, world::NodeIndex node, const Roster& roster,
                     const Watch& watch, const std::set<world::NodeIndex>& doomed) const {
   if (!keeps_ || !limits(kind)) return true;
   // A voter acknowledges what it has synced only, so a power loss takes nothing from the quorum.
   if (votes(node, roster)) {
-    if (kind == ActionKind::kBitRot) return false;
-    if (kind == ActionKind::kWipe && !voters_.can_spare(node, roster.controllers)) return false;
+    if (kind.harm == Harm::kCorruption) return false;
+    if (kind.harm == Harm::kAllData && !voters_.can_spare(node, roster.controllers)) return false;
   }
   const auto id = id_of(node, roster);
   if (!id) return true;
   for (const auto& [ref, partition] : watch.partitions()) {
     if (!holds(partition.replicas, *id)) continue;
     std::int64_t harmed = 0;
-    bool any_lost = loses_state(kind);
+    bool any_lost = kind.loses_state();
     for (const NodeId replica : partition.replicas) {
       const auto copy = copies_.find({ref, replica});
       const bool is_harmed = copy != copies_.end() || doomed.contains(roster.by_id.at(replica));
@@ -119,12 +130,12 @@ bool Budget::allows(ActionKind kind, world::NodeIndex node, const Roster& roster
   return true;
 }
 
-void Budget::struck(ActionKind kind, world::NodeIndex node, const Roster& roster,
+void Budget::struck(const Descriptor& kind, world::NodeIndex node, const Roster& roster,
                     const Watch& watch) {
-  if (!loses_state(kind)) return;
-  if (kind == ActionKind::kWipe) voters_.wiped(node);
-  harm(node, {.lost = true, .rotten = kind == ActionKind::kBitRot}, roster, watch);
-  if (kind != ActionKind::kWipe) return;
+  if (!kind.loses_state()) return;
+  if (kind.harm == Harm::kAllData) voters_.wiped(node);
+  harm(node, {.lost = true, .rotten = kind.harm == Harm::kCorruption}, roster, watch);
+  if (kind.harm != Harm::kAllData) return;
   const auto id = id_of(node, roster);
   for (auto& [key, copy] : copies_) {
     if (key.second == id) copy.rotten = false;
@@ -194,8 +205,8 @@ void Budget::on_registered(const note::BrokerRegistered& registered, const Watch
     if (key.second != registered.broker || !copy.started) continue;
     copy.registered = true;
     const auto partition = watch.partitions().find(key.first);
-    copy.left_isr =
-        partition != watch.partitions().end() && !holds(partition->second.isr, key.second);
+    copy.left_isr = partition != watch.partitions().end() &&
+                    !partition->second.in(partition->second.isr, key.second);
   }
 }
 
@@ -209,7 +220,7 @@ void Budget::on_committed(PartitionRef partition, const Watch& watch) {
     }
     const auto copy = copies_.find({partition, replica});
     if (copy == copies_.end() || !copy->second.registered) continue;
-    if (!holds(found->second.isr, replica)) {
+    if (!found->second.in(found->second.isr, replica)) {
       copy->second.left_isr = true;
     } else if (copy->second.left_isr && !copy->second.rotten) {
       copies_.erase(copy);

@@ -44,8 +44,10 @@ class Budget {
   // Whether the action may strike the node. `doomed` are nodes whose process is about to end
   // uncleanly for a fault that goes on (a disk that is full or fails); a process that ended has
   // told so by its note.
-  [[nodiscard]] bool allows(ActionKind kind, world::NodeIndex node, const Roster& roster,
+  [[nodiscard]] bool allows(const Descriptor& kind, world::NodeIndex node, const Roster& roster,
                             const Watch& watch, const std::set<world::NodeIndex>& doomed) const;
+  // Whether the action may give replicas to brokers, or take them away, if it does.
+  [[nodiscard]] bool allows_replicas_of(const Action& action, const Watch& watch) const;
   // Whether the partition may be left to these replicas: a copy that is taken away may be the sound
   // one.
   [[nodiscard]] bool allows_reassignment(PartitionRef partition, const std::vector<NodeId>& target,
@@ -54,9 +56,10 @@ class Budget {
   // and which has not registered since, and nobody leads what only such a one has.
   [[nodiscard]] bool allows_placement() const;
   // Whether the action is limited at all.
-  [[nodiscard]] static bool limits(ActionKind kind);
+  [[nodiscard]] static bool limits(const Descriptor& kind);
   // The action has struck the node.
-  void struck(ActionKind kind, world::NodeIndex node, const Roster& roster, const Watch& watch);
+  void struck(const Descriptor& kind, world::NodeIndex node, const Roster& roster,
+              const Watch& watch);
   // The notes that change anything here.
   [[nodiscard]] NoteSet interests() const;
   // REQUIRES: the watch has taken in the note.

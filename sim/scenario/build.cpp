@@ -11,6 +11,7 @@
 #include "engine/server/server_node.hpp"
 #include "engine/server/setup.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/members.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/workload/admin_application.hpp"
 #include "sim/workload/consumer_application.hpp"
@@ -232,8 +233,9 @@ class Builder {
     if (group.empty() || !joined_.insert(group).second) return;
     std::int64_t members = 0;
     for (const Fault& fault : model_.faults) {
-      if (fault.action.kind != ActionKind::kJoin || fault.action.group != group) continue;
-      members = std::min(kJoiningMax, members + fault.action.members.value());
+      const auto* join = fault.action.as<faults::Join>();
+      if (join == nullptr || join->group != group) continue;
+      members = std::min(kJoiningMax, members + join->members.value());
     }
     const std::int64_t there = model_.clients[index].count.value();
     for (std::int64_t i = 0; i < members; ++i) {

@@ -10,6 +10,7 @@
 #include "engine/config/definition.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/counts.hpp"
+#include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -34,8 +35,7 @@ void check_expected_names(const Model& model, Findings& findings) {
   for (const Topic& topic : model.topics) topics.names.push_back(topic.name);
   // Topics that only a fault makes have counts, too.
   for (const Fault& fault : model.faults) {
-    topics.names.push_back(fault.action.topic);
-    topics.names.push_back(fault.action.new_topic.name);
+    topics.names.push_back(faults::topic_of(fault.action));
   }
   for (const Client& client : model.clients) {
     groups.names.push_back(client.group);

@@ -9,6 +9,7 @@
 #include "engine/config/kafka_names.hpp"
 #include "engine/config/topic_config.hpp"
 #include "engine/config/value_text.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/number.hpp"
 
 namespace logarium::scenario {
@@ -23,8 +24,6 @@ bool is_unused_by(ClientRole role, const std::string& name) {
 
 bool is_of_brokers(std::string_view name) {
   if (find_config(ConfigKind::kServer, name) != nullptr) return true;
-  const ConfigEntry* topic = find_topic_config(name);
-  if (topic != nullptr && topic->server_name == name) return true;
   const auto kafka = find_kafka_config(name);
   return kafka && kafka->use == ConfigUse::kApplied;
 }
@@ -124,8 +123,8 @@ bool is_topic_key(std::string_view name) {
 
 bool brokers_make_topics(const Model& model) {
   return std::any_of(model.faults.begin(), model.faults.end(), [](const Fault& fault) {
-    return fault.action.kind == ActionKind::kCreateTopic ||
-           fault.action.kind == ActionKind::kDeleteTopic;
+    return fault.action.as<faults::CreateTopic>() != nullptr ||
+           fault.action.as<faults::DeleteTopic>() != nullptr;
   });
 }
 

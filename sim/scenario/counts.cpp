@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <vector>
 
 #include "engine/base/time.hpp"
 #include "engine/config/definition.hpp"
+#include "sim/world/effects.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -19,10 +21,9 @@ constexpr unsigned kSimulated = Count::kSimulatedOnly;
 constexpr unsigned kCluster = Count::kOfCluster;
 constexpr unsigned kOfGroup = Count::kByGroup;
 constexpr unsigned kOfCopies = kPerTopic | kOfGroup | kSimulated | Count::kOfCopiers;
-constexpr unsigned kEffect = Count::kFaultEffect;
 constexpr Count::Unit kMs = Count::kMilliseconds;
 
-constexpr Count kAllCounts[] = {
+constexpr Count kOwnCounts[] = {
     {"acked", "acked", "acked", kOfWriters},
     {"sent with acks=0", "sent with acks=0", "sent with acks=0", kOfWriters},
     {"failed", "failed", "failed", kOfWriters},
@@ -118,28 +119,6 @@ constexpr Count kAllCounts[] = {
     {"bytes lost", "unsynced byte lost", "unsynced bytes lost", kCluster},
     {"messages", "message", "messages", Count::kSizeOfRun},
     {"events", "event", "events", Count::kSizeOfRun},
-    // world::FaultCounts says what each of these counts.
-    {"crash", "crash", "crashes", kEffect},
-    {"power loss", "power loss", "power losses", kEffect},
-    {"pause", "pause of a process", "pauses of processes", kEffect},
-    {"wipe", "disk wiped", "disks wiped", kEffect},
-    {"slow node", "input handled late", "inputs handled late", kEffect},
-    {"cut", "message or connection blocked", "messages and connections blocked", kEffect},
-    {"loss", "message lost", "messages lost", kEffect},
-    {"delay", "message delayed", "messages delayed", kEffect},
-    {"duplicate", "message duplicated", "messages duplicated", kEffect},
-    {"reorder", "message reordered", "messages reordered", kEffect},
-    {"bandwidth", "message delayed by a bandwidth limit", "messages delayed by bandwidth limits",
-     kEffect},
-    {"filter", "message filtered out", "messages filtered out", kEffect},
-    {"connection reset", "connection reset", "connections reset", kEffect},
-    {"disk slow", "slow disk operation", "slow disk operations", kEffect},
-    {"disk full", "write refused by a full disk", "writes refused by full disks", kEffect},
-    {"disk error", "failed disk operation", "failed disk operations", kEffect},
-    {"bit rot", "bit flipped on a disk", "bits flipped on disks", kEffect},
-    {"clock", "event with a skewed clock", "events with a skewed clock", kEffect},
-    {"error code", "request answered with an injected error",
-     "requests answered with injected errors", kEffect},
 };
 
 // Takes " of group NAME" or the like off the end of `text`, and returns NAME.
@@ -162,7 +141,17 @@ std::string narrowings_of(const Count& count) {
 
 }  // namespace
 
-std::span<const Count> all_counts() { return kAllCounts; }
+std::span<const Count> all_counts() {
+  static constexpr auto kAll = [] {
+    std::array<Count, std::size(kOwnCounts) + world::kFaultKinds> all{};
+    auto* next = std::copy(std::begin(kOwnCounts), std::end(kOwnCounts), all.begin());
+    for (const world::EffectWords& effect : world::kEffects) {
+      *next++ = {effect.name, effect.one, effect.many, Count::kFaultEffect};
+    }
+    return all;
+  }();
+  return kAll;
+}
 
 std::vector<std::string_view> counts_to_compare() {
   std::vector<std::string_view> out;
@@ -173,9 +162,10 @@ std::vector<std::string_view> counts_to_compare() {
 }
 
 const Count* find_count(std::string_view name) {
-  const auto* found = std::find_if(std::begin(kAllCounts), std::end(kAllCounts),
-                                   [name](const Count& count) { return count.name == name; });
-  return found == std::end(kAllCounts) ? nullptr : found;
+  const std::span<const Count> all = all_counts();
+  const auto found = std::find_if(all.begin(), all.end(),
+                                  [name](const Count& count) { return count.name == name; });
+  return found == all.end() ? nullptr : &*found;
 }
 
 Result<CountName> parse_count_name(std::string_view name) {
@@ -186,7 +176,7 @@ Result<CountName> parse_count_name(std::string_view name) {
   out.count = find_count(name);
   if (out.count == nullptr) {
     std::vector<std::string> names;
-    for (const Count& count : kAllCounts) names.emplace_back(count.name);
+    for (const Count& count : all_counts()) names.emplace_back(count.name);
     const std::string near = nearest_name(std::string(name), names);
     return Error{fmt::format("there is no count \"{}\"{}", name,
                              near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near))};

@@ -6,6 +6,7 @@
 #include "engine/base/note_host.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/server/expire.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/workload/admin_application.hpp"
 
@@ -90,7 +91,9 @@ void Driver::perform(world::World& world, const Due& due) {
   } else if (const auto* start = std::get_if<StartNode>(&due)) {
     world.start(start->node);
   } else if (const auto* next = std::get_if<Give>(&due)) {
-    give(world, next->answered.then, {next->answered.fault, next->answered.node, nullptr});
+    const Commands::Asked& asked = next->answered;
+    if (const auto id = commands_.give(world, asked.then, {asked.fault, asked.node, nullptr}))
+      outcomes_[asked.fault].commands.push_back(*id);
   } else if (std::holds_alternative<Heal>(due)) {
     heal(world);
   } else {
@@ -205,6 +208,17 @@ void Driver::on_event(const world::EventView& event) {
   }
 }
 
+void Driver::hear_answers(const world::EventView& event) {
+  for (Commands::Answered& answered : commands_.take_answers(event)) {
+    FaultOutcome& outcome = outcomes_[answered.asked.fault];
+    if (const auto* expired = dynamic_cast<const server::Expired*>(answered.result.get())) {
+      outcome.tally.seen = outcome.tally.hits += static_cast<std::uint64_t>(expired->deadlines);
+      outcome.early = std::max(outcome.early, expired->early);
+    }
+    if (answered.asked.then != nullptr) plan_for(event.time, Give{std::move(answered.asked)});
+  }
+}
+
 Duration Driver::longest_rebalance(Instant now) const {
   Duration longest = longest_rebalance_;
   for (const auto& [group, since] : rebalancing_) longest = std::max(longest, now - since);
@@ -215,9 +229,9 @@ void Driver::heed(const world::EventView& event, const Note& note) {
   watch_.on_note(event.node, note);
   budget_.on_note(event.node, note, *roster_, watch_);
   if (const auto* ended = note.get_if<note::ProcessEnded>()) {
-    stopping_.erase(event.node);
+    shutdowns_.stopping.erase(event.node);
     commands_.process_ended(event.node);
-    if (to_restart_.erase(event.node) > 0) {
+    if (shutdowns_.to_restart.erase(event.node) > 0) {
       plan_for(event.time, StartNode{event.node});
     } else if (ended->cause == note::EndCause::kOwnFault) {
       revive(event.node, event.time);

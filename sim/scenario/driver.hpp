@@ -27,13 +27,13 @@
 #include <variant>
 #include <vector>
 
-#include "sim/scenario/apply.hpp"
 #include "sim/scenario/budget.hpp"
 #include "sim/scenario/build.hpp"
 #include "sim/scenario/commands.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/triggers.hpp"
 #include "sim/scenario/watch.hpp"
+#include "sim/scenario/world_backend.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::scenario {
@@ -53,7 +53,7 @@ struct FaultOutcome {
   std::uint64_t not_applied = 0;    // its target named nothing, or was in no state for it
   std::uint64_t over_budget = 0;    // left out to keep the budget
   std::vector<CommandId> commands;  // given to the admin client, in this order
-  world::Tally tally;               // with counts_hits(): of the times that it has ended
+  world::Tally tally;               // with Fires::kOnEachHit: of the times that it has ended
   Duration early;                   // expire: the most that a deadline came before its time
   bool withdrawn = false;           // it fires no more
   std::uint64_t occurrences = 0;    // that its `when` had counted by then
@@ -61,7 +61,7 @@ struct FaultOutcome {
 
 // Where a fault stands now.
 struct Progress {
-  world::Tally tally;             // without counts_hits(): the times that it was applied
+  world::Tally tally;             // with Fires::kWhenInjected: the times that it was applied
   bool waiting = false;           // for its trigger
   bool on = false;                // it goes on and is not spent
   bool asking = false;            // a node has not answered it yet
@@ -170,13 +170,14 @@ class Driver final : public world::Observer {
     std::size_t fault = 0;
     std::size_t realised = 0;
     Hit hit;
-    std::uint64_t effects_before = 0;  // of a fault of disks: the world's count of its kind
+    std::uint64_t effects_before = 0;  // the world's count of `hit.effect`
   };
   // Triggers make faults fire, and end what runs.
   [[nodiscard]] static Triggers::Key key_of_fault(std::size_t index) { return 2 * index; }
   [[nodiscard]] static Triggers::Key key_of_running(std::size_t key) { return 2 * key + 1; }
 
   void heed(const world::EventView& event, const Note& note);
+  void hear_answers(const world::EventView& event);
   void revive(world::NodeIndex node, Instant now);
   void plan_for(Instant when, Due due);
   [[nodiscard]] Instant next_due() const {
@@ -192,30 +193,20 @@ class Driver final : public world::Observer {
   void look_at_faults(const world::World& world);
 
   // driver_faults.cpp
-  void fire(world::World& world, std::size_t fault);
-  void act(world::World& world, std::size_t index, Hit hit);
-  [[nodiscard]] bool fill(const world::World& world, std::size_t index, Hit& hit);
+  class Injector;
+  void fire(world::World& world, std::size_t index);
   void keep_budget(std::size_t index, Hit& hit);
-  [[nodiscard]] bool leaves_sound_copies(const Action& action) const;
-  void choose_joining(const world::World& world, const Action& action, Hit& hit) const;
-  [[nodiscard]] bool fill_sides(const Action& action, Random& random, Hit& hit) const;
-  bool begin_for_messages(world::World& world, std::size_t index, Hit& hit);
+  // Applies a fault of messages that has waited for a real client.
+  void apply_late(world::World& world, Running& running);
   [[nodiscard]] world::Tally tally_of(const world::World& world, const Running& running) const;
   static void add(world::Tally& sum, const world::Tally& more);
-  bool end_labelled(world::World& world, const std::string& label);
+  template <class Predicate>
+  bool end_those(world::World& world, const Predicate& ends);
   void end_running(world::World& world, std::size_t key);
-  bool heal_nodes(world::World& world, const Hit& hit);
   void heal(world::World& world);
   void heal_quorum(world::World& world);
   void start_down_nodes(world::World& world, const std::set<world::NodeIndex>& spared);
   void applied(const world::World& world, std::size_t index, Hit hit);
-
-  // driver_commands.cpp
-  bool give(world::World& world, CommandRef command, Commands::Asked asked);
-  bool act_as_admin(world::World& world, std::size_t index, Hit& hit);
-  bool move_leader(world::World& world, std::size_t index, Hit& hit);
-  bool expire(world::World& world, std::size_t index, const Hit& hit);
-  void hear_answers(const world::EventView& event);
 
   // driver_open.cpp
   void begin_waiting(Instant now, std::size_t index);
@@ -245,10 +236,9 @@ class Driver final : public world::Observer {
   std::size_t next_running_ = 0;
   std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;
-  std::set<world::NodeIndex> stopping_;    // asked to, and not down yet
-  std::set<world::NodeIndex> to_restart_;  // when they have stopped
-  std::set<world::NodeIndex> away_;        // members of groups: left, or not come yet
-  std::set<world::NodeIndex> revived_;     // servers that gave up once all was healed
+  Shutdowns shutdowns_;
+  std::set<world::NodeIndex> away_;     // members of groups: left, or not come yet
+  std::set<world::NodeIndex> revived_;  // servers that gave up once all was healed
   std::array<std::uint64_t, kNoteKindsMax> notes_seen_{};
   Duration longest_rebalance_;
   std::map<GroupRef, Instant> rebalancing_;  // since when

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/driver.hpp"
+#include "sim/scenario/faults/described.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -16,12 +17,8 @@ std::vector<NodeIndex> without(std::vector<NodeIndex> nodes, const std::vector<N
   return nodes;
 }
 
-// Of a fault of disks: what the world has counted of its kind; 0 for any other.
-std::uint64_t disk_effects(const world::World& world, ActionKind kind) {
-  const world::FaultCounts& counts = world.fault_counts();
-  if (kind == ActionKind::kDiskSlow) return counts.of(world::FaultKind::kDiskSlow);
-  if (kind == ActionKind::kDiskFull) return counts.of(world::FaultKind::kDiskFull);
-  return kind == ActionKind::kDiskError ? counts.of(world::FaultKind::kDiskError) : 0;
+std::uint64_t effects_of(const world::World& world, const Hit& hit) {
+  return hit.effect ? world.fault_counts().of(*hit.effect) : 0;
 }
 
 // A random majority of the nodes.
@@ -34,75 +31,73 @@ std::set<NodeIndex> majority(std::vector<NodeIndex> nodes, Random& random) {
 
 }  // namespace
 
-// Members of the group that are away, first those who have been there.
-void Driver::choose_joining(const world::World& world, const Action& action, Hit& hit) const {
-  const auto members = roster_->members.find(action.group);
-  if (members == roster_->members.end()) return;
-  std::vector<NodeIndex> free;
-  for (const NodeIndex node : members->second) {
-    const bool down = world.state(node) == world::ProcessState::kDown;
-    if (down && away_.contains(node)) free.push_back(node);
+template <class Predicate>
+bool Driver::end_those(world::World& world, const Predicate& ends) {
+  std::vector<std::size_t> keys;
+  for (const auto& [key, running] : running_) {
+    if (ends(running)) keys.push_back(key);
   }
-  std::stable_partition(free.begin(), free.end(),
-                        [&world](NodeIndex node) { return world.incarnation(node).value() > 0; });
-  const auto wanted = static_cast<std::size_t>(action.members.value());
-  if (free.size() > wanted) free.resize(wanted);
-  hit.nodes = std::move(free);
+  for (const std::size_t key : keys) end_running(world, key);
+  return !keys.empty();
 }
 
-bool Driver::fill(const world::World& world, std::size_t index, Hit& hit) {
-  const Action& action = plan_->model.faults[index].action;
-  if (action.kind == ActionKind::kJoin) {
-    choose_joining(world, action, hit);
-    return !hit.nodes.empty();
+// What one fault acts on: the world, and this driver's schedule.
+class Driver::Injector final : public Schedule {
+ public:
+  Injector(Driver& driver, world::World& world, std::size_t index, Hit& hit)
+      : driver_(driver),
+        world_(world),
+        fault_(driver.plan_->model.faults[index]),
+        backend_(world, *driver.roster_, driver.shutdowns_, driver.commands_, index),
+        injection_{backend_, *this, driver.situation(), driver.random_[index], hit, std::nullopt} {
+    if (driver.openness_ == Openness::kClosed) return;
+    injection_.open_draws =
+        Random(driver.plan_->seed).derive(fault_.label, driver.outcomes_[index].fired);
   }
-  Random& random = random_[index];
-  if (is_link(action.kind) || action.kind == ActionKind::kErrorCode) {
-    return fill_sides(action, random, hit);
-  }
-  hit.nodes = nodes_of(action.target, situation(), random);
-  hit.to = nodes_of(action.to, situation(), random);
-  if (action.kind != ActionKind::kExpire && action.kind != ActionKind::kHeal) {
-    // The process of a real client is out of reach.
-    std::erase_if(hit.nodes, [this](NodeIndex node) { return roster_->client_id_of(node); });
-  }
-  return action.target.empty() || !hit.nodes.empty();
-}
 
-bool Driver::fill_sides(const Action& action, Random& random, Hit& hit) const {
-  const bool may_wait = openness_ != Openness::kClosed && hits_messages(action.kind);
-  const auto filled = [may_wait](const std::vector<NodeIndex>& nodes, const auto& targets) {
-    return !nodes.empty() || (may_wait && names_foreign(targets, std::nullopt));
-  };
-  const std::vector<std::string>& to = receivers_of(action);
-  if (action.kind == ActionKind::kErrorCode) {
-    hit.nodes = to.empty() ? roster_->servers : nodes_of(to, situation(), random);
-    hit.from = nodes_of(action.from, situation(), random);
-    return !hit.nodes.empty() && (action.from.empty() || filled(hit.from, action.from));
-  }
-  const std::vector<NodeIndex> all = nodes_of(Target{}, situation(), random);
-  hit.from = action.from.empty() ? all : nodes_of(action.from, situation(), random);
-  hit.to = to.empty() ? all : nodes_of(to, situation(), random);
-  if (action.from.empty() && !to.empty()) hit.from = without(hit.from, hit.to);
-  if (to.empty() && !action.from.empty()) hit.to = without(hit.to, hit.from);
-  return filled(hit.from, action.from) && filled(hit.to, to);
-}
+  bool aim() { return fault_.action->aim(injection_); }
+  bool apply() { return fault_.action->apply(injection_); }
+  void undo() { fault_.action->undo(backend_, injection_.hit); }
+  [[nodiscard]] const std::vector<CommandId>& requests() const { return backend_.requests(); }
 
-bool Driver::begin_for_messages(world::World& world, std::size_t index, Hit& hit) {
-  const Fault& fault = plan_->model.faults[index];
-  hit.selection = selection_of(fault.action, watch_.topic_id(selected_topic(fault.action)));
-  if (openness_ != Openness::kClosed) {
-    hit.selection.draws = Random(plan_->seed).derive(fault.label, outcomes_[index].fired);
+  bool end_labelled(const std::string& label) override {
+    return driver_.end_those(world_, [&](const Running& running) {
+      return driver_.plan_->model.faults[running.fault].label == label;
+    });
   }
-  return apply(world, fault.action, hit, {static_cast<std::int32_t>(index)});
+  bool end_at(const std::vector<NodeIndex>& nodes) override {
+    const auto touches = [&nodes](const std::vector<NodeIndex>& others) {
+      return std::find_first_of(nodes.begin(), nodes.end(), others.begin(), others.end()) !=
+             nodes.end();
+    };
+    return driver_.end_those(world_, [&touches](const Running& running) {
+      return touches(running.hit.nodes) || touches(running.hit.from) || touches(running.hit.to);
+    });
+  }
+  void send_away(const std::vector<NodeIndex>& members) override {
+    if (!fault_.lasts) driver_.away_.insert(members.begin(), members.end());
+  }
+  void bring_back(const std::vector<NodeIndex>& members) override {
+    for (const NodeIndex node : members) driver_.away_.erase(node);
+  }
+
+ private:
+  Driver& driver_;
+  world::World& world_;
+  const Fault& fault_;
+  WorldBackend backend_;
+  Injection injection_;
+};
+
+void Driver::apply_late(world::World& world, Running& running) {
+  Injector(*this, world, running.fault, running.hit).apply();
 }
 
 world::Tally Driver::tally_of(const world::World& world, const Running& running) const {
-  const ActionKind kind = plan_->model.faults[running.fault].action.kind;
   const world::Tally* tally =
       running.hit.running.empty() ? nullptr : world.tally(running.hit.running.front());
   if (tally != nullptr) return *tally;
-  const std::uint64_t effects = disk_effects(world, kind) - running.effects_before;
+  const std::uint64_t effects = effects_of(world, running.hit) - running.effects_before;
   return {effects, effects, {}};
 }
 
@@ -115,12 +110,12 @@ void Driver::add(world::Tally& sum, const world::Tally& more) {
 }
 
 void Driver::keep_budget(std::size_t index, Hit& hit) {
-  const ActionKind kind = plan_->model.faults[index].action.kind;
+  const Descriptor& kind = plan_->model.faults[index].action.descriptor();
   if (plan_->model.budget != BudgetKind::kKeep || !Budget::limits(kind)) return;
   std::set<NodeIndex> doomed;
   for (const auto& [key, running] : running_) {
-    const ActionKind other = plan_->model.faults[running.fault].action.kind;
-    if (other != ActionKind::kDiskFull && other != ActionKind::kDiskError) continue;
+    const Descriptor& other = plan_->model.faults[running.fault].action.descriptor();
+    if (other.harm != Descriptor::Harm::kFailingDisk) continue;
     doomed.insert(running.hit.nodes.begin(), running.hit.nodes.end());
   }
   std::vector<NodeIndex> kept;
@@ -135,77 +130,37 @@ void Driver::keep_budget(std::size_t index, Hit& hit) {
   hit.nodes = std::move(kept);
 }
 
-bool Driver::leaves_sound_copies(const Action& action) const {
-  const bool places =
-      action.kind == ActionKind::kCreateTopic || action.kind == ActionKind::kAddPartitions;
-  if (places) return budget_.allows_placement();
-  if (action.kind != ActionKind::kReassign) return true;
-  const auto partition = parse_partition(action.partition);
-  const auto topic = partition ? watch_.topic_id(partition->topic) : std::nullopt;
-  if (!topic) return true;
-  std::vector<NodeId> target;
-  for (const std::int64_t id : action.replicas) target.emplace_back(static_cast<std::int32_t>(id));
-  return budget_.allows_reassignment({*topic, PartitionIndex(partition->partition)}, target,
-                                     watch_);
-}
-
-void Driver::fire(world::World& world, std::size_t fault) {
-  FaultOutcome& outcome = outcomes_[fault];
+void Driver::fire(world::World& world, std::size_t index) {
+  FaultOutcome& outcome = outcomes_[index];
   if (outcome.withdrawn) return;
   ++outcome.fired;
   ++strikes_;
-  const Fault& planned = plan_->model.faults[fault];
-  if (planned.every && outcome.fired < static_cast<std::uint64_t>(planned.times.value())) {
-    plan_for(world.now() + Duration{planned.every->draw(random_[fault])}, Fire{fault});
+  const Fault& fault = plan_->model.faults[index];
+  const Descriptor& kind = fault.action.descriptor();
+  if (fault.every && outcome.fired < static_cast<std::uint64_t>(fault.times.value())) {
+    plan_for(world.now() + Duration{fault.every->draw(random_[index])}, Fire{index});
   }
   Hit hit;
-  if (!fill(world, fault, hit)) {
+  Injector injector(*this, world, index, hit);
+  if (!injector.aim()) {
     ++outcome.not_applied;
     return;
   }
   const bool named = !hit.nodes.empty();
-  keep_budget(fault, hit);
-  if ((named && hit.nodes.empty()) || !leaves_sound_copies(plan_->model.faults[fault].action)) {
+  keep_budget(index, hit);
+  if ((named && hit.nodes.empty()) || !budget_.allows_replicas_of(fault.action, watch_)) {
     ++outcome.over_budget;
     return;
   }
-  act(world, fault, std::move(hit));
-}
-
-void Driver::act(world::World& world, std::size_t index, Hit hit) {
-  const Fault& fault = plan_->model.faults[index];
-  const Action& action = fault.action;
-  bool done = false;
-  if (is_admin(action.kind)) {
-    done = act_as_admin(world, index, hit);
-  } else if (action.kind == ActionKind::kEnd) {
-    done = end_labelled(world, action.fault);
-  } else if (action.kind == ActionKind::kHeal) {
-    done = heal_nodes(world, hit);
-  } else if (action.kind == ActionKind::kExpire) {
-    done = expire(world, index, hit);
-  } else if (hits_messages(action.kind)) {
-    // Where a side is empty, it waits for a real client that it names.
-    done = begin_for_messages(world, index, hit) || openness_ != Openness::kClosed;
-  } else {
-    done = apply(world, action, hit, {static_cast<std::int32_t>(index)});
-    to_restart_.insert(hit.to_start.begin(), hit.to_start.end());
-    const bool leaves = action.kind == ActionKind::kLeave;
-    if (action.kind == ActionKind::kStop || leaves) {
-      stopping_.insert(hit.nodes.begin(), hit.nodes.end());
-    }
-    if (leaves && !fault.lasts) away_.insert(hit.nodes.begin(), hit.nodes.end());
-  }
-  const bool starts = action.kind == ActionKind::kJoin || action.kind == ActionKind::kRestart ||
-                      action.kind == ActionKind::kHeal;
-  if (starts) {
-    for (const NodeIndex node : hit.nodes) away_.erase(node);
-  }
+  // In an open run, a fault of messages with an empty side waits for a real client that it names.
+  const bool done = injector.apply() || (kind.hits_messages() && openness_ != Openness::kClosed);
+  outcome.commands.insert(outcome.commands.end(), injector.requests().begin(),
+                          injector.requests().end());
   if (!done) {
-    ++outcomes_[index].not_applied;
+    ++outcome.not_applied;
     return;
   }
-  for (const NodeIndex node : hit.nodes) budget_.struck(action.kind, node, *roster_, watch_);
+  for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);
   applied(world, index, std::move(hit));
 }
 
@@ -216,21 +171,17 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   realised_.push_back(
       {index, world.events(), since, hit.nodes, hit.from, hit.to, std::nullopt, strikes_});
   if (!fault.label.empty()) {
-    labels_[fault.label] = is_link(fault.action.kind) ? hit.from : hit.nodes;
+    labels_[fault.label] = fault.action.descriptor().is_link() ? hit.from : hit.nodes;
     for (std::size_t i = 0; i < plan_->model.faults.size(); ++i) {
       const Fault& other = plan_->model.faults[i];
       if (other.after != fault.label) continue;
       plan_for(world.now() + other.delay.duration(), Fire{i});
     }
   }
-  const ActionKind kind = fault.action.kind;
-  const bool single = kind == ActionKind::kEnd || kind == ActionKind::kHeal ||
-                      kind == ActionKind::kJoin || kind == ActionKind::kSubscribe ||
-                      kind == ActionKind::kExpire || is_admin(kind);
-  if (single) return;
+  if (fault.action.descriptor().span == Descriptor::Span::kInstant) return;
   const std::size_t key = next_running_++;
-  running_.emplace(key,
-                   Running{index, realised_.size() - 1, std::move(hit), disk_effects(world, kind)});
+  const std::uint64_t effects = effects_of(world, hit);
+  running_.emplace(key, Running{index, realised_.size() - 1, std::move(hit), effects});
   if (fault.lasts) plan_for(world.now() + fault.lasts->duration(), End{key});
   if (!fault.until) return;
   if (!triggers_.arm(key_of_running(key), *fault.until, watch_)) plan_for(world.now(), End{key});
@@ -240,47 +191,21 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
 void Driver::end_running(world::World& world, std::size_t key) {
   const auto found = running_.find(key);
   if (found == running_.end()) return;
-  const Running running = std::move(found->second);
+  Running running = std::move(found->second);
   running_.erase(found);
   Realised& realised = realised_[running.realised];
   realised.lasted = world.now() - *ready_at_ - realised.at;
-  const Action& action = plan_->model.faults[running.fault].action;
   add(outcomes_[running.fault].tally, tally_of(world, running));
   if (plan_->model.faults[running.fault].until) triggers_.disarm(key_of_running(key));
-  undo(world, action, running.hit);
-  if (action.kind != ActionKind::kStop && action.kind != ActionKind::kLeave) return;
-  // A controlled shutdown may take longer than the fault.
-  for (const NodeIndex node : running.hit.nodes) {
-    if (stopping_.contains(node)) to_restart_.insert(node);
-  }
+  Injector(*this, world, running.fault, running.hit).undo();
 }
 
-bool Driver::end_labelled(world::World& world, const std::string& label) {
-  std::vector<std::size_t> keys;
-  for (const auto& [key, running] : running_) {
-    if (plan_->model.faults[running.fault].label == label) keys.push_back(key);
-  }
-  for (const std::size_t key : keys) end_running(world, key);
-  return !keys.empty();
-}
-
-bool Driver::heal_nodes(world::World& world, const Hit& hit) {
-  const auto touches = [&hit](const std::vector<NodeIndex>& nodes) {
-    return std::any_of(nodes.begin(), nodes.end(), [&hit](NodeIndex node) {
-      return std::find(hit.nodes.begin(), hit.nodes.end(), node) != hit.nodes.end();
-    });
-  };
-  std::vector<std::size_t> keys;
-  for (const auto& [key, running] : running_) {
-    const Hit& other = running.hit;
-    if (touches(other.nodes) || touches(other.from) || touches(other.to)) keys.push_back(key);
-  }
-  for (const std::size_t key : keys) end_running(world, key);
-  bool any = !keys.empty();
-  for (const NodeIndex node : hit.nodes) {
-    if (world.state(node) != world::ProcessState::kUp) any = world.start(node) || any;
-  }
-  return any;
+void Driver::withdraw(world::World& world, std::size_t index) {
+  FaultOutcome& outcome = outcomes_[index];
+  if (std::exchange(outcome.withdrawn, true)) return;
+  outcome.occurrences = triggers_.seen(key_of_fault(index)).value_or(outcome.occurrences);
+  triggers_.disarm(key_of_fault(index));
+  end_those(world, [index](const Running& running) { return running.fault == index; });
 }
 
 // ---- the heal between chaos and quiesce ---------------------------------------------------------
@@ -288,8 +213,8 @@ bool Driver::heal_nodes(world::World& world, const Hit& hit) {
 void Driver::start_down_nodes(world::World& world, const std::set<NodeIndex>& spared) {
   const auto start = [&](NodeIndex node) {
     if (spared.contains(node) || away_.contains(node)) return;
-    if (stopping_.contains(node)) {
-      to_restart_.insert(node);
+    if (shutdowns_.stopping.contains(node)) {
+      shutdowns_.to_restart.insert(node);
     } else if (world.state(node) != world::ProcessState::kUp) {
       world.start(node);
     }
@@ -356,16 +281,16 @@ Model Driver::realised_model() const {
   };
   for (const Realised& one : realised_) {
     const Fault& planned = plan_->model.faults[one.fault];
-    const ActionKind kind = planned.action.kind;
+    const Descriptor& kind = planned.action.descriptor();
     // Ends are in the length of what they ended.
-    if (kind == ActionKind::kEnd || kind == ActionKind::kHeal) continue;
+    if (kind.layer == Descriptor::Layer::kSchedule) continue;
     Fault fault;
     fault.at = Number::of(one.at);
     fault.action = planned.action;
-    if (!planned.action.target.empty()) fault.action.target = names(one.nodes);
-    if (is_link(kind) || !planned.action.from.empty()) fault.action.from = names(one.from);
-    if (is_link(kind) || !planned.action.to.empty()) {
-      fault.action.to = names(kind == ActionKind::kErrorCode ? one.nodes : one.to);
+    if (!planned.action->target.empty()) fault.action->target = names(one.nodes);
+    if (kind.is_link() || !planned.action->from.empty()) fault.action->from = names(one.from);
+    if (kind.is_link() || !planned.action->to.empty()) {
+      fault.action->to = names(kind.layer == Descriptor::Layer::kRequest ? one.nodes : one.to);
     }
     if (one.lasted) fault.lasts = Number::of(*one.lasted);
     if (labels.insert(planned.label).second) fault.label = planned.label;

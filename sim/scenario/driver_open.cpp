@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/driver.hpp"
+#include "sim/scenario/faults/network.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -51,18 +52,6 @@ const Realised* Driver::last_realised(const std::string& label) const {
   return found == realised_.rend() ? nullptr : &*found;
 }
 
-void Driver::withdraw(world::World& world, std::size_t index) {
-  FaultOutcome& outcome = outcomes_[index];
-  if (std::exchange(outcome.withdrawn, true)) return;
-  outcome.occurrences = triggers_.seen(key_of_fault(index)).value_or(outcome.occurrences);
-  triggers_.disarm(key_of_fault(index));
-  std::vector<std::size_t> keys;
-  for (const auto& [key, running] : running_) {
-    if (running.fault == index) keys.push_back(key);
-  }
-  for (const std::size_t key : keys) end_running(world, key);
-}
-
 void Driver::start_servers(world::World& world) {
   std::set<NodeIndex> spared(roster_->clients.begin(), roster_->clients.end());
   start_down_nodes(world, spared);
@@ -80,15 +69,15 @@ void Driver::add_foreign_client(world::World& world, const std::string& client_i
   roster_ = std::move(roster);
   for (auto& [key, running] : running_) {
     const Action& action = plan_->model.faults[running.fault].action;
-    if (!hits_messages(action.kind)) continue;
+    if (!action.descriptor().hits_messages()) continue;
     // A side that a fault of links leaves out is all that the other side does not name.
-    const bool link = is_link(action.kind);
-    const bool from = names_foreign(action.from, client_id);
-    const bool to = link && names_foreign(receivers_of(action), client_id);
-    if (from || (link && action.from.empty() && !to)) {
+    const bool link = action.descriptor().is_link();
+    const bool from = names_foreign(action->from, client_id);
+    const bool to = link && names_foreign(action->receivers(), client_id);
+    if (from || (link && action->from.empty() && !to)) {
       add_to_side(world, running, world::Links::Side::kFrom, node);
     }
-    if (to || (link && receivers_of(action).empty() && !from)) {
+    if (to || (link && action->receivers().empty() && !from)) {
       add_to_side(world, running, world::Links::Side::kTo, node);
     }
   }
@@ -99,7 +88,7 @@ void Driver::add_to_side(world::World& world, Running& running, world::Links::Si
   Hit& hit = running.hit;
   (side == world::Links::Side::kFrom ? hit.from : hit.to).push_back(node);
   if (hit.running.empty()) {
-    begin_for_messages(world, running.fault, hit);
+    apply_late(world, running);
   } else {
     world.add_to_side(hit.running.front(), side, node);
   }
@@ -114,21 +103,23 @@ void Driver::add_foreign_member(const std::string& group, NodeIndex node) {
 Progress Driver::progress(const world::World& world, std::size_t index) const {
   const Fault& fault = plan_->model.faults[index];
   const FaultOutcome& outcome = outcomes_[index];
-  const ActionKind kind = fault.action.kind;
+  const Descriptor& kind = fault.action.descriptor();
+  const auto* selection = fault.action.as<faults::MessageSelection>();
+  const auto most = selection == nullptr ? std::nullopt : selection->hits_max();
   Progress out{.tally = outcome.tally};
   for (const auto& [key, running] : running_) {
     if (running.fault != index) continue;
     const world::Tally tally = tally_of(world, running);
     add(out.tally, tally);
-    const auto most = static_cast<std::uint64_t>(fault.action.count.value());
     const auto& nodes = running.hit.nodes;
-    const bool is_back =
-        stops_process(kind) && std::none_of(nodes.begin(), nodes.end(), [&](auto n) {
-          return is_down(world, n) || stopping_.contains(n);
-        });
-    out.on = out.on || (can_last(kind) && !is_back && (most == 0 || tally.hits < most));
+    const bool is_back = kind.span == Descriptor::Span::kDowntime &&
+                         std::none_of(nodes.begin(), nodes.end(), [&](auto n) {
+                           return is_down(world, n) || shutdowns_.stopping.contains(n);
+                         });
+    out.on = out.on || (kind.can_last() && !is_back && (!most || tally.hits < *most));
   }
-  if (!counts_hits(kind)) out.tally.seen = out.tally.hits = outcome.applied;
+  if (kind.fires == Descriptor::Fires::kWhenInjected)
+    out.tally.seen = out.tally.hits = outcome.applied;
   out.asking = commands_.any_of(index);
   const auto strikes = static_cast<std::uint64_t>(fault.every ? fault.times.value() : 1);
   out.waiting = stage_ == Stage::kChaos && !outcome.withdrawn && outcome.fired < strikes;

@@ -80,13 +80,19 @@ std::string differences(const T& object) {
   return plain(Writer(Defaults::kLeftOut, Amounts::kInWords).write(bound(copy)));
 }
 
+// "1 broker", "3 to 5 brokers"
+std::string number_of(const Number& number, std::string_view noun) {
+  return fmt::format("{} {}{}", in_words(number, Unit::kCount), noun,
+                     number.greatest() == 1 ? "" : "s");
+}
+
 std::string trigger_text(const Fault& fault) {
   std::string out;
   if (fault.at) out = "at " + in_words(*fault.at, Unit::kDuration);
   if (fault.every) {
     out = "every " + in_words(*fault.every, Unit::kDuration);
     if (fault.times != Fault{}.times) {
-      out += fmt::format(", {} times at most", in_words(fault.times, Unit::kCount));
+      out += fmt::format(", {} at most", number_of(fault.times, "time"));
     }
   }
   if (!fault.after.empty()) out = "after \"" + fault.after + '"';
@@ -231,9 +237,8 @@ std::string explain(const Model& model) {
   std::string out = fmt::format("{}\n", model.name);
   if (!model.story.empty()) out += fmt::format("  {}\n", model.story);
   const Cluster& cluster = model.cluster;
-  out += fmt::format("\ncluster   {} brokers, {} controllers{}\n",
-                     in_words(cluster.brokers, Unit::kCount),
-                     in_words(cluster.controllers, Unit::kCount),
+  out += fmt::format("\ncluster   {}, {}{}\n", number_of(cluster.brokers, "broker"),
+                     number_of(cluster.controllers, "controller"),
                      cluster.roles == RolesKind::kCombined ? " in the same processes" : "");
   const auto section = [&out](std::string_view name, const std::string& text) {
     if (!text.empty()) out += fmt::format("{:<9} {}\n", name, text);

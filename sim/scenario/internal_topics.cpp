@@ -50,6 +50,13 @@ Topic& internal_topic(Model& model, const InternalTopic& usual) {
   return *topic;
 }
 
+// As in Kafka, clients then find no coordinator.
+void leave_out_if_too_few_brokers(Model& model, std::string_view name) {
+  std::erase_if(model.topics, [&](const Topic& topic) {
+    return topic.name == name && topic.replication_factor.value() > model.cluster.brokers.value();
+  });
+}
+
 }  // namespace
 
 bool has_groups(const Model& model) {
@@ -66,6 +73,7 @@ void add_offsets_topic(Model& model) {
   if (model.budget == BudgetKind::kKeep && !said && topic.replication_factor.value() > 1) {
     set_unless_given(topic, kMinInsyncReplicas, "2");
   }
+  leave_out_if_too_few_brokers(model, group::kOffsetsTopic);
 }
 
 void add_transaction_topic(Model& model) {
@@ -79,6 +87,7 @@ void add_transaction_topic(Model& model) {
                 std::min(usual.transaction_state_log_min_isr, topic.replication_factor.value()));
   set_unless_given(topic, kMinInsyncReplicas, std::to_string(min_isr));
   set_unless_given(topic, "unclean.leader.election.enable", "false");
+  leave_out_if_too_few_brokers(model, txn::kStateTopic);
 }
 
 }  // namespace logarium::scenario

@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "sim/scenario/faults/schedule.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::scenario {
@@ -21,10 +22,11 @@ void rename_target(std::vector<std::string>& targets, const std::string& from,
 
 Fault renamed(Fault fault, const std::string& from, const std::string& to) {
   if (fault.after == from) fault.after = to;
-  if (fault.action.fault == from) fault.action.fault = to;
-  rename_target(fault.action.target, from, to);
-  rename_target(fault.action.from, from, to);
-  rename_target(fault.action.to, from, to);
+  auto* end = fault.action.as<faults::End>();
+  if (end != nullptr && end->label == from) end->label = to;
+  rename_target(fault.action->target, from, to);
+  rename_target(fault.action->from, from, to);
+  rename_target(fault.action->to, from, to);
   return fault;
 }
 
@@ -40,8 +42,8 @@ Model with_own_labels(Model model) {
     const Fault& fault = faults[i];
     taken.insert(fault.label);
     if (!fault.after.empty()) waiting[fault.after].push_back(i);
-    const bool ends = fault.action.kind == ActionKind::kEnd;
-    if (ends && fault.action.fault != fault.after) waiting[fault.action.fault].push_back(i);
+    const auto* end = fault.action.as<faults::End>();
+    if (end != nullptr && end->label != fault.after) waiting[end->label].push_back(i);
   }
   std::set<std::string> given;
   std::map<std::string, std::size_t> last;

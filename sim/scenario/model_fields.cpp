@@ -1,5 +1,5 @@
 // The keys of a scenario file, each with its meaning: the one description of the format. The
-// actions of faults are in action_fields.cpp.
+// actions of faults are in faults/.
 
 #include <array>
 #include <variant>

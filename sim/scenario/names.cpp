@@ -7,6 +7,8 @@
 
 #include "engine/config/definition.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/members.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -28,9 +30,10 @@ std::vector<std::string> keys_of(const Map& map) {
 std::int64_t joining(const Model& model, const std::string& group) {
   std::int64_t members = 0;
   for (const Fault& fault : model.faults) {
-    if (fault.action.kind != ActionKind::kJoin || fault.action.group != group) continue;
+    const auto* join = fault.action.as<faults::Join>();
+    if (join == nullptr || join->group != group) continue;
     const std::int64_t times = fault.every ? kJoiningMax : 1;
-    members = std::min(kJoiningMax, members + times * fault.action.members.greatest());
+    members = std::min(kJoiningMax, members + times * join->members.greatest());
   }
   return members;
 }
@@ -42,17 +45,14 @@ Names::Names(const Model& model, Naming naming)
   for (const Topic& topic : model.topics) topics_[topic.name] = topic.partitions.greatest();
   for (const Fault& fault : model.faults) {
     if (!fault.label.empty()) labels_.insert(fault.label);
-    const Action& action = fault.action;
-    if (action.kind == ActionKind::kCreateTopic) {
-      topics_.emplace(action.new_topic.name, action.new_topic.partitions.greatest());
+    if (const auto* creates = fault.action.as<faults::CreateTopic>()) {
+      topics_.emplace(creates->topic.name, creates->topic.partitions.greatest());
     }
   }
   for (const Fault& fault : model.faults) {
-    if (fault.action.kind != ActionKind::kAddPartitions) continue;
-    const auto found = topics_.find(fault.action.topic);
-    if (found != topics_.end()) {
-      found->second = std::max(found->second, fault.action.partitions);
-    }
+    const auto* adds = fault.action.as<faults::AddPartitions>();
+    const auto found = adds == nullptr ? topics_.end() : topics_.find(adds->topic);
+    if (found != topics_.end()) found->second = std::max(found->second, adds->partitions);
   }
   racks_.insert(model.cluster.racks.begin(), model.cluster.racks.end());
   for (const BrokerOverride& broker : model.cluster.per_broker) {

@@ -11,6 +11,8 @@
 #include "engine/config/client_config.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/selections.hpp"
 
 namespace logarium::scenario {
@@ -49,7 +51,7 @@ void add_min_isr(const Model& model, std::vector<std::string>& out) {
 void add_cuts(const Model& model, std::vector<std::string>& out) {
   for (const Fault& fault : model.faults) {
     const Action& action = fault.action;
-    if (action.kind != ActionKind::kCut || action.from.empty() || action.from != action.to) {
+    if (action.as<faults::Cut>() == nullptr || action->from.empty() || action->from != action->to) {
       continue;
     }
     out.push_back(action_text(action) +
@@ -79,7 +81,9 @@ void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
 
 void add_quotas_of_nobody(const Model& model, std::vector<std::string>& out) {
   for (const Fault& fault : model.faults) {
-    const std::string& id = fault.action.quota.client_id;
+    const auto* quota = fault.action.as<faults::SetQuota>();
+    if (quota == nullptr) continue;
+    const std::string& id = quota->client_id;
     const auto may_have_it = [&id](const Client& client) {
       const auto own = client.config.find("client.id");
       return own == client.config.end() ? id.starts_with(client_name(client) + '-')

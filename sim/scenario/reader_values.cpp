@@ -445,9 +445,9 @@ std::string config_problem(ConfigKind kind, std::string_view name, const std::st
   if (kind == ConfigKind::kProducer) producer.fields(reader);
   if (kind == ConfigKind::kConsumer) consumer.fields(reader);
   const Result<> end = reader.finish();
-  // Their rows in the table allow any text: letter case does not matter, or it is a fraction.
-  const bool more = name == "group.protocol" || name == "metadata.recovery.strategy" ||
-                    name.find(".cleanable.") != std::string_view::npos;
+  // Only the parse function of a config struct checks the form of a text.
+  const ConfigEntry* row = of_topic ? find_topic_config(name) : find_config(kind, name);
+  const bool more = row != nullptr && row->form != TextForm::kPlain;
   if (end) return more ? config_problem(kind, properties) : "";
   if (std::string elsewhere = misplaced(kind, name); !elsewhere.empty()) return elsewhere;
   if (has_config(kind, name)) {

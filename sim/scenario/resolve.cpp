@@ -6,6 +6,8 @@
 #include "sim/scenario/binding.hpp"
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/network.hpp"
+#include "sim/scenario/faults/schedule.hpp"
 #include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/plan.hpp"
 
@@ -115,12 +117,12 @@ void leave_out_waiting(std::vector<Fault>& faults) {
     std::set<std::string> labels;
     for (const Fault& fault : faults) labels.insert(fault.label);
     left_out = std::erase_if(faults, [&labels](const Fault& fault) {
-      const bool ends = fault.action.kind == ActionKind::kEnd;
+      const auto* end = fault.action.as<faults::End>();
       const auto in_vain = [&labels](const std::optional<When>& when) {
         return when && when->what == when_fault() && !labels.contains(when->of);
       };
       return (!fault.after.empty() && !labels.contains(fault.after)) || in_vain(fault.when) ||
-             in_vain(fault.until) || (ends && !labels.contains(fault.action.fault));
+             in_vain(fault.until) || (end != nullptr && !labels.contains(end->label));
     });
   }
 }
@@ -165,7 +167,8 @@ Plan resolve(const Model& model, std::uint64_t seed) {
   // Over tcp nothing comes twice: a scenario that draws its network has this fault in the other
   // case only.
   if (plan.model.network.mode == NetworkMode::kTcp) {
-    std::erase_if(faults, [](const Fault& f) { return f.action.kind == ActionKind::kDuplicate; });
+    std::erase_if(faults,
+                  [](const Fault& f) { return f.action.as<faults::Duplicate>() != nullptr; });
   }
   leave_out_waiting(faults);
   plan.model.faults = std::move(faults);

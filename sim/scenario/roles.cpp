@@ -28,7 +28,7 @@ Nodes of_partition(const Target& target, const Situation& situation) {
   if (target.kind == TargetKind::kLeader) {
     if (partition->leader) ids.push_back(*partition->leader);
   } else if (target.kind == TargetKind::kIsr) {
-    ids = partition->isr;
+    ids = partition->members(partition->isr);
   } else {
     ids = partition->replicas;
     const bool follows = target.kind == TargetKind::kFollower;
@@ -109,10 +109,8 @@ Nodes sorted(Nodes nodes) {
 
 std::optional<PartitionRef> home_of(std::string_view topic, const std::string& key,
                                     const Watch& watch) {
-  const std::string name(topic);
-  const std::optional<Uuid> id = watch.topic_id(name);
-  std::int32_t partitions = 0;
-  while (watch.find(name, partitions) != nullptr) ++partitions;
+  const std::optional<Uuid> id = watch.topic_id(std::string(topic));
+  const std::int32_t partitions = id ? watch.partition_count(*id) : 0;
   if (!id || partitions == 0) return std::nullopt;
   return PartitionRef{*id, group::partition_for(key, partitions)};
 }

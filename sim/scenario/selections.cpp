@@ -7,6 +7,7 @@
 
 #include "engine/protocol/api_table.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/target.hpp"
 
 namespace logarium::scenario {
@@ -127,13 +128,15 @@ ApiRoute route_of(protocol::ApiKey key, const Model& model) {
 }  // namespace
 
 std::string never_matches(const Model& model, const Action& action) {
-  const protocol::ApiEntry* api = action.api.empty() ? nullptr : protocol::find_api(action.api);
-  if (api == nullptr || !selects_messages(action.kind)) return {};
+  const auto* selection = action.as<faults::MessageSelection>();
+  const protocol::ApiEntry* api =
+      selection == nullptr ? nullptr : protocol::find_api(selection->api);
+  if (api == nullptr) return {};
   const ApiRoute route = route_of(api->key, model);
   if (route.senders == 0) return fmt::format("no client of the scenario sends {}", api->name);
-  const NodeKinds from = kinds_of(action.from), to = kinds_of(receivers_of(action));
+  const NodeKinds from = kinds_of(action->from), to = kinds_of(action->receivers());
   // On a link, a side that is left out is all other nodes.
-  const bool link = is_link(action.kind);
+  const bool link = action.descriptor().is_link();
   const bool combined = model.cluster.roles == RolesKind::kCombined;
   const auto side = [link, combined](NodeKinds own, NodeKinds other) {
     constexpr unsigned kServers = kBrokerNodes | kControllerNodes;
@@ -143,9 +146,9 @@ std::string never_matches(const Model& model, const Action& action) {
   const unsigned first = side(from, to), second = side(to, from);
   const bool onward = (route.senders & first) != 0 && (route.receivers & second) != 0;
   const bool back = link && (route.senders & second) != 0 && (route.receivers & first) != 0;
-  const bool both = !link || action.ways == WaysKind::kBoth;
-  if (onward && (both || action.messages != MessageKind::kResponse)) return {};
-  if (back && (both || action.messages != MessageKind::kRequest)) return {};
+  const bool both = !link || action.as<faults::BetweenNodes>()->ways == faults::Ways::kBoth;
+  if (onward && (both || selection->messages != faults::Messages::kResponse)) return {};
+  if (back && (both || selection->messages != faults::Messages::kRequest)) return {};
   const bool open_side = link && (from.some == 0) != (to.some == 0);
   return fmt::format(
       "{} requests go {}{}", api->name, route.words,

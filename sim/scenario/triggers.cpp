@@ -1,6 +1,7 @@
 #include "sim/scenario/triggers.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "engine/base/note_list.hpp"
@@ -58,7 +59,7 @@ bool holds(const When& when, const Watch& watch) {
   const Watch::Partition* partition = named ? watch.find(named->topic, named->partition) : nullptr;
   if (partition == nullptr) return false;
   if (when.what == when_isr()) {
-    return static_cast<std::int64_t>(partition->isr.size()) == when.size.value();
+    return std::popcount(partition->isr.value()) == when.size.value();
   }
   return partition->high_watermark && partition->high_watermark->value() >= when.at_least.value();
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 
 #include "engine/base/state_visitor.hpp"
 #include "sim/scenario/target.hpp"
@@ -10,57 +11,28 @@
 namespace logarium::scenario {
 namespace {
 
-std::vector<NodeId> members(const std::vector<NodeId>& replicas, ReplicaSet set) {
-  std::vector<NodeId> out;
-  for (std::size_t i = 0; i < replicas.size(); ++i) {
-    if ((set.value() >> i & 1U) != 0) out.push_back(replicas[i]);
-  }
-  return out;
-}
-
 bool has(const std::vector<Uuid>& topics, Uuid topic) {
   return std::find(topics.begin(), topics.end(), topic) != topics.end();
 }
 
 }  // namespace
 
-bool Watch::on_note(world::NodeIndex node, const Note& note) {
+void Watch::on_note(world::NodeIndex node, const Note& note) {
+  if (controllers_.outdated(node.value(), note)) return;
+  controllers_.apply(node.value(), note);
   if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
-    if (moved->role != note::Role::kLeader) return false;
+    if (moved->role != note::Role::kLeader) return;
     const auto found = partitions_.find(moved->partition);
-    if (found == partitions_.end()) return false;
+    if (found == partitions_.end()) return;
     std::optional<Offset>& known = found->second.high_watermark;
     known = std::max(known.value_or(Offset(0)), moved->high_watermark);
-    return false;
-  }
-  if (const auto* changed = note.get_if<note::GroupStateChanged>()) {
+  } else if (const auto* changed = note.get_if<note::GroupStateChanged>()) {
     groups_.insert_or_assign(changed->group, *changed);
-    return false;
-  }
-  if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
-    Partition& partition = partitions_[committed->partition];
-    partition.committed = true;
-    partition.leader_epoch = committed->leader_epoch;
-    partition.leader =
-        committed->leader.value() < 0 ? std::nullopt : std::optional<NodeId>(committed->leader);
-    partition.isr = members(partition.replicas, committed->isr);
-    return true;
-  }
-  if (const auto* placed = note.get_if<note::ReplicaPlaced>()) {
-    Partition& partition = partitions_[placed->partition];
-    partition.replicas.resize(static_cast<std::size_t>(std::max(0, placed->count)));
-    const auto position = static_cast<std::size_t>(placed->position);
-    if (position < partition.replicas.size()) partition.replicas[position] = placed->node;
-    return false;
-  }
-  if (const auto* active = note.get_if<note::ControllerActive>()) {
-    if (!controller_ || active->epoch >= controller_epoch_) {
-      controller_ = node;
-      controller_epoch_ = active->epoch;
-    }
-    return true;
-  }
-  if (const auto* created = note.get_if<note::TopicCreated>()) {
+  } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
+    partitions_[committed->partition].apply(*committed);
+  } else if (const auto* placed = note.get_if<note::ReplicaPlaced>()) {
+    partitions_[placed->partition].apply(*placed);
+  } else if (const auto* created = note.get_if<note::TopicCreated>()) {
     // A controller that was restarted tells of all topics anew.
     const bool known = name_of(created->topic) != nullptr || has(unnamed_, created->topic);
     if (!known) unnamed_.push_back(created->topic);
@@ -70,9 +42,15 @@ bool Watch::on_note(world::NodeIndex node, const Note& note) {
     auto last = first;
     while (last != partitions_.end() && last->first.topic == deleted->topic) ++last;
     partitions_.erase(first, last);
-    return true;
   }
-  return false;
+}
+
+std::int32_t Watch::partition_count(Uuid topic) const {
+  auto at = partitions_.upper_bound({topic, PartitionIndex(INT32_MAX)});
+  while (at != partitions_.begin() && (--at)->first.topic == topic) {
+    if (at->second.leader_epoch.value() >= 0) return at->first.partition.value() + 1;
+  }
+  return 0;
 }
 
 std::optional<Uuid> Watch::topic_id(const std::string& topic) const {
@@ -118,7 +96,8 @@ const Watch::Partition* Watch::find(const std::string& topic, std::int32_t parti
   const auto id = topic_id(topic);
   if (!id) return nullptr;
   const auto found = partitions_.find({*id, PartitionIndex(partition)});
-  return found == partitions_.end() || !found->second.committed ? nullptr : &found->second;
+  return found == partitions_.end() || found->second.leader_epoch.value() < 0 ? nullptr
+                                                                              : &found->second;
 }
 
 void Watch::Partition::describe(StateVisitor& v) const {
@@ -130,7 +109,7 @@ void Watch::Partition::describe(StateVisitor& v) const {
 
 void Watch::describe(StateVisitor& v) const {
   visit(v, "partitions", partitions_);
-  visit(v, "controller", controller_);
+  visit(v, "controller", controller());
 }
 
 }  // namespace logarium::scenario

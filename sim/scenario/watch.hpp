@@ -13,6 +13,7 @@
 #include "engine/base/note_group.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
+#include "sim/cluster/committed.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium {
@@ -23,12 +24,7 @@ namespace logarium::scenario {
 
 class Watch {
  public:
-  struct Partition {
-    std::vector<NodeId> replicas;  // in the order of assignment
-    std::optional<NodeId> leader;
-    LeaderEpoch leader_epoch;
-    std::vector<NodeId> isr;
-    bool committed = false;
+  struct Partition : cluster::Partition {
     std::optional<Offset> high_watermark;  // the greatest that a leader told
     void describe(StateVisitor& v) const;
   };
@@ -36,18 +32,19 @@ class Watch {
 
   [[nodiscard]] static constexpr NoteSet interests() {
     return NoteSet::of<note::PartitionCommitted, note::ReplicaPlaced, note::ControllerActive,
-                       note::TopicCreated, note::TopicDeleted>();
+                       note::QuorumRoleChanged, note::TopicCreated, note::TopicDeleted>();
   }
   // Frequent notes that only state predicates need.
   [[nodiscard]] static constexpr NoteSet of_states() {
     return NoteSet::of<note::HighWatermarkMoved, note::GroupStateChanged>();
   }
-  // Notes of one node; others than these change nothing. True when the note changed what
-  // targets can name.
-  bool on_note(world::NodeIndex node, const Note& note);
+  // Notes of one node; others than these change nothing.
+  void on_note(world::NodeIndex node, const Note& note);
   [[nodiscard]] const Partitions& partitions() const { return partitions_; }
   // Null when nothing was committed about it yet.
   [[nodiscard]] const Partition* find(const std::string& topic, std::int32_t partition) const;
+  // The partitions of the topic that have a committed state.
+  [[nodiscard]] std::int32_t partition_count(Uuid topic) const;
   // Of "orders-0"; empty when that is no partition of a known topic.
   [[nodiscard]] std::optional<PartitionRef> ref_of(const std::string& text) const;
   // What a coordinator told last; null before any did.
@@ -63,7 +60,10 @@ class Watch {
   // What reports call every topic that there was. The newest of a name has it for itself; those
   // that were deleted before it was made are "orders#1", "orders#2".
   [[nodiscard]] std::map<Uuid, std::string> names() const;
-  [[nodiscard]] std::optional<world::NodeIndex> controller() const { return controller_; }
+  [[nodiscard]] std::optional<world::NodeIndex> controller() const {
+    const std::optional<std::uint32_t> node = controllers_.active();
+    return node ? std::optional(world::NodeIndex(*node)) : std::nullopt;
+  }
   void describe(StateVisitor& v) const;
 
  private:
@@ -71,8 +71,7 @@ class Watch {
   std::map<std::string, std::vector<Uuid>> topics_;  // by name, the newest last
   std::vector<Uuid> unnamed_;
   std::map<GroupRef, note::GroupStateChanged> groups_;
-  std::optional<world::NodeIndex> controller_;
-  QuorumEpoch controller_epoch_;
+  cluster::Controllers controllers_;
 };
 
 }  // namespace logarium::scenario

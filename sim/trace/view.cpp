@@ -16,8 +16,7 @@ bool momentary(std::int32_t kind) {
   return kind == 0 || kind == 1 || kind == 3 || kind == 12 || kind == 16;
 }
 
-constexpr std::int16_t kFetchKey = 1;      // Kafka's API key of Fetch
-constexpr std::int32_t kReplicasMax = 32;  // a ReplicaSet has so many bits
+constexpr std::int16_t kFetchKey = 1;  // Kafka's API key of Fetch
 
 // Where the partition stands, or would stand.
 template <class Positions>
@@ -70,11 +69,6 @@ const LogView* PartitionView::log(std::uint32_t node) const {
   const auto at = std::find_if(logs.begin(), logs.end(),
                                [node](const LogView& log) { return log.node == node; });
   return at == logs.end() ? nullptr : &*at;
-}
-
-bool PartitionView::in(ReplicaSet set, NodeId id) const {
-  const auto at = std::find(replicas.begin(), replicas.end(), id);
-  return at != replicas.end() && (set.value() >> (at - replicas.begin()) & 1) != 0;
 }
 
 std::optional<Divergence> divergence(const PartitionView& partition, const LogView& follower) {
@@ -326,21 +320,11 @@ struct View::Folder {
   }
 
   // ---- committed metadata
-  void operator()(const note::ReplicaPlaced& n) const {
-    // A damaged run file may say anything.
-    if (n.count < 0 || n.count > kReplicasMax || n.position < 0 || n.position >= n.count) return;
-    PartitionView& one = self.partition(n.partition);
-    one.replicas.resize(static_cast<std::size_t>(n.count));
-    one.replicas[static_cast<std::size_t>(n.position)] = n.node;
-  }
+  void operator()(const note::ReplicaPlaced& n) const { self.partition(n.partition).apply(n); }
   void operator()(const note::PartitionCommitted& n) const {
     PartitionView& one = self.partition(n.partition);
     count(one, n);
-    one.leader = known(n.leader);
-    one.leader_epoch = n.leader_epoch;
-    one.partition_epoch = n.partition_epoch;
-    one.isr = n.isr;
-    one.elr = n.elr;
+    one.apply(n);
   }
   void count(const PartitionView& before, const note::PartitionCommitted& n) const {
     CountsView& counts = self.counts_;
@@ -365,26 +349,14 @@ struct View::Folder {
       });
     }
   }
-  [[nodiscard]] NodeView* broker(NodeId id) const {
-    const auto at = self.server(id);
-    return at ? &self.nodes_[*at] : nullptr;
+  template <class Change>
+  void change_broker(const Change& n) const {
+    if (const auto at = self.server(n.broker)) self.nodes_[*at].apply(n);
   }
-  void operator()(const note::BrokerRegistered& n) const {
-    NodeView* one = broker(n.broker);
-    if (one == nullptr) return;
-    one->broker_epoch = n.epoch;
-    one->fenced = true;
-    one->in_controlled_shutdown = false;
-  }
-  void operator()(const note::BrokerFenced& n) const {
-    if (NodeView* one = broker(n.broker)) one->fenced = true;
-  }
-  void operator()(const note::BrokerUnfenced& n) const {
-    if (NodeView* one = broker(n.broker)) one->fenced = false;
-  }
-  void operator()(const note::BrokerInControlledShutdown& n) const {
-    if (NodeView* one = broker(n.broker)) one->in_controlled_shutdown = true;
-  }
+  void operator()(const note::BrokerRegistered& n) const { change_broker(n); }
+  void operator()(const note::BrokerFenced& n) const { change_broker(n); }
+  void operator()(const note::BrokerUnfenced& n) const { change_broker(n); }
+  void operator()(const note::BrokerInControlledShutdown& n) const { change_broker(n); }
 
   // ---- consumer groups
   void operator()(const note::OffsetCommitted& n) const {
@@ -558,7 +530,12 @@ void View::apply(std::uint64_t number, Instant time, std::uint32_t node,
   counts_.messages_lost += messages_lost;
   const Folder folder{*this, node};
   if (input.kind == InputKind::kReceived) folder.received(input);
-  for (const Note& note : notes) visit_note(folder, note);
+  for (const Note& note : notes) {
+    // As cluster::Controllers::outdated(), from what a keyframe holds.
+    const bool outdated =
+        cluster::kCommittedNotes.has(note.index()) && nodes_[node].controls && controller() != node;
+    if (!outdated) visit_note(folder, note);
+  }
 }
 
 void View::apply(const Event& event) {

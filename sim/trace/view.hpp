@@ -20,6 +20,7 @@
 #include "engine/base/note.hpp"
 #include "engine/base/note_values.hpp"
 #include "engine/base/result.hpp"
+#include "sim/cluster/committed.hpp"
 #include "sim/trace/event.hpp"
 #include "sim/trace/transactions.hpp"
 
@@ -79,19 +80,12 @@ struct LogView {
   void describe(StateVisitor& v) const;
 };
 
-struct PartitionView {
+struct PartitionView : cluster::Partition {
   PartitionRef ref;
-  // As committed in the metadata, when the controller told so.
-  std::vector<NodeId> replicas;  // the assignment, in order
-  std::optional<NodeId> leader;
-  LeaderEpoch leader_epoch{-1};
-  PartitionEpoch partition_epoch{-1};
-  ReplicaSet isr, elr;  // by place in `replicas`
   bool deleted = false;
   std::vector<LogView> logs;  // in the order of nodes
 
   [[nodiscard]] const LogView* log(std::uint32_t node) const;
-  [[nodiscard]] bool in(ReplicaSet set, NodeId id) const;
   void describe(StateVisitor& v) const;
 };
 
@@ -158,7 +152,7 @@ struct QuorumView {
   void describe(StateVisitor& v) const;
 };
 
-struct NodeView {
+struct NodeView : cluster::Broker {
   bool up = false;
   Instant since;                                  // of being up, or down
   note::EndCause ended = note::EndCause::kClean;  // how its last process ended
@@ -168,10 +162,6 @@ struct NodeView {
   std::optional<QuorumEpoch> controls;  // the epoch in which it is the active controller
   Offset metadata_next;                 // it acts by the metadata below
   std::optional<VoteView> vote;         // the last that it gave
-  // As committed (brokers).
-  std::optional<BrokerEpoch> broker_epoch;
-  bool fenced = true;
-  bool in_controlled_shutdown = false;
   // Clients, over all incarnations.
   std::uint64_t acked = 0;      // records
   std::uint64_t failed = 0;     // records that the producer gave up

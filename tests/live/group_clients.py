@@ -2,7 +2,7 @@
 """group_clients.py DIR [CLIENT...]
 
 Takes every client that can be in a group through the steps of group_steps.py, and Apache Kafka's
-tool for groups through those of kafka_groups_tool.py; prints the tables of
+tool for groups through those of kafka_groups_tool.py; prints a table of the results for
 docs/reference/clients.md. What the registries have is installed into DIR first if it is not there.
 $LOGARIUM names the program. The exit code is 1 when a step fails, else 4 when a client is
 missing."""

@@ -168,7 +168,7 @@ def test_what_is_wrong_has_its_status_and_words():
                 (405, 'GET', '/wait', None, 'POST'),
                 (405, 'PUT', '/faults', {}, 'GET, POST, DELETE'),
                 (405, 'DELETE', '/state', None, 'GET'),
-                (409, 'POST', '/faults', {'label': 'kill', **LATER}, 'taken'),
+                (409, 'POST', '/faults', {'label': 'kill', **LATER}, 'already in use'),
                 (422, 'POST', '/faults', {'duplicate': {'share': '5%'}}, 'simulator'),
                 (422, 'POST', '/faults', {'crash': 'client(shop)'}, 'simulator'),
                 (422, 'POST', '/faults', {'join': 'billing'}, 'simulator'),

@@ -219,6 +219,55 @@ def test_commit_of_a_removed_member_is_noted():
         says(lab.judge()['remarks'], 'rejected 1 offset commit with UNKNOWN_MEMBER_ID')
 
 
+def test_consumer_without_a_coordinator_leaves_limits_on_reads_undecided():
+    with Lab() as lab:
+        place(lab, range(3))
+        lab.fault({'error code': {'api': 'FindCoordinator', 'error': 'COORDINATOR_NOT_AVAILABLE'}})
+        billing = member(lab, auto_offset_reset='earliest')
+
+        def with_limit(count, most):
+            return lab.judge(heal='none', expect={'at most': {count: most}})
+
+        def undecided():
+            billing.poll(0.1)
+            return 'in doubt' in with_limit('seconds without reads', 1)['report']
+        eventually(undecided, 'a limit that cannot be decided')
+        has(with_limit('lag', 0), verdict='inconclusive')
+        has(with_limit('seconds without reads', 600), as_expected=True)
+        says(lab.judge()['remarks'], 'looked for the coordinator of group billing')
+        billing.close()
+
+
+def test_client_that_found_its_coordinator_and_asks_again_later_has_not_searched():
+    with Lab() as lab:
+        tool = lab.client('tool')
+        for label in ('first', 'second'):
+            tool.ask(1, 'FindCoordinator', 2, Key='billing')
+            lab.fault({'at': '1200ms', 'heal': 'broker(1)', 'label': label, 'optional': True})
+            eventually(lambda label=label: lab.status(label)['state'] == 'ended', '1.2 s')
+        check('coordinator' not in str(lab.judge()['remarks']), 'a search is reported')
+
+
+@with_each(('JoinGroup', 'COORDINATOR_LOAD_IN_PROGRESS'), (None, 'INVALID_SESSION_TIMEOUT'),
+           ('OffsetFetch', 'COORDINATOR_LOAD_IN_PROGRESS'), ('ListOffsets', 'LEADER_NOT_AVAILABLE'))
+def test_consumer_that_is_refused_before_its_first_fetch_waits_and_lags(case):
+    api, error = case
+    with Lab() as lab:
+        place(lab, range(3))
+        if api:
+            lab.fault({'error code': {'api': api, 'error': error}})
+        billing = member(lab, auto_offset_reset='earliest', heartbeat_interval_ms=500,
+                         session_timeout_ms=6000 if api else 3000)
+
+        def stalled():
+            billing.poll(0.1)
+            verdict = lab.judge(heal='none')
+            return verdict['counts']['seconds without reads'] > 1 and error in verdict['report']
+        eventually(stalled, f'a stall with {error}')
+        has(lab.judge()['counts'], lag=3)
+        billing.close()
+
+
 def test_reader_waits_behind_an_open_transaction():
     with Lab() as lab:
         billing = member(lab, auto_offset_reset='earliest')

@@ -3,7 +3,7 @@
 
 Takes the clients that have transactions through transaction_steps.py, Kafka Streams and Connect
 through kafka_applications.py and Kafka's tools through kafka_transaction_tools.py; prints the
-tables of docs/reference/clients.md. What the registries have is installed into DIR first if it is
+results for docs/reference/clients.md. What the registries have is installed into DIR first if it is
 not there. $LOGARIUM names the program. The exit code is 1 when a step fails, else 4 when a client
 is missing."""
 

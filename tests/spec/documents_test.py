@@ -280,7 +280,7 @@ PLANTED = [  # a document, and a word of the complaint that it must cause; None:
     ("`engine/base/node.hpp` and `node.hpp`", None),
     ("`engine/base/no_such.hpp`", "no file"),
     ("`no_such_name.hpp`", "no file"),
-    ("`Log::append`\n(`engine/log/append.cpp`) and `apply` (`sim/scenario/apply.cpp`)", None),
+    ("`Log::append`\n(`engine/log/append.cpp`) and `resolve` (`sim/scenario/resolve.cpp`)", None),
     ("`Log::no_such` (`engine/log/append.cpp`)", "no function"),
     ("built in /ho" + "me/somebody/logarium", "machine"),
     ("The cluster came to rest.", "converged"),

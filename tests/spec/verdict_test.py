@@ -57,6 +57,44 @@ class Case(unittest.TestCase):
         return wait['causes'][0]
 
 
+class Coordinators(Case):
+    def test_too_few_brokers_for_the_offsets_topic_leave_the_group_without_a_coordinator(self):
+        result = run(cluster={'brokers': 1, 'config': {'offsets.topic.replication.factor': 3}},
+                     topics=[{'name': 't', 'replication.factor': 1}], duration='30s',
+                     clients=[producer(), member()])
+        self.assertFalse(result['as_expected'])
+        self.assertEqual(result['counts']['lag'], result['counts']['acked'])
+        self.wait(result, 'without_reads', 10, 1000, 'no coordinator',
+                  'offsets.topic.replication.factor')
+
+    def test_a_refused_search_for_the_coordinator_is_named_by_its_error(self):
+        error = {'api': 'FindCoordinator', 'error': 'COORDINATOR_NOT_AVAILABLE'}
+        result = run(clients=[producer(), member(start='1s')],
+                     faults=[{'at': '0s', 'for': '20s', 'error code': error}])
+        cause = result['availability']['without_reads'][0]['causes'][0]
+        self.assertEqual(cause.get('error'), 'COORDINATOR_NOT_AVAILABLE', cause)
+        self.assertAlmostEqual(cause['lasted_s'], 19, delta=1.5)
+
+
+class Losses(Case):
+    def test_records_whose_only_copy_is_wiped_are_lost_before_any_election(self):
+        faults = [{'at': '5s', 'crash': ['broker(2)', 'broker(3)'], 'for': '25s'},
+                  {'at': '25s', 'wipe': 'broker(1)', 'for': '12s'}]
+        topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 1}}
+        result = run(duration='70s', topics=[topic], clients=[producer()], faults=faults)
+        # 100 records a second, of which the followers have those of the first 5 s.
+        self.assertAlmostEqual(result['counts']['lost'], 2000, delta=5)
+        self.assertEqual(result['violations'], [])
+
+    def test_an_outage_lists_its_causes_in_order(self):
+        faults = [{'at': '5s', 'crash': ['broker(1)', 'broker(2)'], 'for': '25s'}]
+        topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}
+        result = run(topics=[topic], clients=[producer()], faults=faults)
+        phases = result['availability']['without_writes'][0]['stretches'][0]['phases']
+        names = [phase['why'] for phase in phases]
+        self.assertLess(names.index('leader down'), names.index('under min ISR'), phases)
+
+
 class Skips(Case):
     def grown(self, start='latest', partitions=2, **expect):
         return run(

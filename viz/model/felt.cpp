@@ -36,8 +36,15 @@ std::optional<FeltStretch> stretch_of(const Json& json) {
   const std::optional<Instant> to = felt_time(json, "to_s");
   if (!from || !to || *to < *from) return std::nullopt;
   const auto open = json.find("goes_on");
-  return FeltStretch{*from, *to, felt_text(json, "why"),
-                     open != json.end() && open->is_boolean() && open->get<bool>()};
+  FeltStretch out{*from, *to, felt_text(json, "why"),
+                  open != json.end() && open->is_boolean() && open->get<bool>()};
+  const auto phases = json.find("phases");
+  if (phases == json.end() || !phases->is_array()) return out;
+  for (const Json& phase : *phases) {
+    const auto began = phase.is_object() ? felt_time(phase, "from_s") : std::nullopt;
+    if (began) out.phases.emplace_back(*began, felt_text(phase, "why"));
+  }
+  return out;
 }
 
 std::optional<FeltPartition> partition_felt(const Json& json) {
@@ -89,6 +96,42 @@ std::span<const FeltPartition> entries_of(const std::vector<FeltPartition>& all,
 
 }  // namespace
 
+const std::string& FeltStretch::why_at(Instant now) const {
+  const auto phase = std::find_if(phases.rbegin(), phases.rend(),
+                                  [now](const auto& one) { return one.first <= now; });
+  return phase == phases.rend() ? why : phase->second;
+}
+
+void FeltStretch::add_causes(Instant begin, Instant end, FeltCauses& causes) const {
+  const auto add = [&](const std::string& cause, Instant since, Instant until) {
+    const Duration time = std::min(until, end) - std::max(since, begin);
+    if (time.ns <= 0 && !phases.empty()) return;
+    auto known = std::find_if(causes.begin(), causes.end(),
+                              [&cause](const auto& one) { return one.first == cause; });
+    if (known == causes.end()) known = causes.emplace(known, cause, Duration{});
+    known->second = known->second + time;
+  };
+  if (phases.empty()) add(why, from, to);
+  for (std::size_t i = 0; i < phases.size(); ++i) {
+    add(phases[i].second, phases[i].first, i + 1 < phases.size() ? phases[i + 1].first : to);
+  }
+}
+
+std::string words_of(const FeltCauses& causes) {
+  constexpr std::int64_t kMuchShorter = 5;
+  const FeltCauses::value_type *longest = nullptr, *second = nullptr;
+  for (const auto& one : causes) {
+    if (longest == nullptr || one.second > longest->second) {
+      second = std::exchange(longest, &one);
+    } else if (second == nullptr || one.second > second->second) {
+      second = &one;
+    }
+  }
+  if (longest == nullptr) return "unknown";
+  if (second == nullptr || second->second * kMuchShorter < longest->second) return longest->first;
+  return std::min(longest, second)->first + "; " + std::max(longest, second)->first;
+}
+
 std::string words_of(const FeltNow& now) {
   return fmt::format(
       "{} for {} ({})",
@@ -138,7 +181,7 @@ std::span<const FeltStretch> Felt::without_writes(std::string_view partition) co
 std::optional<FeltNow> Felt::writes(std::string_view partition, Instant now) const {
   const FeltStretch* stretch = stretch_at(without_writes(partition), now);
   if (stretch == nullptr) return std::nullopt;
-  return FeltNow{"", now - stretch->from, stretch->why};
+  return FeltNow{"", now - stretch->from, stretch->why_at(now)};
 }
 
 std::optional<FeltNow> Felt::reads(std::string_view partition, Instant now) const {
@@ -146,7 +189,7 @@ std::optional<FeltNow> Felt::reads(std::string_view partition, Instant now) cons
   for (const FeltPartition& one : entries_of(partitions_, partition)) {
     const FeltStretch* stretch = one.reader.empty() ? nullptr : stretch_at(one.stretches, now);
     if (stretch == nullptr || (out && now - stretch->from <= out->since)) continue;
-    out = FeltNow{one.reader, now - stretch->from, stretch->why};
+    out = FeltNow{one.reader, now - stretch->from, stretch->why_at(now)};
   }
   return out;
 }

@@ -8,17 +8,29 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engine/base/time.hpp"
 
 namespace logarium::viz {
 
+// Causes in the order in which they first applied, each with its time.
+using FeltCauses = std::vector<std::pair<std::string, Duration>>;
+// The longest, and the second if it is not much shorter: "leader down; under min ISR".
+[[nodiscard]] std::string words_of(const FeltCauses& causes);
+
 // Exact to the microsecond, as the report is.
 struct FeltStretch {
   Instant from, to;
-  std::string why;    // "under min ISR"
+  std::string why;    // the longest cause: "under min ISR"
   bool open = false;  // it went on when the run ended
+  std::vector<std::pair<Instant, std::string>> phases =
+      {};  // when each cause began; none if only one
+
+  [[nodiscard]] const std::string& why_at(Instant now) const;
+  // Adds for how long each cause applied between the two times.
+  void add_causes(Instant begin, Instant end, FeltCauses& causes) const;
   [[nodiscard]] bool has(Instant now) const { return from <= now && (now < to || open); }
 };
 

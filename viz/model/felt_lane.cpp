@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <map>
 #include <set>
 #include <utility>
 
@@ -80,36 +79,34 @@ class FeltTeller {
     const bool writes = std::any_of(told_.begin(), told_.end(),
                                     [this](std::size_t one) { return all_[one].writes(); });
     std::set<std::string> partitions;
-    std::map<std::string, Duration> reasons;
+    FeltCauses causes;
     Stay out{writes ? SpanKind::kNoWrites : SpanKind::kNoReads, 0, 0, from_, now, false, 0, ""};
     for (const std::size_t one : told_) {
       const auto& [partition, stretch] = all_[one];
       if (out.more.size() < kLinesMax) out.more.push_back(line_of(all_[one]));
       if (all_[one].writes() != writes) continue;
       partitions.insert(partition->partition);
-      Duration& sum = reasons[stretch->why];
-      sum = sum + (std::min(stretch->to, now) - std::max(stretch->from, from_));
+      stretch->add_causes(from_, now, causes);
     }
     if (told_.size() > kLinesMax) {
       out.more.push_back(fmt::format("and {} more", told_.size() - kLinesMax));
     }
-    const auto most =
-        std::max_element(reasons.begin(), reasons.end(),
-                         [](const auto& a, const auto& b) { return a.second < b.second; });
     out.text = fmt::format("{}: {} ({})", writes ? "writes unavailable" : "reads stalled",
                            partitions.size() == 1
                                ? *partitions.begin()
                                : counted(static_cast<std::int64_t>(partitions.size()), "partition"),
-                           most->first);
+                           words_of(causes));
     return out;
   }
   [[nodiscard]] std::string line_of(const Member& member) const {
     const FeltStretch& stretch = *member.stretch;
+    FeltCauses causes;
+    stretch.add_causes(stretch.from, stretch.to, causes);
     return fmt::format("{} {} for {}, {} s to {} s ({})",
                        member.writes() ? "writes unavailable on"
                                        : "reads of " + member.partition->reader + " stalled on",
                        member.partition->partition, how_long(stretch.to - stretch.from),
-                       clock_.text(stretch.from), clock_.text(stretch.to), stretch.why);
+                       clock_.text(stretch.from), clock_.text(stretch.to), words_of(causes));
   }
 
   RunClock clock_;
@@ -143,8 +140,10 @@ void add_felt(const Felt& felt, RunClock clock, History& history) {
     for (const FeltStretch& one : felt.without_writes(lane.title)) {
       // A topic that was made again under its name has another lane.
       if (one.to < lane.stays.front().from || one.from > lane.stays.back().to) continue;
+      FeltCauses causes;
+      one.add_causes(one.from, one.to, causes);
       lane.felt.push_back({SpanKind::kNoWrites, 0, 0, one.from, one.to, one.open, 0,
-                           "writes unavailable, " + one.why});
+                           "writes unavailable, " + words_of(causes)});
     }
   }
 }

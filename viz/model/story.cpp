@@ -11,6 +11,7 @@
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "viz/model/labels.hpp"
@@ -19,7 +20,7 @@ namespace logarium::viz {
 namespace {
 
 using scenario::Action;
-using scenario::ActionKind;
+namespace faults = scenario::faults;
 
 std::string percent(std::int64_t ppm) {
   std::string out = fmt::format("{}.{:04}", ppm / 10'000, ppm % 10'000);
@@ -30,26 +31,20 @@ std::string percent(std::int64_t ppm) {
 
 // What stands beside a link that the action harms.
 std::string link_label(const Action& action) {
-  const std::int64_t ppm = action.share.is_constant() ? action.share.value() : 1'000'000;
-  const std::string share = ppm == 1'000'000 ? "" : " " + percent(ppm);
-  switch (action.kind) {
-    case ActionKind::kLatency:
-      return fmt::format("+{}{}", how_long(Duration{action.by.greatest()}),
-                         action.by.is_constant() ? "" : " at most") +
-             (share.empty() ? "" : " of" + share);
-    case ActionKind::kLoss:
-    case ActionKind::kDuplicate:
-    case ActionKind::kReorder:
-      return std::string(scenario::action_name(action.kind)) + share;
-    case ActionKind::kCut:
-      return "network partition";
-    case ActionKind::kFilter:
-      return "filter " + (action.api.empty() ? std::string("all") : action.api);
-    case ActionKind::kBandwidth:
-      return scenario::unit_text(scenario::Unit::kByteRate, action.limit.greatest());
-    default:
-      return std::string(scenario::action_name(action.kind));
+  const auto* some = action.as<faults::PartialLinkFault>();
+  const bool all =
+      some == nullptr || !some->share.is_constant() || some->share.value() == 1'000'000;
+  const std::string share = all ? "" : " " + percent(some->share.value());
+  if (const auto* latency = action.as<faults::Latency>()) {
+    return fmt::format("+{}{}{}", how_long(Duration{latency->by.greatest()}),
+                       latency->by.is_constant() ? "" : " at most", all ? "" : " of" + share);
   }
+  if (const auto* filter = action.as<faults::Filter>())
+    return "filter " + (filter->api.empty() ? "all" : filter->api);
+  if (const auto* bandwidth = action.as<faults::Bandwidth>())
+    return scenario::unit_text(scenario::Unit::kByteRate, bandwidth->limit.greatest());
+  if (action.as<faults::Cut>() != nullptr) return "network partition";
+  return std::string(action.descriptor().name) + share;
 }
 
 int min_isr_of(const scenario::ConfigMap& config, int otherwise) {

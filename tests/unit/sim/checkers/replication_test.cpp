@@ -5,6 +5,7 @@
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/base/note_replica.hpp"
+#include "sim/checkers/base_checker.hpp"
 #include "tests/unit/sim/checkers/stream.hpp"
 
 using namespace logarium;
@@ -264,6 +265,25 @@ TEST_CASE("R13: what is committed later was not committed when it was read") {
     s.end();
     CHECK(s.count("R13") == 1);
   }
+}
+
+TEST_CASE("a violation names the loss that left the log short, unless the log has grown since") {
+  Stream s;
+  some_records(s);
+  s.truncate(2, 1);
+  const PartitionState& partition = *s.state().find(kOrders);
+  const auto loss_of = [&partition](std::int32_t broker) {
+    const auto loss = with_loss({}, partition, partition.replica(NodeId(broker))).loss;
+    return loss ? loss->text : "";
+  };
+  CHECK(loss_of(3).starts_with("broker-3 truncated its log from "));
+  CHECK(loss_of(2).empty());
+  s.append(2, 99, 0, note::Role::kFollower);
+  CHECK(loss_of(3).empty());
+  s.open(2, 1, 0);
+  CHECK(loss_of(3).starts_with("after recovery the log of broker-3 ends at 1"));
+  s.tell(2, note::DiskWiped{1});
+  CHECK(loss_of(3) == "the disk of broker-3 was wiped");
 }
 
 TEST_CASE("R5: a leader from outside the ISR is judged when it takes office, not before") {

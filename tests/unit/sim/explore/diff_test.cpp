@@ -249,10 +249,9 @@ TEST_CASE("times count from ready where both runs tell when that was") {
   };
   const std::string both = text(R"({"ready_s": 0.02})", R"({"ready_s": 0.02})");
   CHECK(both.find("event 31, 0.011000000 s, broker-1") != std::string::npos);
-  CHECK(both.find("the viewer and JSON add 0.020 s to them.") != std::string::npos);
+  CHECK(both.find("Times count") == std::string::npos);
   const std::string apart = text(R"({"ready_s": 0.033})", R"({"ready_s": 0.034})");
   CHECK(apart.find("event 31, 0.031000000 s after the start, broker-1") != std::string::npos);
-  CHECK(apart.find("0.033 s to those of A and 0.034 s to those of B") != std::string::npos);
   const std::string one = text(R"({"ready_s": 0.02})", R"({"ready_s": 1e300})");
   CHECK(one.find("event 31, 0.031000000 s, broker-1") != std::string::npos);
   CHECK(one.find("Times count from the start of the runs.") != std::string::npos);

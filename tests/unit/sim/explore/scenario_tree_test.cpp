@@ -32,7 +32,7 @@ TEST_CASE("faults and clients that speak of what is gone go, too") {
   CHECK(rest->clients[0].kind == scenario::ClientKind::kConsumer);
   REQUIRE(rest->faults.size() == 1);
   CHECK(rest->faults[0].label == "first");
-  CHECK(rest->faults[0].action.target == std::vector<std::string>{"broker(1)"});
+  CHECK(rest->faults[0].action->target == std::vector<std::string>{"broker(1)"});
   // The tree is what the model was read from.
   CHECK(scenario::write(*model_of(tree)) == scenario::write(*rest));
 }

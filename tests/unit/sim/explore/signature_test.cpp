@@ -43,6 +43,12 @@ SweepResult chaos_without(const std::string& rule) {
   return sweep(broken.model, {.seeds = {1, 9}, .jobs = 2});
 }
 
+SeedResult named(const run::Outcome& outcome) {
+  SeedResult result;
+  name_failure(outcome, result);
+  return result;
+}
+
 std::set<std::string> signatures_in(const SweepResult& result) {
   std::set<std::string> out;
   for (const SweepGroup& group : groups_of(result)) out.insert(group.signature);
@@ -53,24 +59,24 @@ std::set<std::string> signatures_in(const SweepResult& result) {
 
 TEST_CASE("a signature keeps the property's number and no other") {
   const run::Outcome outcome = violated("a consumer read offset 123 of orders-7");
-  CHECK(signature_of(outcome) == "R13: a consumer read offset # of orders-#");
+  CHECK(named(outcome).signature == "R13: a consumer read offset # of orders-#");
 }
 
 TEST_CASE("a seed that lost records tells why, although no property was violated") {
   run::Outcome outcome;
-  CHECK(reason_of(outcome).empty());
+  CHECK(named(outcome).reason.empty());
   checkers::ExplainedLoss loss;
   loss.explanation = "2 replicas lost stored bytes";
   outcome.explained.push_back(loss);
-  CHECK(reason_of(outcome) == "explained loss: 2 replicas lost stored bytes");
+  CHECK(named(outcome).reason == "explained loss: 2 replicas lost stored bytes");
 }
 
 TEST_CASE("a seed that passes where a failure is expected says so") {
   run::Outcome outcome;
   outcome.expected = "fail: R20";
-  CHECK(reason_of(outcome) == "expected fail: R20, saw pass");
+  CHECK(named(outcome).reason == "expected fail: R20, saw pass");
   outcome.as_expected = true;
-  CHECK(reason_of(outcome).empty());
+  CHECK(named(outcome).reason.empty());
 }
 
 TEST_CASE("names of nodes, topics and partitions are particulars; Kafka's own are not") {
@@ -88,32 +94,31 @@ TEST_CASE("names of nodes, topics and partitions are particulars; Kafka's own ar
 
 TEST_CASE("what would help is no part of the signature of an inconclusive run") {
   run::Outcome outcome = with_names();
-  outcome.reasons = {"not at rest at the deadline: auditor waits; 5 s more would do"};
-  CHECK(signature_of(outcome) == "not at rest at the deadline: node # waits");
+  CHECK(named(outcome).failure.empty());
+  outcome.reasons = {{"not converged at the deadline", "auditor waits", "5 s more would do"}};
+  CHECK(named(outcome).reason == "not converged at the deadline: auditor waits; 5 s more would do");
+  CHECK(named(outcome).signature == "not converged at the deadline: node # waits");
+  CHECK(named(outcome).failure == "not converged at the deadline");
 }
 
-TEST_CASE("the cause that counts is how the accused node lost what it lacks") {
+TEST_CASE("punctuation in a reason does not change how failures are grouped") {
+  run::Outcome outcome = with_names();
+  outcome.reasons = {{"expected at most 3 elections; saw: 4", "", "use: 5; or 6"}};
+  CHECK(named(outcome).failure == "expected at most # elections; saw: #");
+  CHECK(named(outcome).signature == named(outcome).failure);
+}
+
+TEST_CASE("the only cause in a signature is how the replica lost what it lacks") {
   run::Outcome outcome = violated("broker-3 may be elected leader of orders-0 but lacks records");
   checkers::Violation& violation = outcome.violations.front();
-  const auto caused = [&violation](std::vector<std::string> texts) {
-    violation.causes.clear();
-    for (std::string& text : texts) violation.causes.push_back({1, {}, {}, std::move(text)});
-  };
-  violation.seen = "log end 119";
-  caused({"broker-3 truncated its log from 120 to 119", "broker-30 truncated its log from 9 to 119",
-          "broker-3 stopped uncleanly", "clean election of broker-3 in leader epoch 2"});
-  CHECK(loss_behind(outcome) == "broker-3 truncated its log from 120 to 119");
-  CHECK(signature_of(outcome).ends_with(
+  violation.causes.push_back({1, {}, {}, "broker-3 truncated its log from 60 to 50"});
+  CHECK(named(outcome).loss_behind.empty());
+  CHECK(named(outcome).signature.ends_with("lacks records"));
+  violation.loss = {2, {}, {}, "broker-3 truncated its log from 120 to 119"};
+  CHECK(named(outcome).loss_behind == "broker-3 truncated its log from 120 to 119");
+  CHECK(named(outcome).signature.ends_with(
       "lacks records; before that, node # truncated its log from # to #"));
-  caused({"after recovery the log of broker-3 ends at 119 instead of 130"});
-  CHECK(loss_behind(outcome) == "after recovery the log of broker-3 ends at 119 instead of 130");
-  // It has grown since.
-  caused({"broker-3 truncated its log from 60 to 50"});
-  CHECK(loss_behind(outcome).empty());
-  caused({"the disk of broker-3 was wiped"});
-  CHECK(loss_behind(outcome).empty());
-  violation.seen = "log end 0";
-  CHECK(loss_behind(outcome) == "the disk of broker-3 was wiped");
+  CHECK(named(outcome).failure == "R13");
 }
 
 // Measured with 30 seeds: a planted bug gives one to four groups, the greatest with nine of ten

@@ -39,7 +39,7 @@ TrialOptions wanted(const std::string& failure, std::uint32_t jobs) {
 
 TEST_CASE("an attempt ends with the first violation and is named after it") {
   const SeedResult broken = attempt(failover(kCutsOff), 21, {});
-  CHECK(failure_name(broken) == "R20");
+  CHECK(broken.failure == "R20");
   CHECK(broken.signature.starts_with(
       "R20: node #, a member of the ISR, truncated committed records"));
   const SeedResult whole = attempt(failover(""), 21, {});
@@ -51,10 +51,10 @@ TEST_CASE("an attempt that looks for one property goes on beyond the violation o
   AttemptLimits limits;
   limits.wanted = "R20";
   const SeedResult found = attempt(failover(kCutsOff), 21, limits);
-  CHECK(failure_name(found) == "R20");
+  CHECK(found.failure == "R20");
   limits.wanted = "R3";
   const SeedResult other = attempt(failover(kCutsOff), 21, limits);
-  CHECK(failure_name(other) == "R20");
+  CHECK(other.failure == "R20");
   CHECK(other.events > found.events);
 }
 
@@ -68,15 +68,6 @@ TEST_CASE("an attempt that takes too long or is not wanted any more tells of no 
   CHECK(attempt(failover(kCutsOff), 21, given_up).events < broken.events / 2);
 }
 
-TEST_CASE("a failure without a violation is named by its kind") {
-  SeedResult result;
-  CHECK(failure_name(result).empty());
-  result.signature = "not at rest at the deadline: node # has not read partition # to its end";
-  CHECK(failure_name(result) == "not at rest at the deadline");
-  result.signature = "expected at most # elections, saw #";
-  CHECK(failure_name(result) == "expected at most # elections, saw #");
-}
-
 TEST_CASE("the first candidate that fails in the wanted way is found with any number of workers") {
   const std::vector<scenario::Model> candidates = {failover(""), failover(R"("off": "pre-vote")"),
                                                    failover(kCutsOff), failover(kCutsOff, "pause")};
@@ -86,7 +77,7 @@ TEST_CASE("the first candidate that fails in the wanted way is found with any nu
     REQUIRE(found);
     CHECK(found->candidate == 2);
     CHECK(found->result.seed == 21);
-    CHECK(failure_name(found->result) == "R20");
+    CHECK(found->result.failure == "R20");
     CHECK(trials.complete());
   }
   Trials other(wanted("R3", 2));

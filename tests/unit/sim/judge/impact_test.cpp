@@ -174,6 +174,8 @@ TEST_CASE("a fault that never strikes is told, and makes a strict run inconclusi
   CHECK(lax.remarks.front() == "fault without effect: crash broker(1) (its trigger never came)");
   const Outcome strict = judged(R"("strict": true, )");
   CHECK(strict.verdict == Verdict::kInconclusive);
-  CHECK(strict.reasons == lax.remarks);
+  std::vector<std::string> reasons;
+  for (const run::Reason& reason : strict.reasons) reasons.push_back(reason.text());
+  CHECK(reasons == lax.remarks);
   CHECK(strict.remarks.empty());
 }

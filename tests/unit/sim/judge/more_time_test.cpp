@@ -22,9 +22,9 @@ Outcome run_hasty(const std::string& story, const std::string& time) {
 }
 
 bool says(const Outcome& outcome, std::string_view text) {
-  INFO(outcome.reasons.front());
-  CHECK(outcome.reasons.front().find(text) != std::string::npos);
-  return outcome.reasons.front().find(text) != std::string::npos;
+  INFO(outcome.reasons.front().text());
+  CHECK(outcome.reasons.front().text().find(text) != std::string::npos);
+  return outcome.reasons.front().text().find(text) != std::string::npos;
 }
 
 const std::string kCrash =

@@ -38,8 +38,9 @@ TEST_CASE("a run is inconclusive when its clients' topic was to be made and the 
          { "at": "1s", "create topic": { "name": "orders", "replication.factor": 3 } })json");
   CHECK(outcome.verdict == Verdict::kInconclusive);
   CHECK_FALSE(outcome.as_expected);
-  CHECK(std::any_of(outcome.reasons.begin(), outcome.reasons.end(), [](const std::string& reason) {
-    return reason.starts_with("create topic orders was refused: INVALID_REPLICATION_FACTOR (");
+  CHECK(std::any_of(outcome.reasons.begin(), outcome.reasons.end(), [](const run::Reason& reason) {
+    return reason.text().starts_with(
+        "create topic orders was refused: INVALID_REPLICATION_FACTOR (");
   }));
 }
 
@@ -49,8 +50,8 @@ TEST_CASE("a scenario can allow that topics are refused") {
          { "at": "1s", "create topic": { "name": "orders", "replication.factor": 3 } })json",
       R"({ "topics may be refused": true })");
   REQUIRE(outcome.refused.size() == 1);
-  for (const std::string& reason : outcome.reasons) {
-    CHECK(reason.find("was refused") == std::string::npos);
+  for (const run::Reason& reason : outcome.reasons) {
+    CHECK(reason.text().find("was refused") == std::string::npos);
   }
 }
 

@@ -49,7 +49,7 @@ void silent_for(const Outcome& outcome, const std::string& reason) {
   CHECK(outcome.verdict == Verdict::kInconclusive);
   CHECK_FALSE(outcome.as_expected);
   REQUIRE(outcome.reasons.size() == 1);
-  CHECK(outcome.reasons.front() == reason);
+  CHECK(outcome.reasons.front().text() == reason);
 }
 
 }  // namespace
@@ -72,7 +72,7 @@ TEST_CASE("a run in which nothing was acknowledged is inconclusive and says why"
                    .faults = R"json({ "at": "100ms", "crash": "broker(1)" })json"});
     CHECK(outcome.verdict == Verdict::kInconclusive);
     REQUIRE(outcome.reasons.size() == 1);
-    CHECK(outcome.reasons.front().starts_with(nothing + "partition 0 had no leader for "));
+    CHECK(outcome.reasons.front().text().starts_with(nothing + "partition 0 had no leader for "));
   }
   SECTION("a topic that nobody created") {
     silent_for(run_quiet({.clients = R"json({ "producer": { "topic": "late", "start": "5s",

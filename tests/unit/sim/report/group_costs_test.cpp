@@ -125,7 +125,7 @@ TEST_CASE("a member's death leaves its partitions alone until its session is ove
   CHECK(seconds(whole - 1) < group.partition_time);
   CHECK_FALSE(outcome.as_expected);
   REQUIRE(outcome.reasons.size() == 1);
-  CHECK(outcome.reasons.front().starts_with(
+  CHECK(outcome.reasons.front().text().starts_with(
       "expected at most 3 partition-seconds without an owner, saw "));
 }
 

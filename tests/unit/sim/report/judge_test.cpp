@@ -55,7 +55,8 @@ TEST_CASE("a run in which too little happened is inconclusive and says what") {
   CHECK(outcome.verdict == Verdict::kInconclusive);
   CHECK_FALSE(outcome.as_expected);
   REQUIRE(outcome.reasons.size() == 1);
-  CHECK(outcome.reasons.front() == "expected at least 1 change of a partition leader, saw 0");
+  CHECK(outcome.reasons.front().text() ==
+        "expected at least 1 change of a partition leader, saw 0");
 }
 
 TEST_CASE("more than the scenario allows is not as expected") {
@@ -129,7 +130,7 @@ TEST_CASE("a run tells why acknowledged records were not read back") {
         "expect": { "read back": "all acked" } })json");
   CHECK(outcome.verdict == Verdict::kFail);
   REQUIRE(outcome.reasons.size() == 1);
-  CHECK(outcome.reasons.front().find("; 10 had been removed") != std::string::npos);
+  CHECK(outcome.reasons.front().text().find("; 10 had been removed") != std::string::npos);
 }
 
 TEST_CASE("records of a deleted topic are neither lost nor to be read back") {
@@ -298,7 +299,7 @@ TEST_CASE("a limit for the losses of one topic looks at that topic alone") {
   CHECK(spared.counts.at("lost in payments") == 0);
   CHECK_FALSE(lost.as_expected);
   REQUIRE(lost.reasons.size() == 1);
-  CHECK(lost.reasons.front().starts_with(
+  CHECK(lost.reasons.front().text().starts_with(
       "expected at most 0 acknowledged records lost in clicks, saw "));
 }
 
@@ -345,7 +346,7 @@ TEST_CASE("bit rot excuses a replica outside the ISR only where it keeps it from
         left_outside("logs/replication-offset", R"("rules": { "off": ["expand-when-unfenced"] },)");
     CHECK(outcome.verdict == Verdict::kInconclusive);
     REQUIRE(outcome.reasons.size() == 1);
-    CHECK(outcome.reasons.front().find("a replica is not in the ISR") != std::string::npos);
+    CHECK(outcome.reasons.front().text().find("a replica is not in the ISR") != std::string::npos);
   }
 }
 
@@ -367,8 +368,8 @@ TEST_CASE("a cluster that its scenario overloads is slow and not stuck") {
     CHECK(outcome.violations.empty());
     CHECK(outcome.verdict == Verdict::kInconclusive);
     REQUIRE(outcome.reasons.size() == 1);
-    INFO(outcome.reasons.front());
-    CHECK(outcome.reasons.front().find(what) != std::string::npos);
+    INFO(outcome.reasons.front().text());
+    CHECK(outcome.reasons.front().text().find(what) != std::string::npos);
   };
   told(under_load(R"("network": { "bandwidth": "20KiB/s" })"), "; overloaded: messages wait ");
   told(under_load(R"("network": { "bandwidth": "20KiB/s" }, "cluster": { "roles": "combined" })"),

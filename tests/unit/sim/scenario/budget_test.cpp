@@ -4,6 +4,8 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_host.hpp"
 
+#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/process.hpp"
 #include "tests/unit/sim/scenario/small_run.hpp"
 
 namespace logarium::scenario {
@@ -59,10 +61,10 @@ struct Told {
   void wipe(std::int32_t id) {
     crash(id);
     tell(node(id), note::DiskWiped{1});
-    budget.struck(ActionKind::kWipe, node(id), *built.roster, watch);
+    budget.struck(faults::Wipe::kDescriptor, node(id), *built.roster, watch);
   }
   void start(std::int32_t id) { tell(node(id), note::ProcessStarted{Incarnation(2)}); }
-  [[nodiscard]] bool allows(ActionKind kind, std::int32_t id) const {
+  [[nodiscard]] bool allows(const Descriptor& kind, std::int32_t id) const {
     return budget.allows(kind, node(id), *built.roster, watch, {});
   }
 };
@@ -73,14 +75,14 @@ TEST_CASE("a registration that is told again makes no copy sound") {
   for (const std::int64_t epoch : {3, 4}) {
     Told told;
     told.crash(3);
-    CHECK_FALSE(told.allows(ActionKind::kWipe, 2));
+    CHECK_FALSE(told.allows(faults::Wipe::kDescriptor, 2));
     told.start(3);
     told.registers(3, epoch);
     // The ISR loses it and takes it back.
     told.isr(kFirst, 1, 3);
-    CHECK_FALSE(told.allows(ActionKind::kWipe, 2));
+    CHECK_FALSE(told.allows(faults::Wipe::kDescriptor, 2));
     told.isr(kFirst, 2, 7);
-    CHECK(told.allows(ActionKind::kWipe, 2) == (epoch == 4));
+    CHECK(told.allows(faults::Wipe::kDescriptor, 2) == (epoch == 4));
   }
 }
 
@@ -90,32 +92,32 @@ TEST_CASE("what a broker is given after its disk was emptied counts as lost") {
   told.place(kSecond);
   told.start(3);
   // The older partition is sound again, the other one not.
-  CHECK_FALSE(told.allows(ActionKind::kCrash, 2));
+  CHECK_FALSE(told.allows(faults::Crash::kDescriptor, 2));
   told.registers(3, 4);
   told.isr(kFirst, 1, 3);
   told.isr(kFirst, 2, 7);
-  CHECK_FALSE(told.allows(ActionKind::kCrash, 2));
+  CHECK_FALSE(told.allows(faults::Crash::kDescriptor, 2));
   told.isr(kSecond, 1, 3);
   told.isr(kSecond, 2, 7);
-  CHECK(told.allows(ActionKind::kCrash, 2));
+  CHECK(told.allows(faults::Crash::kDescriptor, 2));
 }
 
 TEST_CASE("what a broker is given after it crashed is distrusted, and nothing of it is lost") {
   Told told;
   told.crash(3);
   told.place(kSecond);
-  CHECK(told.allows(ActionKind::kCrash, 2));
+  CHECK(told.allows(faults::Crash::kDescriptor, 2));
   told.start(3);
   told.registers(3, 4);
   told.isr(kFirst, 1, 3);
   told.isr(kFirst, 2, 7);
-  CHECK_FALSE(told.allows(ActionKind::kWipe, 2));
+  CHECK_FALSE(told.allows(faults::Wipe::kDescriptor, 2));
   told.isr(kSecond, 1, 3);
   told.isr(kSecond, 2, 7);
-  CHECK(told.allows(ActionKind::kWipe, 2));
+  CHECK(told.allows(faults::Wipe::kDescriptor, 2));
   // And what it is given from now on is as good as any.
   told.place({kTopic, PartitionIndex(2)});
-  CHECK(told.allows(ActionKind::kWipe, 2));
+  CHECK(told.allows(faults::Wipe::kDescriptor, 2));
 }
 
 TEST_CASE("no partition is created while a broker may be given some whose disk was emptied") {
@@ -135,13 +137,14 @@ TEST_CASE("a topic is as safe as the lowest min.insync.replicas that it is ever 
     Model model = small("");
     model.budget = BudgetKind::kKeep;
     Fault lower;
-    lower.action.kind = ActionKind::kChangeConfig;
-    lower.action.topic = "t";
-    lower.action.config["min.insync.replicas"].text = lowest;
+    faults::ChangeConfig change;
+    change.topic = "t";
+    change.config["min.insync.replicas"].text = lowest;
+    lower.action = scenario::Action(change);
     model.faults.push_back(lower);
     Told told;
     told.budget = Budget(resolve(model, 1));
-    CHECK(told.allows(ActionKind::kWipe, 2) == (lowest[0] == '2'));
+    CHECK(told.allows(faults::Wipe::kDescriptor, 2) == (lowest[0] == '2'));
   }
 }
 

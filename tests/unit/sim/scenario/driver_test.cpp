@@ -21,7 +21,7 @@ TEST_CASE("a run becomes ready, has its chaos, heals and is over at the deadline
   REQUIRE(run.driver.healed_at());
   CHECK(*run.driver.healed_at() - *run.driver.ready_at() == seconds(15));
   CHECK(run.built.world.now() == *run.driver.deadline());
-  CHECK(run.driver.watch().find("t", 0)->isr.size() == 3);
+  CHECK(run.driver.watch().find("t", 0)->isr == ReplicaSet(7));
 }
 
 TEST_CASE("a fault by event strikes the role that holds at that moment, and its label names it") {
@@ -44,7 +44,7 @@ TEST_CASE("a topic is made again each time that it was deleted, and its name is 
   CHECK(run.driver.outcomes().back().applied == 3);
   const Watch& watch = run.driver.watch();
   REQUIRE(watch.find("t", 0) != nullptr);
-  CHECK(watch.find("t", 0)->isr.size() == 3);
+  CHECK(watch.find("t", 0)->isr == ReplicaSet(7));
   std::set<std::string> names;
   for (const auto& [id, name] : watch.names()) names.insert(name);
   CHECK(names == std::set<std::string>{"t", "t#1", "t#2", "t#3"});

@@ -113,6 +113,6 @@ TEST_CASE("no error in answer to any API brings a node down") {
     const auto& failure = run.built.world.failure();
     CHECK((failure ? failure->text : "") == "");
     CHECK(answered(run) > 100);
-    CHECK(run.driver.watch().find("t", 0)->isr.size() == 3);
+    CHECK(run.driver.watch().find("t", 0)->isr == ReplicaSet(7));
   }
 }

@@ -3,9 +3,11 @@
 #include <cstdio>
 #include <fstream>
 #include <iterator>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/json.hpp"
 #include "sim/scenario/notices.hpp"
 #include "sim/scenario/plan.hpp"
@@ -139,7 +141,7 @@ TEST_CASE("a repeated fault that others wait for can be written when it is resol
   REQUIRE(resolved.faults.size() == 9);  // at 10, 20 and 30 s, with what follows
   CHECK(resolved.faults[1].label == "a-2");
   CHECK(resolved.faults[5].after == "a-2");
-  CHECK(resolved.faults[5].action.target.front() == "a-2.target");
+  CHECK(resolved.faults[5].action->target.front() == "a-2.target");
   const ReadResult again = scenario::read(write(resolved), "resolved.json");
   CHECK(problems_of(again).empty());
 }
@@ -173,7 +175,7 @@ TEST_CASE("changing one distribution leaves all other draws as they were") {
   const auto power_losses = [](const Plan& plan) {
     std::vector<std::int64_t> out;
     for (const Fault& fault : plan.model.faults) {
-      if (fault.action.kind == ActionKind::kPowerLoss) out.push_back(fault.at->value());
+      if (fault.action.as<faults::PowerLoss>() != nullptr) out.push_back(fault.at->value());
     }
     return out;
   };
@@ -195,17 +197,12 @@ TEST_CASE("every snippet of docs/reference/faults.md reads") {
 }
 
 TEST_CASE("the snippets of docs/reference/faults.md show every action once at least") {
-  std::vector<bool> shown(kActionKinds, false);
+  std::set<std::string_view> shown;
   for (const std::string& text : snippets(text_of_file("docs/reference/faults.md"))) {
-    for (const Fault& fault : read(text, "snippet").model.faults) {
-      shown[static_cast<std::size_t>(fault.action.kind)] = true;
-    }
+    for (const Fault& fault : read(text, "snippet").model.faults)
+      shown.insert(fault.action.descriptor().name);
   }
-  shown[static_cast<std::size_t>(ActionKind::kErrorCode)] = true;  // not supported yet
-  for (std::size_t i = 0; i < kActionKinds; ++i) {
-    INFO(action_name(static_cast<ActionKind>(i)));
-    CHECK(shown[i]);
-  }
+  CHECK(shown.size() == faults::Types::kSize);
 }
 
 TEST_CASE("a file that is not there is a problem, not a crash") {

@@ -2,6 +2,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;
@@ -70,7 +71,7 @@ TEST_CASE("times and sizes may have units, and a topic's config the server's nam
 }
 
 TEST_CASE("what changes nothing, is not known or not allowed is refused with the reason") {
-  CHECK(refused("broker.session.timeout.ms=9s").ends_with("is 9000 already"));
+  CHECK(refused("broker.session.timeout.ms=9s").ends_with("is already 9000"));
   CHECK(refused("linger.m=5").find("did you mean linger.ms?") != std::string::npos);
   CHECK(refused("min.isr=1").find("min.insync.replicas") != std::string::npos);
   CHECK(refused("min.insync.replicas=many").find("allowed is") != std::string::npos);
@@ -100,7 +101,7 @@ TEST_CASE("partitions and replicas of topics are set like configs") {
   const Model one = with({"topic:b:partitions=4"});
   CHECK(one.topics[0].partitions == Number::constant(1));
   CHECK(one.topics[1].partitions == Number::constant(4));
-  CHECK(refused("replication.factor=3").find("is 3 already") != std::string::npos);
+  CHECK(refused("replication.factor=3").find("is already 3") != std::string::npos);
   CHECK(refused("replication.factor=5").find("larger than the number of brokers") !=
         std::string::npos);
   CHECK(refused("partitions=many").find("not a whole number") != std::string::npos);
@@ -133,8 +134,8 @@ TEST_CASE("what nothing in the scenario would notice is refused, also when it is
   Model deleted = model();
   Fault fault;
   fault.at = Number::of(seconds(5));
-  fault.action.kind = ActionKind::kDeleteTopic;
-  fault.action.topic = "a";
+  fault.action = scenario::Action(faults::DeleteTopic());
+  fault.action.as<faults::DeleteTopic>()->topic = "a";
   deleted.faults.push_back(fault);
   CHECK(with_settings(deleted, {"default.replication.factor=2"}).ok());
 }

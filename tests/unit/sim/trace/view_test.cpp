@@ -40,6 +40,20 @@ struct Told {
   }
 };
 
+TEST_CASE("the view does not follow a controller that was deposed") {
+  Told t;
+  const auto elects = [&t](std::uint32_t node, int leader) {
+    t.tell(node, note::PartitionCommitted{kOrders, NodeId(leader), LeaderEpoch(leader),
+                                          PartitionEpoch(leader), ReplicaSet(3), ReplicaSet(),
+                                          note::ElectionKind::kKeep});
+  };
+  t.tell(0, note::ControllerActive{QuorumEpoch(1)});
+  t.tell(2, note::ControllerActive{QuorumEpoch(2)});
+  elects(2, 2);
+  elects(0, 1);
+  CHECK(t.view.find(kOrders)->leader == NodeId(2));
+}
+
 Told two_logs() {
   Told t;
   for (const std::uint32_t node : {0U, 1U}) {

@@ -51,6 +51,24 @@ FeltStretch stretch(std::int64_t from_ms, std::int64_t to_ms, std::string why) {
 
 }  // namespace
 
+TEST_CASE("the cause at an instant is the one that applied then, not the longest") {
+  const Felt felt = Felt::read(R"({"availability": {"without_writes": [
+    {"topic": "orders", "partition": 0, "stretches": [{"from_s": 2, "to_s": 40,
+      "why": "under min ISR",
+      "phases": [{"from_s": 2, "why": "leader down"}, {"from_s": 11, "why": "under min ISR"},
+                 {"from_s": 39.5, "why": "retry backoff"}]}]}]}})");
+  CHECK(words_of(*felt.writes("orders-0", at_ms(10'000))) ==
+        "writes unavailable for 8 s (leader down)");
+  CHECK(felt.writes("orders-0", at_ms(11'000))->why == "under min ISR");
+  const auto between = [&felt](std::int64_t from_ms, std::int64_t to_ms) {
+    FeltCauses causes;
+    felt.without_writes("orders-0").front().add_causes(at_ms(from_ms), at_ms(to_ms), causes);
+    return words_of(causes);
+  };
+  CHECK(between(2'000, 40'000) == "leader down; under min ISR");
+  CHECK(between(20'000, 40'000) == "under min ISR");
+}
+
 TEST_CASE("what clients felt is told for an instant, from the first to before the last") {
   const Felt felt = Felt::read(kOutcome);
   REQUIRE_FALSE(felt.empty());

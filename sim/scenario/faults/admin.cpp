@@ -1,0 +1,119 @@
+#include "sim/scenario/faults/admin.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "engine/group/coordinator.hpp"
+#include "sim/scenario/check_faults.hpp"
+
+namespace logarium::scenario::faults {
+
+TopicPartition partition_of(const std::string& text) {
+  const auto parsed = parse_partition(text);
+  ENSURE(parsed);
+  return {parsed->topic, PartitionIndex(parsed->partition)};
+}
+
+// As with Kafka's tools: the broker becomes the first of the replicas, and is then elected.
+bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) const {
+  const Watch& watch = in.situation.watch;
+  const Roster& roster = in.situation.roster;
+  const auto found = ref ? watch.partitions().find(*ref) : watch.partitions().end();
+  if (found == watch.partitions().end()) return false;
+  const Watch::Partition& partition = found->second;
+  const std::vector<NodeId> isr = partition.members(partition.isr);
+  const auto chosen = std::find_if(isr.begin(), isr.end(), [&](NodeId id) {
+    const bool named = std::count(in.hit.to.begin(), in.hit.to.end(), roster.by_id.at(id)) > 0;
+    return (named || to.empty()) && id != partition.leader;
+  });
+  if (chosen == isr.end()) return false;
+  in.hit.nodes = in.hit.to = {roster.by_id.at(*chosen)};
+  std::vector<NodeId> replicas = partition.replicas;
+  std::stable_partition(replicas.begin(), replicas.end(), [&](NodeId id) { return id == *chosen; });
+  const TopicPartition named{*watch.name_of(ref->topic), ref->partition};
+  return in.backend.request(workload::reassign(named, replicas),
+                            workload::elect_leader(named, workload::Election::kPreferred));
+}
+
+bool MoveCoordinator::apply(Injection& in) const {
+  return elect_follower(in, home_of(logarium::group::kOffsetsTopic, group, in.situation.watch));
+}
+
+void Reassign::validate(const Validation& check) const {
+  for (std::size_t i = 0; i < replicas.size(); ++i) {
+    const std::string key = Validation::item("replicas", i);
+    check.names.broker(replicas[i], check.path(key), check.findings);
+    if (std::count(replicas.begin(), replicas.end(), replicas[i]) > 1) {
+      check.refuse(key, "a broker is listed twice");
+    }
+  }
+}
+
+std::vector<NodeId> Reassign::brokers() const {
+  std::vector<NodeId> out;
+  for (const std::int64_t id : replicas) out.emplace_back(static_cast<std::int32_t>(id));
+  return out;
+}
+
+void CreateTopic::validate(const Validation& check) const {
+  check_topic(topic, check.at, check.names, check.findings);
+}
+
+void SetQuota::fields(Visitor& v) {
+  constexpr NumberRule kBytes{Unit::kByteRate, 0, std::int64_t{1} << 40};
+  constexpr NumberRule kWhole{Unit::kCount, 0, 1'000'000};
+  v.text({"client.id", "The client id; <default>: each client without its own quota."}, client_id,
+         TextKind::kFree);
+  v.text({"user", "ANONYMOUS (the user of all clients) or <default>."}, user, TextKind::kFree);
+  v.number({"producer_byte_rate", "Limit per broker; 0 removes the quota."}, producer_byte_rate,
+           kBytes);
+  v.number({"consumer_byte_rate", "Limit per broker; 0 removes the quota."}, consumer_byte_rate,
+           kBytes);
+  v.number(
+      {"request_percentage", "1 allows 100 requests per second and broker; 0 removes the quota."},
+      request_percentage, kWhole);
+  v.number({"controller_mutation_rate",
+            "Partitions created or deleted per second; 0 removes the quota."},
+           controller_mutation_rate, kWhole);
+}
+
+void SetQuota::validate(const Validation& check) const {
+  if (user.empty() && client_id.empty()) check.refuse("", R"(a quota needs "client.id" or "user")");
+  if (!user.empty() && user != "ANONYMOUS" && user != "<default>") {
+    check.refuse("user", R"(every client is the user "ANONYMOUS"; name that or "<default>")");
+  }
+  if (!producer_byte_rate && !consumer_byte_rate && !request_percentage &&
+      !controller_mutation_rate) {
+    check.refuse("", R"(a quota is missing, such as "producer_byte_rate")");
+  }
+}
+
+bool SetQuota::apply(Injection& in) const {
+  std::map<std::string, std::int64_t> quotas;
+  const auto add = [&quotas](const char* key, const std::optional<Number>& value) {
+    if (value) quotas[key] = value->value();
+  };
+  add("producer_byte_rate", producer_byte_rate);
+  add("consumer_byte_rate", consumer_byte_rate);
+  add("request_percentage", request_percentage);
+  add("controller_mutation_rate", controller_mutation_rate);
+  return in.backend.request(workload::alter_client_quotas({user, client_id}, quotas), nullptr);
+}
+
+// The rates are those of all brokers; the topic lists all its replicas, or none.
+bool ThrottleReplication::apply(Injection& in) const {
+  const std::int64_t rate = limit.value();
+  const auto replicas = rate > 0 ? std::optional<std::string>("*") : std::nullopt;
+  bool any = false;
+  const auto send = [&](MessageRef request) {
+    any = in.backend.request(std::move(request), nullptr) || any;
+  };
+  for (const char* side : {"leader", "follower"}) {
+    const std::string stem = std::string(side) + ".replication.throttled.";
+    if (rate > 0) send(workload::alter_broker_config({}, stem + "rate", std::to_string(rate)));
+    send(workload::alter_topic_config(topic, stem + "replicas", replicas));
+  }
+  return any;
+}
+
+}  // namespace logarium::scenario::faults

@@ -1,0 +1,73 @@
+#pragma once
+// Backend: the cluster that faults act on. The simulated world is one (world_backend.hpp). A
+// backend does what it is asked; it knows no scenario, trigger or budget.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/base/message.hpp"
+#include "sim/world/options.hpp"
+#include "sim/world/types.hpp"
+
+namespace logarium::scenario {
+
+// One injection of a fault.
+struct Hit {
+  std::vector<world::NodeIndex> nodes;     // the targets; after apply() those that it affected
+  std::vector<world::NodeIndex> from, to;  // of links
+  std::vector<world::FaultId> running;     // in the backend
+  std::optional<world::FaultKind> effect;  // its hits are the backend's count of this effect
+};
+
+// A result of type bool says whether the call took effect: a process that is down cannot crash.
+class Backend {
+ public:
+  using NodeIndex = world::NodeIndex;
+  virtual ~Backend() = default;
+
+  // ---- processes --------------------------------------------------------------------------------
+  [[nodiscard]] virtual world::ProcessState state(NodeIndex node) const = 0;
+  [[nodiscard]] virtual bool has_run(NodeIndex node) const = 0;
+  [[nodiscard]] virtual NodeId id(NodeIndex node) const = 0;
+  virtual bool start(NodeIndex node) = 0;
+  // Begins a controlled shutdown.
+  virtual bool stop(NodeIndex node) = 0;
+  // Now, or as soon as the shutdown that stop() began is complete.
+  virtual void start_when_stopped(NodeIndex node) = 0;
+  // A controlled shutdown, then a start.
+  virtual bool restart(NodeIndex node) = 0;
+  virtual bool crash(NodeIndex node) = 0;
+  virtual bool power_off(NodeIndex node) = 0;
+  virtual bool wipe(NodeIndex node) = 0;
+  virtual bool pause(NodeIndex node) = 0;
+  virtual bool resume(NodeIndex node) = 0;
+  virtual bool slow(NodeIndex node, std::int64_t factor) = 0;
+  virtual void restore_speed(NodeIndex node) = 0;
+  virtual bool subscribe(NodeIndex member, const std::vector<std::string>& topics) = 0;
+
+  // ---- network and disks ------------------------------------------------------------------------
+  virtual world::FaultId begin(const world::LinkFault& fault) = 0;
+  virtual world::FaultId begin(const world::AnswerFault& fault) = 0;
+  virtual world::FaultId begin(NodeIndex node, const world::DiskFault& fault) = 0;
+  virtual void end(world::FaultId fault) = 0;
+  virtual bool reset_connections(NodeIndex a, NodeIndex b) = 0;
+  virtual bool flip_bit(NodeIndex node, const std::string& path_prefix) = 0;
+
+  // ---- clocks and deadlines ---------------------------------------------------------------------
+  virtual bool offset_clock(NodeIndex node, Duration by) = 0;
+  virtual bool drift_clock(NodeIndex node, std::int64_t ppm) = 0;
+  virtual bool step_clock(NodeIndex node, Duration by) = 0;
+  virtual void restore_offset(NodeIndex node) = 0;
+  virtual void restore_drift(NodeIndex node) = 0;
+  // Of brokers and group members.
+  virtual bool expire_sessions(const std::vector<NodeIndex>& nodes) = 0;
+  virtual bool expire_transaction(const std::string& transactional_id) = 0;
+  virtual bool expire_retention(const std::string& topic, Duration by) = 0;
+
+  // Sends a request of the admin API, and `then`, unless it is null, after the response.
+  virtual bool request(MessageRef request, MessageRef then) = 0;
+};
+
+}  // namespace logarium::scenario

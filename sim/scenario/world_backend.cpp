@@ -1,0 +1,65 @@
+#include "sim/scenario/world_backend.hpp"
+
+#include <array>
+#include <memory>
+
+#include "engine/base/note_host.hpp"
+
+namespace logarium::scenario {
+
+bool WorldBackend::shut_down(NodeIndex node, std::set<NodeIndex>& noted) {
+  if (!world_.request_shutdown(node)) return false;
+  noted.insert(node);
+  return true;
+}
+
+void WorldBackend::start_when_stopped(NodeIndex node) {
+  world_.start(node);
+  if (shutdowns_.stopping.contains(node)) shutdowns_.to_restart.insert(node);
+}
+
+bool WorldBackend::request(MessageRef request, MessageRef then) {
+  CommandRef next = then == nullptr ? nullptr : workload::admin_command(std::move(then));
+  const std::optional<CommandId> id =
+      commands_.give(world_, workload::admin_command(std::move(request)),
+                     {fault_, roster_.admin, std::move(next)});
+  if (id) requests_.push_back(*id);
+  return id.has_value();
+}
+
+// The server that keeps the deadline acts; the others answer that they have none.
+bool WorldBackend::expire(server::Expire::What what, NodeId broker, const std::string& name,
+                          Duration by) {
+  const auto command = std::make_shared<server::Expire>();
+  command->what = what;
+  command->broker = broker;
+  command->name = name;
+  command->by = by;
+  bool any = false;
+  for (const NodeIndex server : roster_.servers) {
+    if (world_.paused(server)) continue;
+    any = commands_.give(world_, command, {fault_, server, nullptr}).has_value() || any;
+  }
+  return any;
+}
+
+bool WorldBackend::expire_sessions(const std::vector<NodeIndex>& nodes) {
+  using What = server::Expire::What;
+  // To checkers and the viewer it is a clock that jumps for this one deadline.
+  const auto kind = static_cast<std::int32_t>(world::FaultKind::kClock);
+  const std::array<Note, 2> notes{note::FaultBegan{tag_.fault, kind},
+                                  note::FaultEnded{tag_.fault, kind}};
+  for (const NodeIndex node : nodes) world_.tell(node, notes);
+  bool any = false;
+  for (const NodeIndex node : nodes) {
+    if (world_.kind(node) != world::NodeKind::kClient) {
+      any = expire(What::kBrokerSession, world_.node_id(node), {}, {}) || any;
+      continue;
+    }
+    const std::string* real = roster_.client_id_of(node);
+    any = expire(What::kMemberSession, {}, real != nullptr ? *real : world_.name(node), {}) || any;
+  }
+  return any;
+}
+
+}  // namespace logarium::scenario

@@ -1,0 +1,108 @@
+#pragma once
+// WorldBackend: the simulated world as the Backend of one fault.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/server/expire.hpp"
+#include "sim/scenario/build.hpp"
+#include "sim/scenario/commands.hpp"
+#include "sim/scenario/faults/backend.hpp"
+#include "sim/workload/admin_actions.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::scenario {
+
+// Controlled shutdowns that are under way.
+struct Shutdowns {
+  std::set<world::NodeIndex> stopping;
+  std::set<world::NodeIndex> to_restart;  // when they have stopped
+};
+
+class WorldBackend final : public Backend {
+ public:
+  // `fault` is its index in the plan.
+  WorldBackend(world::World& world, const Roster& roster, Shutdowns& shutdowns, Commands& commands,
+               std::size_t fault)
+      : world_(world),
+        roster_(roster),
+        shutdowns_(shutdowns),
+        commands_(commands),
+        fault_(fault),
+        tag_{static_cast<std::int32_t>(fault)} {}
+
+  [[nodiscard]] world::ProcessState state(NodeIndex node) const override {
+    return world_.state(node);
+  }
+  [[nodiscard]] bool has_run(NodeIndex node) const override {
+    return world_.incarnation(node).value() > 0;
+  }
+  [[nodiscard]] NodeId id(NodeIndex node) const override { return world_.node_id(node); }
+  bool start(NodeIndex node) override { return world_.start(node); }
+  bool stop(NodeIndex node) override { return shut_down(node, shutdowns_.stopping); }
+  void start_when_stopped(NodeIndex node) override;
+  bool restart(NodeIndex node) override { return shut_down(node, shutdowns_.to_restart); }
+  bool crash(NodeIndex node) override { return world_.crash(node, tag_); }
+  bool power_off(NodeIndex node) override { return world_.power_loss(node, tag_); }
+  bool wipe(NodeIndex node) override { return world_.wipe(node, tag_); }
+  bool pause(NodeIndex node) override { return world_.pause(node, tag_); }
+  bool resume(NodeIndex node) override { return world_.resume(node); }
+  bool slow(NodeIndex node, std::int64_t factor) override {
+    return world_.slow(node, factor, tag_);
+  }
+  void restore_speed(NodeIndex node) override { world_.slow(node, 1); }
+  bool subscribe(NodeIndex member, const std::vector<std::string>& topics) override {
+    return world_.instruct(member, {topics});
+  }
+
+  world::FaultId begin(const world::LinkFault& fault) override { return world_.begin(fault, tag_); }
+  world::FaultId begin(const world::AnswerFault& fault) override {
+    return world_.begin(fault, tag_);
+  }
+  world::FaultId begin(NodeIndex node, const world::DiskFault& fault) override {
+    return world_.begin(node, fault, tag_);
+  }
+  void end(world::FaultId fault) override { world_.end(fault); }
+  bool reset_connections(NodeIndex a, NodeIndex b) override {
+    return world_.reset_connections(a, b, tag_);
+  }
+  bool flip_bit(NodeIndex node, const std::string& path_prefix) override {
+    return world_.rot(node, path_prefix, tag_);
+  }
+
+  bool offset_clock(NodeIndex node, Duration by) override {
+    return world_.set_wall_offset(node, by, tag_);
+  }
+  bool drift_clock(NodeIndex node, std::int64_t ppm) override {
+    return world_.set_drift(node, ppm, tag_);
+  }
+  bool step_clock(NodeIndex node, Duration by) override { return world_.step_wall(node, by, tag_); }
+  void restore_offset(NodeIndex node) override { world_.restore_wall_offset(node); }
+  void restore_drift(NodeIndex node) override { world_.restore_drift(node); }
+  bool expire_sessions(const std::vector<NodeIndex>& nodes) override;
+  bool expire_transaction(const std::string& transactional_id) override {
+    return expire(server::Expire::What::kTransaction, {}, transactional_id, {});
+  }
+  bool expire_retention(const std::string& topic, Duration by) override {
+    return expire(server::Expire::What::kRetention, {}, topic, by);
+  }
+
+  bool request(MessageRef request, MessageRef then) override;
+  // The ids of the requests that it gave to the admin client.
+  [[nodiscard]] const std::vector<CommandId>& requests() const { return requests_; }
+
+ private:
+  bool shut_down(NodeIndex node, std::set<NodeIndex>& noted);
+  bool expire(server::Expire::What what, NodeId broker, const std::string& name, Duration by);
+
+  world::World& world_;
+  const Roster& roster_;
+  Shutdowns& shutdowns_;
+  Commands& commands_;
+  std::size_t fault_;
+  world::FaultTag tag_;
+  std::vector<CommandId> requests_;
+};
+
+}  // namespace logarium::scenario
