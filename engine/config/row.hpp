@@ -130,7 +130,8 @@ class ConfigTable {
   // The rows that Kafka has, as Kafka defines them. `mode` replaces the mode of every row.
   [[nodiscard]] static std::vector<KafkaConfig> kafka_configs(std::optional<UpdateMode> mode = {}) {
     std::vector<KafkaConfig> configs;
-    for_each([&](KafkaConfig config) {
+    for_each([&](const KafkaConfig& row) {
+      KafkaConfig config = row;
       if (config.traits.kafka_default) config.default_value = config.traits.kafka_default;
       config.allowed = config.traits.kafka_allowed.value_or(config.allowed);
       config.mode = mode.value_or(config.mode);
