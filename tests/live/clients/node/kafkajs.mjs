@@ -18,8 +18,10 @@ async function produceTo ({ bootstrap, topic, codec, idempotent, paced }) {
   await producer.connect()
   const code = await produce(paced, async values => {
     // It tells the first offset of each partition's part, not which record went where.
+    // One key keeps them in one partition. Version 2.2 retries only with brokers that have not
+    // answered yet, so it drops records whose partition moves to one that has.
     await producer.send({ topic, acks: -1, compression: codecs[codec],
-      messages: values.map(value => ({ value })) })
+      messages: values.map(value => ({ key: values[0], value })) })
   })
   await producer.disconnect()
   return code
