@@ -59,7 +59,8 @@ def wrapped(items, first="    ", later="    "):
 def main():
     keys = {name: int(key) for name, key in
             re.findall(r"k(\w+) = (\d+),", (PROTOCOL / "api_key.hpp").read_text())}
-    rows = [row for path in PROTOCOL.glob("messages/*.cpp") for row in ROW.findall(path.read_text())]
+    rows = [row for path in PROTOCOL.glob("messages/*.cpp")
+            for row in ROW.findall(path.read_text())]
     rows.sort(key=lambda row: keys[row[0]])
     members = {owner: [row[0] for row in rows if owner in row[1:3]] for owner in OWNERS}
     members["PartitionFilter"] = [row[0] for row in rows if "Partition" in row[3]]
