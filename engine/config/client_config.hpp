@@ -83,7 +83,7 @@ struct ConsumerValues {
   std::string group_id;
   std::string group_instance_id;      // of a static member; empty: none
   std::string group_protocol;         // classic | consumer, in any letter case
-  std::string group_remote_assignor;  // of the newer protocol; empty: the coordinator chooses
+  std::string group_remote_assignor;  // KIP-848 only; empty: the coordinator chooses
   // Names as assignors() gives them, or the names of Kafka's classes.
   std::string partition_assignment_strategy;
   std::int64_t session_timeout_ms;

@@ -126,7 +126,7 @@ Result<std::optional<GroupFacts>> describe_group(Client& admin, const std::strin
   auto again = std::make_shared<protocol::ConsumerGroupDescribeRequest>();
   again->group_ids = {id};
   const auto newer = ask_coordinator(admin, id, std::move(again));
-  // A cluster that does not know the newer protocol has no such groups.
+  // A cluster that does not support KIP-848 has no such groups.
   if (!newer) return std::optional<GroupFacts>();
   const auto& groups = protocol::as<protocol::ConsumerGroupDescribeResponse>(newer.value()).groups;
   if (groups.empty() || groups[0].error_code == ErrorCode::kGroupIdNotFound) {

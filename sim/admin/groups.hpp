@@ -25,7 +25,7 @@ inline constexpr std::int16_t kNewestByName = 9;
 
 // As the answer for classic groups has it: assignments are those that members read now.
 struct GroupFacts : protocol::DescribeGroupsResponse::DescribedGroup {
-  std::string type = "classic";             // or "consumer", of the newer protocol
+  std::string type = "classic";             // or "consumer" (KIP-848)
   std::vector<std::string> protocols = {};  // the same of each member
 };
 
