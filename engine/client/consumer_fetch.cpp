@@ -187,7 +187,12 @@ void Consumer::fetch_answered(Context& c, const rpc::Reply& reply) {
     session.failed(response.error_code);
     const bool of_session = response.error_code == ErrorCode::kFetchSessionIdNotFound ||
                             response.error_code == ErrorCode::kInvalidFetchSessionEpoch;
-    if (!of_session) session.retry_at = c.now() + backoff_.pause(c.step().random(), 1);
+    if (!of_session) {
+      session.retry_at = c.now() + backoff_.pause(c.step().random(), 1);
+      for (Partition& p : partitions_) {
+        if (p.session == node) p.last_error = response.error_code;
+      }
+    }
     if (protocol::is_stale_metadata(response.error_code) ||
         response.error_code == ErrorCode::kFetchSessionTopicIdError) {
       c.metadata.request_update(c.port);

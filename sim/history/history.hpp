@@ -56,9 +56,10 @@ struct Write {
   Outcome outcome = Outcome::kAcked;
   Promise promise = Promise::kNone;
   bool doubtful = false;  // a second copy may be another record that looks alike
+  Instant sent{0};        // only with acks=0, where no wait shows that writes were in vain
   static auto columns(auto& self) {
-    auto& [a, b, c, d, e, f, g, h, i, j] = self;
-    return std::tie(a, b, c, d, e, f, g, h, i, j);
+    auto& [a, b, c, d, e, f, g, h, i, j, k] = self;
+    return std::tie(a, b, c, d, e, f, g, h, i, j, k);
   }
 };
 
@@ -144,6 +145,15 @@ struct Partition {
   Latencies end_to_end;  // from sending to the first delivery to each reader
 };
 
+// A client that commits offsets for a group, or transactions under a transactional id.
+struct Committer {
+  enum class Kind : std::uint8_t { kOffsets, kTransactions };
+  Kind kind = Kind::kOffsets;
+  ClientId client = 0;
+  std::string key;  // the group or the transactional id
+  auto operator<=>(const Committer&) const = default;
+};
+
 class History {
  public:
   // ---- partitions -------------------------------------------------------------------------------
@@ -194,14 +204,16 @@ class History {
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
   void committed(ReaderId reader, PartitionRef ref, Offset offset);
-  [[nodiscard]] Waiter& commit_waiter(ClientId client) { return commit_waiters_[client]; }
+  [[nodiscard]] Waiter& commit_waiter(const Committer& who) { return commit_waiters_[who]; }
   [[nodiscard]] Latencies& end_to_end(PartitionRef ref) { return partition_at(ref).end_to_end; }
 
   // ---- questions --------------------------------------------------------------------------------
   [[nodiscard]] const std::vector<Writer>& writers() const { return writers_; }
   [[nodiscard]] const std::vector<Reader>& readers() const { return readers_; }
   [[nodiscard]] const std::map<PartitionRef, Partition>& partitions() const { return partitions_; }
-  [[nodiscard]] const std::map<ClientId, Waiter>& commit_waiters() const { return commit_waiters_; }
+  [[nodiscard]] const std::map<Committer, Waiter>& commit_waiters() const {
+    return commit_waiters_;
+  }
   // Those that are not deleted.
   [[nodiscard]] const std::vector<PartitionRef>& partitions_of(const std::string& topic) const;
   // Null when the reader has had nothing to do with the partition.
@@ -231,7 +243,7 @@ class History {
   std::map<TopicPartition, std::set<ReaderId>> assignments_;
   std::map<PartitionRef, Partition> partitions_;
   std::map<std::string, std::vector<PartitionRef>> topics_;
-  std::map<ClientId, Waiter> commit_waiters_;
+  std::map<Committer, Waiter> commit_waiters_;
 };
 
 // The records of a batch within [from, next): one range, or several where compaction left gaps.

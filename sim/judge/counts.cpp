@@ -184,9 +184,7 @@ void Counter::add_waits(const Filter& filter, Counts& out) const {
     if (has_client(filter, wait.id)) commits.add(wait.total);
   }
   for (const Impact::Wait& wait : impact.offset_commits) {
-    const std::size_t entry = run_.driver().roster().client_of.at(NodeIndex(wait.id));
-    const bool in_group =
-        filter.group.empty() || run_.plan().model.clients[entry].group == filter.group;
+    const bool in_group = filter.group.empty() || wait.group == filter.group;
     if (in_group && has_client(filter, wait.id)) offsets.add(wait.total);
   }
   out["seconds without writes"] = whole_seconds(writes.worst);
@@ -207,21 +205,16 @@ void Counter::add_partitions(const Filter& filter, Counts& out) const {
     end_to_end.add(partition.end_to_end);
     for (const auto& [id, reading] : partition.readings) {
       if (!has_reader(filter, run_.history().readers()[id])) continue;
-      unread = std::max(unread, reading.longest_wait);
-      if (reading.waiting && run_.history().readers()[id].joins && !outcome_.lab)
-        unread = std::max(unread, run_.world().now() - *reading.waiting);
       for (const auto& [client, records] : reading.consumed) {
         if (has_client(filter, client)) out["consumed"] += records;
       }
     }
   }
-  for (const Impact::Wait& wait : outcome_.impact.unreadable) {
-    const Impact::Stretch& last = wait.stretches.back();
-    const bool wanted =
-        has_topic(filter, wait.topic) && has_reader(filter, run_.history().readers()[wait.id]);
-    if (wanted && last.open) unread = std::max(unread, last.to - last.from);
+  for (const auto& [of, longest] : outcome_.impact.unread) {
+    if (has_topic(filter, of.first) && has_reader(filter, run_.history().readers()[of.second]))
+      unread = std::max(unread, longest);
   }
-  out["longest unread"] = (filter.narrowed() ? unread : outcome_.impact.longest_unread).whole_ms();
+  out["longest unread"] = unread.whole_ms();
   add_latency(out, "end-to-end", end_to_end);
   for (const checkers::PartitionState& partition : run_.suite().state().partitions()) {
     const std::string& topic = partition.promise.name;
@@ -416,15 +409,37 @@ std::int64_t Counter::unclaimed_records(const Filter& filter) const {
   return records;
 }
 
-std::int64_t Counter::margin_of(const scenario::CountName& name) const {
-  if (!evidence_.real_clients) return 0;
-  if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks") {
-    Duration longest;
-    for (const auto& [topic, wait] : evidence_.doubtful_waits) {
-      if (has_topic(name, topic) && touches(name, topic)) longest = std::max(longest, wait);
-    }
-    return whole_seconds(longest);
+// A producer with acks=0 does not wait, even if nothing that it sends is stored.
+Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
+  WaitSum in_vain;
+  for (const Records::Producer& one : outcome_.records.producers) {
+    if (!has_topic(name, one.sent.topic) || !has_client(name, one.sent.client)) continue;
+    for (const Duration time : one.stored.in_vain) in_vain.add(time);
   }
+  Duration doubt = name.count->name.starts_with("partition-") ? in_vain.all : in_vain.worst;
+  for (const auto& [topic, wait] : evidence_.doubtful_waits) {
+    if (has_topic(name, topic) && touches(name, topic)) doubt = std::max(doubt, wait);
+  }
+  return doubt;
+}
+
+Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
+  using Kind = history::Committer::Kind;
+  const Kind kind = name.count->has(Count::kOfGroups) ? Kind::kOffsets : Kind::kTransactions;
+  Duration longest;
+  for (const auto& [who, wait] : evidence_.doubtful_commits) {
+    const bool in_group = name.group.empty() || name.group == who.key;
+    if (who.kind == kind && in_group && has_client(name, who.client))
+      longest = std::max(longest, wait);
+  }
+  return longest;
+}
+
+std::int64_t Counter::margin_of(const scenario::CountName& name) const {
+  if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks")
+    return whole_seconds(doubt_of_writes(name));
+  if (!evidence_.real_clients) return 0;
+  if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
   if (name.count->name.ends_with("without reads")) {
     Duration longest;
     for (const auto& [group, wait] : evidence_.doubtful_reads) {

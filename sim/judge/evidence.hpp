@@ -34,6 +34,8 @@ struct Evidence {
   std::map<std::string, Duration> doubtful_waits;
   // By group: for how long a client that may be one of its consumers had no coordinator.
   std::map<std::string, Duration> doubtful_reads;
+  // For how long a client could not reach its coordinator, and may have had something to commit.
+  std::map<history::Committer, Duration> doubtful_commits;
   std::vector<std::string> doubts;  // each makes the run inconclusive
   std::vector<std::string> remarks;
 

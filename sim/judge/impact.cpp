@@ -119,6 +119,8 @@ class ImpactFinder {
     for (const history::Writer& writer : history.writers()) {
       if (evidence_.covers(writer.topic)) writes.add(writer.latency);
     }
+    for (const auto& [of, unread] : out_.unread)
+      out_.longest_unread = std::max(out_.longest_unread, unread);
     add_commits();
     for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
                        &out_.offset_commits}) {
@@ -299,7 +301,8 @@ class ImpactFinder {
 
   // The time in which the reader would not have taken a record is no part of a stall.
   void add_reads(PartitionRef ref, history::ReaderId id, const history::Reading& reading) {
-    out_.longest_unread = std::max(out_.longest_unread, reading.longest_wait);
+    Duration& unread = out_.unread[{topic_of(ref), id}];
+    unread = std::max(unread, reading.longest_wait);
     const history::Reader& reader = run_.history().readers()[id];
     std::vector<Period> periods = reading.stalls;
     if (reading.waiting && now_ - *reading.waiting > kStall)
@@ -320,9 +323,7 @@ class ImpactFinder {
     const bool stalls = !wait.stretches.empty() && wait.stretches.back().open;
     // A record that was never read has waited, too, also if its simulated group has no member left.
     const bool abandoned = reading.waiting && reader.joins && !evidence_.lab;
-    if (stalls || abandoned) {
-      out_.longest_unread = std::max(out_.longest_unread, now_ - *reading.waiting);
-    }
+    if (stalls || abandoned) unread = std::max(unread, now_ - *reading.waiting);
     keep(std::move(wait), out_.unreadable);
   }
 
@@ -336,13 +337,15 @@ class ImpactFinder {
       }
       keep(std::move(wait), out_.uncommitted);
     }
-    for (const auto& [client, waiter] : run_.history().commit_waiters()) {
+    for (const auto& [who, waiter] : run_.history().commit_waiters()) {
+      const bool offsets = who.kind == history::Committer::Kind::kOffsets;
       Impact::Wait wait;
-      wait.who = client_name(run_, client);
-      wait.id = client;
+      wait.who = offsets ? client_name(run_, who.client) : who.key;
+      wait.id = who.client;
+      if (offsets) wait.group = who.key;
       for (const Period& period : waiter.periods(now_))
-        add_period(wait, {PartyKind::kOffsetCommit, client}, period);
-      keep(std::move(wait), out_.offset_commits);
+        add_period(wait, CauseLog::party_of(who), period);
+      keep(std::move(wait), offsets ? out_.offset_commits : out_.uncommitted);
     }
   }
 

@@ -3,6 +3,7 @@
 // (sim/history), the causes from the parties that waited (sim/observers/cause_log.hpp).
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -40,6 +41,7 @@ struct Impact {
     // A client, a group or a transactional id. Empty: all producers.
     std::string who;
     std::uint32_t id = 0;  // the history's number of the reader or client
+    std::string group;     // that it commits offsets for
     std::vector<Stretch> stretches;
     Duration total;
     Duration alone;  // of a producer: while others were acknowledged, apart from linger.ms
@@ -66,7 +68,10 @@ struct Impact {
   std::vector<Wait> uncommitted;     // by transactional id
   std::vector<Wait> offset_commits;  // by member of a group
   Latency writes, end_to_end;
-  Duration longest_unread;  // that a committed record waited to be read, for whatever reason
+  // The longest that a committed record waited to be read, for whatever reason; by topic and
+  // reader.
+  std::map<std::pair<std::string, std::uint32_t>, Duration> unread;
+  Duration longest_unread;
 };
 
 [[nodiscard]] Impact impact_of(const Run& run, const Evidence& evidence);

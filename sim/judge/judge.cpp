@@ -136,10 +136,9 @@ void add_unstored_sends(Outcome& outcome) {
   std::int64_t unstored = 0;
   for (const Records::Producer& one : outcome.records.producers) unstored += one.stored.unstored;
   if (unstored == 0 || outcome.lab) return;
-  outcome.remarks.push_back(
-      fmt::format("{} of the records sent with acks=0 {} not in the log; \"lost\" and the waits of "
-                  "writes do not count that",
-                  unstored, unstored == 1 ? "is" : "are"));
+  outcome.remarks.push_back(fmt::format(
+      "{} of the records sent with acks=0 {} not in the log; \"lost\" does not count that",
+      unstored, unstored == 1 ? "is" : "are"));
 }
 
 void add_remarks(Outcome& outcome, const Run& run) {

@@ -76,6 +76,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   };
   evidence.transactions = lab.ledger().totals().transactions;
   evidence.doubtful_waits = lab.feed().doubtful_waits();
+  evidence.doubtful_commits = lab.feed().commits().doubts();
   evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
   add_duplicates(fates, judging, evidence);
   add_faults(lab.faults(), judging, evidence);

@@ -46,6 +46,7 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
 void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& request) {
   const Client& client = *clients_.at(line);
   reads_.requested(line, client, request);
+  commits_.requested(line, client.node, peers_[client.node].lines.at(line).broker, request);
   if (!world::has_response(request)) return;
   const bool fetch = protocol::is<protocol::FetchRequest>(request);
   const Duration held = milliseconds(
@@ -68,6 +69,7 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
   end_attempts(own.asked.front().entry);
   own.asked.pop_front();
   reads_.answered(line, client, request, response);
+  commits_.answered(line, client.node, request, response);
 }
 
 void WireFeed::closed(Ledger::Line line, bool by_client) {
@@ -76,6 +78,7 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   const Line own = std::move(peer.lines.extract(line).mapped());
   for (const Asked& asked : own.asked) end_attempts(asked.entry);
   reads_.closed(line, client);
+  commits_.closed(line);
   const bool timed_out = !own.asked.empty() && own.asked.front().overdue < run_.world().now();
   if (!by_client || timed_out || !peer.lines.empty() || peer.refusing.contains(own.broker)) return;
   for (const auto& [ref, writing] : std::exchange(peer.writing, {})) {
@@ -83,6 +86,7 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
     doubt = doubt + writing.in_doubt(kNever);
   }
   reads_.left(client);
+  commits_.left(client.node);
 }
 
 // ---- writes -------------------------------------------------------------------------------------
@@ -202,6 +206,8 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
 }
 
 void WireFeed::look(history::History& history) {
+  commits_.look(history,
+                [this](NodeIndex client, PartitionRef ref) { return cannot_connect(client, ref); });
   for (auto& [client, peer] : peers_) {
     for (auto& [ref, writing] : peer.writing) look_at_leader(history, client, ref, writing);
     for (const auto& [id, line] : peer.lines) {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/lab/ledger.hpp"
+#include "sim/lab/wire_commits.hpp"
 #include "sim/lab/wire_reads.hpp"
 
 namespace logarium::lab {
@@ -27,6 +28,7 @@ class WireFeed final : public run::RealClients {
   void closed(Ledger::Line line, bool by_client);
 
   [[nodiscard]] const WireReads& reads() const { return reads_; }
+  [[nodiscard]] const WireCommits& commits() const { return commits_; }
   // See Evidence::doubtful_waits.
   [[nodiscard]] std::map<std::string, Duration> doubtful_waits() const;
   [[nodiscard]] Instant waits_since(const Attempt& attempt) const;
@@ -34,6 +36,9 @@ class WireFeed final : public run::RealClients {
   void look(history::History& history) override;
   [[nodiscard]] client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const override;
   [[nodiscard]] client::Blocker read_blocker(NodeIndex client, PartitionRef ref) const override;
+  [[nodiscard]] client::Blocker commit_blocker(const history::Committer& who) const override {
+    return commits_.blocker(who);
+  }
   [[nodiscard]] bool connected(NodeIndex client) const override;
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const override {
     return reads_.joining(client, group);
@@ -82,6 +87,7 @@ class WireFeed final : public run::RealClients {
   run::Run& run_;
   const Ledger& ledger_;
   WireReads reads_{run_};
+  WireCommits commits_{run_};
   std::map<NodeIndex, Peer> peers_;
   std::map<std::pair<history::WriterId, PartitionRef>, Duration> doubts_;  // that are over
   std::map<Ledger::Line, const Client*> clients_;                          // of open lines

@@ -292,6 +292,10 @@ void WireReads::fetch(Ledger::Line line, const Client& client,
 
 void WireReads::deliver(Ledger::Line line, const Client& client,
                         const protocol::FetchResponse& response) {
+  if (response.error_code != protocol::ErrorCode::kNone) {
+    for (auto& [ref, fetching] : fetches_[line])
+      fetching.error = hints_[{client.node, ref}].error = response.error_code;
+  }
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
       const auto ref = known(topic.topic, topic.topic_id, partition.partition_index);

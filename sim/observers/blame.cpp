@@ -18,6 +18,8 @@ using BlockerKind = client::Blocker::Kind;
 constexpr Duration kUnusual = milliseconds(200);
 // Kafka's clients back off for up to a second by default.
 constexpr std::int64_t kUsualBackoffMs = 1000;
+// Clients retry a denied request at least once a second, unless their backoff was raised.
+constexpr Duration kDenialHolds = milliseconds(1500);
 
 // A replica of the ISR that lacks what its leader has, however briefly.
 std::optional<NodeIndex> awaited_follower(const checkers::PartitionState* partition) {
@@ -26,15 +28,21 @@ std::optional<NodeIndex> awaited_follower(const checkers::PartitionState* partit
   if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
   for (const NodeId id : partition->replicas) {
     const checkers::ReplicaState* replica = partition->replica(id);
-    const bool awaited =
-        partition->in(partition->isr, id) || partition->in(leader->maximal_isr, id);
-    if (awaited && replica != nullptr && replica->log_end <= leader->high_watermark)
+    const bool counts = partition->in(partition->isr, id) || partition->in(leader->maximal_isr, id);
+    if (counts && replica != nullptr && replica->log_end <= leader->high_watermark)
       return replica->node;
   }
   return std::nullopt;
 }
 
 }  // namespace
+
+void Clues::Recurring::happened(Instant now) {
+  constexpr Duration kInARow = seconds(3);
+  // A backoff doubles, and has jitter.
+  if (last && now - *last < kInARow) until = now + std::min((now - *last) * 3 + kUnusual, kInARow);
+  last = now;
+}
 
 bool Blame::runs(NodeIndex node) const {
   return scene_.state.node(node).up && !scene_.world.paused(node) && !scene_.world.starting(node);
@@ -174,6 +182,15 @@ std::optional<Cause> Blame::slow(NodeIndex server) const {
   return std::nullopt;
 }
 
+// A follower that nothing hinders.
+Cause Blame::awaited(NodeIndex follower) const {
+  const std::int64_t least = brokers().replica_fetch_min_bytes;
+  if (least <= 1) return {Why::kFollower, follower};
+  return {Why::kReplicaFetchWait,
+          follower,
+          {"replica.fetch.min.bytes", Advice::Scope::kBroker, least, 1}};
+}
+
 Cause Blame::lagging(NodeIndex leader, NodeIndex follower) const {
   const bool reached = runs(follower) && !silent(leader, follower);
   const bool connects = reached && !scene_.world.connected(follower, leader);
@@ -192,6 +209,8 @@ Cause Blame::lagging(NodeIndex leader, NodeIndex follower) const {
   } else if (!reached) {
     cause.advice = shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
                            brokers().replica_lag_time_max_ms, 2000);
+  } else {
+    return awaited(follower);
   }
   return cause;
 }
@@ -206,8 +225,8 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
   for (const NodeId id : partition.replicas) {
     const checkers::ReplicaState* replica = partition.replica(id);
     const std::optional<NodeIndex> node = scene_.state.server_index(id);
-    const bool awaited = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
-    if (id == leader->id || !awaited || !node) continue;
+    const bool counts = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
+    if (id == leader->id || !counts || !node) continue;
     if (!runs(*node) || replica == nullptr || silent(leader->node, *node))
       return lagging(leader->node, *node);
     const bool behind =
@@ -273,7 +292,7 @@ Cause Blame::follow(const Request& request) const {
     return {Why::kThrottled};
   }
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
-  return or_denied(request.client, at_client(request, broker));
+  return or_setback(request.client, at_client(request, broker));
 }
 
 // What keeps a broker that can be reached from answering.
@@ -314,14 +333,38 @@ std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) 
   for (const PartitionRef ref : request.blocker.ahead) {
     const auto follower =
         engaged && request.replicated ? awaited_follower(scene_.state.find(ref)) : std::nullopt;
-    if (follower)
-      return Cause{Why::kFollower,
-                   follower,
-                   {},
-                   {},
-                   ref == partition->ref ? std::nullopt : std::optional(ref)};
+    if (!follower) continue;
+    Cause cause = awaited(*follower);
+    if (ref != partition->ref) cause.via = ref;
+    return cause;
   }
   return std::nullopt;
+}
+
+// A client whose requests keep failing is mostly seen between two attempts: it backs off, connects
+// or looks for a broker.
+Cause Blame::or_setback(NodeIndex client, Cause cause) const {
+  const auto instead = [&cause](Why why, std::optional<NodeIndex> node, protocol::ErrorCode error) {
+    return Cause{why, node, {}, error, cause.via, cause.step};
+  };
+  if (is_denial(cause.error)) return instead(Why::kDenied, {}, cause.error);
+  constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
+                                   Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
+                                   Why::kReconnectBackoff, Why::kConnecting};
+  if (std::ranges::count(kConsequences, cause.why) == 0) return cause;
+  const Instant now = scene_.world.now();
+  if (const auto denial = clues_.denials.find(client);
+      denial != clues_.denials.end() && denial->second.at + kDenialHolds >= now) {
+    return instead(Why::kDenied, {}, denial->second.error);
+  }
+  if (cause.why == Why::kLinger) return cause;
+  for (auto drop = clues_.drops.lower_bound({client, NodeIndex(0)});
+       drop != clues_.drops.end() && drop->first.first == client; ++drop) {
+    const NodeIndex server = drop->first.second;
+    if (drop->second.until > now && cause.node.value_or(server) == server)
+      return instead(Why::kDropped, server, {});
+  }
+  return cause;
 }
 
 // The cluster could serve the client, which waits for reasons of its own.

@@ -33,6 +33,7 @@ class RealClients {
   virtual void look(history::History& history) = 0;
   [[nodiscard]] virtual client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const = 0;
   [[nodiscard]] virtual client::Blocker read_blocker(NodeIndex client, PartitionRef ref) const = 0;
+  [[nodiscard]] virtual client::Blocker commit_blocker(const history::Committer& who) const = 0;
   [[nodiscard]] virtual bool connected(NodeIndex client) const = 0;
   // It has asked to join the group, and has no assignment yet.
   [[nodiscard]] virtual bool joining(NodeIndex client, const std::string& group) const = 0;
@@ -55,12 +56,20 @@ struct Clues {
   };
   std::map<NodeIndex, End> ends;  // of each client's last process
   std::map<NodeIndex, Instant> throttled_until;
+  // A setback that has come twice in a row explains a wait until the third is overdue.
+  struct Recurring {
+    std::optional<Instant> last;
+    Instant until{0};
+    void happened(Instant now);
+  };
   // The error that last refused a step before a client's first fetch, until that step succeeds.
   struct Refusal {
-    protocol::ApiKey api;
-    protocol::ErrorCode error;
+    protocol::ApiKey api{};
+    protocol::ErrorCode error{};
+    Recurring recurring = {};
   };
   std::map<NodeIndex, Refusal> refusals;
+  std::map<std::pair<NodeIndex, NodeIndex>, Recurring> drops;  // by a fault; by client and server
   // By client and broker: the connection whose login failed, until a later one succeeds.
   std::map<std::pair<NodeIndex, NodeIndex>, ConnectionId> unauthenticated;
   struct Denial {
@@ -83,10 +92,10 @@ class Blame {
 
   [[nodiscard]] Cause of_write(history::WriterId writer, PartitionRef ref) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
-  [[nodiscard]] Cause of_offset_commit(NodeIndex member) const;
+  [[nodiscard]] Cause of_commit(const history::Committer& who) const;
   [[nodiscard]] Cause of_transaction(NodeIndex producer) const;
-  // The denial of the client's requests, if `cause` is only its consequence.
-  [[nodiscard]] Cause or_denied(NodeIndex client, Cause cause) const;
+  // What keeps happening to the client's requests, if `cause` is only its consequence.
+  [[nodiscard]] Cause or_setback(NodeIndex client, Cause cause) const;
 
  private:
   using PartitionState = checkers::PartitionState;
@@ -106,6 +115,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> silent(NodeIndex client, NodeIndex broker) const;
   [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
+  [[nodiscard]] Cause awaited(NodeIndex follower) const;
   [[nodiscard]] Cause lagging(NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;
   [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;
@@ -127,6 +137,7 @@ class Blame {
 
   // blame_coordinators.cpp: readers, groups and transactions
   [[nodiscard]] Cause of_producer(NodeIndex client, const PartitionState* partition) const;
+  [[nodiscard]] Cause of_offset_commit(NodeIndex member, const std::string& group) const;
   [[nodiscard]] Cause of_consumer(history::ReaderId reader, NodeIndex client,
                                   const PartitionState& partition) const;
   [[nodiscard]] Cause of_assigned(history::ReaderId reader, const Request& request) const;

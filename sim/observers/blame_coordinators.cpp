@@ -197,7 +197,11 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   const client::ClientNode* node = library(producer);
   if (node == nullptr) return {Why::kTransactionTimeout};
   const std::int64_t timeout = node->setup()->producer_config()->transaction_timeout_ms;
-  const std::int64_t longer = std::min(6 * timeout, brokers().transaction_max_timeout_ms);
+  const Duration took =
+      made.ended().empty() ? Duration{} : made.ended().back().ended - made.ended().back().began;
+  // In whole seconds, so that the advice stays the same from one transaction to the next.
+  const std::int64_t longer = std::min(std::max(6 * timeout, took.whole_ms() / 1000 * 2000),
+                                       brokers().transaction_max_timeout_ms);
   return {Why::kTransactionTimeout,
           {},
           {"transaction.timeout.ms", Advice::Scope::kClient, timeout, longer}};
@@ -232,28 +236,43 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
 
 // ---- consumers ----------------------------------------------------------------------------------
 
-// A simulated client says itself what it waits for.
+// Between two attempts a real client shows nothing, and a simulated one only what it does next.
 std::optional<Cause> Blame::refused(NodeIndex client) const {
   const auto found = clues_.refusals.find(client);
-  if (found == clues_.refusals.end() || scene_.world.application(client) != nullptr ||
-      !real_->connected(client)) {
-    return std::nullopt;
-  }
-  const Cause cause{Why::kRefused, {}, {}, found->second.error};
-  return found->second.api == protocol::ApiKey::kListOffsets ? cause
-                                                             : in_step(cause, Cause::Step::kJoin);
+  if (found == clues_.refusals.end()) return std::nullopt;
+  const Clues::Refusal& refusal = found->second;
+  const bool of_leader = refusal.api == protocol::ApiKey::kListOffsets;
+  const bool holds = scene_.world.application(client) == nullptr
+                         ? real_->connected(client)
+                         : !of_leader && refusal.recurring.until > scene_.world.now();
+  if (!holds) return std::nullopt;
+  const Cause cause{Why::kRefused, {}, {}, refusal.error};
+  return of_leader ? cause : in_step(cause, Cause::Step::kJoin);
 }
 
-Cause Blame::of_offset_commit(NodeIndex member) const {
+Cause Blame::of_commit(const history::Committer& who) const {
+  const NodeIndex client(who.client);
+  return who.kind == history::Committer::Kind::kOffsets
+             ? of_offset_commit(client, who.key)
+             : of_coordinator({client, real_->commit_blocker(who)}, who.key);
+}
+
+Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const {
   if (scene_.world.paused(member)) return {Why::kPausedClient, member};
-  const ConsumerConfig* config = consumer_config(member);
-  if (config == nullptr) return {};
-  const client::Blocker blocker =
-      library(member)->read_blocker({}, scene_.world.clock(member).monotonic);
-  const Cause cause = of_coordinator({member, blocker, nullptr, &config->client}, config->group_id);
-  const checkers::GroupState* group = scene_.state.groups().find(group_ref(config->group_id));
+  Request request{member, {}};
+  if (scene_.world.application(member) == nullptr) {
+    request.blocker =
+        real_->commit_blocker({history::Committer::Kind::kOffsets, member.value(), group});
+  } else if (const ConsumerConfig* config = consumer_config(member)) {
+    request.blocker = library(member)->read_blocker({}, scene_.world.clock(member).monotonic);
+    request.config = &config->client;
+  } else {
+    return {};
+  }
+  const Cause cause = of_coordinator(request, group);
+  const checkers::GroupState* state = scene_.state.groups().find(group_ref(group));
   // The commit queues behind the member's JoinGroup.
-  const bool joins = is_vague(cause) && group != nullptr && note::rebalances(group->state);
+  const bool joins = is_vague(cause) && state != nullptr && note::rebalances(state->state);
   return joins ? Cause{Why::kRebalance} : cause;
 }
 
@@ -309,7 +328,7 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
   const auto* made = member->transaction_history();
   const bool commits = member->group_history()->commits_now();
   const bool writes = member->history()->unended() > 0 || (made != nullptr && made->calling());
-  const Cause work = commits  ? in_step(of_offset_commit(client), Cause::Step::kCommit)
+  const Cause work = commits ? in_step(of_offset_commit(client, reader.group), Cause::Step::kCommit)
                      : writes ? in_step(of_producer(client, nullptr), Cause::Step::kTransaction)
                               : Cause{};
   // A request that takes its usual time is part of the work.
@@ -443,6 +462,7 @@ std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex 
   Cause cause = in_step(of_coordinator({member, blocker, nullptr, &config->client}, reader.group),
                         Cause::Step::kJoin);
   if (cause.why == Why::kUnknown) return std::nullopt;
+  if (cause.why == Why::kNoMetadata) return refused(member).value_or(cause);
   // A JoinGroup has the rebalance timeout.
   if (cause.advice.setting == "request.timeout.ms") cause.advice = {};
   if (cause.why == Why::kPartitioned) cause.advice = member_timeout(reader, member);

@@ -1,15 +1,7 @@
-// Blame: certificates, credentials and ACLs.
-#include <algorithm>
-
+// Blame: certificates and credentials.
 #include "sim/observers/blame.hpp"
 
 namespace logarium::run {
-namespace {
-
-// Clients retry a denied request at least once a second, unless their backoff was raised.
-constexpr Duration kDenialHolds = milliseconds(1500);
-
-}  // namespace
 
 std::optional<Cause> Blame::handshake(NodeIndex client, NodeIndex server) const {
   const world::World& world = scene_.world;
@@ -50,20 +42,6 @@ std::optional<Cause> Blame::locked_out(const Request& request,
     if (!found) found = cause;
   }
   return found;
-}
-
-// A client that was denied often shows only a consequence, such as missing metadata.
-Cause Blame::or_denied(NodeIndex client, Cause cause) const {
-  if (is_denial(cause.error)) return {Why::kDenied, {}, {}, cause.error, cause.via, cause.step};
-  constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
-                                   Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
-                                   Why::kReconnectBackoff, Why::kConnecting};
-  const auto denial = clues_.denials.find(client);
-  if (denial == clues_.denials.end() || denial->second.at + kDenialHolds < scene_.world.now() ||
-      std::count(std::begin(kConsequences), std::end(kConsequences), cause.why) == 0) {
-    return cause;
-  }
-  return {Why::kDenied, {}, {}, denial->second.error, cause.via, cause.step};
 }
 
 }  // namespace logarium::run

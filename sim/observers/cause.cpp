@@ -89,6 +89,10 @@ constexpr WhyRow kWhyRows[] = {
      "ZooKeeper has no leader, so {node} cannot be replaced", kHides},
     {Why::kControllerFailover, "controller failover",
      "the new controller {node} is loading the cluster's state from ZooKeeper", kAdds},
+    {Why::kDropped, "messages dropped",
+     "requests to {node} or their responses are dropped again and again", kHides},
+    {Why::kReplicaFetchWait, "replica fetch wait",
+     "the leader holds the fetch of follower {node} until it has enough data", kAdds},
 };
 
 }  // namespace

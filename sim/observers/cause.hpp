@@ -68,6 +68,8 @@ enum class Why : std::uint8_t {
   kDenied,
   kNoEnsemble,
   kControllerFailover,
+  kDropped,
+  kReplicaFetchWait,
 };
 
 struct WhyRow {

@@ -71,7 +71,7 @@ std::optional<protocol::ErrorCode> outcome_of_step(const Message& response) {
 
 }  // namespace
 
-void CauseLog::on_response(NodeIndex client, const Message& response) {
+void CauseLog::on_response(NodeIndex client, const Message& response, Instant now) {
   using protocol::ErrorCode;
   const std::optional<ErrorCode> error = outcome_of_step(response);
   if (!error) return;
@@ -81,7 +81,10 @@ void CauseLog::on_response(NodeIndex client, const Message& response) {
                      *error == ErrorCode::kRebalanceInProgress ||
                      *error == ErrorCode::kUnknownMemberId;
   if (!usual) {
-    clues_.refusals.insert_or_assign(client, Clues::Refusal{api, *error});
+    Clues::Refusal& refusal = clues_.refusals[client];
+    if (refusal.api != api) refusal = {api};
+    refusal.error = *error;
+    refusal.recurring.happened(now);
   } else if (const auto last = clues_.refusals.find(client);
              last != clues_.refusals.end() && last->second.api == api) {
     clues_.refusals.erase(last);
@@ -128,18 +131,25 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
     }
     const auto api = static_cast<protocol::ApiKey>(message->api_key());
     if (api != protocol::ApiKey::kFetch && api != protocol::ApiKey::kProduce)
-      on_response(event.node, *message);
+      on_response(event.node, *message, event.time);
     if (!scene.world.options().security.super_user.empty()) on_secured(event, *received);
   }
-  if (event.lost != nullptr && !event.lost->empty() &&
-      scene.driver.plan().model.network.mode == scenario::NetworkMode::kDatagram) {
-    for (const world::LostMessage& lost : *event.lost) {
-      clues_.lost[{NodeIndex(lost.origin.node), NodeIndex(lost.to)}] = lost.time;
-    }
+  if (event.lost != nullptr) {
+    for (const world::LostMessage& lost : *event.lost) on_lost(scene, lost);
   }
   for (const Note& note : event.effects->notes) {
     if (kWithClues.has(note.index())) on_note(scene, event.node, note);
   }
+}
+
+void CauseLog::on_lost(const Scene& scene, const world::LostMessage& lost) {
+  const NodeIndex from(lost.origin.node), to(lost.to);
+  if (scene.driver.plan().model.network.mode == scenario::NetworkMode::kDatagram) {
+    clues_.lost[{from, to}] = lost.time;
+  }
+  if (!lost.filtered) return;
+  const bool request = lost.direction == Message::Direction::kRequest;
+  clues_.drops[request ? std::pair{from, to} : std::pair{to, from}].happened(lost.time);
 }
 
 void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
@@ -194,6 +204,11 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
   }
 }
 
+CauseLog::Party CauseLog::party_of(const history::Committer& who) {
+  const bool offsets = who.kind == history::Committer::Kind::kOffsets;
+  return {offsets ? Party::Kind::kOffsetCommit : Party::Kind::kTransaction, who.client};
+}
+
 void CauseLog::add(const Party& party, const Cause& cause, Instant now) {
   std::vector<Phase>& phases = seen_.get(party).value;
   if (phases.empty() || phases.back().cause != cause) phases.push_back({now, now, cause});
@@ -210,7 +225,7 @@ void CauseLog::look_at_all_writers(const Scene& scene, const history::History& h
       const Party party{Party::Kind::kWriter, writer, ref};
       const NodeIndex client(history.writers()[writer].client);
       if (waiter.waited_after(last_look_)) {
-        add(party, blame.or_denied(client, blame.of_write(writer, ref)), now);
+        add(party, blame.or_setback(client, blame.of_write(writer, ref)), now);
         continue;
       }
       if (scene.world.application(client) != nullptr || partition.deleted) continue;
@@ -238,7 +253,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     for (const auto& [writer, ref] : touched) {
       if (!history.partitions().at(ref).waiters.at(writer).waited_after(last_look_)) continue;
       const NodeIndex client(history.writers()[writer].client);
-      add({Kind::kWriter, writer, ref}, blame.or_denied(client, blame.of_write(writer, ref)), now);
+      add({Kind::kWriter, writer, ref}, blame.or_setback(client, blame.of_write(writer, ref)), now);
     }
   }
   for (const auto& [ref, partition] : history.partitions()) {
@@ -247,9 +262,8 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
       add({Kind::kReader, reader, ref}, blame.of_read(reader, ref), now);
     }
   }
-  for (const auto& [client, waiter] : history.commit_waiters()) {
-    if (!waiter.waited_after(last_look_)) continue;
-    add({Kind::kOffsetCommit, client}, blame.of_offset_commit(NodeIndex(client)), now);
+  for (const auto& [who, waiter] : history.commit_waiters()) {
+    if (waiter.waited_after(last_look_)) add(party_of(who), blame.of_commit(who), now);
   }
   for (const NodeIndex client : feed.transactions().waiting_before(now - kWorthBlaming)) {
     add({Kind::kTransaction, client.value()}, blame.of_transaction(client), now);

@@ -28,6 +28,7 @@ class CauseLog {
                   static_cast<std::uint64_t>(party.kind));
     }
   };
+  [[nodiscard]] static Party party_of(const history::Committer& who);
   struct Phase {
     Instant from, to;
     Cause cause;
@@ -43,8 +44,9 @@ class CauseLog {
   [[nodiscard]] std::vector<Phase> phases(const Party& party, const history::Period& period) const;
 
  private:
-  void on_response(NodeIndex client, const Message& response);
+  void on_response(NodeIndex client, const Message& response, Instant now);
   void on_secured(const world::EventView& event, const Received& received);
+  void on_lost(const Scene& scene, const world::LostMessage& lost);
   void on_note(const Scene& scene, NodeIndex node, const Note& note);
   void look_at_all_writers(const Scene& scene, const history::History& history, const Blame& blame);
   void add(const Party& party, const Cause& cause, Instant now);

@@ -216,13 +216,15 @@ void ClientFeed::on_answers(const Scene& scene, const world::EventView& event, C
 void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t content,
                           const Client& client, Instant now) {
   const history::WriterId id = *client.writer;
+  const history::Outcome outcome = outcome_of(result);
   const history::Write write{.identity = content,
                              .order = workload::counter_of(result.tags.front()),
                              .base = result.base.value_or(Offset(-1)),
                              .records = static_cast<std::int32_t>(result.tags.size()),
                              .writer = id,
                              .error = static_cast<std::int16_t>(result.error),
-                             .outcome = outcome_of(result)};
+                             .outcome = outcome,
+                             .sent = outcome == history::Outcome::kUnanswered ? now : Instant{0}};
   const bool placed = result.partition.partition.value() >= 0 && !result.partition.topic.is_zero();
   history_.ended(placed ? std::optional(result.partition) : std::nullopt, write);
   history::Writer& writer = history_.writer(id);
@@ -271,7 +273,7 @@ void ClientFeed::look(const Scene& scene) {
     const Client& client = clients_[i];
     if (client.writer) look_at_producer(scene, NodeIndex(i), *client.writer);
     if (client.commits_since)
-      history_.commit_waiter(i).waits(*client.commits_since, scene.world.now());
+      commit_waiter(NodeIndex(i)).waits(*client.commits_since, scene.world.now());
   }
 }
 
@@ -334,16 +336,21 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
   } else if (const auto* acked = note.get_if<note::CommitAcked>()) {
     history_.committed(reader, acked->partition, acked->offset);
     const Instant now = scene.world.now();
-    history_.commit_waiter(node.value())
-        .succeeded(std::exchange(client.commits_since, std::nullopt).value_or(now), now);
+    commit_waiter(node).succeeded(std::exchange(client.commits_since, std::nullopt).value_or(now),
+                                  now);
   } else if (note.is<note::MemberJoined>()) {
     ++history_.reader(reader).rebalances;
   } else if (note.is<note::ProcessEnded>()) {
     client.without_offset.clear();
     client.commits_since.reset();
     client.processes_since.reset();
-    history_.commit_waiter(node.value()).stop();
+    commit_waiter(node).stop();
   }
+}
+
+history::Waiter& ClientFeed::commit_waiter(NodeIndex member) {
+  const history::Reader& reader = history_.readers()[*clients_[member.value()].reader];
+  return history_.commit_waiter({history::Committer::Kind::kOffsets, member.value(), reader.group});
 }
 
 void ClientFeed::follow_commits(const Scene& scene, const world::EventView& event, Client& client) {
@@ -356,7 +363,7 @@ void ClientFeed::follow_commits(const Scene& scene, const world::EventView& even
     return;
   }
   // A commit that a rebalance refuses is not repeated: its partitions go to other members.
-  history::Waiter& waiter = history_.commit_waiter(event.node.value());
+  history::Waiter& waiter = commit_waiter(event.node);
   waiter.failed(*std::exchange(client.commits_since, std::nullopt), event.time);
   const auto* library = dynamic_cast<const client::ClientNode*>(node);
   const auto error = library == nullptr ? protocol::ErrorCode::kNone

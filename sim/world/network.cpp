@@ -331,6 +331,7 @@ void Network::send(NetworkScope scope, std::uint32_t from, ConnectionId id,
   Instant arrival = scope.now + passage.delay;
   if (passage.filtered || (passage.dropped && !stream)) {
     drop(scope, to.node, frame, origin);
+    scope.lost.back().filtered = passage.filtered;
     to.silenced = passage.silenced && stream;
     if (stream && !passage.silenced) reset(scope, index, arrival);
     return;

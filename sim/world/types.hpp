@@ -95,6 +95,7 @@ struct LostMessage {
   std::int16_t api_key = 0;
   Message::Direction direction = Message::Direction::kRequest;
   std::int32_t correlation = 0;
+  bool filtered = false;  // a fault selected it
 };
 
 // One event as observers see it. An event is one input to one node, or a fact of the host's own

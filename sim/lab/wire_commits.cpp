@@ -1,0 +1,172 @@
+#include "sim/lab/wire_commits.hpp"
+
+#include "engine/group/coordinator.hpp"
+#include "engine/protocol/messages/add_offsets_to_txn.hpp"
+#include "engine/protocol/messages/add_partitions_to_txn.hpp"
+#include "engine/protocol/messages/end_txn.hpp"
+#include "engine/protocol/messages/init_producer_id.hpp"
+#include "engine/protocol/messages/offset_commit.hpp"
+#include "engine/protocol/messages/txn_offset_commit.hpp"
+#include "engine/protocol/touched.hpp"
+#include "engine/txn/records.hpp"
+#include "sim/scenario/roles.hpp"
+
+namespace logarium::lab {
+namespace {
+
+using history::Committer;
+using protocol::ApiKey;
+using protocol::ErrorCode;
+
+// A client that finds its coordinator again commits within this time, if it was waiting to.
+constexpr Duration kCommitsSoon = seconds(15);
+
+bool is_of_transaction(ApiKey api) {
+  return api == ApiKey::kInitProducerId || api == ApiKey::kAddPartitionsToTxn ||
+         api == ApiKey::kAddOffsetsToTxn || api == ApiKey::kTxnOffsetCommit ||
+         api == ApiKey::kEndTxn;
+}
+
+bool commits(const Message& request) {
+  const auto api = static_cast<ApiKey>(request.api_key());
+  return api == ApiKey::kOffsetCommit || is_of_transaction(api);
+}
+
+// Who commits with this request, or shows by it that it may commit later.
+std::optional<Committer> committer_of(NodeIndex client, const Message& request) {
+  const auto api = static_cast<ApiKey>(request.api_key());
+  const bool may_follow = api == ApiKey::kJoinGroup || api == ApiKey::kConsumerGroupHeartbeat ||
+                          api == ApiKey::kOffsetFetch;
+  if (!commits(request) && !may_follow) return std::nullopt;
+  const protocol::TouchedResources touched = protocol::touched_by(request);
+  const auto& keys = is_of_transaction(api) ? touched.transactional_ids : touched.groups;
+  if (keys.empty() || keys.front().empty()) return std::nullopt;
+  return Committer{
+      is_of_transaction(api) ? Committer::Kind::kTransactions : Committer::Kind::kOffsets,
+      client.value(), keys.front()};
+}
+
+template <class Topics>
+ErrorCode first_commit_error(const Topics& topics) {
+  for (const auto& topic : topics) {
+    for (const auto& one : topic.partitions) {
+      if (one.error_code != ErrorCode::kNone) return one.error_code;
+    }
+  }
+  return ErrorCode::kNone;
+}
+
+// REQUIRES: its request commits().
+ErrorCode commit_error(const Message& response) {
+  using namespace protocol;
+  if (is<OffsetCommitResponse>(response))
+    return first_commit_error(as<OffsetCommitResponse>(response).topics);
+  if (is<TxnOffsetCommitResponse>(response))
+    return first_commit_error(as<TxnOffsetCommitResponse>(response).topics);
+  if (is<InitProducerIdResponse>(response)) return as<InitProducerIdResponse>(response).error_code;
+  if (is<AddOffsetsToTxnResponse>(response))
+    return as<AddOffsetsToTxnResponse>(response).error_code;
+  if (is<EndTxnResponse>(response)) return as<EndTxnResponse>(response).error_code;
+  const auto& added = as<AddPartitionsToTxnResponse>(response);
+  for (const auto& topic : added.results_by_topic_v3_and_below) {
+    for (const auto& one : topic.results_by_partition) {
+      if (one.partition_error_code != ErrorCode::kNone) return one.partition_error_code;
+    }
+  }
+  return added.error_code;
+}
+
+}  // namespace
+
+Duration WireCommits::Committing::all_doubt() const {
+  return cut_off && cut_off->length() > history::kStall ? doubt + cut_off->length() : doubt;
+}
+
+void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broker,
+                            const Message& request) {
+  const std::optional<Committer> who = committer_of(client, request);
+  if (!who) return;
+  Committing& state = committers_[*who];
+  state.present = true;
+  if (!commits(request)) return;
+  const Instant now = run_.world().now();
+  if (state.cut_off && now - state.cut_off->to < kCommitsSoon) state.cut_off->to = now;
+  state.doubt = state.all_doubt();
+  state.cut_off.reset();
+  state.pending.emplace(line, Pending{now, broker});
+}
+
+void WireCommits::end_attempt(const Committer& who, Committing& state, Instant since,
+                              ErrorCode error) {
+  history::Waiter& waiter = run_.clients().history().commit_waiter(who);
+  const Instant now = run_.world().now();
+  state.error = error;
+  if (error == ErrorCode::kNone) return waiter.succeeded(since, now);
+  waiter.failed(since, now);
+  if (!protocol::is_retriable(error) && error != ErrorCode::kConcurrentTransactions) waiter.stop();
+}
+
+void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& request,
+                           const Message& response) {
+  const std::optional<Committer> who =
+      commits(request) ? committer_of(client, request) : std::nullopt;
+  if (!who) return;
+  Committing& state = committers_.at(*who);
+  const Pending oldest = state.pending.extract(state.pending.lower_bound(line)).mapped();
+  end_attempt(*who, state, oldest.since, commit_error(response));
+}
+
+void WireCommits::closed(Ledger::Line line) {
+  for (auto& [who, state] : committers_) {
+    if (!state.pending.contains(line)) continue;
+    end_attempt(who, state, state.pending.lower_bound(line)->second.since,
+                ErrorCode::kNetworkException);
+    state.pending.erase(line);
+  }
+}
+
+void WireCommits::left(NodeIndex client) {
+  for (auto& [who, state] : committers_) {
+    if (who.client != client.value()) continue;
+    state.present = false;
+    run_.clients().history().commit_waiter(who).stop();
+  }
+}
+
+void WireCommits::look(history::History& history, const CannotConnect& cannot_connect) {
+  const Instant now = run_.world().now();
+  for (auto& [who, state] : committers_) {
+    for (const auto& [line, pending] : state.pending)
+      history.commit_waiter(who).waits(pending.since, now);
+    if (!state.present || !state.pending.empty()) continue;
+    const std::optional<PartitionRef> home = scenario::home_of(
+        who.kind == Committer::Kind::kOffsets ? group::kOffsetsTopic : txn::kStateTopic, who.key,
+        run_.driver().watch());
+    // After a failed attempt a client looks for its coordinator before it tries again.
+    const bool searches = protocol::is_retriable(state.error) && !state.cut_off;
+    if (!searches && !(home && cannot_connect(NodeIndex(who.client), *home))) continue;
+    state.cut_off = history::Period{state.cut_off ? state.cut_off->from : now, now};
+  }
+}
+
+client::Blocker WireCommits::blocker(const Committer& who) const {
+  using client::Blocker;
+  const Committing& state = committers_.at(who);
+  Blocker out{.kind = Blocker::Kind::kRetryBackoff,
+              .role = who.kind == Committer::Kind::kOffsets
+                          ? Blocker::Role::kGroupCoordinator
+                          : Blocker::Role::kTransactionCoordinator,
+              .error = state.error};
+  if (state.pending.empty()) return out;
+  out.kind = Blocker::Kind::kResponse;
+  out.node = run_.world().node_id(state.pending.begin()->second.broker);
+  return out;
+}
+
+std::map<Committer, Duration> WireCommits::doubts() const {
+  std::map<Committer, Duration> out;
+  for (const auto& [who, state] : committers_) out[who] = state.all_doubt();
+  return out;
+}
+
+}  // namespace logarium::lab

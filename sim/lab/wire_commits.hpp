@@ -1,0 +1,53 @@
+#pragma once
+// WireCommits: when real clients waited to commit offsets or transactions. A client without a
+// coordinator sends no commit, so that time is in doubt.
+
+#include <functional>
+#include <map>
+#include <optional>
+
+#include "sim/lab/ledger.hpp"
+
+namespace logarium::lab {
+
+class WireCommits {
+ public:
+  // REQUIRES: the run outlives it.
+  explicit WireCommits(run::Run& run) : run_(run) {}
+
+  void requested(Ledger::Line line, NodeIndex client, NodeIndex broker, const Message& request);
+  void answered(Ledger::Line line, NodeIndex client, const Message& request,
+                const Message& response);
+  void closed(Ledger::Line line);
+  // It has closed its last connection.
+  void left(NodeIndex client);
+  using CannotConnect = std::function<bool(NodeIndex client, PartitionRef leader_of)>;
+  void look(history::History& history, const CannotConnect& cannot_connect);
+
+  [[nodiscard]] client::Blocker blocker(const history::Committer& who) const;
+  // See Evidence::doubtful_commits.
+  [[nodiscard]] std::map<history::Committer, Duration> doubts() const;
+
+ private:
+  struct Pending {
+    Instant since;
+    NodeIndex broker;
+  };
+  struct Committing {
+    std::multimap<Ledger::Line, Pending> pending;            // the oldest of a line first
+    protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
+    bool present = true;
+    std::optional<history::Period> cut_off;  // from its coordinator, since its last request
+    Duration doubt;                          // before that
+
+    [[nodiscard]] Duration all_doubt() const;
+  };
+
+  void end_attempt(const history::Committer& who, Committing& state, Instant since,
+                   protocol::ErrorCode error);
+
+  run::Run& run_;
+  std::map<history::Committer, Committing> committers_;
+};
+
+}  // namespace logarium::lab

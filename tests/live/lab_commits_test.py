@@ -1,0 +1,77 @@
+"""Real clients' waits for commits. The application measures each wait itself."""
+
+import math
+import sys
+import time
+
+import labs
+from lab_history_test import config, confluent_kafka, member, place, read
+from labs import Lab, has, says, with_each
+from serving import PATIENCE_S, check
+
+OFFSETS, TRANSACTIONS = 'seconds without offset commits', 'seconds without commits'
+
+
+def limited(lab, count, most):
+    return lab.judge(heal='none', expect={'at most': {count: most}})
+
+
+def check_wait(lab, count, took):
+    """The wire shows no more than the application has waited, and the fault lasted 3 s."""
+    seen = lab.judge()['counts'][count]
+    check(2 <= seen <= math.ceil(took), f'{seen} {count}, and the call took {took} s')
+    has(limited(lab, count, 1), as_expected=False)
+    has(limited(lab, count, 600), as_expected=True)
+
+
+def test_prompt_commits_are_no_wait():
+    with Lab() as lab:
+        place(lab, range(3))
+        billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False)
+        read(billing, 3)
+        billing.commit(asynchronous=False)
+        has(limited(lab, OFFSETS, 0), as_expected=True)
+        billing.close()
+
+
+def test_late_response_to_an_offset_commit_is_a_wait():
+    with Lab() as lab:
+        place(lab, range(3))
+        billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False)
+        read(billing, 3)
+        lab.fault({'latency': {'api': 'OffsetCommit', 'messages': 'response', 'by': '3s'}})
+        began = time.monotonic()
+        billing.commit(asynchronous=False)
+        check_wait(lab, OFFSETS, time.monotonic() - began)
+        says(lab.judge()['report'], 'offsets of billing stalled', 'is slow')
+        has(limited(lab, f'{OFFSETS} of group billing', 1), as_expected=False)
+        billing.close()
+
+
+@with_each('COORDINATOR_LOAD_IN_PROGRESS', 'CONCURRENT_TRANSACTIONS')
+def test_transaction_that_cannot_end_waits(error):
+    with Lab() as lab:
+        bank = confluent_kafka.Producer(config(lab, 'teller', transactional_id='bank'))
+        bank.init_transactions(PATIENCE_S)
+        bank.begin_transaction()
+        bank.produce('orders', 'goods', '0')
+        bank.flush(PATIENCE_S)
+        lab.fault({'error code': {'api': 'EndTxn', 'error': error}, 'for': '3s'})
+        began = time.monotonic()
+        bank.commit_transaction(PATIENCE_S)
+        check_wait(lab, TRANSACTIONS, time.monotonic() - began)
+        says(lab.judge()['report'], 'transactions of bank stalled', error)
+
+
+def test_time_without_a_coordinator_is_in_doubt():
+    with Lab() as lab:
+        place(lab, range(3))
+        billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False)
+        read(billing, 3)
+        lab.fault({'crash': 'coordinator(billing)'})
+        labs.eventually(lambda: 'in doubt' in limited(lab, OFFSETS, 1)['report'], 'a doubt')
+        has(limited(lab, OFFSETS, 600), as_expected=True)
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))
