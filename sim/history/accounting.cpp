@@ -73,7 +73,6 @@ class Matcher {
     for (const Stored& one : log_.dropped) dropped[one.identity] = &one;
     std::stable_partition(writes.begin(), writes.end(),
                           [](const Write* write) { return write->outcome == Outcome::kAcked; });
-    std::set<const Write*> unstored;
     for (const Write* write : writes) {
       const auto entry = free.lower_bound(write->identity);
       if (entry != free.end() && entry->first == write->identity) {
@@ -85,24 +84,7 @@ class Matcher {
       } else if (write->outcome == Outcome::kUnanswered && log_.start == Offset(0) &&
                  !partition_.deleted) {
         out_.writers[write->writer].unstored += write->records;
-        unstored.insert(write);
       }
-    }
-    if (!unstored.empty()) measure_writes_in_vain(unstored);
-  }
-
-  void measure_writes_in_vain(const std::set<const Write*>& unstored) {
-    std::map<WriterId, Waiter> waiters;
-    for (const Write& write : writes_) {
-      if (write.outcome != Outcome::kUnanswered) continue;
-      Waiter& waiter = waiters[write.writer];
-      unstored.contains(&write) ? waiter.failed(write.sent, write.sent)
-                                : waiter.succeeded(write.sent, write.sent);
-    }
-    for (const auto& [writer, waiter] : waiters) {
-      Duration sum;
-      for (const Period& period : waiter.periods(kNever)) sum = sum + period.length();
-      out_.writers[writer].in_vain.push_back(sum);
     }
   }
 

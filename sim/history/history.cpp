@@ -61,9 +61,15 @@ void History::deleted(PartitionRef ref) {
   for (auto& [reader, reading] : partition.readings) unassigned(reader, ref);
 }
 
+void History::log_grew(PartitionRef ref, Instant now) {
+  if (any_without_acks_ && partitions_.contains(ref))
+    partition_at(ref).unstored.succeeded(now, now);
+}
+
 void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
   Partition& partition = partition_at(ref);
   if (end == partition.end) return;
+  if (end > partition.end) log_grew(ref, now);
   partition.truncated = partition.truncated || end < partition.end;
   partition.end = end;
   for (auto& [reader, reading] : partition.readings) {
@@ -120,6 +126,12 @@ void History::acknowledged(WriterId writer, PartitionRef ref, Instant since, Ins
   partition.waiters[writer].succeeded(since, now);
   if (now - partition.acked > kStall) partition.silences.push_back({partition.acked, now});
   partition.acked = now;
+}
+
+void History::sent_without_acks(WriterId writer, PartitionRef ref, Instant since, Instant now) {
+  any_without_acks_ = true;
+  waiter(writer, ref).succeeded(since, now);
+  partition_at(ref).unstored.failed(now, now);
 }
 
 void History::writer_stopped(WriterId writer) {
@@ -227,6 +239,13 @@ const Reading* History::reading(ReaderId reader, PartitionRef ref) const {
   if (partition == partitions_.end()) return nullptr;
   const auto found = partition->second.readings.find(reader);
   return found == partition->second.readings.end() ? nullptr : &found->second;
+}
+
+bool is_of_rebalance(protocol::ErrorCode error) {
+  using enum protocol::ErrorCode;
+  return error == kRebalanceInProgress || error == kIllegalGeneration ||
+         error == kUnknownMemberId || error == kFencedInstanceId || error == kFencedMemberEpoch ||
+         error == kStaleMemberEpoch;
 }
 
 void append_ranges(const protocol::Batch& batch, Offset from, Offset next,

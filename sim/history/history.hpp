@@ -1,7 +1,8 @@
 #pragma once
 // History: what the clients of a run did, in the same terms whether they are simulated or were seen
 // on the wire. Accounting (accounting.hpp) and all waits read nothing else. It never looks inside a
-// server: of a partition it knows the name, the committed end and when its leader changed.
+// server: of a partition it knows the name, the committed end, when its log grew and when its
+// leader changed.
 //
 // Operations are folded as they come. Only one Write per batch is kept, for the final read-back.
 
@@ -15,6 +16,7 @@
 
 #include "engine/base/flat_map.hpp"
 #include "engine/base/ids.hpp"
+#include "engine/protocol/error_code.hpp"
 #include "sim/archive/packed.hpp"
 #include "sim/history/deliveries.hpp"
 #include "sim/history/latencies.hpp"
@@ -56,10 +58,9 @@ struct Write {
   Outcome outcome = Outcome::kAcked;
   Promise promise = Promise::kNone;
   bool doubtful = false;  // a second copy may be another record that looks alike
-  Instant sent{0};        // only with acks=0, where no wait shows that writes were in vain
   static auto columns(auto& self) {
-    auto& [a, b, c, d, e, f, g, h, i, j, k] = self;
-    return std::tie(a, b, c, d, e, f, g, h, i, j, k);
+    auto& [a, b, c, d, e, f, g, h, i, j] = self;
+    return std::tie(a, b, c, d, e, f, g, h, i, j);
   }
 };
 
@@ -141,6 +142,7 @@ struct Partition {
   std::map<WriterId, Waiter> waiters;
   Instant acked{0};              // last, to any producer
   std::vector<Period> silences;  // between two acknowledgements, longer than kStall
+  Waiter unstored;               // records were sent with acks=0, and the log did not grow
   std::map<ReaderId, Reading> readings;
   Latencies end_to_end;  // from sending to the first delivery to each reader
 };
@@ -161,6 +163,7 @@ class History {
   void created(PartitionRef ref, const std::string& topic, Instant now);
   void deleted(PartitionRef ref);
   void leader_changed(PartitionRef ref) { ++partition_at(ref).leader_changes; }
+  void log_grew(PartitionRef ref, Instant now);
   void committed_up_to(PartitionRef ref, Offset end, Instant now);
 
   // ---- producers --------------------------------------------------------------------------------
@@ -178,6 +181,11 @@ class History {
   };
   [[nodiscard]] std::vector<Touched> take_touched();
   void acknowledged(WriterId writer, PartitionRef ref, Instant since, Instant now);
+  void sent_without_acks(WriterId writer, PartitionRef ref, Instant since, Instant now);
+  // Its transactions wait whenever these writes do.
+  void writes_in_transactions(WriterId writer, PartitionRef ref, const Committer& who) {
+    transactional_.insert_or_assign({writer, ref}, who);
+  }
   // Its process has ended: nobody will hear of its pending records.
   void writer_stopped(WriterId writer);
 
@@ -214,6 +222,8 @@ class History {
   [[nodiscard]] const std::map<Committer, Waiter>& commit_waiters() const {
     return commit_waiters_;
   }
+  using Transactional = std::map<std::pair<WriterId, PartitionRef>, Committer>;
+  [[nodiscard]] const Transactional& transactional() const { return transactional_; }
   // Those that are not deleted.
   [[nodiscard]] const std::vector<PartitionRef>& partitions_of(const std::string& topic) const;
   // Null when the reader has had nothing to do with the partition.
@@ -244,7 +254,13 @@ class History {
   std::map<PartitionRef, Partition> partitions_;
   std::map<std::string, std::vector<PartitionRef>> topics_;
   std::map<Committer, Waiter> commit_waiters_;
+  Transactional transactional_;
+  bool any_without_acks_ = false;
 };
+
+// Whether an offset commit was refused because its partitions go to other members, which ends the
+// member's wait for it.
+[[nodiscard]] bool is_of_rebalance(protocol::ErrorCode error);
 
 // The records of a batch within [from, next): one range, or several where compaction left gaps.
 void append_ranges(const protocol::Batch& batch, Offset from, Offset next, std::vector<Range>& out);

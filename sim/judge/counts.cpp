@@ -412,9 +412,12 @@ std::int64_t Counter::unclaimed_records(const Filter& filter) const {
 // A producer with acks=0 does not wait, even if nothing that it sends is stored.
 Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
   WaitSum in_vain;
-  for (const Records::Producer& one : outcome_.records.producers) {
-    if (!has_topic(name, one.sent.topic) || !has_client(name, one.sent.client)) continue;
-    for (const Duration time : one.stored.in_vain) in_vain.add(time);
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    Duration sum;
+    for (const history::Period& period : partition.unstored.periods(run_.world().now()))
+      sum = sum + period.length();
+    if (sum.ns > 0 && has_topic(name, partition.topic) && touches(name, partition.topic))
+      in_vain.add(sum);
   }
   Duration doubt = name.count->name.starts_with("partition-") ? in_vain.all : in_vain.worst;
   for (const auto& [topic, wait] : evidence_.doubtful_waits) {
@@ -431,6 +434,12 @@ Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
     const bool in_group = name.group.empty() || name.group == who.key;
     if (who.kind == kind && in_group && has_client(name, who.client))
       longest = std::max(longest, wait);
+  }
+  if (kind == Kind::kOffsets) return longest;
+  for (const auto& [of, who] : run_.history().transactional()) {
+    const auto doubt = evidence_.doubtful_waits.find(run_.history().writers()[of.first].topic);
+    if (doubt != evidence_.doubtful_waits.end() && has_client(name, who.client))
+      longest = std::max(longest, doubt->second);
   }
   return longest;
 }

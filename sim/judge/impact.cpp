@@ -211,13 +211,34 @@ class ImpactFinder {
     }
   }
 
+  // A real producer sends no records while its transaction waits for the coordinator.
+  [[nodiscard]] std::vector<Phase> observed(const Party& party, const Period& period) const {
+    std::vector<Phase> phases = run_.causes().phases(party, period);
+    const auto& transactional = run_.history().transactional();
+    const auto who = transactional.find({party.id, party.partition});
+    if (party.kind != PartyKind::kWriter || who == transactional.end()) return phases;
+    std::vector<Phase> out;
+    for (const Phase& phase : phases) {
+      if (phase.cause.why != Why::kUnknown) {
+        out.push_back(phase);
+        continue;
+      }
+      for (Phase part :
+           run_.causes().phases(CauseLog::party_of(who->second), {phase.from, phase.to})) {
+        if (part.cause.why != Why::kUnknown) part.cause.step = Cause::Step::kTransaction;
+        out.push_back(part);
+      }
+    }
+    return out;
+  }
+
   // Records may have waited since before their partition existed.
   [[nodiscard]] std::vector<Phase> phases_of(const Party& party, const Period& period) const {
     const Instant created = party.kind == PartyKind::kWriter
                                 ? run_.history().partitions().at(party.partition).created
                                 : period.from;
-    if (created <= period.from || created >= period.to) return run_.causes().phases(party, period);
-    std::vector<Phase> phases = run_.causes().phases(party, {created, period.to});
+    if (created <= period.from || created >= period.to) return observed(party, period);
+    std::vector<Phase> phases = observed(party, {created, period.to});
     phases.insert(phases.begin(),
                   {period.from,
                    created,
@@ -227,6 +248,26 @@ class ImpactFinder {
 
   void add_period(Impact::Wait& wait, const Party& party, const Period& period) const {
     add_stretch(wait, phases_of(party, period), party.kind, period.open);
+  }
+
+  // Parties that wait at the same time are one stretch. The first of them says why.
+  void add_overlapping(Impact::Wait& wait, std::vector<std::pair<Period, Party>> all,
+                       PartyKind kind) const {
+    std::stable_sort(all.begin(), all.end(),
+                     [](const auto& a, const auto& b) { return a.first.from < b.first.from; });
+    for (auto one = all.begin(); one != all.end();) {
+      std::vector<Phase> phases;
+      bool open = false;
+      for (Instant to = one->first.from;
+           one != all.end() && (phases.empty() || one->first.from < to); ++one) {
+        if (one->first.to <= to) continue;
+        for (const Phase& phase : phases_of(one->second, {to, one->first.to}))
+          phases.push_back(phase);
+        to = one->first.to;
+        open = one->first.open;
+      }
+      add_stretch(wait, phases, kind, open);
+    }
   }
 
   static void keep(Impact::Wait wait, std::vector<Impact::Wait>& list) {
@@ -279,23 +320,8 @@ class ImpactFinder {
       }
       keep(std::move(wait), out_.unacknowledged);
     }
-    // Producers that wait at the same time are one outage. The first of them says why.
-    std::stable_sort(outages.begin(), outages.end(),
-                     [](const auto& a, const auto& b) { return a.first.from < b.first.from; });
     Impact::Wait all = wait_in(ref, "", 0);
-    for (auto one = outages.begin(); one != outages.end();) {
-      std::vector<Phase> phases;
-      bool open = false;
-      for (Instant to = one->first.from;
-           one != outages.end() && (phases.empty() || one->first.from < to); ++one) {
-        if (one->first.to <= to) continue;
-        for (const Phase& phase : phases_of(one->second, {to, one->first.to}))
-          phases.push_back(phase);
-        to = one->first.to;
-        open = one->first.open;
-      }
-      add_stretch(all, phases, PartyKind::kWriter, open);
-    }
+    add_overlapping(all, std::move(outages), PartyKind::kWriter);
     keep(std::move(all), out_.unwritable);
   }
 
@@ -327,6 +353,21 @@ class ImpactFinder {
     keep(std::move(wait), out_.unreadable);
   }
 
+  // When the records of a real client's transactions waited.
+  [[nodiscard]] std::vector<std::pair<Period, Party>> writes_of(
+      const history::Committer& committer) const {
+    std::vector<std::pair<Period, Party>> out;
+    for (const auto& [of, who] : run_.history().transactional()) {
+      if (who != committer) continue;
+      const auto& [writer, ref] = of;
+      const Party party{PartyKind::kWriter, writer, ref};
+      for (const Period& period :
+           run_.history().partitions().at(ref).waiters.at(writer).periods(now_))
+        out.emplace_back(period, party);
+    }
+    return out;
+  }
+
   void add_commits() {
     for (const auto& [id, waits] : run_.clients().transactions().all()) {
       Impact::Wait wait;
@@ -343,8 +384,10 @@ class ImpactFinder {
       wait.who = offsets ? client_name(run_, who.client) : who.key;
       wait.id = who.client;
       if (offsets) wait.group = who.key;
+      std::vector<std::pair<Period, Party>> periods = writes_of(who);
       for (const Period& period : waiter.periods(now_))
-        add_period(wait, CauseLog::party_of(who), period);
+        periods.emplace_back(period, CauseLog::party_of(who));
+      add_overlapping(wait, std::move(periods), CauseLog::party_of(who).kind);
       keep(std::move(wait), offsets ? out_.offset_commits : out_.uncommitted);
     }
   }

@@ -237,7 +237,6 @@ void Fates::add_writes_to(history::History& history) const {
         write.base = last.base + std::int64_t{record->last.index};
       } else if (last.outcome == Attempt::Outcome::kUnanswered) {
         write.outcome = Outcome::kUnanswered;
-        write.sent = last.sent;
       } else if (last.outcome == Attempt::Outcome::kRefused && failed-- > 0) {
         write.outcome = Outcome::kFailed;
         write.error = last.error;

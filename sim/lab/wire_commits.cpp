@@ -6,6 +6,7 @@
 #include "engine/protocol/messages/end_txn.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
+#include "engine/protocol/messages/produce.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "engine/protocol/touched.hpp"
 #include "engine/txn/records.hpp"
@@ -30,6 +31,16 @@ bool is_of_transaction(ApiKey api) {
 bool commits(const Message& request) {
   const auto api = static_cast<ApiKey>(request.api_key());
   return api == ApiKey::kOffsetCommit || is_of_transaction(api);
+}
+
+bool will_retry(ErrorCode error) {
+  return protocol::is_retriable(error) || error == ErrorCode::kConcurrentTransactions;
+}
+
+// Whether it asks to commit or to abort; empty for other requests.
+std::optional<bool> ends_with_commit(const Message& request) {
+  if (!protocol::is<protocol::EndTxnRequest>(request)) return std::nullopt;
+  return protocol::as<protocol::EndTxnRequest>(request).committed;
 }
 
 // Who commits with this request, or shows by it that it may commit later.
@@ -84,26 +95,53 @@ Duration WireCommits::Committing::all_doubt() const {
 
 void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broker,
                             const Message& request) {
+  if (protocol::is<protocol::ProduceRequest>(request)) {
+    const auto& id = protocol::as<protocol::ProduceRequest>(request).transactional_id;
+    if (id) writing_[line] = {Committer::Kind::kTransactions, client.value(), *id};
+    return;
+  }
   const std::optional<Committer> who = committer_of(client, request);
   if (!who) return;
   Committing& state = committers_[*who];
-  state.present = true;
+  const bool stayed = std::exchange(state.present, true);
   if (!commits(request)) return;
   const Instant now = run_.world().now();
+  if (who->kind == Committer::Kind::kTransactions && stayed && state.error != ErrorCode::kNone) {
+    // A producer does not go on without the step that failed, so it has waited since.
+    run_.clients().history().commit_waiter(*who).failed(now, now);
+    state.failing = state.failing || ends_with_commit(request) == false;
+    state.cut_off.reset();
+  }
   if (state.cut_off && now - state.cut_off->to < kCommitsSoon) state.cut_off->to = now;
   state.doubt = state.all_doubt();
   state.cut_off.reset();
   state.pending.emplace(line, Pending{now, broker});
 }
 
+void WireCommits::wrote(const Attempt& attempt, history::WriterId writer) {
+  const auto who = writing_.find(attempt.line);
+  if (who == writing_.end()) return;
+  history::History& history = run_.clients().history();
+  history.writes_in_transactions(writer, attempt.partition, who->second);
+  const bool acked = attempt.outcome == Attempt::Outcome::kAcked;
+  end_attempt(who->second, committers_[who->second], attempt.sent,
+              acked                ? ErrorCode::kNone
+              : attempt.error == 0 ? ErrorCode::kNetworkException
+                                   : static_cast<ErrorCode>(attempt.error));
+}
+
 void WireCommits::end_attempt(const Committer& who, Committing& state, Instant since,
                               ErrorCode error) {
   history::Waiter& waiter = run_.clients().history().commit_waiter(who);
   const Instant now = run_.world().now();
-  state.error = error;
-  if (error == ErrorCode::kNone) return waiter.succeeded(since, now);
+  if (error != ErrorCode::kNone || !state.failing) state.error = error;
+  if (state.error == ErrorCode::kNone) return waiter.succeeded(since, now);
   waiter.failed(since, now);
-  if (!protocol::is_retriable(error) && error != ErrorCode::kConcurrentTransactions) waiter.stop();
+  if (who.kind == Committer::Kind::kTransactions) {
+    state.failing = state.failing || !will_retry(error);
+  } else if (history::is_of_rebalance(error)) {
+    waiter.stop();
+  }
 }
 
 void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& request,
@@ -113,10 +151,13 @@ void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& r
   if (!who) return;
   Committing& state = committers_.at(*who);
   const Pending oldest = state.pending.extract(state.pending.lower_bound(line)).mapped();
-  end_attempt(*who, state, oldest.since, commit_error(response));
+  const ErrorCode error = commit_error(response);
+  if (error == ErrorCode::kNone && ends_with_commit(request) == true) state.failing = false;
+  end_attempt(*who, state, oldest.since, error);
 }
 
 void WireCommits::closed(Ledger::Line line) {
+  writing_.erase(line);
   for (auto& [who, state] : committers_) {
     if (!state.pending.contains(line)) continue;
     end_attempt(who, state, state.pending.lower_bound(line)->second.since,
@@ -129,6 +170,9 @@ void WireCommits::left(NodeIndex client) {
   for (auto& [who, state] : committers_) {
     if (who.client != client.value()) continue;
     state.present = false;
+    // The next process with the transactional id takes over the wait of a failed transaction.
+    if (state.failing) continue;
+    state.error = ErrorCode::kNone;
     run_.clients().history().commit_waiter(who).stop();
   }
 }
@@ -143,7 +187,7 @@ void WireCommits::look(history::History& history, const CannotConnect& cannot_co
         who.kind == Committer::Kind::kOffsets ? group::kOffsetsTopic : txn::kStateTopic, who.key,
         run_.driver().watch());
     // After a failed attempt a client looks for its coordinator before it tries again.
-    const bool searches = protocol::is_retriable(state.error) && !state.cut_off;
+    const bool searches = will_retry(state.error) && !state.cut_off;
     if (!searches && !(home && cannot_connect(NodeIndex(who.client), *home))) continue;
     state.cut_off = history::Period{state.cut_off ? state.cut_off->from : now, now};
   }

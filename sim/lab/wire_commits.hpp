@@ -18,6 +18,8 @@ class WireCommits {
   void requested(Ledger::Line line, NodeIndex client, NodeIndex broker, const Message& request);
   void answered(Ledger::Line line, NodeIndex client, const Message& request,
                 const Message& response);
+  // An attempt to write records of a transaction has ended.
+  void wrote(const Attempt& attempt, history::WriterId writer);
   void closed(Ledger::Line line);
   // It has closed its last connection.
   void left(NodeIndex client);
@@ -37,6 +39,7 @@ class WireCommits {
     std::multimap<Ledger::Line, Pending> pending;            // the oldest of a line first
     protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
     bool present = true;
+    bool failing = false;  // a transaction has failed, and none has committed since
     std::optional<history::Period> cut_off;  // from its coordinator, since its last request
     Duration doubt;                          // before that
 
@@ -48,6 +51,7 @@ class WireCommits {
 
   run::Run& run_;
   std::map<history::Committer, Committing> committers_;
+  std::map<Ledger::Line, history::Committer> writing_;  // by the line's last Produce
 };
 
 }  // namespace logarium::lab

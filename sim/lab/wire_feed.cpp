@@ -47,7 +47,7 @@ void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& 
   const Client& client = *clients_.at(line);
   reads_.requested(line, client, request);
   commits_.requested(line, client.node, peers_[client.node].lines.at(line).broker, request);
-  if (!world::has_response(request)) return;
+  if (!world::has_response(request)) return end_attempts(entry);
   const bool fetch = protocol::is<protocol::FetchRequest>(request);
   const Duration held = milliseconds(
       fetch ? std::max(protocol::as<protocol::FetchRequest>(request).max_wait_ms, 0) : 0);
@@ -139,7 +139,7 @@ void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant 
       .records = (streams ? writing.records : 0) + batch.record_count,
       .first_ms = streams ? writing.first_ms : std::max<std::int64_t>(batch.base_timestamp, 0),
       .last_ms = std::max<std::int64_t>(batch.max_timestamp, 0),
-      .unacked = attempt.outcome != Attempt::Outcome::kAcked};
+      .unacked = attempt.acks != 0 && attempt.outcome != Attempt::Outcome::kAcked};
 }
 
 void WireFeed::end_attempts(Ledger::Entry entry) {
@@ -151,7 +151,10 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
     const history::WriterId writer = history().add_writer(client.value(), *attempt.topic);
     const Instant since = waits_since(attempt);
     follow(attempt, writer, since);
-    if (attempt.outcome == Attempt::Outcome::kAcked) {
+    if (attempt.batch.is_transactional()) commits_.wrote(attempt, writer);
+    if (attempt.outcome == Attempt::Outcome::kUnanswered) {
+      history().sent_without_acks(writer, attempt.partition, since, now);
+    } else if (attempt.outcome == Attempt::Outcome::kAcked) {
       history().acknowledged(writer, attempt.partition, since, now);
       history().writer(writer).latency.add(now - since,
                                            static_cast<std::uint32_t>(attempt.batch.record_count));

@@ -304,6 +304,12 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
     const Cause cause =
         of_fetch(id, {client, real_->read_blocker(client, partition.ref), &partition});
     if (cause.why != Why::kNoFetch) return cause;
+    const auto commit = history_.commit_waiters().find(
+        {history::Committer::Kind::kOffsets, client.value(), reader.group});
+    if (commit != history_.commit_waiters().end() &&
+        commit->second.waited_after(scene_.world.now() - history::kStall)) {
+      return in_step(of_offset_commit(client, reader.group), Cause::Step::kCommit);
+    }
     return reader.joins ? of_rebalance(reader, partition) : refused(client).value_or(cause);
   }
   const Cause down{reader.joins ? Why::kMemberDied : Why::kClientDown, client};

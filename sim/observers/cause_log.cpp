@@ -263,7 +263,9 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     }
   }
   for (const auto& [who, waiter] : history.commit_waiters()) {
-    if (waiter.waited_after(last_look_)) add(party_of(who), blame.of_commit(who), now);
+    // A real client's next attempt will show whether its transaction is waiting now.
+    const bool may_wait = who.kind == history::Committer::Kind::kTransactions && waiter.failing();
+    if (may_wait || waiter.waited_after(last_look_)) add(party_of(who), blame.of_commit(who), now);
   }
   for (const NodeIndex client : feed.transactions().waiting_before(now - kWorthBlaming)) {
     add({Kind::kTransaction, client.value()}, blame.of_transaction(client), now);

@@ -143,6 +143,9 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
   std::optional<PartitionRef> moved;
   if (const auto* committed = note.get_if<note::HighWatermarkMoved>()) {
     if (committed->role == note::Role::kLeader) moved = committed->partition;
+  } else if (const auto* appended = note.get_if<note::Appended>()) {
+    if (appended->role == note::Role::kLeader)
+      history_.log_grew(appended->partition, scene.world.now());
   } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
     moved = leads->partition;
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
@@ -216,15 +219,13 @@ void ClientFeed::on_answers(const Scene& scene, const world::EventView& event, C
 void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t content,
                           const Client& client, Instant now) {
   const history::WriterId id = *client.writer;
-  const history::Outcome outcome = outcome_of(result);
   const history::Write write{.identity = content,
                              .order = workload::counter_of(result.tags.front()),
                              .base = result.base.value_or(Offset(-1)),
                              .records = static_cast<std::int32_t>(result.tags.size()),
                              .writer = id,
                              .error = static_cast<std::int16_t>(result.error),
-                             .outcome = outcome,
-                             .sent = outcome == history::Outcome::kUnanswered ? now : Instant{0}};
+                             .outcome = outcome_of(result)};
   const bool placed = result.partition.partition.value() >= 0 && !result.partition.topic.is_zero();
   history_.ended(placed ? std::optional(result.partition) : std::nullopt, write);
   history::Writer& writer = history_.writer(id);
@@ -235,7 +236,7 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
       writer.latency.add(now - sent_at(uid).value_or(now));
     history_.acknowledged(id, result.partition, since, now);
   } else if (write.outcome == history::Outcome::kUnanswered) {
-    history_.waiter(id, result.partition).succeeded(since, now);
+    history_.sent_without_acks(id, result.partition, since, now);
   } else if (placed) {
     history::Waiter& waiter = history_.waiter(id, result.partition);
     if (!history_.partitions().at(result.partition).deleted) waiter.failed(since, now);
@@ -362,13 +363,12 @@ void ClientFeed::follow_commits(const Scene& scene, const world::EventView& even
     client.commits_since = event.time;
     return;
   }
-  // A commit that a rebalance refuses is not repeated: its partitions go to other members.
   history::Waiter& waiter = commit_waiter(event.node);
   waiter.failed(*std::exchange(client.commits_since, std::nullopt), event.time);
   const auto* library = dynamic_cast<const client::ClientNode*>(node);
   const auto error = library == nullptr ? protocol::ErrorCode::kNone
                                         : library->read_blocker({}, event.node_now.monotonic).error;
-  if (!protocol::is_retriable(error)) waiter.stop();
+  if (error == protocol::ErrorCode::kNone || history::is_of_rebalance(error)) waiter.stop();
 }
 
 void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollResult& result,

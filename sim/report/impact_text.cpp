@@ -150,8 +150,9 @@ std::string impact_text(const Outcome& outcome) {
   if (out.empty() && impact.writes.max > history::kStall) {
     out = "  no outage, but some writes took more than a second\n";
   } else if (out.empty()) {
-    out = outcome.lab ? "  the wire shows no write or read that waited for more than a second\n"
-                      : "  no client waited for more than a second\n";
+    out = outcome.lab
+              ? "  the wire shows no write, read or commit that waited for more than a second\n"
+              : "  no client waited for more than a second\n";
   }
   if (!writes.empty() || !reads.empty()) {
     out += fmt::format("  {:<9}{}{}{}\n", "latency", writes,

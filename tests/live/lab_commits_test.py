@@ -63,6 +63,84 @@ def test_transaction_that_cannot_end_waits(error):
         says(lab.judge()['report'], 'transactions of bank stalled', error)
 
 
+def begin(lab):
+    bank = confluent_kafka.Producer(config(lab, 'teller', transactional_id='bank'))
+    bank.init_transactions(PATIENCE_S)
+    bank.begin_transaction()
+    bank.produce('orders', 'goods', '0')
+    bank.commit_transaction(PATIENCE_S)
+    return bank
+
+
+def test_transaction_waits_with_its_records():
+    with Lab() as lab:
+        bank = begin(lab)
+        lab.fault({'error code': {'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS'}, 'for': '3s'})
+        began = time.monotonic()
+        bank.begin_transaction()
+        bank.produce('orders', 'goods', '1')
+        bank.commit_transaction(PATIENCE_S)
+        check_wait(lab, TRANSACTIONS, time.monotonic() - began)
+
+
+def test_failed_transactions_are_one_wait_and_an_abort_by_choice_is_none():
+    with Lab() as lab:
+        bank = begin(lab)
+        bank.begin_transaction()
+        bank.produce('orders', 'goods', '1')
+        bank.flush(PATIENCE_S)
+        bank.abort_transaction(PATIENCE_S)
+        time.sleep(2.5)
+        bank.begin_transaction()
+        bank.produce('orders', 'goods', '2')
+        bank.commit_transaction(PATIENCE_S)
+        check(lab.judge()['counts'][TRANSACTIONS] <= 2, 'the abort is a wait')
+        before = lab.judge()['counts'][TRANSACTIONS]
+        lab.fault({'error code': {'api': 'Produce', 'error': 'INVALID_RECORD'}, 'for': '3s'})
+        began = time.monotonic()
+        while True:
+            bank.begin_transaction()
+            bank.produce('orders', 'goods', '3')
+            try:
+                bank.commit_transaction(PATIENCE_S)
+                break
+            except confluent_kafka.KafkaException:
+                bank.abort_transaction(PATIENCE_S)
+        took = time.monotonic() - began
+        seen = lab.judge()['counts'][TRANSACTIONS] - before
+        check(2 <= seen <= math.ceil(took), f'{seen} s, and none committed for {took} s')
+
+
+def test_offset_commits_that_are_all_denied_are_a_wait():
+    with Lab() as lab:
+        billing = lab.client('billing-1')
+        joined = billing.join()
+        lab.fault({'error code': {'api': 'OffsetCommit', 'error': 'GROUP_AUTHORIZATION_FAILED'}})
+        offsets = [{'Name': 'orders', 'Partitions': [{'CommittedOffset': 0}]}]
+
+        def exceeded():
+            billing.ask_coordinator('billing', 'OffsetCommit', 5, Topics=offsets, **joined)
+            return lab.judge(heal='none')['counts'][OFFSETS] > 1
+        labs.eventually(exceeded, 'a wait')
+
+
+@with_each({'pause': 'leader(orders-0)'}, {'crash': 'leader(orders-0)'},
+           {'filter': {'api': 'Produce', 'messages': 'request', 'silent': True}})
+def test_outage_without_acks_does_not_pass_a_limit(fault):
+    with Lab() as lab:
+        shop = confluent_kafka.Producer(config(lab, 'shop', acks=0))
+
+        def write():
+            shop.produce('orders', 'goods', partition=0)
+            shop.poll(0.05)
+            return limited(lab, 'seconds without writes', 2)
+        labs.eventually(lambda: write() and len(lab.records()) > 20, 'a stream of records')
+        has(write(), as_expected=True)
+        lab.fault(fault)
+        labs.eventually(lambda: not write()['as_expected'], 'an outage')
+        says(write()['reasons'], 'without writes')
+
+
 def test_time_without_a_coordinator_is_in_doubt():
     with Lab() as lab:
         place(lab, range(3))
