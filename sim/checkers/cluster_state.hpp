@@ -274,6 +274,11 @@ struct PartitionState : cluster::Partition {
   [[nodiscard]] bool begins_beyond(const ReplicaState& replica) const {
     return !ghost.empty() && replica.log_start > ghost_end;
   }
+  // Whether two logs hold the same up to and with an entry of each. After a loss, removed records
+  // are not compared: no truncation reaches below a leader's log start, and a crash may bring them
+  // back.
+  [[nodiscard]] bool same_up_to(const LogEntries& one, const LogEntry& last,
+                                const LogEntries& other, const LogEntry& other_last) const;
   // The smallest that any of its records may have been committed with.
   [[nodiscard]] std::int64_t least_min_isr() const;
   // Offset up to which the log agrees with the ghost: the end of the last common batch, at most

@@ -70,9 +70,26 @@ void drop_below(LogEntries& entries, std::uint64_t& first_chain, Offset offset) 
 
 std::uint64_t chain_after(const LogEntries& entries, std::uint64_t first, const LogEntry& entry) {
   const std::uint64_t before = entries.empty() ? first : entries.back().chain;
-  return fold(fold(fold(before, static_cast<std::uint64_t>(entry.base.value())),
-                   static_cast<std::uint64_t>(entry.leader_epoch.value())),
-              entry.content);
+  // A sum, so that the difference of two chains stands for the entries between them.
+  return before + fold(fold(fold(1, static_cast<std::uint64_t>(entry.base.value())),
+                            static_cast<std::uint64_t>(entry.leader_epoch.value())),
+                       entry.content);
+}
+
+bool PartitionState::same_up_to(const LogEntries& one, const LogEntry& last,
+                                const LogEntries& other, const LogEntry& other_last) const {
+  if (last.next == other_last.next && last.chain == other_last.chain) return true;
+  if (cuts.empty()) return false;
+  const Offset from = std::max({ghost_start, one.front().base, other.front().base});
+  if (last.base < from) return true;
+  const auto first_of = [from](const LogEntries& entries) {
+    const std::size_t at = entries_below(entries, from);
+    return entries[at + (entries[at].base < from ? 1 : 0)];
+  };
+  if (last.base != other_last.base) return false;
+  const LogEntry first = first_of(one), other_first = first_of(other);
+  return chain_after({}, 0, first) == chain_after({}, 0, other_first) &&
+         last.chain - first.chain == other_last.chain - other_first.chain;
 }
 
 bool PartitionState::commits(const ReplicaState& replica) const {
@@ -118,14 +135,14 @@ bool PartitionState::agrees(const ReplicaState& replica, Offset limit) const {
   // Mostly it stands at the same place in both logs.
   if (count <= replica.entries.size()) {
     const LogEntry& same = replica.entries[count - 1];
-    if (same.next == entry.next) return same.chain == entry.chain;
+    if (same.next == entry.next) return same_up_to(ghost, entry, replica.entries, same);
   }
   const std::size_t own = entries_below(replica.entries, entry.next);
   // Removed once, and back since a crash undid that: nobody told of it again.
   const bool unheard = replica.entries.empty() || entry.next <= replica.entries.front().base;
   if (unheard && entry.next <= replica.dropped_below) return true;
-  return own > 0 && replica.entries[own - 1].next == entry.next &&
-         replica.entries[own - 1].chain == entry.chain;
+  if (own == 0) return !cuts.empty() && entry.next <= ghost_start;
+  return same_up_to(ghost, entry, replica.entries, replica.entries[own - 1]);
 }
 
 Offset PartitionState::agreement(const ReplicaState& replica) const {

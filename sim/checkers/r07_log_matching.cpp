@@ -27,7 +27,10 @@ class LogMatching final : public CheckerOf<LogMatching> {
       if (other.id == own->id) continue;
       const auto theirs = entry_from(other.entries, entry.base, own->entries.size() - 1);
       if (!theirs || theirs->leader_epoch != entry.leader_epoch) continue;
-      if (theirs->content == entry.content && theirs->chain == entry.chain) continue;
+      if (theirs->content == entry.content &&
+          partition.same_up_to(own->entries, entry, other.entries, *theirs)) {
+        continue;
+      }
       report(findings, at,
              {fmt::format("{} and {} hold different records at or below offset {} of {}, both in "
                           "leader epoch {}",
