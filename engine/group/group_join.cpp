@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
@@ -61,6 +62,29 @@ bool same_wishes(const std::vector<MemberProtocol>& before,
                       const auto wanted = topics(known.metadata);
                       return known.name == asked.name && wanted && wanted == topics(asked.metadata);
                     });
+}
+
+// REQUIRES: same_wishes().
+bool gave_up_partitions(const MemberProtocol& before, const protocol::JoinGroupRequest& request) {
+  const auto owned = [](const Bytes& metadata) {
+    const auto told = protocol::decode_subscription(metadata);
+    std::set<std::pair<std::string, std::int32_t>> out;
+    for (const auto& topic : told.value().owned_partitions) {
+      for (const std::int32_t partition : topic.partitions) out.emplace(topic.topic, partition);
+    }
+    return out;
+  };
+  return !std::ranges::includes(owned(request.protocols.front().metadata), owned(before.metadata));
+}
+
+// Why a member joins again. Its generation and what it owns are part of its subscription.
+RebalanceReason reason_to_rejoin(const std::vector<MemberProtocol>& before, bool leads,
+                                 const protocol::JoinGroupRequest& request) {
+  if (before == protocols_of(request)) return RebalanceReason::kLeaderRejoined;
+  if (!same_wishes(before, request)) return RebalanceReason::kSubscriptionChanged;
+  return leads && !gave_up_partitions(before.front(), request)
+             ? RebalanceReason::kLeaderRejoined
+             : RebalanceReason::kPartitionsGivenUp;
 }
 
 // Version 0 has no rebalance timeout of its own.
@@ -163,10 +187,8 @@ void Group::join_again(const Scene& scene, const Call& call, const JoinRequest& 
     case State::kEmpty:
       ENSURE(false && "an empty group has no members");
   }
-  const RebalanceReason reason = !changed ? RebalanceReason::kLeaderRejoined
-                                 : same_wishes(members_.at(member).protocols, request)
-                                     ? RebalanceReason::kPartitionsGivenUp
-                                     : RebalanceReason::kSubscriptionChanged;
+  const RebalanceReason reason =
+      reason_to_rejoin(members_.at(member).protocols, members_.leader() == member, request);
   update(scene, member, call, request);
   rebalance(scene, {reason, request.member_id});
 }

@@ -11,6 +11,7 @@
 #include "engine/base/note_values.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/metadata/partition.hpp"
+#include "sim/observers/read_back.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -322,9 +323,10 @@ void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) co
     const checkers::PartitionState* partition = state.find(ref);
     if (topic == nullptr || partition == nullptr) continue;
     if (metadata::is_internal(*topic) || !run::fits_any(topics_, *topic)) continue;
+    const Offset held = run::end_of_copies(*partition);
     for (const checkers::LogEntry& entry : partition->ghost) {
       std::optional<protocol::Batch> batch = ledger_.stored(*partition, entry);
-      if (!batch) continue;
+      if (!batch || entry.base >= held) continue;
       const bool visible =
           !batch->is_transactional() || state.transactions().outcome_at(*partition, entry.base) ==
                                             note::TransactionOutcome::kCommitted;

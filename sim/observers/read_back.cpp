@@ -20,7 +20,8 @@ const checkers::ReplicaState* with_tail(const checkers::PartitionState& partitio
   return found;
 }
 
-// Without a leader nothing says which log counts. What no replica holds is lost in any case.
+}  // namespace
+
 Offset end_of_copies(const checkers::PartitionState& partition) {
   if (partition.leader || partition.deleted) return partition.ghost_end;
   Offset end = partition.ghost_start;
@@ -28,8 +29,6 @@ Offset end_of_copies(const checkers::PartitionState& partition) {
     end = std::max(end, replica.log_end);
   return end;
 }
-
-}  // namespace
 
 history::Log read_back(const checkers::ClusterState& state, const ClientFeed& feed,
                        PartitionRef ref, const SplitBatch& split) {

@@ -22,4 +22,7 @@ using SplitBatch = std::function<bool(const checkers::PartitionState&, const che
 [[nodiscard]] std::int64_t lag_in(const checkers::ClusterState& state,
                                   const checkers::GroupPartition& committed);
 
+// Without a leader nothing says which log counts. What no replica holds is lost in any case.
+[[nodiscard]] Offset end_of_copies(const checkers::PartitionState& partition);
+
 }  // namespace logarium::run

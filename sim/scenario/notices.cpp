@@ -155,6 +155,11 @@ void add_unread_by_own_assignment(const Model& model, std::vector<std::string>& 
           fmt::format("{} has its own assignment, so it does not read the partitions added to {}",
                       name, topic));
     }
+    if (!client.assign.empty() && client.config.contains("group.id")) {
+      out.push_back(name +
+                    " has its own assignment and keeps its own offsets; it commits none "
+                    "for its group.id");
+    }
     const auto reset = client.config.find("auto.offset.reset");
     if (client.assign.empty() || client.from != ReadFrom::kEarliest ||
         reset == client.config.end() || reset->second.text != "latest")

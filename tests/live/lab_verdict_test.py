@@ -152,6 +152,7 @@ def test_wipe_of_all_copies_loses_what_was_acked_and_not_what_was_unknown():
         verdict = lab.judge()
         has(verdict, as_expected=False, violations=[])
         has(verdict['counts'], acked=4, unknown=2, lost=4)
+        same([one['offset'] for one in lab.records()], [None] * 6)
         says(verdict['explained_losses'], 'was wiped', 'min.insync.replicas=2')
 
 

@@ -174,6 +174,18 @@ class Report(Case):
                        faults=[{'at': '5s', 'for': '1s', 'disk full': 'broker(2)'}])
         self.assertRegex(text, r' 5\.\d s  broker-2 exits: ')
 
+    def test_added_partitions_are_not_called_given_up(self):
+        for assignor in 'range', 'cooperative-sticky':
+            config = {'metadata.max.age.ms': 1000, 'partition.assignment.strategy': assignor}
+            text = text_of(clients=[producer(), member(config=config)],
+                           faults=[{'at': '10s', 'add partitions': {'topic': 't', 'partitions': 3}}])
+            self.assertIn('leader rejoined', text)
+            self.assertNotIn('given up', text)
+
+    def test_a_group_id_beside_an_own_assignment_is_noted(self):
+        reader = {'consumer': {'assign': 't', 'config': {'group.id': 'z'}}}
+        self.assertIn('commits none for its group.id', text_of(clients=[producer(), reader]))
+
     def test_a_backlog_is_not_called_no_wait(self):
         slow = {'from': 'clients', 'to': 'brokers', 'limit': '5KiB/s'}
         text = text_of(clients=[producer(rate='100/s', config={'batch.size': 500})],
