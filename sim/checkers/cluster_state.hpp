@@ -154,6 +154,8 @@ struct GhostCut {
   }
   // Whether it took, or may have taken, what stood at the offset.
   [[nodiscard]] bool covers(Offset offset) const { return anew <= offset && offset < reach; }
+  // Its leader had all that any replica has written. It excuses nothing.
+  [[nodiscard]] bool took_nothing() const { return reach <= anew; }
 };
 
 // A batch that recovery took for sound although its log never wrote it there: a bit flipped where

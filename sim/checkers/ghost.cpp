@@ -5,6 +5,16 @@
 #include "sim/checkers/cluster_state.hpp"
 
 namespace logarium::checkers {
+namespace {
+
+bool holds_all_of(const ReplicaState& leader, const ReplicaState& replica) {
+  if (replica.entries.empty()) return replica.log_end <= leader.log_end;
+  const LogEntry last = replica.entries.back();
+  const std::optional<LogEntry> own = entry_from(leader.entries, last.base, 0);
+  return own && own->chain == last.chain;
+}
+
+}  // namespace
 
 // Takes what the leader has below its high watermark into the ghost.
 void ClusterState::commit(PartitionState& state, const ReplicaState& leader, Offset committed) {
@@ -67,7 +77,9 @@ void ClusterState::cut_ghost(const At& at, PartitionState& state, const ReplicaS
     if (last_cut < state.outsider) {
       const Offset at_end = state.ghost_end;
       Offset reach = at_end;
-      for (const ReplicaState& replica : state.states) reach = std::max(reach, replica.log_end);
+      for (const ReplicaState& replica : state.states) {
+        if (!holds_all_of(leader, replica)) reach = std::max(reach, replica.log_end);
+      }
       state.cuts.push_back({at_end,
                             at_end,
                             at.event,

@@ -29,7 +29,7 @@ std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& gro
   if (home->misled()) return Excuse::kCorruptHeader;
   bool lost = home->deleted;
   for (const GhostCut& cut : home->cuts) {
-    lost = lost || std::max(cut.event, cut.deposed_until) >= event;
+    lost = lost || (!cut.took_nothing() && cut.event >= event) || cut.deposed_until >= event;
     // A deposed coordinator goes on until it hears of its successor.
     for (const ReplicaState& replica : home->states) {
       lost = lost || (replica.leading && replica.leader_epoch < cut.leader_epoch);

@@ -90,7 +90,7 @@ class ReadConsistency final : public CheckerOf<ReadConsistency> {
     };
     for (const GhostCut& cut : partition.cuts) {
       // Beyond what was known to be committed when the cut took all from there on.
-      const bool beyond = cut.event > read.at.event && base >= cut.to;
+      const bool beyond = !cut.took_nothing() && cut.event > read.at.event && base >= cut.to;
       const bool of_deposed = partition.replaced_from_outside(read.note.leader_epoch) &&
                               read.note.leader_epoch < cut.leader_epoch && cut.covers(base);
       if (holds(cut.lost, read.note) || beyond || of_deposed) return excused(Excuse::kLostRecords);

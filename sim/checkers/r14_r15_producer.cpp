@@ -114,7 +114,8 @@ class ProducerOrder final : public ProducerChecker<ProducerOrder> {
     const auto& cuts = c.partition.cuts;
     return std::any_of(cuts.begin(), cuts.end(), [&](const GhostCut& cut) {
       const bool here = cut.anew <= c.entry.base && c.entry.base < cut.reach;
-      return (c.batch.event < cut.event && here) || c.batch.in_flight(cut.event);
+      return (c.batch.event < cut.event && here) ||
+             (!cut.took_nothing() && c.batch.in_flight(cut.event));
     });
   }
 

@@ -151,7 +151,8 @@ std::optional<Excuse> TransactionLedger::damage(const PartitionState& partition,
   const Offset last =
       found == nullptr ? offset : ledger.brackets[found->bracket].marker.value_or(kNoEnd);
   for (const GhostCut& cut : partition.cuts) {
-    if (found != nullptr && first <= cut.reach && last >= cut.anew) return Excuse::kLostRecords;
+    if (found != nullptr && !cut.took_nothing() && first <= cut.reach && last >= cut.anew)
+      return Excuse::kLostRecords;
   }
   for (const PartitionLedger::Hole& hole : ledger.holes) {
     if (first <= hole.last && last >= hole.first) return hole.excuse;
@@ -166,7 +167,7 @@ std::optional<Excuse> TransactionLedger::damage_by(const PartitionState& partiti
                                                    std::uint64_t event) const {
   if (partition.misled()) return Excuse::kCorruptHeader;
   for (const GhostCut& cut : partition.cuts) {
-    if ((cut.oldest_write == 0 ? cut.event : cut.oldest_write) <= event)
+    if (!cut.took_nothing() && (cut.oldest_write == 0 ? cut.event : cut.oldest_write) <= event)
       return Excuse::kLostRecords;
   }
   for (const PartitionLedger::Hole& hole : of(partition).holes) {

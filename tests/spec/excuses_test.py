@@ -122,6 +122,17 @@ class TornTransaction(unittest.TestCase):
         self.scenario["faults"][-1] = {"at": "3s", "for": "1s", "power loss": "broker(4)"}
         self.assertGreater(self.must_fail()["counts"]["explained losses"], 0)
 
+    def test_its_only_replica_has_restarted_without_a_loss(self):
+        self.scenario = load("scenarios/properties/t1-late-commit.json")
+        self.scenario["cluster"]["brokers"] = 4
+        self.scenario["cluster"]["config"].update(
+            {"broker.session.timeout.ms": 1000, "broker.heartbeat.interval.ms": 200})
+        self.scenario["topics"][0]["assignment"] = [[4], [4]]
+        self.scenario["topics"].append({"name": "__transaction_state", "assignment": [[1, 2, 3]]})
+        self.scenario["clients"][0]["transfers"]["start"] = "4s"
+        self.scenario["faults"].append({"at": "100ms", "for": "2s", "crash": "broker(4)"})
+        self.assertEqual(used(self.must_fail()), set())
+
     def test_its_own_topic_is_deleted_later(self):
         self.scenario["faults"][-1]["delete topic"] = "accounts"
         self.must_fail()
