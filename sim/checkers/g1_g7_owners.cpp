@@ -73,6 +73,14 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       const GroupMember* member = group.member(owner.node);
       if (member == nullptr || owner.node == at.node || member->generation != n.generation)
         continue;
+      // An empty group that changes its protocol counts its generations anew.
+      const GroupStates& groups = state.groups();
+      if (group.expelled(*member) &&
+          groups.has_newer_protocol(owner.node) != groups.has_newer_protocol(at.node)) {
+        findings.excuse(kOneOwner, Excuse::kExpelledMember,
+                        {at.event, n.partition, {}, group.text()});
+        continue;
+      }
       const bool both_new = owner.assigned_in == n.generation;
       const Property property = both_new ? kOneOwner : kGivenUpFirst;
       if (excused(property, state, group, at, owner.node, member->joined, findings)) continue;

@@ -41,17 +41,20 @@ struct ExpiryCase {
     const auto batch = stored_batch(world, partition, leader.entries[at]);
     return batch && !batch->is_transactional() && expires(batch->max_timestamp);
   }
-  // Whether the producer of the log's last batch could have expired before that batch.
-  [[nodiscard]] bool last_follows_expiry() const {
+  // The batch before the log's last one from the same producer.
+  [[nodiscard]] std::optional<std::size_t> before_last() const {
     std::size_t at = leader.entries.size() - 1;
     const NodeIndex producer = sent(at)->producer;
     while (at-- > 0) {
-      if (sent(at) && sent(at)->producer == producer) return old_enough(at);
+      if (sent(at) && sent(at)->producer == producer) return at;
     }
-    return false;
+    return std::nullopt;
   }
-  // A leader takes any sequence from a producer that it has forgotten. A batch in flight that was
-  // overtaken then is out of order when it comes.
+  [[nodiscard]] std::int64_t sequence_after(std::size_t at) const {
+    return sent(at)->written_as.value() + (leader.entries[at].next - leader.entries[at].base);
+  }
+  // A leader takes any sequence from a producer that it has forgotten. An earlier batch, whether it
+  // was overtaken or is a retry, is out of order from then on.
   [[nodiscard]] std::vector<NodeIndex> overtaken_after_expiry() const {
     constexpr std::size_t kInFlightMax = 5;
     std::map<NodeIndex, std::vector<std::size_t>> places;
@@ -62,11 +65,8 @@ struct ExpiryCase {
     for (const auto& [producer, own] : places) {
       for (std::size_t i = std::max(own.size(), kInFlightMax + 1) - kInFlightMax; i < own.size();
            ++i) {
-        const LogEntry& before = leader.entries[own[i - 1]];
-        const std::int64_t next =
-            sent(own[i - 1])->written_as.value() + (before.next - before.base);
-        const std::int64_t first = sent(own[i])->written_as.value();
-        if (first != 0 && first != next && old_enough(own[i - 1])) found.push_back(producer);
+        if (sent(own[i])->written_as.value() != 0 && old_enough(own[i - 1]))
+          found.push_back(producer);
       }
     }
     return found;
@@ -91,23 +91,28 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
     const ReplicaState& leader = *partition.replica(state.node(at.node).id);
     if (leader.entries.empty() || leader.entries.back().sent == kNoContent) return;
     const SentBatch batch = sends.at(partition.ref, leader.entries.back().sent);
-    if (batch.written_again && batch.idempotent &&
-        case_of(partition, leader).last_follows_expiry()) {
+    const ExpiryCase write = case_of(partition, leader);
+    // Most runs are too short for any id to expire, and need not read the log to know it.
+    if (!batch.idempotent || !(batch.written_again || write.expires(earliest_.unix_ms()))) return;
+    const std::optional<std::size_t> before = write.before_last();
+    if (!before || !write.old_enough(*before)) return;
+    if (batch.written_again)
       retries_.emplace(partition.ref, appended->leader_epoch, appended->base);
-    }
+    const std::int64_t first = batch.written_as.value();
+    if (first != 0 && first != write.sequence_after(*before))
+      sends.refused_after_expiry(at.event, partition.ref, batch.producer);
   } else if (const auto* answered = note.get_if<note::ProduceAnswered>()) {
     const auto error = static_cast<protocol::ErrorCode>(answered->error);
     if (error != protocol::ErrorCode::kOutOfOrderSequenceNumber) return;
     const PartitionState* partition = state.find(answered->partition);
     const ReplicaState* leader = partition ? partition->replica(state.node(at.node).id) : nullptr;
     if (leader == nullptr) return;
-    // Most runs are too short for any id to expire, and need not read the whole log to know it.
     const ExpiryCase refusal = case_of(*partition, *leader);
     if (server_at(world, at.node) == nullptr || !refusal.expires(earliest_.unix_ms())) return;
     for (const NodeIndex producer : refusal.overtaken_after_expiry()) {
       sends.refused_after_expiry(at.event, partition->ref, producer);
     }
-  } else if (note.is<note::ClockChanged>()) {
+  } else if (note.is<note::ClockChanged>() || note.is<note::BecameLeader>()) {
     const Duration ahead{at.clocks.wall.ns - at.time.ns};
     Duration& most = most_ahead_.try_emplace(at.node, ahead).first->second;
     most = std::max(most, ahead);
