@@ -62,8 +62,10 @@ void History::deleted(PartitionRef ref) {
 }
 
 void History::log_grew(PartitionRef ref, Instant now) {
-  if (any_without_acks_ && partitions_.contains(ref))
-    partition_at(ref).unstored.succeeded(now, now);
+  if (!any_without_acks_ || !partitions_.contains(ref)) return;
+  Partition& partition = partition_at(ref);
+  partition.unstored.succeeded(now, now);
+  partition.last_unstored.reset();
 }
 
 void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
@@ -131,7 +133,9 @@ void History::acknowledged(WriterId writer, PartitionRef ref, Instant since, Ins
 void History::sent_without_acks(WriterId writer, PartitionRef ref, Instant since, Instant now) {
   any_without_acks_ = true;
   waiter(writer, ref).succeeded(since, now);
-  partition_at(ref).unstored.failed(now, now);
+  Partition& partition = partition_at(ref);
+  if (const auto before = std::exchange(partition.last_unstored, now))
+    partition.unstored.failed(*before, *before);
 }
 
 void History::writer_stopped(WriterId writer) {

@@ -140,9 +140,10 @@ struct Partition {
   std::uint32_t leader_changes = 0;
   archive::PackedVector<Write> writes;
   std::map<WriterId, Waiter> waiters;
-  Instant acked{0};              // last, to any producer
-  std::vector<Period> silences;  // between two acknowledgements, longer than kStall
-  Waiter unstored;               // records were sent with acks=0, and the log did not grow
+  Instant acked{0};                      // last, to any producer
+  std::vector<Period> silences;          // between two acknowledgements, longer than kStall
+  Waiter unstored;                       // records were sent with acks=0, and the log did not grow
+  std::optional<Instant> last_unstored;  // the newest such record, which may still be on its way
   std::map<ReaderId, Reading> readings;
   Latencies end_to_end;  // from sending to the first delivery to each reader
 };

@@ -153,6 +153,10 @@ void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& r
   const Pending oldest = state.pending.extract(state.pending.lower_bound(line)).mapped();
   const ErrorCode error = commit_error(response);
   if (error == ErrorCode::kNone && ends_with_commit(request) == true) state.failing = false;
+  if (error == ErrorCode::kNone &&
+      (ends_with_commit(request) || protocol::is<protocol::InitProducerIdRequest>(request))) {
+    state.began = oldest.since;
+  }
   end_attempt(*who, state, oldest.since, error);
 }
 
@@ -191,6 +195,20 @@ void WireCommits::look(history::History& history, const CannotConnect& cannot_co
     if (!searches && !(home && cannot_connect(NodeIndex(who.client), *home))) continue;
     state.cut_off = history::Period{state.cut_off ? state.cut_off->from : now, now};
   }
+}
+
+void WireCommits::stamped(Ledger::Line line, Instant time) {
+  constexpr Duration kClockError = milliseconds(100);
+  const auto who = writing_.find(line);
+  if (who == writing_.end()) return;
+  Committing& state = committers_[who->second];
+  if (time + kClockError < state.began) state.passes_on_timestamps = true;
+}
+
+bool WireCommits::passes_on_timestamps(Ledger::Line line) const {
+  const auto who = writing_.find(line);
+  const auto state = who == writing_.end() ? committers_.end() : committers_.find(who->second);
+  return state != committers_.end() && state->second.passes_on_timestamps;
 }
 
 client::Blocker WireCommits::blocker(const Committer& who) const {

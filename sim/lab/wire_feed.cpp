@@ -47,6 +47,8 @@ void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& 
   const Client& client = *clients_.at(line);
   reads_.requested(line, client, request);
   commits_.requested(line, client.node, peers_[client.node].lines.at(line).broker, request);
+  for (std::size_t i = entry.first; i < entry.first + entry.count; ++i)
+    commits_.stamped(line, waits_since(ledger_.attempts()[i]));
   if (!world::has_response(request)) return end_attempts(entry);
   const bool fetch = protocol::is<protocol::FetchRequest>(request);
   const Duration held = milliseconds(
@@ -93,7 +95,7 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
 
 // While a leader is dead no request shows that records wait; their timestamps do.
 Instant WireFeed::waits_since(const Attempt& attempt) const {
-  if (attempt.client->mirrors) return attempt.sent;
+  if (attempt.client->mirrors || commits_.passes_on_timestamps(attempt.line)) return attempt.sent;
   const std::int64_t began_ms = run_.world().options().wall_start.unix_ms();
   const std::int64_t stamped_ms = attempt.batch.base_timestamp;
   if (stamped_ms < began_ms || stamped_ms - began_ms >= Duration{attempt.sent.ns}.whole_ms() - 1) {

@@ -83,6 +83,19 @@ def test_transaction_waits_with_its_records():
         check_wait(lab, TRANSACTIONS, time.monotonic() - began)
 
 
+def test_timestamps_that_a_transaction_passes_on_are_no_wait():
+    with Lab() as lab:
+        bank = begin(lab)
+        stamp = int(time.time() * 1000)
+        before = lab.judge()['counts'][TRANSACTIONS]
+        for pause in 0.3, 0, 2.5:
+            time.sleep(pause)
+            bank.begin_transaction()
+            bank.produce('orders', 'goods', '1', timestamp=stamp)
+            bank.commit_transaction(PATIENCE_S)
+        has(limited(lab, TRANSACTIONS, before + 2), as_expected=True)
+
+
 def test_failed_transactions_are_one_wait_and_an_abort_by_choice_is_none():
     with Lab() as lab:
         bank = begin(lab)

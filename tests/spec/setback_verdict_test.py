@@ -82,6 +82,14 @@ class WithoutAcks(Case):
         self.assertEqual(result['verdict'], 'inconclusive')
         self.assertIn('40 more are in doubt', str(result['reasons']))
 
+    def test_the_pause_after_one_dropped_record_is_not_in_doubt(self):
+        error = {'api': 'Produce', 'error': 'NOT_LEADER_OR_FOLLOWER', 'count': 1}
+        result = run(clients=[producer(rate='6/min', config={'acks': 0})], duration='80s',
+                     faults=[{'at': '15s', 'error code': error}],
+                     expect={'at most': {'seconds without writes': 5}})
+        self.assertIn('1 of the records sent with acks=0', str(result['remarks']))
+        self.assertTrue(result['as_expected'], result['reasons'])
+
     def test_a_short_loss_leaves_it_decided(self):
         for seconds, expected in (2, True), (8, False):
             error = {'api': 'Produce', 'error': 'NOT_LEADER_OR_FOLLOWER'}
