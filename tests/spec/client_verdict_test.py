@@ -177,8 +177,8 @@ class Report(Case):
     def test_added_partitions_are_not_called_given_up(self):
         for assignor in 'range', 'cooperative-sticky':
             config = {'metadata.max.age.ms': 1000, 'partition.assignment.strategy': assignor}
-            text = text_of(clients=[producer(), member(config=config)],
-                           faults=[{'at': '10s', 'add partitions': {'topic': 't', 'partitions': 3}}])
+            grow = {'at': '10s', 'add partitions': {'topic': 't', 'partitions': 3}}
+            text = text_of(clients=[producer(), member(config=config)], faults=[grow])
             self.assertIn('leader rejoined', text)
             self.assertNotIn('given up', text)
 

@@ -130,6 +130,7 @@ class TornTransaction(unittest.TestCase):
         self.scenario["topics"][0]["assignment"] = [[4], [4]]
         self.scenario["topics"].append({"name": "__transaction_state", "assignment": [[1, 2, 3]]})
         self.scenario["clients"][0]["transfers"]["start"] = "4s"
+        self.scenario["phases"][0]["chaos"], self.scenario["duration"] = "14s", "34s"
         self.scenario["faults"].append({"at": "100ms", "for": "2s", "crash": "broker(4)"})
         self.assertEqual(used(self.must_fail()), set())
 
