@@ -126,7 +126,8 @@ std::optional<log::Ticket> Offsets::look(Env& env, Slot slot, const Asked& asked
       }
       answer.offset = bound.value();
       answer.leader_epoch = partition.leader_epoch()->value();
-      if (bound == partition.high_watermark()) tell();  // an open transaction hides the end
+      // With read_committed an open transaction hides the end.
+      if (asked.request.isolation_level != 1 || bound >= partition.high_watermark()) tell();
       return std::nullopt;
     case kEarliest:
     case kEarliestLocal: {
