@@ -420,6 +420,16 @@ Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
       in_vain.add(sum);
   }
   Duration doubt = name.count->name.starts_with("partition-") ? in_vain.all : in_vain.worst;
+  // Other producers may keep the log growing. Then only the share of its own records tells.
+  for (const Records::Producer& one : outcome_.records.producers) {
+    if (name.client.empty() || one.stored.unstored == 0 || !has_topic(name, one.sent.topic) ||
+        !has_client(name, one.sent.client)) {
+      continue;
+    }
+    const std::int64_t sent = std::max(one.sent.unanswered, one.stored.unstored);
+    const Duration share{outcome_.simulated.ns / sent * one.stored.unstored};
+    if (share > history::kStall) doubt = std::max(doubt, share);
+  }
   for (const auto& [topic, wait] : evidence_.doubtful_waits) {
     if (has_topic(name, topic) && touches(name, topic)) doubt = std::max(doubt, wait);
   }

@@ -90,6 +90,14 @@ class WithoutAcks(Case):
         self.assertIn('1 of the records sent with acks=0', str(result['remarks']))
         self.assertTrue(result['as_expected'], result['reasons'])
 
+    def test_other_producers_do_not_hide_one_whose_records_are_all_dropped(self):
+        big = producer(name='big', rate='20/s', config={'acks': 0}, **{'value size': '5KiB'})
+        for name, verdict in ('big', 'inconclusive'), ('small', 'pass'):
+            result = run(topics=[{'name': 't', 'config': {'max.message.bytes': 2000}}],
+                         clients=[big, producer(name='small', rate='20/s')], duration='60s',
+                         expect={'at most': {f'seconds without writes of client {name}': 2}})
+            self.assertEqual(result['verdict'], verdict, result['reasons'])
+
     def test_a_short_loss_leaves_it_decided(self):
         for seconds, expected in (2, True), (8, False):
             error = {'api': 'Produce', 'error': 'NOT_LEADER_OR_FOLLOWER'}
