@@ -24,6 +24,14 @@ def check_wait(lab, count, took):
     has(limited(lab, count, 600), as_expected=True)
 
 
+def teller(lab):
+    """Without the topic's metadata librdkafka holds its first record for a second: a true wait."""
+    bank = confluent_kafka.Producer(config(lab, 'teller', transactional_id='bank'))
+    bank.init_transactions(PATIENCE_S)
+    bank.list_topics('orders', PATIENCE_S)
+    return bank
+
+
 def test_prompt_commits_are_no_wait():
     with Lab() as lab:
         place(lab, range(3))
@@ -51,8 +59,7 @@ def test_late_response_to_an_offset_commit_is_a_wait():
 @with_each('COORDINATOR_LOAD_IN_PROGRESS', 'CONCURRENT_TRANSACTIONS')
 def test_transaction_that_cannot_end_waits(error):
     with Lab() as lab:
-        bank = confluent_kafka.Producer(config(lab, 'teller', transactional_id='bank'))
-        bank.init_transactions(PATIENCE_S)
+        bank = teller(lab)
         bank.begin_transaction()
         bank.produce('orders', 'goods', '0')
         bank.flush(PATIENCE_S)
@@ -64,8 +71,7 @@ def test_transaction_that_cannot_end_waits(error):
 
 
 def begin(lab):
-    bank = confluent_kafka.Producer(config(lab, 'teller', transactional_id='bank'))
-    bank.init_transactions(PATIENCE_S)
+    bank = teller(lab)
     bank.begin_transaction()
     bank.produce('orders', 'goods', '0')
     bank.commit_transaction(PATIENCE_S)
