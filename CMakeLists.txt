@@ -111,7 +111,7 @@ if(NOT embedded)
 endif()
 
 # logarium_batch(TARGET): with LOGARIUM_UNITY, its files are one translation unit, which pays for their
-# headers and templates once. What stands in the anonymous namespaces of one folder therefore needs
+# headers and templates once. What stands in the anonymous namespaces of one batch therefore needs
 # names of its own.
 function(logarium_batch target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${LOGARIUM_UNITY} UNITY_BUILD_BATCH_SIZE 0)
@@ -129,15 +129,29 @@ function(logarium_objects name type)
     CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 endfunction()
 
-# logarium_folder(FOLDER [COLD | HOT REGEX] LINKS ... PRIVATE ...): one folder, one target; engine/base
-# becomes engine_base. COLD: all its files are cold code. HOT: those that REGEX does not match are.
+# logarium_folder(FOLDER [COLD | HOT REGEX] [WITH TARGET] LINKS ... PRIVATE ...): one folder, one target;
+# engine/base becomes engine_base. COLD: all its files are cold code. HOT: those that REGEX does not
+# match are. WITH: in a batch build its files join those of TARGET, whose headers they share.
 # The graph below is the whole design.
 function(logarium_folder folder)
-  cmake_parse_arguments(ARG "COLD" "HOT" "LINKS;PRIVATE" ${ARGN})
+  cmake_parse_arguments(ARG "COLD" "HOT;WITH" "LINKS;PRIVATE" ${ARGN})
   string(REPLACE "/" "_" name "${folder}")
   file(GLOB_RECURSE sources RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS
     "${PROJECT_SOURCE_DIR}/${folder}/*.cpp")
   list(FILTER sources EXCLUDE REGEX "/(main|small_blocks)\\.cpp$")
+  set_property(GLOBAL APPEND PROPERTY LOGARIUM_FOLDERS ${name})
+  if(ARG_WITH AND LOGARIUM_UNITY)
+    add_library(${name} ALIAS ${ARG_WITH})
+    target_sources(${ARG_WITH} PRIVATE ${sources})
+    foreach(link IN LISTS ARG_LINKS)
+      get_target_property(host ${link} NAME)
+      if(NOT host STREQUAL ARG_WITH)
+        target_link_libraries(${ARG_WITH} PUBLIC ${link})
+      endif()
+    endforeach()
+    target_link_libraries(${ARG_WITH} PRIVATE ${ARG_PRIVATE})
+    return()
+  endif()
   if(ARG_HOT)
     set(cold ${sources})
     list(FILTER cold EXCLUDE REGEX "${ARG_HOT}")
@@ -152,49 +166,48 @@ function(logarium_folder folder)
   if(ARG_COLD)
     target_compile_options(${name} PRIVATE ${cold_code})
   endif()
-  set_property(GLOBAL APPEND PROPERTY LOGARIUM_FOLDERS ${name})
 endfunction()
 
 # ---- the folders, each with what it may include (ARCHITECTURE.md) ------------
 logarium_folder(engine/base LINKS fmt::fmt PRIVATE PkgConfig::ISAL PkgConfig::XXHASH)
 logarium_folder(engine/config COLD LINKS engine_base)
-logarium_folder(engine/security COLD LINKS engine_config
+logarium_folder(engine/security COLD WITH engine_config LINKS engine_config
   PRIVATE OpenSSL::Crypto nlohmann_json::nlohmann_json)
 logarium_folder(engine/protocol LINKS engine_security
   HOT "/codec/|/(batch|codec|control|fetch|framing|produce|records)\\.cpp$"
   PRIVATE ZLIB::ZLIB PkgConfig::LZ4 Snappy::snappy PkgConfig::ZSTD PkgConfig::RE2)
 logarium_folder(engine/rpc LINKS engine_protocol)
-logarium_folder(engine/log LINKS engine_protocol)
+logarium_folder(engine/log WITH engine_rpc LINKS engine_protocol)
 logarium_folder(engine/raft COLD LINKS engine_log engine_rpc)
 logarium_folder(engine/metadata COLD LINKS engine_protocol)
-logarium_folder(engine/controller COLD LINKS engine_raft engine_metadata)
-logarium_folder(engine/replica LINKS engine_log engine_rpc engine_metadata)
-logarium_folder(engine/coordinator COLD LINKS engine_metadata)
-logarium_folder(engine/group COLD LINKS engine_coordinator)
-logarium_folder(engine/txn COLD LINKS engine_coordinator)
-logarium_folder(engine/client LINKS engine_rpc)
-logarium_folder(engine/zookeeper COLD LINKS engine_protocol)
-logarium_folder(engine/zk_mode COLD LINKS engine_controller engine_zookeeper
+logarium_folder(engine/controller COLD WITH engine_raft LINKS engine_raft engine_metadata)
+logarium_folder(engine/replica WITH engine_rpc LINKS engine_log engine_rpc engine_metadata)
+logarium_folder(engine/coordinator COLD WITH engine_metadata LINKS engine_metadata)
+logarium_folder(engine/group COLD WITH engine_metadata LINKS engine_coordinator)
+logarium_folder(engine/txn COLD WITH engine_metadata LINKS engine_coordinator)
+logarium_folder(engine/client WITH engine_rpc LINKS engine_rpc)
+logarium_folder(engine/zookeeper COLD WITH engine_raft LINKS engine_protocol)
+logarium_folder(engine/zk_mode COLD WITH engine_raft LINKS engine_controller engine_zookeeper
   PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(engine/server LINKS engine_controller engine_replica engine_group engine_txn
   engine_client engine_zk_mode)
-logarium_folder(engine/runtime LINKS engine_server engine_client)
+logarium_folder(engine/runtime WITH engine_server LINKS engine_server engine_client)
 logarium_folder(sim/archive LINKS engine_base PRIVATE PkgConfig::LZ4)
 logarium_folder(sim/workload LINKS engine_client sim_archive)
-logarium_folder(sim/world LINKS engine_runtime sim_workload)
+logarium_folder(sim/world WITH sim_workload LINKS engine_runtime sim_workload)
 logarium_folder(sim/cluster LINKS engine_base)
 logarium_folder(sim/checkers LINKS sim_world sim_cluster engine_server)
 logarium_folder(sim/scenario COLD LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/trace LINKS engine_protocol sim_cluster
   PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json)
 logarium_folder(sim/history LINKS engine_protocol sim_archive)
-logarium_folder(sim/observers LINKS sim_scenario sim_history)
-logarium_folder(sim/run LINKS sim_observers)
+logarium_folder(sim/observers WITH sim_history LINKS sim_scenario sim_history)
+logarium_folder(sim/run WITH sim_history LINKS sim_observers)
 logarium_folder(sim/judge COLD LINKS sim_run)
-logarium_folder(sim/sites COLD LINKS sim_judge)
-logarium_folder(sim/report COLD LINKS sim_judge PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/plots COLD LINKS sim_report PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/record LINKS sim_plots sim_trace)
+logarium_folder(sim/sites COLD WITH sim_judge LINKS sim_judge)
+logarium_folder(sim/report COLD WITH sim_judge LINKS sim_judge PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/plots COLD WITH sim_judge LINKS sim_report PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/record WITH sim_trace LINKS sim_plots sim_trace)
 logarium_folder(sim/api LINKS sim_record)
 logarium_folder(sim/explore LINKS sim_record sim_sites PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/drill COLD LINKS sim_explore PRIVATE nlohmann_json::nlohmann_json)
