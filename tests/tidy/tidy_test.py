@@ -43,7 +43,7 @@ LEGAL = {
     'tests/unit/engine/log/index_test.cpp': '#include <catch2/catch_test_macros.hpp>\n'
         '#include "engine/log/index.hpp"\n#include <chrono>\nfloat f = 1.5;\n',
     'tests/support/cluster.hpp': HEADER + '#include <catch2/catch_test_macros.hpp>\n',
-    'CMakeLists.txt': 'logarium_folder(engine/raft LINKS engine_log engine_rpc)\n',
+    'CMakeLists.txt': 'logarium_folder(engine/raft WITH engine_txn LINKS engine_log engine_rpc)\n',
     'README.md': 'using namespace std; float\n',
 }
 
@@ -83,6 +83,8 @@ PLANTED = [
     # Directions of includes.
     ('engine/log may not link engine/raft',
      {'CMakeLists.txt': 'logarium_folder(engine/log LINKS engine_raft\n  PRIVATE x)\n'}),
+    ('engine/log may not link engine/raft',
+     {'CMakeLists.txt': 'logarium_folder(engine/log WITH engine_raft LINKS engine_raft)\n'}),
     ('engine/base may not include engine/log',
      {'engine/base/a.cpp': '#include "engine/log/x.hpp"\n',
       'engine/log/x.hpp': HEADER}),
