@@ -55,6 +55,11 @@ endif()
 if(LOGARIUM_UNITY)
   target_compile_options(logarium_flags INTERFACE "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 endif()
+# Most of what g++ allocates for a batch stays in use, so collecting garbage early only costs time.
+if(LOGARIUM_UNITY)
+  target_compile_options(logarium_flags INTERFACE
+    $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1250000>)
+endif()
 # g++ 12 at -O2 takes the storage of an empty std::optional or std::variant for uninitialised values
 # that are read; clang and the sanitizers watch over the real ones.
 target_compile_options(logarium_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
@@ -207,22 +212,22 @@ logarium_folder(sim/world WITH sim_workload LINKS engine_runtime sim_workload)
 logarium_folder(sim/cluster LINKS engine_base)
 logarium_folder(sim/checkers LINKS sim_world sim_cluster engine_server)
 logarium_folder(sim/scenario COLD LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/trace LINKS engine_protocol sim_cluster
+logarium_folder(sim/trace WITH sim_workload LINKS engine_protocol sim_cluster
   PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json)
-logarium_folder(sim/history LINKS engine_protocol sim_archive)
-logarium_folder(sim/observers WITH sim_history LINKS sim_scenario sim_history)
-logarium_folder(sim/run WITH sim_history LINKS sim_observers)
+logarium_folder(sim/history WITH sim_workload LINKS engine_protocol sim_archive)
+logarium_folder(sim/observers WITH sim_workload LINKS sim_scenario sim_history)
+logarium_folder(sim/run WITH sim_workload LINKS sim_observers)
 logarium_folder(sim/judge COLD LINKS sim_run)
 logarium_folder(sim/sites COLD WITH sim_judge LINKS sim_judge)
 logarium_folder(sim/report COLD WITH sim_judge LINKS sim_judge PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/plots COLD WITH sim_judge LINKS sim_report PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/record WITH sim_trace LINKS sim_plots sim_trace)
+logarium_folder(sim/record WITH sim_workload LINKS sim_plots sim_trace)
 logarium_folder(sim/api LINKS sim_record)
 logarium_folder(sim/explore LINKS sim_record sim_sites PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/drill COLD LINKS sim_explore PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/batch COLD LINKS sim_explore)
 logarium_folder(sim/replay LINKS sim_record PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/command COLD LINKS sim_record sim_sites PRIVATE CLI11::CLI11)
+logarium_folder(sim/command COLD WITH sim_judge LINKS sim_record sim_sites PRIVATE CLI11::CLI11)
 if(Boost_FOUND)
   logarium_folder(engine/tls COLD LINKS engine_security PRIVATE OpenSSL::SSL PkgConfig::RE2)
   logarium_folder(engine/live LINKS engine_runtime engine_tls
@@ -260,7 +265,8 @@ endif()
 
 # For --version, and what our clients tell brokers of themselves (KIP-511).
 foreach(target engine_rpc sim_command)
-  target_compile_definitions(${target} PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
+  get_target_property(unit ${target} NAME)
+  target_compile_definitions(${unit} PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
 endforeach()
 
 if(IMGUI_FOUND AND STB_FOUND)
@@ -286,8 +292,11 @@ add_custom_command(OUTPUT "${fingerprint}"
   COMMAND ${CMAKE_COMMAND} "-DROOT=${PROJECT_SOURCE_DIR}" "-DOUT=${fingerprint}"
     -P "${PROJECT_SOURCE_DIR}/sim/trace/fingerprint.cmake"
   DEPENDS ${fingerprinted} "${PROJECT_SOURCE_DIR}/sim/trace/fingerprint.cmake")
-target_sources(sim_trace PRIVATE "${fingerprint}")
-set_source_files_properties("${fingerprint}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# In a target of its own, because one with a generated file waits for all that it links.
+logarium_objects(source_fingerprint OBJECT "${fingerprint}")
+target_link_libraries(source_fingerprint PRIVATE logarium_flags)
+get_target_property(unit sim_trace NAME)
+target_sources(${unit} PRIVATE $<TARGET_OBJECTS:source_fingerprint>)
 
 # logarium_program(NAME MAIN LINKS...). g++ 12 sees null pointers in CLI11's headers.
 function(logarium_program name main)

@@ -241,4 +241,14 @@ int run_program(int argc, char** argv, const ChosenVerb& chosen,
   }
 }
 
+int run_short_program(int argc, char** argv) {
+  RunVerb verb;
+  ChosenVerb chosen;
+  return run_program(argc, argv, chosen, [&](CLI::App& app) {
+    add_run(app, verb, chosen);
+    app.get_subcommand("run")->footer(
+        "`./logarium run --on kafka --help` also lists the options for Apache Kafka.");
+  });
+}
+
 }  // namespace logarium::cli

@@ -51,5 +51,7 @@ void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen);
 // sets `chosen`, and returns the program's exit code.
 [[nodiscard]] int run_program(int argc, char** argv, const ChosenVerb& chosen,
                               const std::function<void(CLI::App&)>& add_commands);
+// The same with the command `run` alone.
+[[nodiscard]] int run_short_program(int argc, char** argv);
 
 }  // namespace logarium::cli
