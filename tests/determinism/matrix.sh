@@ -3,6 +3,7 @@
 # Each build runs scenarios of the library and the storms in tests/determinism/scenarios (five
 # seconds of chaos, with separate and with combined roles), once plain and once with serialised
 # messages and a run file. Digest, events, verdict and exit code must equal the first build's.
+# A storm must also end as its file expects, because no other test runs its seeds.
 #
 #              by default, a sample          CI_FULL=1, the whole matrix
 #   builds     ci-release, clang-debug       also fuzz (sanitizers), gcc-debug, clang-release
@@ -70,7 +71,8 @@ field() { grep -oE "\"$1\": *(\"[^\"]*\"|[^,} ]+)" | head -n 1 | sed 's/^[^:]*: 
 
 # one PROGRAM FOLDER NUMBER SCENARIO SEED MODE: FOLDER/NUMBER gets one line of what must be equal.
 one() {
-  local out status args=()
+  local out status args=() allowed=2
+  [[ $4 == scenarios/* ]] || allowed=0
   [[ -z $5 ]] || args+=(--seed "$5")
   [[ $6 == plain ]] || args+=(--wire)
   # A scenario with several sites has no run file.
@@ -81,8 +83,9 @@ one() {
   out=${out//$'\n'/ }
   printf '%s seed=%s exit=%s digest=%s events=%s verdict=%s\n' "$4" "${5:-own}" "$status" \
     "$(field digest <<<"$out")" "$(field events <<<"$out")" "$(field verdict <<<"$out")" >"$2/$3"
-  if ((status > 2)) || [[ -z $(field digest <<<"$out") ]]; then
-    { echo "matrix: $1 run $4 ${args[*]}: exit $status"; tail -n 20 "$2/$3.stderr"; } >&2
+  if ((status > allowed)) || [[ -z $(field digest <<<"$out") ]]; then
+    echo "matrix: $1 run $4 ${args[*]}: exit $status, verdict $(field verdict <<<"$out")" >&2
+    tail -n 20 "$2/$3.stderr" >&2
     return 1
   fi
   rm -f "$2/$3.stderr"
