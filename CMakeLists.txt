@@ -42,13 +42,15 @@ set(shadow -Wshadow)
 if(LOGARIUM_UNITY)
   set(shadow $<$<CXX_COMPILER_ID:GNU>:-Wshadow=local>)
 endif()
-target_compile_options(logarium_flags INTERFACE
-  -Wall -Wextra -Wpedantic ${shadow} -Wconversion -Wsign-conversion -Wold-style-cast
-  -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Werror=switch
-  -ffp-contract=off)
-# Another project's compiler settings give other warnings, and its people cannot act on ours.
-if(embedded)
+target_compile_options(logarium_flags INTERFACE -ffp-contract=off)
+# Warnings take time to find, and users who only build the program or embed the library cannot act on
+# them. The preset dev and all presets of CI have them.
+if(embedded OR (LOGARIUM_UNITY AND NOT LOGARIUM_WERROR))
   target_compile_options(logarium_flags INTERFACE -w)
+else()
+  target_compile_options(logarium_flags INTERFACE
+    -Wall -Wextra -Wpedantic ${shadow} -Wconversion -Wsign-conversion -Wold-style-cast
+    -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Werror=switch)
 endif()
 # A batch includes its files by their whole paths. Messages name them from the top folder all the same,
 # and every checkout shares the objects in ccache.
@@ -203,12 +205,12 @@ logarium_folder(engine/client WITH engine_rpc LINKS engine_rpc)
 logarium_folder(engine/zookeeper COLD WITH engine_raft LINKS engine_protocol)
 logarium_folder(engine/zk_mode COLD WITH engine_raft LINKS engine_controller engine_zookeeper
   PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(engine/server LINKS engine_controller engine_replica engine_group engine_txn
-  engine_client engine_zk_mode)
-logarium_folder(engine/runtime WITH engine_server LINKS engine_server engine_client)
+logarium_folder(engine/server COLD WITH engine_metadata LINKS engine_controller engine_replica
+  engine_group engine_txn engine_client engine_zk_mode)
+logarium_folder(engine/runtime LINKS engine_server engine_client)
 logarium_folder(sim/archive LINKS engine_base PRIVATE PkgConfig::LZ4)
 logarium_folder(sim/workload LINKS engine_client sim_archive)
-logarium_folder(sim/world WITH sim_workload LINKS engine_runtime sim_workload)
+logarium_folder(sim/world WITH sim_workload LINKS engine_server sim_workload)
 logarium_folder(sim/cluster LINKS engine_base)
 logarium_folder(sim/checkers LINKS sim_world sim_cluster engine_server)
 logarium_folder(sim/scenario COLD LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json)
@@ -222,18 +224,20 @@ logarium_folder(sim/sites COLD WITH sim_judge LINKS sim_judge)
 logarium_folder(sim/report COLD WITH sim_judge LINKS sim_judge PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/plots COLD WITH sim_judge LINKS sim_report PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/record WITH sim_workload LINKS sim_plots sim_trace)
+logarium_folder(sim/playback LINKS sim_record)
 logarium_folder(sim/api LINKS sim_record)
-logarium_folder(sim/explore LINKS sim_record sim_sites PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/explore LINKS sim_playback sim_sites PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/drill COLD LINKS sim_explore PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/batch COLD LINKS sim_explore)
-logarium_folder(sim/replay LINKS sim_record PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/replay WITH sim_playback LINKS sim_playback engine_runtime
+  PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/command COLD WITH sim_judge LINKS sim_record sim_sites PRIVATE CLI11::CLI11)
 if(Boost_FOUND)
   logarium_folder(engine/tls COLD LINKS engine_security PRIVATE OpenSSL::SSL PkgConfig::RE2)
   logarium_folder(engine/live LINKS engine_runtime engine_tls
     PRIVATE Boost::headers Threads::Threads PkgConfig::RE2)
   logarium_folder(sim/admin COLD LINKS engine_live)
-  logarium_folder(sim/attach LINKS sim_trace sim_admin)
+  logarium_folder(sim/attach LINKS sim_playback sim_admin)
   logarium_folder(sim/import COLD LINKS sim_scenario sim_admin)
   logarium_folder(sim/tools LINKS sim_command sim_admin
     PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/runtime/event_hash.hpp"
+#include "engine/base/event_hash.hpp"
 #include "engine/runtime/redaction.hpp"
 
 namespace logarium::runtime {

@@ -6,9 +6,9 @@
 #include <variant>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/event_hash.hpp"
 #include "engine/base/hash.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "engine/runtime/event_hash.hpp"
 #include "engine/runtime/input_log_coding.hpp"
 #include "engine/server/expire.hpp"
 

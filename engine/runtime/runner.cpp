@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/perform.hpp"
 #include "engine/runtime/input_log_writer.hpp"
-#include "engine/runtime/perform.hpp"
 #include "engine/runtime/redaction.hpp"
 
 namespace logarium::runtime {

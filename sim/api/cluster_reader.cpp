@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "sim/record/live_view.hpp"
 #include "sim/record/recorder.hpp"
 
 namespace logarium::api {

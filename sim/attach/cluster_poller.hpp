@@ -14,7 +14,7 @@
 #include "sim/attach/cluster_observer.hpp"
 #include "sim/attach/groups_observer.hpp"
 #include "sim/attach/observed_run.hpp"
-#include "sim/trace/feed.hpp"
+#include "sim/playback/feed.hpp"
 
 namespace logarium::attach {
 

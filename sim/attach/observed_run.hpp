@@ -12,7 +12,7 @@
 #include "engine/base/ids.hpp"
 #include "engine/base/note.hpp"
 #include "engine/base/time.hpp"
-#include "sim/trace/feed.hpp"
+#include "sim/playback/feed.hpp"
 
 namespace logarium::attach {
 

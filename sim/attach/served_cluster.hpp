@@ -10,7 +10,7 @@
 #include "engine/base/input.hpp"
 #include "sim/attach/groups_observer.hpp"
 #include "sim/attach/observed_run.hpp"
-#include "sim/trace/feed.hpp"
+#include "sim/playback/feed.hpp"
 
 namespace logarium::group {
 class ConsumerGroup;

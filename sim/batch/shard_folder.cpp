@@ -22,12 +22,12 @@ Result<> write_text(const std::string& path, const std::string& text) {
 }
 
 // How the shard's sweep ended; empty when it has not.
-Result<std::string> end_in(const trace::ResultsFile& file, const ShardJob& job,
+Result<std::string> end_in(const explore::ResultsFile& file, const ShardJob& job,
                            std::uint32_t shard) {
-  const Result<std::vector<trace::ResultsPart>> parts = file.parts();
+  const Result<std::vector<explore::ResultsPart>> parts = file.parts();
   if (!parts) return parts.error();
-  for (const trace::ResultsPart& part : parts.value()) {
-    const trace::ResultsPart own{job.seeds.first, job.seeds.last, shard, job.shards, part.ended};
+  for (const explore::ResultsPart& part : parts.value()) {
+    const explore::ResultsPart own{job.seeds.first, job.seeds.last, shard, job.shards, part.ended};
     if (part == own) return part.ended;
   }
   return std::string();
@@ -61,8 +61,8 @@ Result<> ShardFolder::open(const std::string& script_text) {
   }
   for (const auto& entry : std::filesystem::directory_iterator(path_, failure)) {
     if (entry.path().extension() != ".results") continue;
-    const Result<trace::ResultsFile> file = trace::ResultsFile::read(entry.path());
-    const std::string why = file ? trace::differs(file.value().of(), job_.of) : "";
+    const Result<explore::ResultsFile> file = explore::ResultsFile::read(entry.path());
+    const std::string why = file ? explore::differs(file.value().of(), job_.of) : "";
     if (!why.empty()) return Error{why + "; choose another folder"};
   }
   if (const Result<> written = write_text(script(), script_text); !written) return written;
@@ -70,7 +70,7 @@ Result<> ShardFolder::open(const std::string& script_text) {
 }
 
 Result<std::uint64_t> ShardFolder::count(std::uint32_t shard) const {
-  const Result<trace::ResultsFile> file = trace::ResultsFile::read(results(shard));
+  const Result<explore::ResultsFile> file = explore::ResultsFile::read(results(shard));
   if (!file) return file.error();
   const Result<std::vector<std::uint64_t>> seeds = file.value().seeds();
   if (!seeds) return seeds.error();
@@ -80,7 +80,7 @@ Result<std::uint64_t> ShardFolder::count(std::uint32_t shard) const {
 Result<ShardState> ShardFolder::verify(std::uint32_t shard) const {
   std::error_code failure;
   if (!std::filesystem::exists(results(shard), failure)) return ShardState{};
-  Result<trace::ResultsFile> file = trace::ResultsFile::read(results(shard));
+  Result<explore::ResultsFile> file = explore::ResultsFile::read(results(shard));
   if (!file) return file.error();
   explore::KeptResults kept(std::move(file).value());
   const Result<std::string> end = end_in(kept.file(), job_, shard);
@@ -109,16 +109,16 @@ void ShardFolder::set_aside(std::uint32_t shard) const {
 }
 
 Result<> ShardFolder::reopen(std::uint32_t shard) const {
-  Result<trace::ResultsFile> file = trace::ResultsFile::open(results(shard), job_.of);
+  Result<explore::ResultsFile> file = explore::ResultsFile::open(results(shard), job_.of);
   if (!file) return file.error();
   return file.value().add(
-      trace::ResultsPart{job_.seeds.first, job_.seeds.last, shard, job_.shards, ""});
+      explore::ResultsPart{job_.seeds.first, job_.seeds.last, shard, job_.shards, ""});
 }
 
 Result<explore::SweepResult> ShardFolder::merge() const {
   std::vector<explore::KeptResults> files;
   for (std::uint32_t shard = 1; shard <= job_.shards; ++shard) {
-    Result<trace::ResultsFile> file = trace::ResultsFile::read(results(shard));
+    Result<explore::ResultsFile> file = explore::ResultsFile::read(results(shard));
     if (!file) return file.error();
     files.emplace_back(std::move(file).value());
   }

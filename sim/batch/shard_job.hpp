@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/explore/results_file.hpp"
 #include "sim/explore/sweep.hpp"
-#include "sim/trace/results_file.hpp"
 
 namespace logarium::batch {
 
@@ -15,7 +15,7 @@ struct ShardJob {
   // Slurm's default MaxArraySize allows no more, and `merge` has all files open at once.
   static constexpr std::uint32_t kShardsMax = 1000;
 
-  trace::ResultsOf of;  // shards run `of.scenario`, and report it as `of.path`
+  explore::ResultsOf of;  // shards run `of.scenario`, and report it as `of.path`
   explore::SeedRange seeds;
   std::uint32_t shards = 1;
   std::uint32_t jobs = 0;  // worker processes of each; 0: not given

@@ -14,10 +14,10 @@
 #include "sim/command/chosen_model.hpp"
 #include "sim/command/output.hpp"
 #include "sim/explore/diff.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/scenario/settings.hpp"
-#include "sim/trace/run_file.hpp"
 
 namespace logarium::cli {
 namespace {

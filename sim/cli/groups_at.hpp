@@ -7,7 +7,7 @@
 
 #include "engine/base/result.hpp"
 #include "sim/checkers/group_state.hpp"
-#include "sim/trace/run_file.hpp"
+#include "sim/playback/run_file_reader.hpp"
 
 namespace logarium::cli {
 

@@ -52,7 +52,7 @@ bool scheduler_options_fit(const SweepVerb& verb) {
   return true;
 }
 
-batch::ShardJob shard_job(const SweepVerb& verb, explore::SeedRange seeds, trace::ResultsOf of) {
+batch::ShardJob shard_job(const SweepVerb& verb, explore::SeedRange seeds, explore::ResultsOf of) {
   constexpr std::uint64_t kShardsUsual = 10;
   const auto usual = static_cast<std::uint32_t>(std::min(kShardsUsual, seeds.size()));
   batch::ShardJob job{std::move(of), seeds,         verb.shards > 0 ? verb.shards : usual,

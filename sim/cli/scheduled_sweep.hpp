@@ -13,7 +13,7 @@ namespace logarium::cli {
 [[nodiscard]] bool scheduler_options_fit(const SweepVerb& verb);
 
 [[nodiscard]] batch::ShardJob shard_job(const SweepVerb& verb, explore::SeedRange seeds,
-                                        trace::ResultsOf of);
+                                        explore::ResultsOf of);
 // An exit code, and complained of, when nothing could be submitted.
 [[nodiscard]] std::variant<explore::SweepResult, ExitCode> sweep_on_slurm(
     const SweepVerb& verb, const batch::ShardJob& job, Progress& progress);

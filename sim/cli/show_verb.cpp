@@ -17,10 +17,10 @@
 #include "sim/command/output.hpp"
 #include "sim/judge/outcome.hpp"
 #include "sim/observers/note_word.hpp"
+#include "sim/playback/cursor.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "sim/replay/inspect.hpp"
 #include "sim/scenario/scenario_file.hpp"
-#include "sim/trace/cursor.hpp"
-#include "sim/trace/run_file.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::cli {

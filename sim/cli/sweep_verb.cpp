@@ -68,7 +68,7 @@ std::optional<SweepPlan> plan_of(const SweepVerb& verb) {
 }
 
 // The report, and the exit code that it stands for.
-ExitCode report(const explore::SweepResult& result, const trace::ResultsOf& whose,
+ExitCode report(const explore::SweepResult& result, const explore::ResultsOf& whose,
                 const CiOutput& ci, Format format, double wall_s) {
   const explore::Swept of{whose.name, whose.path, shell_word(whose.path) + whose.arguments};
   if (result.trouble) complain("sweep: " + result.trouble->message);
@@ -103,11 +103,11 @@ Progress::SoFar so_far_of(const explore::SweepResult& result) {
 std::variant<explore::SweepResult, ExitCode> sweep_here(const SweepVerb& verb,
                                                         const SweepPlan& plan,
                                                         const scenario::Model& model,
-                                                        const trace::ResultsOf& of,
+                                                        const explore::ResultsOf& of,
                                                         Progress& progress) {
   std::optional<explore::KeptResults> kept;
   if (!verb.results.empty()) {
-    Result<trace::ResultsFile> file = trace::ResultsFile::open(verb.results, of);
+    Result<explore::ResultsFile> file = explore::ResultsFile::open(verb.results, of);
     if (!file) {
       complain("sweep: --results " + file.error().message);
       // What is there and may be written holds something else.
@@ -138,7 +138,7 @@ std::variant<explore::SweepResult, ExitCode> sweep_here(const SweepVerb& verb,
 // The scenario of merged results, for their coverage. Only the program that made the runs knows
 // which marks and properties they could have reached.
 Result<scenario::Model> covered_scenario(const explore::SweepResult& result,
-                                         const trace::ResultsOf& of) {
+                                         const explore::ResultsOf& of) {
   if (of.fingerprint != trace::source_fingerprint()) {
     return Error{"the results are of another version of the program"};
   }
@@ -163,7 +163,7 @@ ExitCode sweep(const SweepVerb& verb) {
     complain("sweep: --coverage and --shrink do not support a scenario with several sites");
     return ExitCode::kBadInput;
   }
-  const trace::ResultsOf of =
+  const explore::ResultsOf of =
       explore::results_of(*model, verb.origin_path.empty() ? verb.scenario : verb.origin_path,
                           verb.origin_arguments + arguments_of(verb.settings, verb.rules_on));
   if (verb.scheduler == "kubernetes") return print_manifest(verb, shard_job(verb, plan->seeds, of));
@@ -188,7 +188,7 @@ ExitCode merge(const MergeVerb& verb) {
   const Progress clock(0, "seeds");
   std::vector<explore::KeptResults> files;
   for (const std::string& path : verb.files) {
-    Result<trace::ResultsFile> file = trace::ResultsFile::read(path);
+    Result<explore::ResultsFile> file = explore::ResultsFile::read(path);
     if (!file) {
       complain("sweep merge: " + file.error().message);
       return ExitCode::kBadInput;
@@ -200,7 +200,7 @@ ExitCode merge(const MergeVerb& verb) {
     complain("sweep merge: " + merged.error().message);
     return ExitCode::kBadInput;
   }
-  const trace::ResultsOf& of = files.front().file().of();
+  const explore::ResultsOf& of = files.front().file().of();
   const scenario::Model swept =
       scenario::read(of.scenario, of.name, scenario::Naming::kSites).model;
   merged.value().sample = swept.sample;

@@ -6,7 +6,7 @@
 #include "engine/base/json_string.hpp"
 #include "sim/cli/verbs.hpp"
 #include "sim/command/output.hpp"
-#include "sim/trace/run_file.hpp"
+#include "sim/playback/run_file_reader.hpp"
 
 namespace logarium::cli {
 namespace {

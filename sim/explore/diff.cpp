@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "sim/judge/outcome.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "sim/scenario/library.hpp"
-#include "sim/trace/run_file.hpp"
 
 namespace logarium::explore {
 namespace {

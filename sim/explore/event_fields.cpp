@@ -7,12 +7,12 @@
 #include <map>
 #include <variant>
 
+#include "engine/base/event_hash.hpp"
 #include "engine/base/note_list.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/api_key.hpp"
 #include "engine/protocol/enveloping.hpp"
 #include "engine/protocol/message_tools.hpp"
-#include "engine/runtime/event_hash.hpp"
 #include "sim/judge/outcome.hpp"
 #include "sim/observers/note_word.hpp"
 
@@ -247,8 +247,7 @@ std::vector<FieldDifference> differences(const std::vector<EventField>& a,
 
 std::vector<FieldDifference> differences(const Deeds& a, const Deeds& b) {
   std::vector<FieldDifference> out;
-  if (a.received && b.received &&
-      runtime::frame_hash(*a.received) != runtime::frame_hash(*b.received)) {
+  if (a.received && b.received && frame_hash(*a.received) != frame_hash(*b.received)) {
     out.push_back(frame_difference("received", *a.received, *b.received));
   }
   for (std::size_t i = 0; i < std::max(a.actions.size(), b.actions.size()); ++i) {
@@ -256,7 +255,7 @@ std::vector<FieldDifference> differences(const Deeds& a, const Deeds& b) {
       out.push_back({"asked of the host", "", action_text(b.actions[i])});
     } else if (i >= b.actions.size()) {
       out.push_back({"asked of the host", action_text(a.actions[i]), ""});
-    } else if (runtime::action_hash(a.actions[i]) != runtime::action_hash(b.actions[i])) {
+    } else if (action_hash(a.actions[i]) != action_hash(b.actions[i])) {
       out.push_back(action_difference(a.actions[i], b.actions[i]));
     }
   }

@@ -13,7 +13,6 @@
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/judge/judge.hpp"
-#include "sim/record/live_view.hpp"
 #include "sim/record/recorder.hpp"
 #include "sim/report/report.hpp"
 

@@ -14,8 +14,8 @@
 #include "engine/base/effect.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "sim/playback/run_source.hpp"
 #include "sim/run/run.hpp"
-#include "sim/trace/run_source.hpp"
 
 namespace logarium::explore {
 

@@ -8,7 +8,7 @@
 
 namespace logarium::explore {
 
-trace::ResultsOf results_of(const scenario::Model& model, std::string path, std::string arguments) {
+ResultsOf results_of(const scenario::Model& model, std::string path, std::string arguments) {
   return {trace::source_fingerprint(), scenario::write(model), model.name, std::move(path),
           std::move(arguments)};
 }

@@ -14,7 +14,7 @@
 namespace logarium::explore {
 namespace {
 
-using Part = trace::ResultsPart;
+using Part = ResultsPart;
 
 // Ranges that do not overlap, ascending.
 std::vector<SeedRange> asked_for(const std::vector<Part>& parts) {
@@ -133,8 +133,8 @@ Result<std::vector<std::uint64_t>> seeds_in(const std::vector<KeptResults>& file
 Result<std::vector<Part>> parts_in(const std::vector<KeptResults>& files) {
   std::vector<Part> out;
   for (const KeptResults& file : files) {
-    const trace::ResultsOf& first = files.front().file().of();
-    if (const std::string why = trace::differs(file.file().of(), first); !why.empty()) {
+    const ResultsOf& first = files.front().file().of();
+    if (const std::string why = differs(file.file().of(), first); !why.empty()) {
       return Error{
           fmt::format("{}: {}, unlike {}; merged files must have the same scenario and version",
                       file.file().path(), why, files.front().file().path())};

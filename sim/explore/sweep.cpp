@@ -69,7 +69,7 @@ class Sweeping {
   [[nodiscard]] bool over() const {
     return failed_ || result_.stopped != Stopped::kNo || result_.trouble.has_value();
   }
-  [[nodiscard]] trace::ResultsPart part(std::string_view ended) const {
+  [[nodiscard]] ResultsPart part(std::string_view ended) const {
     return {options_.seeds.first, options_.seeds.last, options_.shard.number, options_.shard.of,
             std::string(ended)};
   }

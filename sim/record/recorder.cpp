@@ -1,9 +1,40 @@
 #include "sim/record/recorder.hpp"
 
-#include "sim/record/live_view.hpp"
 #include "sim/report/report.hpp"
 
 namespace logarium::run {
+namespace {
+
+std::string_view kind_name(world::NodeKind kind) {
+  switch (kind) {
+    case world::NodeKind::kBroker:
+      return "broker";
+    case world::NodeKind::kController:
+      return "controller";
+    case world::NodeKind::kCombined:
+      return "combined";
+    case world::NodeKind::kClient:
+      return "client";
+    case world::NodeKind::kZooKeeper:
+      return "zookeeper";
+  }
+  return "?";
+}
+
+}  // namespace
+
+std::vector<trace::NodeInfo> node_infos(const world::World& world) {
+  std::vector<trace::NodeInfo> out;
+  for (std::uint32_t i = 0; i < world.size(); ++i) {
+    const world::NodeIndex node(i);
+    // In run files a client's id is 0.
+    const NodeId id = world.kind(node) == world::NodeKind::kZooKeeper
+                          ? NodeId(-1)
+                          : std::max(world.node_id(node), NodeId(0));
+    out.push_back({world.name(node), std::string(kind_name(world.kind(node))), id});
+  }
+  return out;
+}
 
 void Recorder::begin(const world::World& world) {
   view_ = trace::View(node_infos(world));

@@ -68,6 +68,9 @@ class Recorder final : public world::Observer {
   std::optional<Error> failure_;
 };
 
+// The nodes of a world as run files name them.
+[[nodiscard]] std::vector<trace::NodeInfo> node_infos(const world::World& world);
+
 // What is kept of an event.
 [[nodiscard]] trace::InputRecord input_of(const world::EventView& event);
 [[nodiscard]] std::vector<trace::Lost> lost_of(const world::EventView& event);

@@ -6,8 +6,8 @@
 
 #include "engine/base/digest.hpp"
 #include "engine/base/ensure.hpp"
+#include "engine/base/event_hash.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "engine/runtime/event_hash.hpp"
 #include "engine/server/server_node.hpp"
 
 namespace logarium::run {
@@ -237,7 +237,7 @@ IncarnationRun::Difference IncarnationRun::give_answer(const InputEntry& entry) 
   Result<IoDone> answer = disk_.answer(io);
   if (!answer) return misfit("io id", answer.error().message);
   const IoDone& done = answer.value();
-  const std::uint64_t content = runtime::io_content_hash(done);
+  const std::uint64_t content = io_content_hash(done);
   Difference difference;
   if (done.status != io.status) {
     difference = {0, "io status", both(status_name(io.status), status_name(done.status))};

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/event_hash.hpp"
 #include "engine/base/mark.hpp"
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "engine/runtime/event_hash.hpp"
 
 namespace logarium::world {
 
@@ -272,7 +272,7 @@ std::optional<note::EndCause> World::handle(const EventView& event, std::uint64_
   }
 
   std::uint64_t payload = absorb(static_cast<std::uint64_t>(now_.ns), node.value());
-  payload = absorb(payload, runtime::input_hash(*event.input, hash));
+  payload = absorb(payload, input_hash(*event.input, hash));
   const std::optional<note::EndCause> exit = perform(node, effects, payload);
   for (const Note& note : effects.notes) payload = absorb(payload, note_hash(note));
   digest_.add(absorb(payload, process.node->random_fingerprint()));

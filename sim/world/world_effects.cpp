@@ -5,18 +5,13 @@
 #include <variant>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/event_hash.hpp"
 #include "engine/base/note_values.hpp"
+#include "engine/base/perform.hpp"
 #include "engine/protocol/record_bytes.hpp"
-#include "engine/runtime/event_hash.hpp"
-#include "engine/runtime/perform.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::world {
-
-using runtime::endpoint_hash;
-using runtime::exit_hash;
-using runtime::file_op_hash;
-using runtime::frame_hash;
 
 namespace {
 
@@ -37,7 +32,7 @@ constexpr std::size_t kIndexOf = index_of<A>();
 
 }  // namespace
 
-// Takes a step's actions (engine/runtime/perform.hpp) and folds each into the event's hash.
+// Takes a step's actions (engine/base/perform.hpp) and folds each into the event's hash.
 struct World::Performer {
   World& world;
   NodeIndex node;
@@ -80,7 +75,7 @@ struct World::Performer {
 std::optional<note::EndCause> World::perform(NodeIndex node, const Effects& effects,
                                              std::uint64_t& hash) {
   Performer performer{*this, node, hash, std::nullopt};
-  runtime::perform(effects, performer);
+  logarium::perform(effects, performer);
   return performer.end;
 }
 

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/event_hash.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/metadata/partition.hpp"
 #include "engine/protocol/enveloping.hpp"
-#include "engine/runtime/event_hash.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::world {

@@ -18,11 +18,12 @@
 #include "engine/base/random.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "sim/judge/judge.hpp"
-#include "sim/record/live_view.hpp"
+#include "sim/playback/cursor.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "sim/record/recorder.hpp"
 #include "sim/scenario/scenario_file.hpp"
-#include "sim/trace/cursor.hpp"
 #include "tests/determinism/stormy.hpp"
+#include "tests/support/live_view.hpp"
 
 using namespace logarium;
 

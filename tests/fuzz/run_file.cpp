@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/trace/cursor.hpp"
-#include "sim/trace/run_file.hpp"
+#include "sim/playback/cursor.hpp"
+#include "sim/playback/run_file_reader.hpp"
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/trace/run_source.hpp"
+#include "sim/playback/run_source.hpp"
 
 namespace logarium::test {
 

@@ -7,9 +7,9 @@
 
 #include "engine/base/random.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "sim/record/long_run.hpp"
+#include "sim/playback/long_run.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "sim/scenario/scenario_file.hpp"
-#include "sim/trace/run_file.hpp"
 #include "viz/model/run_index.hpp"
 
 using namespace logarium;

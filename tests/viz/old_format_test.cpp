@@ -15,8 +15,8 @@
 
 #include "engine/base/note_replica.hpp"
 #include "engine/base/state_json.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "sim/trace/database.hpp"
-#include "sim/trace/run_file.hpp"
 #include "viz/app/viewer.hpp"
 
 using namespace logarium;

@@ -7,10 +7,10 @@
 
 #include "engine/base/random.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "sim/record/live_view.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "sim/run/run.hpp"
 #include "sim/trace/database.hpp"
-#include "sim/trace/run_file.hpp"
+#include "tests/support/live_view.hpp"
 #include "tests/viz/recorded_story.hpp"
 #include "viz/model/replicas.hpp"
 

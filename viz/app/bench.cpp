@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "engine/base/percentile.hpp"
-#include "sim/record/long_run.hpp"
+#include "sim/playback/long_run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "viz/app/stage.hpp"
 #include "viz/app/viewer.hpp"

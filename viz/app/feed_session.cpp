@@ -11,8 +11,8 @@
 #include <thread>
 #include <utility>
 
-#include "sim/trace/feed.hpp"
-#include "sim/trace/run_gatherer.hpp"
+#include "sim/playback/feed.hpp"
+#include "sim/playback/run_gatherer.hpp"
 
 namespace logarium::viz {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "sim/judge/judge.hpp"
-#include "sim/record/growing_run.hpp"
+#include "sim/playback/growing_run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "viz/app/sites_session.hpp"
 

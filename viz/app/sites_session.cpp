@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/judge/sites_outcome.hpp"
-#include "sim/record/growing_run.hpp"
+#include "sim/playback/growing_run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/sites/verdict.hpp"
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
+#include "sim/playback/run_source.hpp"
 #include "sim/plots/series.hpp"
-#include "sim/trace/run_source.hpp"
 #include "sim/trace/summary.hpp"
 #include "viz/model/felt.hpp"
 #include "viz/model/flight.hpp"

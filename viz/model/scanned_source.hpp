@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "sim/trace/run_source.hpp"
+#include "sim/playback/run_source.hpp"
 #include "sim/trace/summary.hpp"
 
 namespace logarium::viz {

@@ -1,10 +1,10 @@
 #include <catch2/catch_test_macros.hpp>
 #include <string>
 
+#include "engine/base/event_hash.hpp"
 #include "engine/base/hash.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/base/state_visitor.hpp"
-#include "engine/runtime/event_hash.hpp"
 #include "engine/runtime/input_log_coding.hpp"
 #include "engine/runtime/input_log_reader.hpp"
 #include "engine/runtime/input_log_writer.hpp"

@@ -4,7 +4,7 @@
 #include "engine/protocol/consumer_protocol.hpp"
 #include "sim/attach/cluster_observer.hpp"
 #include "sim/attach/groups_observer.hpp"
-#include "sim/trace/run_gatherer.hpp"
+#include "sim/playback/run_gatherer.hpp"
 
 using namespace logarium;
 using namespace logarium::attach;

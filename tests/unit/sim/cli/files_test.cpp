@@ -9,9 +9,9 @@
 #include <filesystem>
 #include <string>
 
+#include "engine/base/event_hash.hpp"
 #include "engine/base/random.hpp"
 #include "engine/live/files.hpp"
-#include "engine/runtime/event_hash.hpp"
 #include "sim/replay/replay_disk.hpp"
 
 namespace logarium {
@@ -42,7 +42,7 @@ class Pair {
     REQUIRE(live.status == simulated.value().status);
     REQUIRE(live.length == simulated.value().length);
     REQUIRE(live.names == simulated.value().names);
-    REQUIRE(runtime::io_content_hash(live) == runtime::io_content_hash(simulated.value()));
+    REQUIRE(io_content_hash(live) == io_content_hash(simulated.value()));
   }
 
  private:

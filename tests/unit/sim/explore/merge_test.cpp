@@ -28,11 +28,11 @@ struct MergeFolder {
   [[nodiscard]] KeptResults keep(std::uint32_t shard, const std::vector<SeedResult>& results,
                                  const std::string& ended = "all done") const {
     const std::string name = std::to_string(++files) + ".results";
-    Result<trace::ResultsFile> file = trace::ResultsFile::open(
-        (path / name).string(), {"0123", "{}", "outage", "outage.json", ""});
+    Result<ResultsFile> file =
+        ResultsFile::open((path / name).string(), {"0123", "{}", "outage", "outage.json", ""});
     REQUIRE(file);
     KeptResults out(std::move(file).value());
-    REQUIRE(out.file().add(trace::ResultsPart{1, 4, shard, 2, ended}).ok());
+    REQUIRE(out.file().add(ResultsPart{1, 4, shard, 2, ended}).ok());
     for (const SeedResult& one : results) REQUIRE(out.add(one).ok());
     return out;
   }

@@ -1,6 +1,6 @@
 #include <catch2/catch_test_macros.hpp>
 
-#include "tests/unit/sim/trace/random_events.hpp"
+#include "tests/support/random_events.hpp"
 
 using namespace logarium;
 using namespace logarium::trace;

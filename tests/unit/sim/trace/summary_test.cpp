@@ -5,7 +5,7 @@
 #include <catch2/catch_test_macros.hpp>
 #include <numeric>
 
-#include "tests/unit/sim/trace/random_events.hpp"
+#include "tests/support/random_events.hpp"
 
 using namespace logarium;
 using namespace logarium::trace;

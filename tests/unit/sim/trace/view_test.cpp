@@ -7,7 +7,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "engine/base/state_visitor.hpp"
-#include "tests/unit/sim/trace/random_events.hpp"
+#include "tests/support/random_events.hpp"
 
 using namespace logarium;
 using namespace logarium::trace;

@@ -3,7 +3,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "sim/record/growing_run.hpp"
+#include "sim/playback/growing_run.hpp"
 #include "tests/unit/viz/app/recorded.hpp"
 #include "viz/app/live_session.hpp"
 #include "viz/app/reduce.hpp"

@@ -9,7 +9,7 @@
 
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_host.hpp"
-#include "sim/trace/run_file.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "tests/unit/viz/app/layout_lint.hpp"
 #include "tests/unit/viz/app/recorded.hpp"
 #include "viz/model/causes.hpp"

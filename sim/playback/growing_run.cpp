@@ -1,4 +1,4 @@
-#include "sim/record/growing_run.hpp"
+#include "sim/playback/growing_run.hpp"
 
 #include <utility>
 
@@ -7,7 +7,6 @@
 #include "engine/controller/controller.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
-#include "sim/record/live_view.hpp"
 #include "sim/record/recorder.hpp"
 
 namespace logarium::run {

@@ -10,7 +10,7 @@
 
 #include "engine/base/effect.hpp"
 
-namespace logarium::runtime {
+namespace logarium {
 
 // `effects` is const, or not: then the host may move from what it is handed.
 template <class E, class H>
@@ -32,4 +32,4 @@ void perform(E& effects, H& host) {
   }
 }
 
-}  // namespace logarium::runtime
+}  // namespace logarium

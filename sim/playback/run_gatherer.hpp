@@ -7,8 +7,8 @@
 #include <memory>
 #include <vector>
 
+#include "sim/playback/run_source.hpp"
 #include "sim/trace/chunk.hpp"
-#include "sim/trace/run_source.hpp"
 #include "sim/trace/summary.hpp"
 
 namespace logarium::trace {

@@ -2,8 +2,8 @@
 #include <memory>
 
 #include "sim/judge/judge.hpp"
+#include "sim/playback/growing_run.hpp"
 #include "sim/plots/series.hpp"
-#include "sim/record/growing_run.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 using namespace logarium;

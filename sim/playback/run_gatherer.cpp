@@ -1,4 +1,4 @@
-#include "sim/trace/run_gatherer.hpp"
+#include "sim/playback/run_gatherer.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,8 +1,8 @@
-#include "engine/runtime/event_hash.hpp"
+#include "engine/base/event_hash.hpp"
 
 #include <type_traits>
 
-namespace logarium::runtime {
+namespace logarium {
 namespace {
 
 template <class T>
@@ -102,4 +102,4 @@ std::uint64_t action_hash(const Action& action) {
       action);
 }
 
-}  // namespace logarium::runtime
+}  // namespace logarium

@@ -1,11 +1,10 @@
-#include "sim/record/long_run.hpp"
+#include "sim/playback/long_run.hpp"
 
 #include <fmt/format.h>
 
 #include <memory>
 #include <utility>
 
-#include "sim/record/live_view.hpp"
 #include "sim/record/recorder.hpp"
 #include "sim/scenario/driver.hpp"
 #include "sim/scenario/faults/process.hpp"

@@ -1,4 +1,4 @@
-#include "sim/trace/feed.hpp"
+#include "sim/playback/feed.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "sim/judge/outcome.hpp"
+#include "sim/playback/run_gatherer.hpp"
 #include "sim/plots/collector.hpp"
 #include "sim/run/run.hpp"
-#include "sim/trace/run_gatherer.hpp"
 
 namespace logarium::run {
 

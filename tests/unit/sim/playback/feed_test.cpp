@@ -1,10 +1,10 @@
-#include "sim/trace/feed.hpp"
+#include "sim/playback/feed.hpp"
 #include "engine/base/note_replica.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "sim/trace/cursor.hpp"
-#include "sim/trace/run_gatherer.hpp"
+#include "sim/playback/cursor.hpp"
+#include "sim/playback/run_gatherer.hpp"
 
 using namespace logarium;
 using namespace logarium::trace;

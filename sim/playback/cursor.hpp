@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/trace/run_source.hpp"
+#include "sim/playback/run_source.hpp"
 
 namespace logarium::trace {
 

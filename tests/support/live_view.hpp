@@ -12,9 +12,6 @@
 
 namespace logarium::run {
 
-// The nodes of a world as run files name them.
-[[nodiscard]] std::vector<trace::NodeInfo> node_infos(const world::World& world);
-
 // `told`, with everything that the world's nodes hold in place of what their notes said.
 [[nodiscard]] trace::View live_view(const trace::View& told, const world::World& world);
 

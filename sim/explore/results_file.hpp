@@ -17,7 +17,7 @@
 
 #include "engine/base/result.hpp"
 
-namespace logarium::trace {
+namespace logarium::explore {
 
 inline constexpr std::int32_t kResultsId = 0x4c4f4753;  // "LOGS" in the database's header
 inline constexpr std::int32_t kResultsFormat = 1;
@@ -77,4 +77,4 @@ class ResultsFile {
   std::unique_ptr<State> state_;
 };
 
-}  // namespace logarium::trace
+}  // namespace logarium::explore

@@ -1,4 +1,4 @@
-#include "sim/trace/run_file.hpp"
+#include "sim/playback/run_file_reader.hpp"
 
 #include <unistd.h>
 
@@ -7,7 +7,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "tests/unit/sim/trace/random_events.hpp"
+#include "tests/support/random_events.hpp"
 
 using namespace logarium;
 using namespace logarium::trace;

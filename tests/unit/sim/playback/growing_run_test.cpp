@@ -1,13 +1,13 @@
-#include "sim/record/growing_run.hpp"
+#include "sim/playback/growing_run.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 #include <memory>
 
 #include "engine/base/state_visitor.hpp"
 #include "sim/judge/judge.hpp"
-#include "sim/record/live_view.hpp"
+#include "sim/playback/cursor.hpp"
 #include "sim/scenario/scenario_file.hpp"
-#include "sim/trace/cursor.hpp"
+#include "tests/support/live_view.hpp"
 
 using namespace logarium;
 

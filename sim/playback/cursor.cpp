@@ -1,4 +1,4 @@
-#include "sim/trace/cursor.hpp"
+#include "sim/playback/cursor.hpp"
 
 #include <algorithm>
 

@@ -1,3 +1,5 @@
+#include "sim/playback/run_file_reader.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,7 +12,6 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
 #include "sim/trace/database.hpp"
-#include "sim/trace/run_file.hpp"
 
 namespace logarium::trace {
 namespace {

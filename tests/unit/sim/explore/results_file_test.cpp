@@ -1,4 +1,4 @@
-#include "sim/trace/results_file.hpp"
+#include "sim/explore/results_file.hpp"
 
 #include <unistd.h>
 
@@ -11,7 +11,9 @@
 #include "sim/trace/run_file.hpp"
 
 using namespace logarium;
-using namespace logarium::trace;
+using namespace logarium::explore;
+using trace::Database;
+using trace::kApplicationId;
 
 namespace {
 

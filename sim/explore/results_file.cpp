@@ -1,4 +1,4 @@
-#include "sim/trace/results_file.hpp"
+#include "sim/explore/results_file.hpp"
 
 #include <fmt/format.h>
 
@@ -11,8 +11,12 @@
 #include "sim/trace/database.hpp"
 #include "sim/trace/run_file.hpp"
 
-namespace logarium::trace {
+namespace logarium::explore {
 namespace {
+
+using trace::Database;
+using trace::kApplicationId;
+using trace::Statement;
 
 // The journal outlives a killed process; only a machine that loses its power may damage the file.
 constexpr const char* kResultsPatience = "PRAGMA busy_timeout = 20000;";
@@ -272,4 +276,4 @@ Result<> ResultsFile::add(const ResultsPart& part) {
   return Ok{};
 }
 
-}  // namespace logarium::trace
+}  // namespace logarium::explore

@@ -7,8 +7,8 @@
 
 #include "engine/base/note_list.hpp"
 #include "engine/base/note_words.hpp"
+#include "sim/playback/run_file_reader.hpp"
 #include "sim/trace/database.hpp"
-#include "sim/trace/run_file.hpp"
 
 namespace logarium::trace {
 namespace {

@@ -10,7 +10,7 @@
 #include "engine/base/input.hpp"
 #include "engine/base/message.hpp"
 
-namespace logarium::runtime {
+namespace logarium {
 
 // Message, version, correlation and client id.
 [[nodiscard]] std::uint64_t frame_hash(const Frame& frame);
@@ -24,4 +24,4 @@ namespace logarium::runtime {
 // Of the data of a read or the names of a list; 0 when the answer has neither.
 [[nodiscard]] std::uint64_t io_content_hash(const IoDone& done);
 
-}  // namespace logarium::runtime
+}  // namespace logarium

@@ -1,4 +1,4 @@
-#include "sim/record/live_view.hpp"
+#include "tests/support/live_view.hpp"
 
 #include <algorithm>
 
@@ -13,7 +13,9 @@
 #include "engine/server/server_node.hpp"
 #include "engine/zk_mode/broker.hpp"
 #include "engine/zookeeper/node.hpp"
+#include "sim/trace/view.hpp"
 #include "sim/workload/history.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::run {
 namespace {
@@ -22,22 +24,6 @@ using trace::LogView;
 using trace::NodeView;
 using trace::PartitionView;
 using trace::View;
-
-std::string_view kind_name(world::NodeKind kind) {
-  switch (kind) {
-    case world::NodeKind::kBroker:
-      return "broker";
-    case world::NodeKind::kController:
-      return "controller";
-    case world::NodeKind::kCombined:
-      return "combined";
-    case world::NodeKind::kClient:
-      return "client";
-    case world::NodeKind::kZooKeeper:
-      return "zookeeper";
-  }
-  return "?";
-}
 
 // Which leader epoch the records of a log were written in, by its epoch cache. An epoch without
 // records has no range.
@@ -289,19 +275,6 @@ class Reader {
 };
 
 }  // namespace
-
-std::vector<trace::NodeInfo> node_infos(const world::World& world) {
-  std::vector<trace::NodeInfo> out;
-  for (std::uint32_t i = 0; i < world.size(); ++i) {
-    const world::NodeIndex node(i);
-    // In run files a client's id is 0.
-    const NodeId id = world.kind(node) == world::NodeKind::kZooKeeper
-                          ? NodeId(-1)
-                          : std::max(world.node_id(node), NodeId(0));
-    out.push_back({world.name(node), std::string(kind_name(world.kind(node))), id});
-  }
-  return out;
-}
 
 View live_view(const View& told, const world::World& world) {
   View out = told;
