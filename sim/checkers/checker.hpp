@@ -34,8 +34,8 @@ class Findings {
 
   void violation(Violation violation);
   void explained(ExplainedLoss loss);
-  // Counts checks of a property, whatever their result.
-  void checked(const Property& property, std::uint64_t count = 1) {
+  // Counts checks of a property, whatever their result. Once inlined, the slot is a constant.
+  [[gnu::always_inline]] void checked(const Property& property, std::uint64_t count = 1) {
     checks_[slot_of(property)] += count;
   }
   // Counts a check that the excuse sets aside. False, and nothing is counted, without an excuse.
@@ -59,12 +59,10 @@ class Findings {
  private:
   // An id is a letter and a number below kNumbers.
   static constexpr std::size_t kNumbers = 32;
-  static constexpr std::size_t slot_of(const Property& property) {
-    const auto digit = [&](std::size_t i) {
-      return static_cast<std::size_t>(property.id[i] - '0');
-    };
-    return static_cast<std::size_t>(property.id[0] - 'A') * kNumbers +
-           (property.id.size() == 2 ? digit(1) : 10 * digit(1) + digit(2));
+  [[gnu::always_inline]] static constexpr std::size_t slot_of(const Property& property) {
+    const char* id = property.id.data();
+    const int number = property.id.size() == 2 ? id[1] - '0' : 10 * (id[1] - '0') + (id[2] - '0');
+    return static_cast<std::size_t>(id[0] - 'A') * kNumbers + static_cast<std::size_t>(number);
   }
 
   std::array<std::uint64_t, 26 * kNumbers> checks_{};

@@ -30,10 +30,11 @@ struct ExpiryCase {
   [[nodiscard]] bool expires(std::int64_t timestamp_ms) const {
     const BrokerConfig* config = broker_config_at(world, leader.node);
     if (config == nullptr) return false;
+    // Asked at every append, and config_in_force() copies all configs.
     const std::int64_t limit_ms =
-        server_at(world, leader.node) == nullptr
-            ? config->producer_id_expiration_ms
-            : config_in_force(world, leader.node).broker.producer_id_expiration_ms;
+        has_dynamic_configs(world, leader.node)
+            ? config_in_force(world, leader.node).broker.producer_id_expiration_ms
+            : config->producer_id_expiration_ms;
     return latest.unix_ms() - timestamp_ms >= limit_ms;
   }
   // An open transaction keeps its producer id, and its marker renews it.
