@@ -124,7 +124,7 @@ function(logarium_batch target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${LOGARIUM_UNITY} UNITY_BUILD_BATCH_SIZE 0)
 endfunction()
 
-# Code in which a run spends under 1 % of its time is built with -O1, in two thirds of the time.
+# Code in which a run spends little of its time is built with -O1, in two thirds of the time.
 set(cold_code $<$<CONFIG:Release>:-O1>)
 
 # logarium_objects(NAME TYPE SOURCES...): compiled so that it can be a part of the shared library of

@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
 # The determinism matrix: every build of the program must give the same run.
 # Each build runs scenarios of the library and the storms in tests/determinism/scenarios (five
-# seconds of chaos, with separate and with combined roles), once plain and once with serialised
-# messages and a run file. Digest, events, verdict and exit code must equal the first build's.
+# seconds of chaos, with separate and with combined roles), with serialised messages and a run file.
+# Digest, events, verdict and exit code must equal those of the first build's plain run.
 # A storm must also end as its file expects, because no other test runs its seeds.
 #
 #              by default, a sample          CI_FULL=1, the whole matrix
 #   builds     ci-release, clang-debug       also fuzz (sanitizers), gcc-debug, clang-release
-#   library    every 12th of each folder     every scenario, with its own seed and with seed 1
-#   storms     3 seeds each                  500 seeds each; 50 in the fuzz build
+#   library    every 12th of each folder     every scenario
+#   storms     3 seeds each                  50 seeds each
+#
+# Optimised builds are up to 17 times faster. Where the whole matrix has two of them, these run both
+# plain and serialised, the library also with seed 1, and 500 seeds of each storm.
 #
 # MATRIX_PRESETS and MATRIX_SEEDS replace the builds and the number of storm seeds. MATRIX_SHARD=I/N
 # selects share I of N of the runs, MATRIX_JOBS is the number of parallel runs, and
@@ -18,17 +21,17 @@ export LC_ALL=C
 root=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 cd "$root" || exit 1
 read -ra presets <<<"${MATRIX_PRESETS:-ci-release clang-debug}"
-own_seeds=("")
 stride=12
 storm_seeds=${MATRIX_SEEDS:-3}
-sanitised_seeds=$storm_seeds
+wide=()
 if [[ ${CI_FULL:-} == 1 ]]; then
   [[ -n ${MATRIX_PRESETS:-} ]] || presets+=(fuzz gcc-debug clang-release)
-  own_seeds+=(1)
   stride=1
-  storm_seeds=${MATRIX_SEEDS:-500}
-  sanitised_seeds=${MATRIX_SEEDS:-50}
+  storm_seeds=${MATRIX_SEEDS:-50}
+  for preset in "${presets[@]:1}"; do [[ $preset != *-release ]] || wide+=("$preset"); done
+  ((${#wide[@]} == 0)) || wide+=("${presets[0]}")
 fi
+is_wide() { [[ " ${wide[*]} " == *" $1 "* ]]; }
 export CCACHE_BASEDIR=$root CCACHE_NOHASHDIR=1
 export ASAN_OPTIONS=detect_stack_use_after_return=1 UBSAN_OPTIONS=print_stacktrace=1
 
@@ -47,6 +50,8 @@ mapfile -t library < <(find scenarios -mindepth 2 -name '*.json' | sort |
 mapfile -t storms < <(find tests/determinism/scenarios -name '*.json' | sort)
 ((${#library[@]})) || fail "there are no scenarios in scenarios/"
 ((${#storms[@]})) || fail "there are no scenarios in tests/determinism/scenarios/"
+[[ $storm_seeds =~ ^[1-9][0-9]*$ ]] || fail "MATRIX_SEEDS must be a number above 0"
+((shard <= ${#library[@]})) || fail "shard $shard has no scenario"
 ((${#presets[@]} > 1)) || fail "one build has nothing to be compared with"
 
 results=$(mktemp -d)
@@ -94,8 +99,8 @@ export -f one field
 
 # runs PRESET: scenario and seed of each run, NUL-terminated.
 runs() {
-  local index scenario seed seeds=$storm_seeds
-  [[ $1 != fuzz ]] || seeds=$sanitised_seeds
+  local index scenario seed seeds=$storm_seeds own_seeds=("")
+  if is_wide "$1"; then seeds=${MATRIX_SEEDS:-500} own_seeds+=(1); fi
   for ((index = shard - 1; index < ${#library[@]}; index += shards)); do
     for seed in "${own_seeds[@]}"; do printf '%s\0%s\0' "${library[index]}" "$seed"; done
   done
@@ -123,7 +128,10 @@ for preset in "${presets[@]}"; do
   started=$SECONDS
   build "$preset" || fail "$preset: does not build"
   built=$SECONDS
-  for mode in plain wire+recorded; do
+  modes=(wire+recorded)
+  [[ $preset != "${presets[0]}" ]] || modes=(plain)
+  if is_wide "$preset"; then modes=(plain wire+recorded); fi
+  for mode in "${modes[@]}"; do
     column "$preset" "$mode" || failed=1
     # A build that runs fewer seeds is compared over those.
     cut -d ' ' -f 1,2 "$results/$preset.$mode" >"$results/keys"
@@ -136,10 +144,10 @@ for preset in "${presets[@]}"; do
     fi
   done
   echo "matrix: $preset: built in $((built - started)) s," \
-    "2 x $(wc -l <"$results/$preset.plain") runs in $((SECONDS - built)) s"
+    "$(wc -l <"$results/$preset.${modes[0]}") runs (${modes[*]}) in $((SECONDS - built)) s"
 done
 grep -c 'verdict=pass' "$results/${presets[0]}.plain" |
   xargs printf 'matrix: %s of the runs of one build pass\n'
 ((failed == 0)) || { echo "matrix: FAILED"; exit 1; }
-echo "matrix: ${#library[@]} scenarios, ${#storms[@]} storms of $storm_seeds seeds," \
-  "${#presets[@]} builds, shard $shard of $shards, plain and serialised: all digests equal"
+echo "matrix: ${#library[@]} scenarios, ${#storms[@]} storms," \
+  "${#presets[@]} builds, shard $shard of $shards: all digests equal"
