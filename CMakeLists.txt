@@ -124,8 +124,16 @@ function(logarium_batch target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${LOGARIUM_UNITY} UNITY_BUILD_BATCH_SIZE 0)
 endfunction()
 
-# Code in which a run spends little of its time is built with -O1, in two thirds of the time.
-set(cold_code $<$<CONFIG:Release>:-O1>)
+# Three levels of optimisation in a release build: -O2, COLD for code in which a run spends a few
+# percent of its time, and RARE for code in which it spends almost none. The passes of g++ that are
+# switched off take 6 to 10 % of the compile time and do not make a run faster.
+set(gcc_release $<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>)
+target_compile_options(logarium_flags INTERFACE
+  "$<${gcc_release}:-fno-schedule-insns2;-fno-tree-pta;-fno-gcse;-fno-ipa-icf>")
+set(cold_passes -fno-thread-jumps -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-ipa-modref
+  -fno-dse -fno-forward-propagate -fno-inline-functions-called-once)
+set(COLD_code $<$<CONFIG:Release>:-O1> "$<${gcc_release}:${cold_passes}>")
+set(RARE_code $<$<CONFIG:Release>:-Og>)
 
 # logarium_objects(NAME TYPE SOURCES...): compiled so that it can be a part of the shared library of
 # sim/api, which shows nothing but its own header.
@@ -136,23 +144,28 @@ function(logarium_objects name type)
     CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 endfunction()
 
-# logarium_folder(FOLDER [COLD | HOT REGEX] [WITH TARGET] LINKS ... PRIVATE ...): one folder, one target;
-# engine/base becomes engine_base. COLD: all its files are cold code. HOT: those that REGEX does not
-# match are. WITH: in a batch build its files join those of TARGET, whose headers they share.
+# logarium_folder(FOLDER [COLD | RARE] [HOT REGEX] [WITH TARGET] LINKS ... PRIVATE ...): one folder, one
+# target; engine/base becomes engine_base. COLD, RARE: the level of its files, except for those that
+# REGEX matches. WITH: in a batch build its files join those of TARGET, whose headers they share.
 # The graph below is the whole design.
 function(logarium_folder folder)
-  cmake_parse_arguments(ARG "COLD" "HOT;WITH" "LINKS;PRIVATE" ${ARGN})
+  cmake_parse_arguments(ARG "COLD;RARE" "HOT;WITH" "LINKS;PRIVATE" ${ARGN})
   string(REPLACE "/" "_" name "${folder}")
   file(GLOB_RECURSE sources RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS
     "${PROJECT_SOURCE_DIR}/${folder}/*.cpp")
   list(FILTER sources EXCLUDE REGEX "/(main|small_blocks)\\.cpp$")
   set_property(GLOBAL APPEND PROPERTY LOGARIUM_FOLDERS ${name})
-  set(level "${ARG_COLD}${ARG_HOT}")
+  set(level O2)
+  if(ARG_COLD)
+    set(level COLD)
+  elseif(ARG_RARE)
+    set(level RARE)
+  endif()
   if(ARG_WITH)
     get_target_property(host_level ${ARG_WITH} LOGARIUM_LEVEL)
-    if(ARG_HOT OR NOT level STREQUAL host_level)
-      message(FATAL_ERROR "${folder} is compiled in one unit with ${ARG_WITH}, so both must be "
-        "COLD or neither, and neither can have HOT")
+    if(ARG_HOT OR NOT "${level}" STREQUAL "${host_level}")
+      message(FATAL_ERROR "${folder} is compiled in one unit with ${ARG_WITH}, so both must have "
+        "the same level, and neither can have HOT")
     endif()
   endif()
   if(ARG_WITH AND LOGARIUM_UNITY)
@@ -173,23 +186,22 @@ function(logarium_folder folder)
     list(FILTER sources INCLUDE REGEX "${ARG_HOT}")
     logarium_objects(${name}_cold OBJECT ${cold})
     target_link_libraries(${name}_cold PRIVATE logarium_flags ${ARG_LINKS} ${ARG_PRIVATE})
-    target_compile_options(${name}_cold PRIVATE ${cold_code})
+    target_compile_options(${name}_cold PRIVATE ${${level}_code})
     list(APPEND sources $<TARGET_OBJECTS:${name}_cold>)
+    set(level mixed)
   endif()
   logarium_objects(${name} STATIC ${sources})
   set_target_properties(${name} PROPERTIES LOGARIUM_LEVEL "${level}")
   target_link_libraries(${name} PUBLIC logarium_flags ${ARG_LINKS} PRIVATE ${ARG_PRIVATE})
-  if(ARG_COLD)
-    target_compile_options(${name} PRIVATE ${cold_code})
-  endif()
+  target_compile_options(${name} PRIVATE ${${level}_code})
 endfunction()
 
 # ---- the folders, each with what it may include (ARCHITECTURE.md) ------------
 logarium_folder(engine/base LINKS fmt::fmt PRIVATE PkgConfig::ISAL PkgConfig::XXHASH)
-logarium_folder(engine/config COLD LINKS engine_base)
-logarium_folder(engine/security COLD WITH engine_config LINKS engine_config
+logarium_folder(engine/config RARE LINKS engine_base)
+logarium_folder(engine/security RARE WITH engine_config LINKS engine_config
   PRIVATE OpenSSL::Crypto nlohmann_json::nlohmann_json)
-logarium_folder(engine/protocol LINKS engine_security
+logarium_folder(engine/protocol RARE LINKS engine_security
   HOT "/codec/|/(batch|codec|control|fetch|framing|produce|records)\\.cpp$"
   PRIVATE ZLIB::ZLIB PkgConfig::LZ4 Snappy::snappy PkgConfig::ZSTD PkgConfig::RE2)
 logarium_folder(engine/rpc LINKS engine_protocol)
@@ -219,10 +231,10 @@ logarium_folder(sim/trace WITH sim_workload LINKS engine_protocol sim_cluster
 logarium_folder(sim/history WITH sim_workload LINKS engine_protocol sim_archive)
 logarium_folder(sim/observers WITH sim_workload LINKS sim_scenario sim_history)
 logarium_folder(sim/run WITH sim_workload LINKS sim_observers)
-logarium_folder(sim/judge COLD LINKS sim_run)
-logarium_folder(sim/sites COLD WITH sim_judge LINKS sim_judge)
-logarium_folder(sim/report COLD WITH sim_judge LINKS sim_judge PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/plots COLD WITH sim_judge LINKS sim_report PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/judge RARE LINKS sim_run)
+logarium_folder(sim/sites RARE WITH sim_judge LINKS sim_judge)
+logarium_folder(sim/report RARE WITH sim_judge LINKS sim_judge PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/plots RARE WITH sim_judge LINKS sim_report PRIVATE nlohmann_json::nlohmann_json)
 logarium_folder(sim/record WITH sim_workload LINKS sim_plots sim_trace)
 logarium_folder(sim/playback LINKS sim_record)
 logarium_folder(sim/api LINKS sim_record)
@@ -231,7 +243,7 @@ logarium_folder(sim/drill COLD LINKS sim_explore PRIVATE nlohmann_json::nlohmann
 logarium_folder(sim/batch COLD LINKS sim_explore)
 logarium_folder(sim/replay WITH sim_playback LINKS sim_playback engine_runtime
   PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/command COLD WITH sim_judge LINKS sim_record sim_sites PRIVATE CLI11::CLI11)
+logarium_folder(sim/command RARE WITH sim_judge LINKS sim_record sim_sites PRIVATE CLI11::CLI11)
 if(Boost_FOUND)
   logarium_folder(engine/tls COLD LINKS engine_security PRIVATE OpenSSL::SSL PkgConfig::RE2)
   logarium_folder(engine/live LINKS engine_runtime engine_tls
@@ -250,7 +262,7 @@ if(Boost_FOUND)
   target_sources(sim_kafka PRIVATE "${PROJECT_BINARY_DIR}/generated/java_source.cpp")
   set_source_files_properties("${PROJECT_BINARY_DIR}/generated/java_source.cpp"
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -Wno-overlength-strings)
-  logarium_folder(sim/rest LINKS sim_tools HOT "/(embedded|fields|json_text|writer)\\.cpp$"
+  logarium_folder(sim/rest COLD LINKS sim_tools HOT "/(embedded|fields|json_text|writer)\\.cpp$"
     PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
   target_compile_definitions(sim_rest_cold PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
   logarium_folder(sim/cli LINKS sim_tools sim_drill sim_attach sim_import sim_kafka sim_rest
@@ -262,7 +274,7 @@ if(Boost_FOUND)
     PROPERTIES COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
   # It sees them in CLI11's headers too.
   set_source_files_properties(sim/tools/options.cpp PROPERTIES
-    COMPILE_OPTIONS "${cold_code};$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
+    COMPILE_OPTIONS "${COLD_code};$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
 else()
   message(STATUS "no Boost 1.81: the program logarium is left out; logarium-run has the command run")
 endif()
@@ -302,13 +314,16 @@ target_link_libraries(source_fingerprint PRIVATE logarium_flags)
 get_target_property(unit sim_trace NAME)
 target_sources(${unit} PRIVATE $<TARGET_OBJECTS:source_fingerprint>)
 
+# Of the copies of a template the linker takes the first, which must come from optimised code.
+set(optimised_first engine_rpc sim_workload sim_checkers engine_metadata engine_raft sim_scenario)
+
 # logarium_program(NAME MAIN LINKS...). g++ 12 sees null pointers in CLI11's headers.
 function(logarium_program name main)
   add_executable(${name} ${main})
-  target_link_libraries(${name} PRIVATE ${ARGN} CLI11::CLI11)
+  target_link_libraries(${name} PRIVATE ${optimised_first} ${ARGN} CLI11::CLI11)
   target_compile_definitions(${name} PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
   set_source_files_properties(${main} PROPERTIES
-    COMPILE_OPTIONS "${cold_code};$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
+    COMPILE_OPTIONS "${COLD_code};$<$<CXX_COMPILER_ID:GNU>:-Wno-null-dereference>")
 endfunction()
 
 add_library(small_blocks OBJECT sim/command/small_blocks.cpp)
@@ -321,7 +336,7 @@ if(NOT Boost_FOUND)
   install(CODE "message(FATAL_ERROR \"installing needs Boost 1.81 or newer, which was not found\")")
   return()
 endif()
-logarium_program(logarium sim/cli/main.cpp sim_cli small_blocks)
+logarium_program(logarium sim/cli/main.cpp engine_live sim_cli small_blocks)
 
 include(sim/api/library.cmake)
 if(embedded)

@@ -2,7 +2,7 @@
 # but its own header, and logarium_add_scenario_test(). A project that links it needs none of the
 # libraries that Logarium is made with, and may use other versions of them.
 add_library(logarium_library SHARED $<TARGET_OBJECTS:sim_api>)
-target_link_libraries(logarium_library PRIVATE sim_record)
+target_link_libraries(logarium_library PRIVATE ${optimised_first} sim_record)
 target_link_options(logarium_library PRIVATE -Wl,--exclude-libs,ALL)
 # Object files name functions that only dropped copies of their templates call. Linkers leave such names in
 # a shared library, where they look like something that is missing, unless they are told to look closely.

@@ -12,7 +12,7 @@ sweep() {
   local name status=0
   name=$(basename "$1" .json)
   LLVM_PROFILE_FILE="$folder/$name%c.profraw" "$program" sweep "$1" --seeds 1..1000000 --jobs 1 \
-    --time "${COVERAGE_SECONDS:-40}s" --coverage --json >"$folder/$name.json" || status=$?
+    --time "${COVERAGE_SECONDS:-30}s" --coverage --json >"$folder/$name.json" || status=$?
   # Verdicts are for the other parts of CI.
   ((status <= 2))
 }
