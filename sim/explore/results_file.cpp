@@ -118,11 +118,11 @@ struct ResultsFile::State {
 
   Result<> prepare() {
     Result<Statement> finds = database.prepare("SELECT result, hash FROM seed WHERE seed = ?1");
-    if (!finds) return at(path, finds.error().message);
+    if (!finds) return trace::at(path, finds.error().message);
     find = std::move(finds).value();
     Result<Statement> inserts =
         database.prepare("INSERT OR REPLACE INTO seed VALUES (?1, ?2, ?3, ?4, ?5)");
-    if (!inserts) return at(path, inserts.error().message);
+    if (!inserts) return trace::at(path, inserts.error().message);
     insert = std::move(inserts).value();
     return Ok{};
   }
@@ -135,9 +135,9 @@ ResultsFile::~ResultsFile() = default;
 
 Result<ResultsFile> ResultsFile::open(const std::string& path, const ResultsOf& of) {
   std::error_code failure;
-  if (std::filesystem::is_directory(path, failure)) return at(path, "is a folder");
+  if (std::filesystem::is_directory(path, failure)) return trace::at(path, "is a folder");
   Result<Database> opened = Database::open(path, Database::Mode::kCreate);
-  if (!opened) return at(path, "cannot be written: " + opened.error().message);
+  if (!opened) return trace::at(path, "cannot be written: " + opened.error().message);
   auto state = std::make_unique<State>();
   state->path = path;
   state->database = std::move(opened).value();
@@ -145,7 +145,7 @@ Result<ResultsFile> ResultsFile::open(const std::string& path, const ResultsOf& 
   // Why it is not to be used: it may be something else altogether.
   const auto refused = [&database, &path](const Error& error) {
     const Result<> kind = check_results_kind(database);
-    return at(path, kind ? "cannot be written: " + error.message : kind.error().message);
+    return trace::at(path, kind ? "cannot be written: " + error.message : kind.error().message);
   };
   if (const Result<> set = database.execute(kResultsSettings); !set) return refused(set.error());
   // Two sweeps may begin one file together.
@@ -154,15 +154,15 @@ Result<ResultsFile> ResultsFile::open(const std::string& path, const ResultsOf& 
   const Result<bool> fresh = is_new(database);
   if (!fresh) return refused(fresh.error());
   const Result<> usable = fresh.value() ? write_new(database, of) : check_results_kind(database);
-  if (!usable) return at(path, usable.error().message);
+  if (!usable) return trace::at(path, usable.error().message);
   if (const Result<> done = database.execute("COMMIT"); !done) {
-    return at(path, "cannot be written: " + done.error().message);
+    return trace::at(path, "cannot be written: " + done.error().message);
   }
   Result<ResultsOf> found = read_of(database);
-  if (!found) return at(path, found.error().message);
+  if (!found) return trace::at(path, found.error().message);
   state->of = std::move(found).value();
   if (const std::string why = differs(state->of, of); !why.empty()) {
-    return at(path, why + "; choose another path, or remove it first");
+    return trace::at(path, why + "; choose another path, or remove it first");
   }
   if (const Result<> ready = state->prepare(); !ready) return ready.error();
   return ResultsFile(std::move(state));
@@ -170,25 +170,26 @@ Result<ResultsFile> ResultsFile::open(const std::string& path, const ResultsOf& 
 
 Result<ResultsFile> ResultsFile::read(const std::string& path) {
   std::error_code failure;
-  if (!std::filesystem::is_regular_file(path, failure)) return at(path, "there is no such file");
+  if (!std::filesystem::is_regular_file(path, failure))
+    return trace::at(path, "there is no such file");
   // Not only to read: what a killed sweep had half written is taken back first.
   Result<Database> opened = Database::open(path, Database::Mode::kCreate);
-  if (!opened) return at(path, "cannot be read: " + opened.error().message);
+  if (!opened) return trace::at(path, "cannot be read: " + opened.error().message);
   auto state = std::make_unique<State>();
   state->path = path;
   state->database = std::move(opened).value();
   // First of all, so that a sweep that writes there is waited for.
   if (const Result<> set = state->database.execute(kResultsPatience); !set) {
-    return at(path, set.error().message);
+    return trace::at(path, set.error().message);
   }
   if (const Result<> kind = check_results_kind(state->database); !kind) {
-    return at(path, kind.error().message);
+    return trace::at(path, kind.error().message);
   }
   if (const Result<> set = state->database.execute(kResultsSettings); !set) {
-    return at(path, set.error().message);
+    return trace::at(path, set.error().message);
   }
   Result<ResultsOf> found = read_of(state->database);
-  if (!found) return at(path, found.error().message);
+  if (!found) return trace::at(path, found.error().message);
   state->of = std::move(found).value();
   if (const Result<> ready = state->prepare(); !ready) return ready.error();
   return ResultsFile(std::move(state));
@@ -199,11 +200,11 @@ const ResultsOf& ResultsFile::of() const { return state_->of; }
 
 Result<std::vector<std::uint64_t>> ResultsFile::seeds() const {
   Result<Statement> rows = state_->database.prepare("SELECT seed FROM seed");
-  if (!rows) return at(state_->path, rows.error().message);
+  if (!rows) return trace::at(state_->path, rows.error().message);
   std::vector<std::uint64_t> out;
   while (true) {
     const Result<bool> row = rows.value().next();
-    if (!row) return at(state_->path, row.error().message);
+    if (!row) return trace::at(state_->path, row.error().message);
     if (!row.value()) break;
     out.push_back(static_cast<std::uint64_t>(rows.value().number(0)));
   }
@@ -223,9 +224,9 @@ Result<std::optional<std::string>> ResultsFile::find(std::uint64_t seed) {
     intact = find.number(1) == static_cast<std::int64_t>(hash_text(*out));
   }
   find.reset();
-  if (!row) return at(state_->path, row.error().message);
+  if (!row) return trace::at(state_->path, row.error().message);
   if (!intact)
-    return at(state_->path, fmt::format("damaged: the result of seed {} is invalid", seed));
+    return trace::at(state_->path, fmt::format("damaged: the result of seed {} is invalid", seed));
   return out;
 }
 
@@ -237,18 +238,18 @@ Result<> ResultsFile::add(const KeptResult& one) {
   insert.bind(4, std::string_view(one.result));
   insert.bind(5, static_cast<std::int64_t>(hash_text(one.result)));
   const Result<> written = insert.run();
-  if (!written) return at(state_->path, "cannot be written: " + written.error().message);
+  if (!written) return trace::at(state_->path, "cannot be written: " + written.error().message);
   return Ok{};
 }
 
 Result<std::vector<ResultsPart>> ResultsFile::parts() const {
   Result<Statement> rows =
       state_->database.prepare("SELECT first, last, shard, shards, ended FROM part");
-  if (!rows) return at(state_->path, rows.error().message);
+  if (!rows) return trace::at(state_->path, rows.error().message);
   std::vector<ResultsPart> out;
   while (true) {
     const Result<bool> row = rows.value().next();
-    if (!row) return at(state_->path, row.error().message);
+    if (!row) return trace::at(state_->path, row.error().message);
     if (!row.value()) return out;
     const Statement& one = rows.value();
     out.push_back({static_cast<std::uint64_t>(one.number(0)),
@@ -257,7 +258,7 @@ Result<std::vector<ResultsPart>> ResultsFile::parts() const {
                    static_cast<std::uint32_t>(one.number(3)), one.text(4)});
     const ResultsPart& part = out.back();
     if (part.last < part.first || part.shard < 1 || part.shard > part.shards) {
-      return at(state_->path, "damaged: its range of seeds is invalid");
+      return trace::at(state_->path, "damaged: its range of seeds is invalid");
     }
   }
 }
@@ -265,14 +266,14 @@ Result<std::vector<ResultsPart>> ResultsFile::parts() const {
 Result<> ResultsFile::add(const ResultsPart& part) {
   Result<Statement> insert =
       state_->database.prepare("INSERT OR REPLACE INTO part VALUES (?1, ?2, ?3, ?4, ?5)");
-  if (!insert) return at(state_->path, insert.error().message);
+  if (!insert) return trace::at(state_->path, insert.error().message);
   insert.value().bind(1, static_cast<std::int64_t>(part.first));
   insert.value().bind(2, static_cast<std::int64_t>(part.last));
   insert.value().bind(3, std::int64_t{part.shard});
   insert.value().bind(4, std::int64_t{part.shards});
   insert.value().bind(5, std::string_view(part.ended));
   const Result<> written = insert.value().run();
-  if (!written) return at(state_->path, "cannot be written: " + written.error().message);
+  if (!written) return trace::at(state_->path, "cannot be written: " + written.error().message);
   return Ok{};
 }
 

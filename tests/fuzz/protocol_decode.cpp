@@ -66,9 +66,9 @@ void behind_header(const Bytes& input) {
   const auto table = api_table();
   const ApiEntry& entry = table[static_cast<std::size_t>(input.view()[0]) % table.size()];
   const auto version = static_cast<std::uint8_t>(input.view()[1]);
-  std::vector<std::byte> bytes{std::byte{0}, static_cast<std::byte>(entry.key), std::byte{0},
-                               static_cast<std::byte>(version)};
-  bytes.resize(8);
+  std::vector<std::byte> bytes(8);
+  bytes[1] = static_cast<std::byte>(entry.key);
+  bytes[3] = static_cast<std::byte>(version);
   bytes.insert(bytes.end(), {std::byte{0xff}, std::byte{0xff}});
   if (entry.flexible(version)) bytes.push_back(std::byte{0});
   const ByteView rest = input.view().subspan(2);
