@@ -44,7 +44,7 @@ if(LOGARIUM_UNITY)
 endif()
 target_compile_options(logarium_flags INTERFACE -ffp-contract=off)
 # Warnings take time to find, and users who only build the program or embed the library cannot act on
-# them. The preset dev and all presets of CI have them.
+# them. The preset dev has them, and so has every build with LOGARIUM_WERROR.
 if(embedded OR (LOGARIUM_UNITY AND NOT LOGARIUM_WERROR))
   target_compile_options(logarium_flags INTERFACE -w)
 else()

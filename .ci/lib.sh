@@ -127,8 +127,22 @@ finish() {
   fi
   exit $((failed > 0))
 }
+
+# Bash calls this wherever a command does not exist, also where the ERR trap does not reach: in
+# functions, subshells, pipelines and conditions.
+command_not_found_handle() {
+  echo "$1: command not found" >&2
+  record check failed 0 "line ${BASH_LINENO[0]}" "there is no command $1: exit code 127"
+  return 127
+}
+
+# stray_failure STATUS LINE
+stray_failure() {
+  (($1 == 127 && $(count failed))) ||
+    record check failed 0 "line $2" "a command outside a check ended with exit code $1"
+}
 trap finish EXIT
-trap 'record check failed 0 "line $LINENO" "a command outside a check ended with exit code $?"' ERR
+trap 'stray_failure $? $LINENO' ERR
 trap 'exit 130' INT
 trap 'exit 143' TERM
 

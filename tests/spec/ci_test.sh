@@ -145,6 +145,13 @@ expect "a mistyped line and a check without a command fail" 1 .ci/full typos <<'
 ^  two +failed
 ^checks: 1 passed, 2 failed, 0 skipped$
 END
+part hidden 'steps() { tru; true; }' 'check one steps' '(chekc two false; true)' 'cdd / && true'
+expect "a mistyped command fails wherever it stands" 1 .ci/full hidden <<'END'
+^  line 4 +failed .* no command tru
+^  line 6 +failed .* no command chekc
+^  line 7 +failed .* no command cdd
+^checks: 1 passed, 3 failed, 0 skipped$
+END
 
 for file in "$root"/.ci/parts/*; do
   [[ -x $file && $(sed -n 2p "$file") == "# "[A-Za-z]* ]] ||
