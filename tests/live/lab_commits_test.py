@@ -156,6 +156,8 @@ def test_outage_without_acks_does_not_pass_a_limit(fault):
         labs.eventually(lambda: write() and len(lab.records()) > 20, 'a stream of records')
         has(write(), as_expected=True)
         lab.fault(fault)
+        # Until a filter has met a request, the verdict is inconclusive for that reason.
+        labs.eventually(lambda: 'never fired' not in str(write()['reasons']), 'the fault')
         labs.eventually(lambda: not write()['as_expected'], 'an outage')
         says(write()['reasons'], 'without writes')
 
