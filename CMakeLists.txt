@@ -144,98 +144,137 @@ function(logarium_objects name type)
     CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 endfunction()
 
-# logarium_folder(FOLDER [COLD | RARE] [HOT REGEX] [WITH TARGET] LINKS ... PRIVATE ...): one folder, one
-# target; engine/base becomes engine_base. COLD, RARE: the level of its files, except for those that
-# REGEX matches. WITH: in a batch build its files join those of TARGET, whose headers they share.
-# The graph below is the whole design.
-function(logarium_folder folder)
-  cmake_parse_arguments(ARG "COLD;RARE" "HOT;WITH" "LINKS;PRIVATE" ${ARGN})
-  string(REPLACE "/" "_" name "${folder}")
-  file(GLOB_RECURSE sources RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS
-    "${PROJECT_SOURCE_DIR}/${folder}/*.cpp")
-  list(FILTER sources EXCLUDE REGEX "/(main|small_blocks)\\.cpp$")
-  set_property(GLOBAL APPEND PROPERTY LOGARIUM_FOLDERS ${name})
-  set(level O2)
-  if(ARG_COLD)
-    set(level COLD)
-  elseif(ARG_RARE)
-    set(level RARE)
+# logarium_unit(NAME LEVEL): in a batch build, a translation unit for files of several folders.
+function(logarium_unit name level)
+  set(${name}_code "${${level}_code}" PARENT_SCOPE)
+  if(LOGARIUM_UNITY)
+    logarium_objects(${name} STATIC)
+    target_compile_options(${name} PRIVATE ${${level}_code})
   endif()
-  if(ARG_WITH)
-    get_target_property(host_level ${ARG_WITH} LOGARIUM_LEVEL)
-    if(ARG_HOT OR NOT "${level}" STREQUAL "${host_level}")
-      message(FATAL_ERROR "${folder} is compiled in one unit with ${ARG_WITH}, so both must have "
-        "the same level, and neither can have HOT")
-    endif()
-  endif()
-  if(ARG_WITH AND LOGARIUM_UNITY)
-    add_library(${name} ALIAS ${ARG_WITH})
-    target_sources(${ARG_WITH} PRIVATE ${sources})
-    foreach(link IN LISTS ARG_LINKS)
-      get_target_property(host ${link} NAME)
-      if(NOT host STREQUAL ARG_WITH)
-        target_link_libraries(${ARG_WITH} PUBLIC ${link})
-      endif()
-    endforeach()
-    target_link_libraries(${ARG_WITH} PRIVATE ${ARG_PRIVATE})
-    return()
-  endif()
-  if(ARG_HOT)
-    set(cold ${sources})
-    list(FILTER cold EXCLUDE REGEX "${ARG_HOT}")
-    list(FILTER sources INCLUDE REGEX "${ARG_HOT}")
-    logarium_objects(${name}_cold OBJECT ${cold})
-    target_link_libraries(${name}_cold PRIVATE logarium_flags ${ARG_LINKS} ${ARG_PRIVATE})
-    target_compile_options(${name}_cold PRIVATE ${${level}_code})
-    list(APPEND sources $<TARGET_OBJECTS:${name}_cold>)
-    set(level mixed)
-  endif()
-  logarium_objects(${name} STATIC ${sources})
-  set_target_properties(${name} PROPERTIES LOGARIUM_LEVEL "${level}")
-  target_link_libraries(${name} PUBLIC logarium_flags ${ARG_LINKS} PRIVATE ${ARG_PRIVATE})
-  target_compile_options(${name} PRIVATE ${${level}_code})
 endfunction()
 
+# logarium_join(UNIT SOURCES LINKS PRIVATE): each of the last three is a list.
+function(logarium_join unit sources links private)
+  target_sources(${unit} PRIVATE ${sources})
+  target_link_libraries(${unit} PUBLIC logarium_flags PRIVATE ${private})
+  foreach(link IN LISTS links)
+    get_target_property(host ${link} NAME)
+    if(NOT host STREQUAL unit)
+      target_link_libraries(${unit} PUBLIC ${link})
+    endif()
+  endforeach()
+endfunction()
+
+# logarium_folder(FOLDER [COLD | WITH UNIT] LINKS ... PRIVATE ... [HOT UNIT PATTERNS...]): one folder,
+# one target; engine/base becomes engine_base. WITH: its files have the level of UNIT, and in a batch
+# build they join it. HOT: the files that the patterns match have -O2 and join this other unit.
+# The graph below is the whole design.
+function(logarium_folder folder)
+  cmake_parse_arguments(ARG "COLD" "WITH" "LINKS;PRIVATE;HOT" ${ARGN})
+  string(REPLACE "/" "_" name "${folder}")
+  set(path "${PROJECT_SOURCE_DIR}/${folder}")
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${path}/*.cpp")
+  list(FILTER sources EXCLUDE REGEX "/(main|small_blocks)\\.cpp$")
+  set_property(GLOBAL APPEND PROPERTY LOGARIUM_FOLDERS ${name})
+  set(hot)
+  list(POP_FRONT ARG_HOT hot_unit)
+  foreach(pattern IN LISTS ARG_HOT)
+    file(GLOB found "${path}/${pattern}.cpp")
+    if(NOT found)
+      message(FATAL_ERROR "HOT names ${folder}/${pattern}.cpp, but there is no such file")
+    endif()
+    list(APPEND hot ${found})
+    list(REMOVE_ITEM sources ${found})
+  endforeach()
+  set(options "${${ARG_WITH}_code}")
+  if(ARG_COLD AND ARG_WITH)
+    message(FATAL_ERROR "${folder} has the level of ${ARG_WITH}, so COLD would have no effect")
+  elseif(ARG_COLD)
+    set(options "${COLD_code}")
+  endif()
+  if(NOT LOGARIUM_UNITY)
+    logarium_objects(${name} STATIC)
+    set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "${options}")
+    logarium_join(${name} "${sources};${hot}" "${ARG_LINKS}" "${ARG_PRIVATE}")
+    return()
+  elseif(ARG_WITH)
+    add_library(${name} ALIAS ${ARG_WITH})
+  else()
+    logarium_objects(${name} STATIC)
+    target_compile_options(${name} PRIVATE ${options})
+  endif()
+  get_target_property(unit ${name} NAME)
+  logarium_join(${unit} "${sources}" "${ARG_LINKS}" "${ARG_PRIVATE}")
+  if(hot)
+    logarium_join(${hot_unit} "${hot}" "${ARG_LINKS};${unit}" "${ARG_PRIVATE}")
+    target_link_libraries(${unit} PUBLIC ${hot_unit})
+  endif()
+endfunction()
+
+# All that `run` needs is in these units. Each pays about ten seconds for its headers and their
+# templates. Of the copies of a template the linker takes the first, so the optimised units lead.
+logarium_unit(hot_engine O2)
+logarium_unit(hot_sim O2)
+logarium_unit(cold_broker COLD)
+logarium_unit(cold_engine COLD)
+logarium_unit(cold_sim COLD)
+logarium_unit(rare_engine RARE)
+logarium_unit(rare_sim RARE)
+set(optimised_first)
+if(LOGARIUM_UNITY)
+  set(optimised_first hot_engine hot_sim cold_broker cold_engine cold_sim)
+endif()
+
 # ---- the folders, each with what it may include (ARCHITECTURE.md) ------------
-logarium_folder(engine/base LINKS fmt::fmt PRIVATE PkgConfig::ISAL PkgConfig::XXHASH)
-logarium_folder(engine/config RARE LINKS engine_base)
-logarium_folder(engine/security RARE WITH engine_config LINKS engine_config
+logarium_folder(engine/base WITH hot_engine LINKS fmt::fmt PRIVATE PkgConfig::ISAL PkgConfig::XXHASH)
+logarium_folder(engine/config WITH rare_engine LINKS engine_base)
+logarium_folder(engine/security WITH rare_engine LINKS engine_config
   PRIVATE OpenSSL::Crypto nlohmann_json::nlohmann_json)
-logarium_folder(engine/protocol RARE LINKS engine_security
-  HOT "/codec/|/(batch|codec|control|fetch|framing|produce|records)\\.cpp$"
-  PRIVATE ZLIB::ZLIB PkgConfig::LZ4 Snappy::snappy PkgConfig::ZSTD PkgConfig::RE2)
-logarium_folder(engine/rpc LINKS engine_protocol)
-logarium_folder(engine/log WITH engine_rpc LINKS engine_protocol)
-logarium_folder(engine/raft COLD LINKS engine_log engine_rpc)
-logarium_folder(engine/metadata COLD LINKS engine_protocol)
-logarium_folder(engine/controller COLD WITH engine_raft LINKS engine_raft engine_metadata)
-logarium_folder(engine/replica WITH engine_rpc LINKS engine_log engine_rpc engine_metadata)
-logarium_folder(engine/coordinator COLD WITH engine_metadata LINKS engine_metadata)
-logarium_folder(engine/group COLD WITH engine_metadata LINKS engine_coordinator)
-logarium_folder(engine/txn COLD WITH engine_metadata LINKS engine_coordinator)
-logarium_folder(engine/client WITH engine_rpc LINKS engine_rpc)
-logarium_folder(engine/zookeeper COLD WITH engine_raft LINKS engine_protocol)
-logarium_folder(engine/zk_mode COLD WITH engine_raft LINKS engine_controller engine_zookeeper
+logarium_folder(engine/protocol WITH rare_engine LINKS engine_security
+  PRIVATE ZLIB::ZLIB PkgConfig::LZ4 Snappy::snappy PkgConfig::ZSTD PkgConfig::RE2
+  HOT hot_engine batch codec codec/* control framing messages/fetch messages/produce records)
+logarium_folder(engine/rpc WITH cold_engine LINKS engine_protocol HOT hot_engine inbound outbound)
+logarium_folder(engine/log WITH cold_engine LINKS engine_protocol
+  HOT hot_engine append epoch_cache key_map log lookup producer_state readers scanner segments tail
+    unstable validation)
+logarium_folder(engine/raft WITH cold_engine LINKS engine_log engine_rpc)
+logarium_folder(engine/metadata WITH cold_broker LINKS engine_protocol)
+logarium_folder(engine/controller WITH cold_engine LINKS engine_raft engine_metadata)
+logarium_folder(engine/replica WITH cold_broker LINKS engine_log engine_rpc engine_metadata
+  HOT hot_engine env fetch* leader manager manager_state partition produces replicas storage)
+logarium_folder(engine/coordinator WITH cold_broker LINKS engine_metadata)
+logarium_folder(engine/group WITH cold_broker LINKS engine_coordinator)
+logarium_folder(engine/txn WITH cold_broker LINKS engine_coordinator)
+logarium_folder(engine/client WITH cold_engine LINKS engine_rpc
+  HOT hot_engine client_node command consumer consumer_fetch metadata partition_queue partitioner
+    producer producer_identity producer_reply producer_send)
+logarium_folder(engine/zookeeper WITH cold_engine LINKS engine_protocol)
+logarium_folder(engine/zk_mode WITH cold_engine LINKS engine_controller engine_zookeeper
   PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(engine/server COLD WITH engine_metadata LINKS engine_controller engine_replica
+logarium_folder(engine/server WITH cold_broker LINKS engine_controller engine_replica
   engine_group engine_txn engine_client engine_zk_mode)
 logarium_folder(engine/runtime LINKS engine_server engine_client)
-logarium_folder(sim/archive LINKS engine_base PRIVATE PkgConfig::LZ4)
-logarium_folder(sim/workload LINKS engine_client sim_archive)
-logarium_folder(sim/world WITH sim_workload LINKS engine_server sim_workload)
-logarium_folder(sim/cluster LINKS engine_base)
-logarium_folder(sim/checkers LINKS sim_world sim_cluster engine_server)
-logarium_folder(sim/scenario COLD LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/trace WITH sim_workload LINKS engine_protocol sim_cluster
-  PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json)
-logarium_folder(sim/history WITH sim_workload LINKS engine_protocol sim_archive)
-logarium_folder(sim/observers WITH sim_workload LINKS sim_scenario sim_history)
-logarium_folder(sim/run WITH sim_workload LINKS sim_observers)
-logarium_folder(sim/judge RARE LINKS sim_run)
-logarium_folder(sim/sites RARE WITH sim_judge LINKS sim_judge)
-logarium_folder(sim/report RARE WITH sim_judge LINKS sim_judge PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/plots RARE WITH sim_judge LINKS sim_report PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/record WITH sim_workload LINKS sim_plots sim_trace)
+logarium_folder(sim/archive WITH hot_sim LINKS engine_base PRIVATE PkgConfig::LZ4)
+logarium_folder(sim/workload WITH cold_sim LINKS engine_client sim_archive
+  HOT hot_sim consumer_application delay history polled produced producer_application record_value)
+logarium_folder(sim/world WITH hot_sim LINKS engine_server sim_workload)
+logarium_folder(sim/cluster WITH hot_sim LINKS engine_base)
+logarium_folder(sim/checkers WITH cold_sim LINKS sim_world sim_cluster engine_server
+  HOT hot_sim client_view cluster_* foreign_server ghost partition_state producer_expiry r0[1236-9]*
+    r1[034]* r2[23]* sends sent_batches stored_batch suite transaction_ledger)
+logarium_folder(sim/scenario WITH cold_sim LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json
+  HOT hot_sim driver)
+logarium_folder(sim/trace WITH cold_sim LINKS engine_protocol sim_cluster
+  PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json HOT hot_sim chunk_* event view)
+logarium_folder(sim/history WITH hot_sim LINKS engine_protocol sim_archive)
+logarium_folder(sim/observers WITH cold_sim LINKS sim_scenario sim_history
+  HOT hot_sim cause_log client_feed group_costs hindrances milestones)
+logarium_folder(sim/run WITH cold_sim LINKS sim_observers HOT hot_sim run)
+logarium_folder(sim/judge WITH rare_sim LINKS sim_run)
+logarium_folder(sim/sites WITH rare_sim LINKS sim_judge)
+logarium_folder(sim/report WITH rare_sim LINKS sim_judge PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/plots WITH rare_sim LINKS sim_report PRIVATE nlohmann_json::nlohmann_json)
+logarium_folder(sim/record WITH hot_sim LINKS sim_plots sim_trace)
 logarium_folder(sim/playback LINKS sim_record)
 logarium_folder(sim/api LINKS sim_record)
 logarium_folder(sim/explore LINKS sim_playback sim_sites PRIVATE nlohmann_json::nlohmann_json)
@@ -243,7 +282,7 @@ logarium_folder(sim/drill COLD LINKS sim_explore PRIVATE nlohmann_json::nlohmann
 logarium_folder(sim/batch COLD LINKS sim_explore)
 logarium_folder(sim/replay WITH sim_playback LINKS sim_playback engine_runtime
   PRIVATE nlohmann_json::nlohmann_json)
-logarium_folder(sim/command RARE WITH sim_judge LINKS sim_record sim_sites PRIVATE CLI11::CLI11)
+logarium_folder(sim/command WITH rare_sim LINKS sim_record sim_sites PRIVATE CLI11::CLI11)
 if(Boost_FOUND)
   logarium_folder(engine/tls COLD LINKS engine_security PRIVATE OpenSSL::SSL PkgConfig::RE2)
   logarium_folder(engine/live LINKS engine_runtime engine_tls
@@ -262,9 +301,10 @@ if(Boost_FOUND)
   target_sources(sim_kafka PRIVATE "${PROJECT_BINARY_DIR}/generated/java_source.cpp")
   set_source_files_properties("${PROJECT_BINARY_DIR}/generated/java_source.cpp"
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -Wno-overlength-strings)
-  logarium_folder(sim/rest COLD LINKS sim_tools HOT "/(embedded|fields|json_text|writer)\\.cpp$"
-    PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
-  target_compile_definitions(sim_rest_cold PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
+  logarium_unit(hot_rest O2)
+  logarium_folder(sim/rest COLD LINKS sim_tools PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto
+    HOT hot_rest embedded fields json_text writer)
+  target_compile_definitions(sim_rest PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")
   logarium_folder(sim/cli LINKS sim_tools sim_drill sim_attach sim_import sim_kafka sim_rest
     sim_batch sim_sites_lab
     PRIVATE nlohmann_json::nlohmann_json CLI11::CLI11)
@@ -313,9 +353,6 @@ logarium_objects(source_fingerprint OBJECT "${fingerprint}")
 target_link_libraries(source_fingerprint PRIVATE logarium_flags)
 get_target_property(unit sim_trace NAME)
 target_sources(${unit} PRIVATE $<TARGET_OBJECTS:source_fingerprint>)
-
-# Of the copies of a template the linker takes the first, which must come from optimised code.
-set(optimised_first engine_rpc sim_workload sim_checkers engine_metadata engine_raft sim_scenario)
 
 # logarium_program(NAME MAIN LINKS...). g++ 12 sees null pointers in CLI11's headers.
 function(logarium_program name main)
