@@ -124,7 +124,7 @@ function(logarium_batch target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${LOGARIUM_UNITY} UNITY_BUILD_BATCH_SIZE 0)
 endfunction()
 
-# Three levels of optimisation in a release build: -O2, COLD for code in which a run spends a few
+# Three levels of optimisation in a release build: HOT (-O2), COLD for code in which a run spends a few
 # percent of its time, and RARE for code in which it spends almost none. The passes of g++ that are
 # switched off take 6 to 10 % of the compile time and do not make a run faster.
 set(gcc_release $<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>)
@@ -145,11 +145,12 @@ function(logarium_objects name type)
 endfunction()
 
 # logarium_unit(NAME LEVEL): in a batch build, a translation unit for files of several folders.
+# With LOGARIUM_HOT_FLAGS and LOGARIUM_COLD_FLAGS a debug build optimises just the units of that level.
 function(logarium_unit name level)
   set(${name}_code "${${level}_code}" PARENT_SCOPE)
   if(LOGARIUM_UNITY)
     logarium_objects(${name} STATIC)
-    target_compile_options(${name} PRIVATE ${${level}_code})
+    target_compile_options(${name} PRIVATE ${${level}_code} ${LOGARIUM_${level}_FLAGS})
   endif()
 endfunction()
 
@@ -213,8 +214,8 @@ endfunction()
 
 # All that `run` needs is in these units. Each pays about ten seconds for its headers and their
 # templates. Of the copies of a template the linker takes the first, so the optimised units lead.
-logarium_unit(hot_engine O2)
-logarium_unit(hot_sim O2)
+logarium_unit(hot_engine HOT)
+logarium_unit(hot_sim HOT)
 logarium_unit(cold_broker COLD)
 logarium_unit(cold_engine COLD)
 logarium_unit(cold_sim COLD)
@@ -301,7 +302,7 @@ if(Boost_FOUND)
   target_sources(sim_kafka PRIVATE "${PROJECT_BINARY_DIR}/generated/java_source.cpp")
   set_source_files_properties("${PROJECT_BINARY_DIR}/generated/java_source.cpp"
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -Wno-overlength-strings)
-  logarium_unit(hot_rest O2)
+  logarium_unit(hot_rest HOT)
   logarium_folder(sim/rest COLD LINKS sim_tools PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto
     HOT hot_rest embedded fields json_text writer)
   target_compile_definitions(sim_rest PRIVATE LOGARIUM_VERSION="${PROJECT_VERSION}")

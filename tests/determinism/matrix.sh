@@ -6,7 +6,7 @@
 # A storm must also end as its file expects, because no other test runs its seeds.
 #
 #              by default, a sample          CI_FULL=1, the whole matrix
-#   builds     ci-release, clang-debug       also fuzz (sanitizers), gcc-debug, clang-release
+#   builds     ci-release, clang-debug       also clang-sanitizers, gcc-debug, clang-release
 #   library    every 12th of each folder     every scenario
 #   storms     3 seeds each                  50 seeds each
 #
@@ -25,7 +25,7 @@ stride=12
 storm_seeds=${MATRIX_SEEDS:-3}
 wide=()
 if [[ ${CI_FULL:-} == 1 ]]; then
-  [[ -n ${MATRIX_PRESETS:-} ]] || presets+=(fuzz gcc-debug clang-release)
+  [[ -n ${MATRIX_PRESETS:-} ]] || presets+=(clang-sanitizers gcc-debug clang-release)
   stride=1
   storm_seeds=${MATRIX_SEEDS:-50}
   for preset in "${presets[@]:1}"; do [[ $preset != *-release ]] || wide+=("$preset"); done

@@ -143,8 +143,8 @@ def _closure(folder, seen=None):
 def beyond_the_table(cmake_text):
     """Yields (line, folder, other) where CMakeLists.txt links a folder that the table forbids."""
     for match in re.finditer(r'^logarium_folder\((\S+)([^)]*)\)', cmake_text, re.MULTILINE):
-        # WITH names a translation unit. It allows no include and no link.
-        folder, links = match.group(1), re.sub(r'\bWITH \S+', '', match.group(2))
+        # WITH and HOT name translation units. They allow no include and no link.
+        folder, links = match.group(1), re.sub(r'\b(WITH|HOT) \S+', '', match.group(2))
         allowed = _closure(folder)
         for layer, noun in re.findall(r'\b(engine|sim|viz)_([a-z]+)\b', links):
             if f'{layer}/{noun}' not in allowed:
