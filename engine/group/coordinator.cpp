@@ -155,7 +155,7 @@ void Coordinator::leadership_gained(StepContext& step, const PartitionRef& led, 
   }
   shards_.emplace(partition, Shard(led, epoch));
   if (!config_.rules.on(Rule::kLoadGroupsBeforeServing)) {
-    return shards_.at(partition).loaded(scene(step, partition));
+    return shards_.at(partition).loaded(scene(step, partition), Offset(0));
   }
   events_.push_back(event::Read{partition, epoch, Offset(0)});
 }
@@ -187,7 +187,7 @@ void Coordinator::loaded(StepContext& step, const Loaded& read) {
     events_.push_back(event::Read{read.partition, read.epoch, read.next});
     return;
   }
-  shard.loaded(scene(step, read.partition));
+  shard.loaded(scene(step, read.partition), read.log_end);
   flush(step, shard);
 }
 

@@ -55,8 +55,9 @@ void Shard::restore(GroupMetadataRecord change, GroupNumber& next_group) {
   groups_.emplace(change.key.group, Group(change.key.group, number, *change.value));
 }
 
-void Shard::loaded(const Scene& scene) {
+void Shard::loaded(const Scene& scene, Offset end) {
   loading_ = false;
+  end_ = end;
   commit_offsets(scene);
   std::size_t offsets = 0;
   for (const auto& [id, of_group] : offsets_.all()) offsets += of_group.size();
@@ -170,13 +171,24 @@ void Shard::apply(const Rules& rules, const metadata::Image* image, Offset at, C
   }
 }
 
+// While a change of protocol is being written, an id has a group of each kind. The new one goes.
+void Shard::undo_protocol_change(const Scene& scene, const std::string& id, ErrorCode why) {
+  drop_unwritten(id);
+  Group* classic = find(id);
+  const ConsumerGroup* consumers = find_consumers(id);
+  if (classic == nullptr || consumers == nullptr) return;
+  classic->end(scene, client_error(why));
+  erase(id);
+  consumers->tell_state(scene);
+}
+
 void Shard::appended(const Scene& scene, std::optional<Offset> base, ErrorCode error) {
   Write write = sent_.pop_front();
   const std::string group_id = group_of(write.changes.front());
   GroupNumber freed;
   if (!base) {
     MARK("group: a write is refused");
-    drop_unwritten(group_id);
+    undo_protocol_change(scene, group_id, error);
     return fail(scene, write.follows, error);
   }
   Offset at = *base;

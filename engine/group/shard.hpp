@@ -29,7 +29,8 @@ class Shard {
   // Takes in what a batch of the partition says. Records that cannot be read are passed over.
   void replay(const Rules& rules, const metadata::Image* image, const protocol::Batch& batch,
               GroupNumber& next_group);
-  void loaded(const Scene& scene);
+  // `end`: of what was replayed, which need not be committed yet.
+  void loaded(const Scene& scene, Offset end);
   // The same broker leads on, perhaps after another one had led in vain. REQUIRES: !loading().
   void lead_on(const Scene& scene, LeaderEpoch epoch);
 
@@ -78,6 +79,7 @@ class Shard {
   void restore(GroupMetadataRecord change, GroupNumber& next_group);
   void succeed(const Scene& scene, Follows& follows);
   void fail(const Scene& scene, Follows& follows, protocol::ErrorCode why);
+  void undo_protocol_change(const Scene& scene, const std::string& id, protocol::ErrorCode why);
   void arm_commit_timeout(const Scene& scene);
   void erase(const std::string& id);
   void erase_consumers(const std::string& id);
@@ -87,7 +89,7 @@ class Shard {
   bool loading_ = true;
   Offset committed_;                 // everything below
   std::optional<Offset> inherited_;  // what was committed when this broker began to lead
-  Offset end_;                       // of what this coordinator has written
+  Offset end_;                       // of what this coordinator has loaded or written
   std::map<std::string, Group> groups_;
   std::map<std::string, ConsumerGroup> consumers_;
   std::map<GroupNumber, std::string> numbers_;

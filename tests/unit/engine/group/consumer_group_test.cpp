@@ -260,6 +260,27 @@ TEST_CASE("nobody is told of a decision that is not replicated") {
   CHECK(house.answer<ConsumerGroupHeartbeatResponse>(later)->member_epoch == 1);
 }
 
+TEST_CASE("nobody is told of a decision that was loaded and is not replicated") {
+  House house;
+  Reader a(house, "a"), b(house, "b");
+  REQUIRE(a.join() == ErrorCode::kNone);
+  REQUIRE(b.join() == ErrorCode::kNone);
+  REQUIRE(a.beat() == ErrorCode::kNone);
+  const std::int32_t committed = a.epoch();
+  house.hold_commits();
+  auto leaves = b.begin();
+  leaves->member_epoch = -1;
+  house.ask(leaves, 1);
+  house.ask(a.begin(), 1);
+  house.fail_over();
+  const std::size_t loaded = house.log_size();
+  const CallId call = house.ask(a.begin(), 1);
+  REQUIRE(house.log_size() == loaded);
+  CHECK(house.answer<ConsumerGroupHeartbeatResponse>(call) == nullptr);
+  house.commit_all();
+  CHECK(house.answer<ConsumerGroupHeartbeatResponse>(call)->member_epoch == committed + 1);
+}
+
 TEST_CASE("a join that cannot be written leaves no group") {
   House house;
   Reader a(house, "a");

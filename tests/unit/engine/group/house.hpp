@@ -83,6 +83,7 @@ class House {
   // Appends the marker of a producer's transaction.
   void mark(ProducerId producer, protocol::ControlType type);
   void refuse_appends(protocol::ErrorCode error) { refuse_ = error; }
+  void accept_appends() { refuse_.reset(); }
   // The coordinator is gone; another reads the log and goes on.
   void fail_over();
   // The same, but the log is read batch by batch, as the test says.

@@ -323,4 +323,33 @@ TEST_CASE("a change of protocol that cannot be written leaves the group as it wa
   CHECK(house.state() == "Stable");
 }
 
+TEST_CASE("a classic member that could not replace an empty group leaves no group to expire") {
+  Config config;
+  config.retention = seconds(10);
+  config.retention_check_interval = seconds(1);
+  House house(config);
+  Reader a(house, "a");
+  REQUIRE(a.join() == ErrorCode::kNone);
+  REQUIRE(a.leave() == ErrorCode::kNone);
+  house.refuse_appends(ErrorCode::kNotEnoughReplicas);
+  const bool is_static = GENERATE(false, true);
+  const CallId call = house.join(is_static ? Joining{.instance = "old"} : Joining{});
+  const auto* told = house.answer<JoinGroupResponse>(call);
+  REQUIRE(told != nullptr);
+  CHECK(told->error_code ==
+        (is_static ? ErrorCode::kCoordinatorNotAvailable : ErrorCode::kMemberIdRequired));
+  CHECK(house.group() == nullptr);
+
+  house.accept_appends();
+  REQUIRE(a.join() == ErrorCode::kNone);
+  const CallId commit =
+      house.commit({.member = "a", .generation = a.epoch(), .offset = 7, .version = 9});
+  REQUIRE(house.committed(commit) == ErrorCode::kNone);
+  for (int i = 0; i < 20; ++i) {
+    house.pass(seconds(5));
+    REQUIRE(a.beat() == ErrorCode::kNone);
+  }
+  CHECK(house.offset() == 7);
+}
+
 }  // namespace logarium::group
