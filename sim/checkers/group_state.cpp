@@ -160,6 +160,7 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   state.completed = {};
   state.last_classic = Generation(-1);
   for (GroupPartition& one : state.partitions) one.released.reset();
+  for (GroupMember& member : state.members) member.outlived = true;
 }
 
 void GroupStates::apply(const At& at, const note::RebalanceStarted& n) {
@@ -228,6 +229,7 @@ void GroupStates::apply(const At& at, const note::PartitionRevoked& n) {
   const GroupMember* member = group(n.group).member(at.node);
   one.released = {at.node, member == nullptr ? n.generation : member->generation,
                   member == nullptr ? 0 : member->joined, n.cause};
+  if (member != nullptr && member->outlived) one.released.reset();
   const bool lost = n.cause == note::RevokeCause::kLost;
   remember(one.changes, at,
            lost ? "learned that it had lost the partition" : "revoked the partition");

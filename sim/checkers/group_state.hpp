@@ -75,6 +75,7 @@ struct GroupMember {
   MemberRef id;
   Generation generation;
   std::uint64_t joined = 0;  // that generation, in this event
+  bool outlived = false;     // its group was deleted, and the next of that name counts anew
   void describe(StateVisitor& v) const;
 };
 

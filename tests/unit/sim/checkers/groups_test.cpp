@@ -452,6 +452,24 @@ TEST_CASE("G1: an expelled member of a KIP-848 group is excused until it has joi
   CHECK(s.count("G1") == 1);
 }
 
+TEST_CASE("G7: generations of a deleted group are not those of the next one") {
+  for (const bool joins_again : {false, true}) {
+    Stream s;
+    begins(s);
+    completes(s, 1);
+    joins(s, kFirst, 1);
+    gets(s, kFirst, 1);
+    s.tell(kCoordinator,
+           note::GroupStateChanged{kBilling, note::GroupState::kDead, Generation(2), 0});
+    completes(s, 1);
+    if (joins_again) joins(s, kFirst, 1);
+    gives_up(s, kFirst, 1);
+    joins(s, kSecond, 1);
+    gets(s, kSecond, 1);
+    CHECK(s.count("G7") == (joins_again ? 1 : 0));
+  }
+}
+
 TEST_CASE("G5: a reset excuses lower commits until the group has come past the old position") {
   Stream s;
   handed_on(s);
