@@ -200,7 +200,7 @@ class Exporter {
 
   void add_producer(const Writes& writes) {
     const Attempt& first = *writes.first;
-    const Instant since = lab_.feed().waits_since(first);
+    const Instant since = lab_.feed().timestamps().waits_since(first);
     scenario::Client& client = add_client(first.client->id, scenario::ClientKind::kProducer, since);
     const std::int64_t records = writes.acked > 0 ? writes.acked : writes.records;
     const std::int64_t took_ms = std::max<std::int64_t>((writes.last - since).whole_ms(), 100);

@@ -64,6 +64,7 @@ Ledger::Entry Ledger::requested(Line line, const Client& client, const Message& 
       attempt.outcome = produce.acks == 0 ? Attempt::Outcome::kUnanswered : Attempt::Outcome::kOpen;
       attempt.sent = run_.world().now();
       attempt.line = line;
+      attempt.number = attempts_.size() - 1;
       attempt.restamped = !keeps_timestamps(client.software);
       totals_.bytes += static_cast<std::int64_t>(attempt.batch.size_bytes()) + kBatchOverheadBytes;
       ++entry.count;

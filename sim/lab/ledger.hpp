@@ -44,6 +44,7 @@ struct Attempt {
   Instant sent;
   Instant ended = kNever;  // when the client had its answer, or lost the connection
   std::size_t line = 0;
+  std::size_t number = 0;  // its index in the ledger
 };
 
 class Ledger {

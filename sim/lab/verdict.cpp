@@ -78,6 +78,12 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   evidence.doubtful_waits = lab.feed().doubtful_waits();
   evidence.doubtful_commits = lab.feed().commits().doubts();
   evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
+  for (const std::string& client : lab.feed().timestamps().passing_on()) {
+    evidence.remarks.push_back(
+        fmt::format("{} passes on the timestamps of its input, so its waits and produce latency "
+                    "leave out the age of that input",
+                    printable(client)));
+  }
   add_duplicates(fates, judging, evidence);
   add_faults(lab.faults(), judging, evidence);
   std::vector<std::string> topics;

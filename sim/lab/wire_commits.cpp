@@ -197,18 +197,10 @@ void WireCommits::look(history::History& history, const CannotConnect& cannot_co
   }
 }
 
-void WireCommits::stamped(Ledger::Line line, Instant time) {
-  constexpr Duration kClockError = milliseconds(100);
-  const auto who = writing_.find(line);
-  if (who == writing_.end()) return;
-  Committing& state = committers_[who->second];
-  if (time + kClockError < state.began) state.passes_on_timestamps = true;
-}
-
-bool WireCommits::passes_on_timestamps(Ledger::Line line) const {
+std::optional<Instant> WireCommits::transaction_began(Ledger::Line line) const {
   const auto who = writing_.find(line);
   const auto state = who == writing_.end() ? committers_.end() : committers_.find(who->second);
-  return state != committers_.end() && state->second.passes_on_timestamps;
+  return state == committers_.end() ? std::nullopt : std::optional(state->second.began);
 }
 
 client::Blocker WireCommits::blocker(const Committer& who) const {

@@ -26,11 +26,8 @@ class WireCommits {
   using CannotConnect = std::function<bool(NodeIndex client, PartitionRef leader_of)>;
   void look(history::History& history, const CannotConnect& cannot_connect);
 
-  // Records that are stamped earlier than their transaction began were not stamped when they were
-  // sent. Their application passes on timestamps, and then none of its timestamps shows a wait.
-  void stamped(Ledger::Line line, Instant time);
-  [[nodiscard]] bool passes_on_timestamps(Ledger::Line line) const;
-
+  // The earliest start of the transaction that writes over this line, if one does.
+  [[nodiscard]] std::optional<Instant> transaction_began(Ledger::Line line) const;
   [[nodiscard]] client::Blocker blocker(const history::Committer& who) const;
   // See Evidence::doubtful_commits.
   [[nodiscard]] std::map<history::Committer, Duration> doubts() const;
@@ -43,7 +40,7 @@ class WireCommits {
   struct Committing {
     std::multimap<Ledger::Line, Pending> pending;            // the oldest of a line first
     protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
-    bool present = true, passes_on_timestamps = false;
+    bool present = true;
     Instant began{0};      // its present transaction, at the earliest
     bool failing = false;  // a transaction has failed, and none has committed since
     std::optional<history::Period> cut_off;  // from its coordinator, since its last request

@@ -48,7 +48,7 @@ void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& 
   reads_.requested(line, client, request);
   commits_.requested(line, client.node, peers_[client.node].lines.at(line).broker, request);
   for (std::size_t i = entry.first; i < entry.first + entry.count; ++i)
-    commits_.stamped(line, waits_since(ledger_.attempts()[i]));
+    timestamps_.sent(ledger_.attempts()[i], commits_.transaction_began(line));
   if (!world::has_response(request)) return end_attempts(entry);
   const bool fetch = protocol::is<protocol::FetchRequest>(request);
   const Duration held = milliseconds(
@@ -72,6 +72,7 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
   own.asked.pop_front();
   reads_.answered(line, client, request, response);
   commits_.answered(line, client.node, request, response);
+  timestamps_.answered(client.node, response);
 }
 
 void WireFeed::closed(Ledger::Line line, bool by_client) {
@@ -92,18 +93,6 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
 }
 
 // ---- writes -------------------------------------------------------------------------------------
-
-// While a leader is dead no request shows that records wait; their timestamps do.
-Instant WireFeed::waits_since(const Attempt& attempt) const {
-  if (attempt.client->mirrors || commits_.passes_on_timestamps(attempt.line)) return attempt.sent;
-  const std::int64_t began_ms = run_.world().options().wall_start.unix_ms();
-  const std::int64_t stamped_ms = attempt.batch.base_timestamp;
-  if (stamped_ms < began_ms || stamped_ms - began_ms >= Duration{attempt.sent.ns}.whole_ms() - 1) {
-    return attempt.sent;
-  }
-  const Instant made{milliseconds(stamped_ms - began_ms + 1).ns};
-  return made >= *run_.driver().ready_at() ? made : attempt.sent;
-}
 
 Duration WireFeed::Writing::in_doubt(Instant until) const {
   if (!unreachable_since || has_work) return {};
@@ -148,10 +137,11 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
   const Instant now = run_.world().now();
   for (std::size_t i = entry.first; i < entry.first + entry.count; ++i) {
     const Attempt& attempt = ledger_.attempts()[i];
+    timestamps_.ended(attempt);
     if (!history().partitions().contains(attempt.partition)) continue;
     const NodeIndex client = attempt.client->node;
     const history::WriterId writer = history().add_writer(client.value(), *attempt.topic);
-    const Instant since = waits_since(attempt);
+    const Instant since = timestamps_.waits_since(attempt);
     follow(attempt, writer, since);
     if (attempt.batch.is_transactional()) commits_.wrote(attempt, writer);
     if (attempt.outcome == Attempt::Outcome::kUnanswered) {
@@ -211,8 +201,11 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
 }
 
 void WireFeed::look(history::History& history) {
-  commits_.look(history,
-                [this](NodeIndex client, PartitionRef ref) { return cannot_connect(client, ref); });
+  const auto is_cut_off = [this](NodeIndex client, PartitionRef ref) {
+    return cannot_connect(client, ref);
+  };
+  commits_.look(history, is_cut_off);
+  timestamps_.look(is_cut_off);
   for (auto& [client, peer] : peers_) {
     for (auto& [ref, writing] : peer.writing) look_at_leader(history, client, ref, writing);
     for (const auto& [id, line] : peer.lines) {
@@ -221,7 +214,7 @@ void WireFeed::look(history::History& history) {
           const Attempt& attempt = ledger_.attempts()[asked.entry.first + i];
           if (!history.partitions().contains(attempt.partition)) continue;
           history.waiter(history.add_writer(client.value(), *attempt.topic), attempt.partition)
-              .waits(waits_since(attempt), run_.world().now());
+              .waits(timestamps_.waits_since(attempt), run_.world().now());
         }
       }
     }

@@ -13,6 +13,7 @@
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/wire_commits.hpp"
 #include "sim/lab/wire_reads.hpp"
+#include "sim/lab/wire_timestamps.hpp"
 
 namespace logarium::lab {
 
@@ -29,9 +30,9 @@ class WireFeed final : public run::RealClients {
 
   [[nodiscard]] const WireReads& reads() const { return reads_; }
   [[nodiscard]] const WireCommits& commits() const { return commits_; }
+  [[nodiscard]] const WireTimestamps& timestamps() const { return timestamps_; }
   // See Evidence::doubtful_waits.
   [[nodiscard]] std::map<std::string, Duration> doubtful_waits() const;
-  [[nodiscard]] Instant waits_since(const Attempt& attempt) const;
 
   void look(history::History& history) override;
   [[nodiscard]] client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const override;
@@ -88,6 +89,7 @@ class WireFeed final : public run::RealClients {
   const Ledger& ledger_;
   WireReads reads_{run_};
   WireCommits commits_{run_};
+  WireTimestamps timestamps_{run_};
   std::map<NodeIndex, Peer> peers_;
   std::map<std::pair<history::WriterId, PartitionRef>, Duration> doubts_;  // that are over
   std::map<Ledger::Line, const Client*> clients_;                          // of open lines

@@ -1,0 +1,114 @@
+"""A record's timestamp shows a wait, unless its application took it from an input."""
+
+import math
+import sys
+import time
+
+import labs
+from lab_history_test import config, confluent_kafka
+from labs import Lab, same, says, with_each
+from serving import PATIENCE_S, check, eventually
+
+WRITES = 'seconds without writes in invoices'
+PASSES_ON = 'worker passes on the timestamps of its input'
+AGE_S = 4
+WORKER_LINKS = {'from': 'client(worker)', 'to': 'brokers'}
+
+
+def producer(lab, name, topic, **more):
+    """Without the topic's metadata librdkafka holds its first record for a second: a true wait."""
+    made = confluent_kafka.Producer(config(lab, name, **more))
+    made.list_topics(topic, PATIENCE_S)
+    return made
+
+
+def write(client, topic, **more):
+    client.produce(topic, 'goods', partition=0, **more)
+    same(client.flush(PATIENCE_S), 0)
+
+
+def two_topics():
+    return Lab('--topic', 'orders', '--topic', 'invoices')
+
+
+def new_order(lab):
+    stamp = int(time.time() * 1000)
+    write(producer(lab, 'shop', 'orders'), 'orders', timestamp=stamp)
+    return stamp
+
+
+def read_orders(lab):
+    """Returns the consumer: closing it takes time, which must not pass before the output."""
+    reader = confluent_kafka.Consumer(config(lab, 'reader', group_id='billing'))
+    reader.assign([confluent_kafka.TopicPartition('orders', 0, 0)])
+    eventually(lambda: reader.consume(1, 0.1), 'an order')
+    return reader
+
+
+def copy_an_old_order(lab, worker):
+    stamp = new_order(lab)
+    time.sleep(AGE_S)
+    reader = read_orders(lab)
+    write(worker, 'invoices', timestamp=stamp)
+    reader.close()
+
+
+def wait_and_report(lab):
+    verdict = lab.judge(heal='none', expect={'at most': {WRITES: 0}})
+    return verdict['counts'][WRITES], verdict['report']
+
+
+@with_each(False, True)
+def test_age_of_an_input_is_no_wait(has_written_before):
+    with two_topics() as lab:
+        worker = producer(lab, 'worker', 'invoices')
+        if has_written_before:
+            write(worker, 'invoices')
+        copy_an_old_order(lab, worker)
+        wait, report = wait_and_report(lab)
+        check(wait < AGE_S - 1, f'a wait of {wait} s')
+        says(report, PASSES_ON)
+
+
+@with_each(False, True)
+def test_linger_is_a_wait(order_has_its_timestamp):
+    with two_topics() as lab:
+        worker = producer(lab, 'worker', 'invoices', linger_ms=AGE_S * 1000)
+        stamp = new_order(lab) if order_has_its_timestamp else int(time.time() * 1000)
+        worker.produce('invoices', 'goods', partition=0, timestamp=stamp)
+        if order_has_its_timestamp:
+            time.sleep(1)
+            read_orders(lab).close()
+        eventually(lambda: worker.poll(0.05) >= 0 and lab.records('invoices'), 'the invoice')
+        wait, report = wait_and_report(lab)
+        check(wait >= AGE_S - 1 and PASSES_ON not in report, report)
+
+
+@with_each(False, True)
+def test_outage_counts_although_an_input_arrives_late(passes_on):
+    """One order has the invoice's timestamp, and is read a second after both were produced."""
+    with two_topics() as lab:
+        worker = producer(lab, 'worker', 'invoices', reconnect_backoff_max_ms=100)
+        if passes_on:
+            copy_an_old_order(lab, worker)
+        else:
+            write(worker, 'invoices')
+        time.sleep(6)  # so that only the timestamp shows that the worker has work
+        before, _ = wait_and_report(lab)
+        lab.fault({'cut': WORKER_LINKS})
+        lab.fault({'reset': WORKER_LINKS})
+        began = time.monotonic()
+        worker.produce('invoices', 'goods', partition=0, timestamp=new_order(lab))
+        time.sleep(1)
+        read_orders(lab).close()
+        time.sleep(AGE_S)
+        lab.heal()
+        same(worker.flush(PATIENCE_S), 0)
+        took = time.monotonic() - began
+        wait, report = wait_and_report(lab)
+        check(AGE_S <= wait - before <= math.ceil(took), f'{wait - before} s of {took} s')
+        same(PASSES_ON in report, passes_on)
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))
