@@ -9,6 +9,7 @@
 #include "engine/protocol/api_row.hpp"
 #include "engine/protocol/codec/compiled.hpp"
 #include "engine/protocol/codec/described.hpp"
+#include "engine/protocol/codec/wire_list.hpp"
 #include "engine/protocol/message_base.hpp"
 
 namespace logarium::protocol {
@@ -22,17 +23,6 @@ template <class T>
 [[nodiscard]] constexpr bool is_frequent(ApiKey key) {
   return key == ApiKey::kProduce || key == ApiKey::kFetch;
 }
-
-// Their descriptions are compiled in another unit than those of the other messages (HOT in
-// CMakeLists.txt), so that unit alone may instantiate them.
-struct ProduceRequest;
-struct ProduceResponse;
-struct FetchRequest;
-struct FetchResponse;
-extern template struct Wire<ProduceRequest, ApiKey::kProduce, Message::Direction::kRequest>;
-extern template struct Wire<ProduceResponse, ApiKey::kProduce, Message::Direction::kResponse>;
-extern template struct Wire<FetchRequest, ApiKey::kFetch, Message::Direction::kRequest>;
-extern template struct Wire<FetchResponse, ApiKey::kFetch, Message::Direction::kResponse>;
 
 // "Fetch request v17: " and the reason.
 [[nodiscard]] Error not_decoded(ApiKey key, Message::Direction way, std::int16_t version,
