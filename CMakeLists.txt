@@ -145,12 +145,16 @@ function(logarium_objects name type)
 endfunction()
 
 # logarium_unit(NAME LEVEL): in a batch build, a translation unit for files of several folders.
-# With LOGARIUM_HOT_FLAGS and LOGARIUM_COLD_FLAGS a debug build optimises just the units of that level.
+# A preset may replace the flags of a level's units, for example with LOGARIUM_HOT_FLAGS.
 function(logarium_unit name level)
   set(${name}_code "${${level}_code}" PARENT_SCOPE)
   if(LOGARIUM_UNITY)
     logarium_objects(${name} STATIC)
-    target_compile_options(${name} PRIVATE ${${level}_code} ${LOGARIUM_${level}_FLAGS})
+    if(LOGARIUM_${level}_FLAGS)
+      target_compile_options(${name} PRIVATE ${LOGARIUM_${level}_FLAGS})
+    else()
+      target_compile_options(${name} PRIVATE ${${level}_code})
+    endif()
   endif()
 endfunction()
 

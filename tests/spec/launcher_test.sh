@@ -265,9 +265,17 @@ echo "cpack $*" >>"$CALLS"
 echo "CPack: Create package"
 [[ ${CPACK:-ok} == ok ]] || exit 1
 echo "CPack: - package: /there/logarium_1_amd64.deb generated."'
+mkdir -p "$home/docs/package"
+fake build.sh <<<'#!/bin/bash
+echo "build.sh $*" >>"$CALLS"
+[[ ${BUILD:-ok} == ok ]]'
+mv "$at/bin/build.sh" "$home/docs/package/"
+BUILD=fails PROGRAMS="logarium logarium-viewer" start package
+check "its build fails: 125" equal "$status" 125
+check "and no package is made" not called "cpack"
 PROGRAMS="logarium logarium-viewer" start package
 check "what it needs is installed, for the viewer, too" called "libimgui-dev dpkg-dev"
-check "programs and library are built" called "--target logarium logarium-viewer logarium_library"
+check "the optimised build is packed" called "--config $home/build/package/CPackConfig.cmake"
 check "stdout is the path of the package" equal "$out" "/there/logarium_1_amd64.deb"
 check "0" equal "$status" 0
 CPACK=fails start package
