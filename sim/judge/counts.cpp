@@ -459,6 +459,15 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     return whole_seconds(doubt_of_writes(name));
   if (!evidence_.real_clients) return 0;
   if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
+  if (name.count->name.ends_with("write latency")) {
+    Duration longest;
+    for (const auto& [id, wait] : evidence_.doubtful_latencies) {
+      const history::Writer& writer = run_.history().writers()[id];
+      if (has_topic(name, writer.topic) && has_client(name, writer.client))
+        longest = std::max(longest, wait);
+    }
+    return longest.whole_ms();
+  }
   if (name.count->name.ends_with("without reads")) {
     Duration longest;
     for (const auto& [group, wait] : evidence_.doubtful_reads) {

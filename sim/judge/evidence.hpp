@@ -32,6 +32,9 @@ struct Evidence {
   std::map<history::ClientId, Transactions> transactions;
   // By topic: for how long a writer could not connect, of which nothing shows that it had work.
   std::map<std::string, Duration> doubtful_waits;
+  // The longest time for which a writer could not connect before it sent records whose timestamps
+  // do not show since when they waited.
+  std::map<history::WriterId, Duration> doubtful_latencies;
   // By group: for how long a client that may be one of its consumers had no coordinator.
   std::map<std::string, Duration> doubtful_reads;
   // For how long a client could not reach its coordinator, and may have had something to commit.

@@ -62,6 +62,24 @@ void add_faults(const FaultBook& faults, const Judging& judging, run::Evidence& 
   add_unfitting("fault", judging.labels, faults.ids(), evidence);
 }
 
+void add_timestamps(const Lab& lab, run::Evidence& evidence) {
+  for (const std::string& client : lab.feed().timestamps().passing_on()) {
+    evidence.remarks.push_back(
+        fmt::format("{} passes on the timestamps of its input, so its waits and produce latency "
+                    "leave out the age of that input",
+                    printable(client)));
+  }
+  evidence.doubtful_latencies = lab.feed().doubtful_latencies();
+  for (const auto& [id, time] : evidence.doubtful_latencies) {
+    const history::Writer& writer = lab.run().history().writers()[id];
+    evidence.remarks.push_back(
+        fmt::format("{} could not write to {} for up to {}, and the timestamps of its records do "
+                    "not show whether they waited",
+                    printable(lab.run().world().name(NodeIndex(writer.client))),
+                    printable(writer.topic), to_string(time)));
+  }
+}
+
 // REQUIRES: the lab and the fates outlive the result.
 run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& fates) {
   run::Evidence evidence;
@@ -78,12 +96,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   evidence.doubtful_waits = lab.feed().doubtful_waits();
   evidence.doubtful_commits = lab.feed().commits().doubts();
   evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
-  for (const std::string& client : lab.feed().timestamps().passing_on()) {
-    evidence.remarks.push_back(
-        fmt::format("{} passes on the timestamps of its input, so its waits and produce latency "
-                    "leave out the age of that input",
-                    printable(client)));
-  }
+  add_timestamps(lab, evidence);
   add_duplicates(fates, judging, evidence);
   add_faults(lab.faults(), judging, evidence);
   std::vector<std::string> topics;

@@ -14,8 +14,6 @@ using BlockerKind = client::Blocker::Kind;
 constexpr Duration kStillWriting = seconds(5);
 // Records that were made within a shorter time are one burst, and no stream.
 constexpr std::int64_t kStreamMs = 300;
-// librdkafka backs off for up to 10 s, plus jitter.
-constexpr Duration kLongestReconnect = seconds(15);
 
 bool is_of_handshake(const Message& response) {
   const auto api = static_cast<protocol::ApiKey>(response.api_key());
@@ -41,6 +39,7 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
   }
   peer.lines.emplace(line, Line{broker});
   clients_[line] = &client;
+  timestamps_.opened(client.node);
 }
 
 void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& request) {
@@ -120,7 +119,12 @@ void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant 
   const Instant now = run_.world().now();
   Writing& writing = peers_[attempt.client->node].writing[attempt.partition];
   Duration& doubt = doubts_[{writer, attempt.partition}];
-  doubt = doubt + writing.in_doubt(since);
+  const Duration unstamped = timestamps_.doubt(attempt);
+  doubt = doubt + (writing.unreachable_since ? writing.in_doubt(since) : unstamped);
+  if (unstamped.ns > 0) {
+    Duration& longest = doubtful_latencies_[writer];
+    longest = std::max(longest, unstamped);
+  }
   const bool streams = writing.records > 0 && now - writing.last <= kStillWriting;
   const protocol::Batch& batch = attempt.batch;
   writing = {
@@ -169,14 +173,40 @@ bool WireFeed::cannot_connect(NodeIndex client, PartitionRef ref) const {
   for (const auto& [id, line] : peers_.at(client).lines) {
     if (line.broker == *leader && line.answered) return false;
   }
+  return is_down(*leader) || !run_.world().node(*leader)->listens(0) || is_cut_off(client, *leader);
+}
+
+bool WireFeed::is_down(NodeIndex server) const {
   const world::World& world = run_.world();
-  const Node* node = world.node(*leader);
-  if (peers_.at(client).refusing.contains(*leader) || world.certificate_expired(*leader) ||
-      world.handshake_delay(*leader).ns > 0) {
-    return true;
+  return world.node(server) == nullptr || world.paused(server) ||
+         world.certificate_expired(server) || world.handshake_delay(server).ns > 0;
+}
+
+bool WireFeed::is_cut_off(NodeIndex client, NodeIndex broker) const {
+  return peers_.at(client).refusing.contains(broker) ||
+         run_.world().obstacle(client, broker) > world::Obstacle::kDelay;
+}
+
+// Which partitions a client will write to is not known before it does.
+void WireFeed::look_at_servers(const history::History& history) {
+  if (run_.driver().faults_applied() == 0) return;
+  for (NodeIndex node(0); node.value() < run_.world().size(); node = node.next()) {
+    if (run_.world().kind(node) != world::NodeKind::kClient && is_down(node))
+      timestamps_.server_is_down();
   }
-  return node == nullptr || !node->listens(0) || world.paused(*leader) ||
-         world.obstacle(client, *leader) > world::Obstacle::kDelay;
+  std::set<NodeIndex> leaders;
+  for (const auto& [ref, partition] : history.partitions()) {
+    const std::optional<NodeIndex> leader = leader_of(ref);
+    if (leader && !is_down(*leader)) {
+      leaders.insert(*leader);
+    } else {
+      timestamps_.lacks_leader(ref);
+    }
+  }
+  for (const auto& peer : peers_) {
+    const auto is_cut = [&](NodeIndex leader) { return is_cut_off(peer.first, leader); };
+    if (std::any_of(leaders.begin(), leaders.end(), is_cut)) timestamps_.is_cut_off(peer.first);
+  }
 }
 
 // No request shows the records that a client gives up while it has no connection.
@@ -201,11 +231,12 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
 }
 
 void WireFeed::look(history::History& history) {
-  const auto is_cut_off = [this](NodeIndex client, PartitionRef ref) {
+  const auto unreachable = [this](NodeIndex client, PartitionRef ref) {
     return cannot_connect(client, ref);
   };
-  commits_.look(history, is_cut_off);
-  timestamps_.look(is_cut_off);
+  commits_.look(history, unreachable);
+  timestamps_.look(unreachable);
+  look_at_servers(history);
   for (auto& [client, peer] : peers_) {
     for (auto& [ref, writing] : peer.writing) look_at_leader(history, client, ref, writing);
     for (const auto& [id, line] : peer.lines) {

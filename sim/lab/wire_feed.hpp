@@ -33,6 +33,9 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] const WireTimestamps& timestamps() const { return timestamps_; }
   // See Evidence::doubtful_waits.
   [[nodiscard]] std::map<std::string, Duration> doubtful_waits() const;
+  [[nodiscard]] const std::map<history::WriterId, Duration>& doubtful_latencies() const {
+    return doubtful_latencies_;
+  }
 
   void look(history::History& history) override;
   [[nodiscard]] client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const override;
@@ -81,6 +84,9 @@ class WireFeed final : public run::RealClients {
   void follow(const Attempt& attempt, history::WriterId writer, Instant since);
   void look_at_leader(history::History& history, NodeIndex client, PartitionRef ref,
                       Writing& writing);
+  void look_at_servers(const history::History& history);
+  [[nodiscard]] bool is_down(NodeIndex server) const;
+  [[nodiscard]] bool is_cut_off(NodeIndex client, NodeIndex broker) const;
   [[nodiscard]] std::optional<NodeIndex> leader_of(PartitionRef ref) const;
   [[nodiscard]] bool cannot_connect(NodeIndex client, PartitionRef ref) const;
   [[nodiscard]] client::Blocker connecting(PartitionRef ref) const;
@@ -92,7 +98,8 @@ class WireFeed final : public run::RealClients {
   WireTimestamps timestamps_{run_};
   std::map<NodeIndex, Peer> peers_;
   std::map<std::pair<history::WriterId, PartitionRef>, Duration> doubts_;  // that are over
-  std::map<Ledger::Line, const Client*> clients_;                          // of open lines
+  std::map<history::WriterId, Duration> doubtful_latencies_;
+  std::map<Ledger::Line, const Client*> clients_;  // of open lines
 };
 
 }  // namespace logarium::lab

@@ -17,8 +17,36 @@ constexpr int kOverlapMax = 256;
 }  // namespace
 
 void WireTimestamps::Flow::hinder(Instant since, Instant now) {
-  const bool continues = hindered && ended <= hindered->to;
-  hindered = history::Period{continues ? hindered->from : since, now};
+  hindered = history::Period{still_hindered() ? hindered->from : since, now};
+}
+
+void WireTimestamps::extend(std::optional<history::Period>& period) const {
+  const Instant now = run_.world().now();
+  period = history::Period{period && now - period->to <= history::kStall ? period->from : now, now};
+}
+
+// A new flow was hindered by what has just kept its client from the partition.
+WireTimestamps::Flow& WireTimestamps::flow_of(const Attempt& attempt) {
+  const NodeIndex client = attempt.client->node;
+  const auto [at, fresh] = flows_.try_emplace({client, attempt.partition});
+  Flow& flow = at->second;
+  if (!fresh) return flow;
+  flow.active = first_contacts_.at(client);
+  for (const auto& period : {leaderless_[attempt.partition], cut_off_[client]}) {
+    if (!period || period->length() < kLate || period->to < flow.active ||
+        attempt.sent - period->to > kLongestReconnect)
+      continue;
+    const history::Period other = flow.hindered.value_or(*period);
+    flow.hindered =
+        history::Period{std::min(other.from, period->from), std::max(other.to, period->to)};
+  }
+  return flow;
+}
+
+// A client connects at the latest when it is given a record, unless the server is down.
+bool WireTimestamps::predates_client(const Attempt& attempt, Instant made) const {
+  return made + kLate < first_contacts_.at(attempt.client->node) &&
+         !(server_down_ && server_down_->to >= made);
 }
 
 // Empty unless it lies between the moment when the lab was ready and now.
@@ -50,34 +78,38 @@ bool WireTimestamps::was_free(const Attempt& attempt, Instant made, Instant unti
   const auto known = flows_.find({attempt.client->node, attempt.partition});
   if (known == flows_.end()) return run_.driver().faults_applied() == 0;
   const Flow& flow = known->second;
-  const bool hindered =
-      flow.hindered && (flow.hindered->to >= made || flow.ended <= flow.hindered->to);
+  const bool hindered = flow.still_hindered() || (flow.hindered && flow.hindered->to >= made);
   return !hindered && flow.unanswered == 0 && std::max(made, flow.ended) + kLate < until;
 }
 
 void WireTimestamps::sent(const Attempt& attempt, std::optional<Instant> transaction_began) {
-  ENSURE(attempt.number == since_.size());
+  ENSURE(attempt.number == waits_.size());
   const std::optional<Instant> made =
       attempt.client->mirrors ? std::nullopt : time_of(attempt.batch.base_timestamp);
   const std::optional<Instant> input =
       made && *made + kLate < attempt.sent ? late_input_of(attempt) : std::nullopt;
-  // A record that is older than its transaction was not stamped when it was produced. Nor was one
-  // that left right after an input with its timestamp had arrived, although nothing held it back.
-  const bool follows = input && attempt.sent - *input <= kLate;
+  // A record that is older than its transaction or its client was not stamped when it was produced.
+  // Nor was one that left right after an input with its timestamp had arrived, although nothing
+  // held it back.
+  const bool follows = input && attempt.sent - *input <= kLate && was_free(attempt, *made, *input);
   if (made && (transaction_began ? *made + kClockError < *transaction_began
-                                 : follows && was_free(attempt, *made, *input))) {
+                                 : follows || predates_client(attempt, *made))) {
     passing_on_.insert(attempt.client->id);
   }
-  Flow& flow = flows_[{attempt.client->node, attempt.partition}];
-  ++flow.unanswered;
-  Instant since = made.value_or(attempt.sent);
+  Flow& flow = flow_of(attempt);
+  Wait wait{made.value_or(attempt.sent), {}};
   if (made && passing_on_.contains(attempt.client->id)) {
-    since = std::max(input.value_or(since), transaction_began.value_or(since));
-    const bool held =
-        flow.hindered && (flow.hindered->to >= since || flow.ended <= flow.hindered->to);
-    since = held ? std::max(since, flow.hindered->from) : attempt.sent;
+    const Instant since = std::max({*made, input.value_or(*made), transaction_began.value_or(*made),
+                                    first_contacts_.at(attempt.client->node)});
+    const bool held = flow.still_hindered() || (flow.hindered && flow.hindered->to >= since);
+    wait.since = held ? std::max(since, flow.hindered->from) : attempt.sent;
+  } else if (!made && flow.still_hindered()) {
+    const Duration time = attempt.sent - std::max(flow.active, flow.hindered->from);
+    if (time > history::kStall) wait.doubt = time;
   }
-  since_.push_back(since);
+  ++flow.unanswered;
+  flow.active = attempt.sent;
+  waits_.push_back(wait);
 }
 
 void WireTimestamps::ended(const Attempt& attempt) {
@@ -91,6 +123,7 @@ void WireTimestamps::ended(const Attempt& attempt) {
   if (known == flows_.end() || known->second.unanswered == 0) return;
   Flow& flow = known->second;
   --flow.unanswered;
+  flow.active = now;
   if (attempt.acks == 0 || attempt.outcome == Attempt::Outcome::kAcked) {
     flow.ended = now;
   } else {

@@ -17,6 +17,9 @@
 
 namespace logarium::lab {
 
+// librdkafka backs off for up to 10 s, plus jitter.
+constexpr Duration kLongestReconnect = seconds(15);
+
 class WireTimestamps {
  public:
   // REQUIRES: the run outlives it.
@@ -26,10 +29,21 @@ class WireTimestamps {
   // the attempt's transaction, if it has one.
   void sent(const Attempt& attempt, std::optional<Instant> transaction_began);
   void ended(const Attempt& attempt);
+  void opened(NodeIndex client) { first_contacts_.try_emplace(client, run_.world().now()); }
   void answered(NodeIndex client, const Message& response);
   void look(const std::function<bool(NodeIndex client, PartitionRef leader_of)>& cannot_connect);
+  // What holds back a client's first write to a partition. Call them at each look while it lasts.
+  void lacks_leader(PartitionRef partition) { extend(leaderless_[partition]); }
+  void is_cut_off(NodeIndex client) { extend(cut_off_[client]); }
+  void server_is_down() { extend(server_down_); }
 
-  [[nodiscard]] Instant waits_since(const Attempt& attempt) const { return since_[attempt.number]; }
+  [[nodiscard]] Instant waits_since(const Attempt& attempt) const {
+    return waits_[attempt.number].since;
+  }
+  // For how long the records may have waited before that, if they have no timestamp to show it.
+  [[nodiscard]] Duration doubt(const Attempt& attempt) const {
+    return waits_[attempt.number].doubt;
+  }
   // The ids of the clients that pass on timestamps.
   [[nodiscard]] const std::set<std::string>& passing_on() const { return passing_on_; }
 
@@ -37,11 +51,17 @@ class WireTimestamps {
   // One client's writes to one partition.
   struct Flow {
     std::int64_t unanswered = 0;
-    Instant ended{0};  // its last attempt
+    Instant ended{0};   // its last successful attempt
+    Instant active{0};  // its last attempt began or ended
     // The latest time in which its attempts failed, or it could not reach the leader.
     std::optional<history::Period> hindered = {};
 
     void hinder(Instant since, Instant now);
+    [[nodiscard]] bool still_hindered() const { return hindered && ended <= hindered->to; }
+  };
+  struct Wait {
+    Instant since;
+    Duration doubt;
   };
   // A batch that a consumer was sent long after its first timestamp.
   struct LateInput {
@@ -50,12 +70,20 @@ class WireTimestamps {
     Instant delivered;
   };
 
+  void extend(std::optional<history::Period>& period) const;
+  [[nodiscard]] Flow& flow_of(const Attempt& attempt);
+  [[nodiscard]] bool predates_client(const Attempt& attempt, Instant made) const;
   [[nodiscard]] std::optional<Instant> time_of(std::int64_t timestamp_ms) const;
   [[nodiscard]] std::optional<Instant> late_input_of(const Attempt& attempt) const;
   [[nodiscard]] bool was_free(const Attempt& attempt, Instant made, Instant until) const;
 
   const run::Run& run_;
-  std::deque<Instant> since_;  // by attempt
+  std::deque<Wait> waits_;  // by attempt
+  std::map<NodeIndex, Instant> first_contacts_;
+  // The latest period of each.
+  std::map<PartitionRef, std::optional<history::Period>> leaderless_;
+  std::map<NodeIndex, std::optional<history::Period>> cut_off_;
+  std::optional<history::Period> server_down_;
   std::map<std::pair<NodeIndex, PartitionRef>, Flow> flows_;
   std::map<NodeIndex, Instant> slowed_until_;           // by a quota or a late response
   std::multimap<std::int64_t, LateInput> late_inputs_;  // by their highest timestamp

@@ -110,5 +110,43 @@ def test_outage_counts_although_an_input_arrives_late(passes_on):
         same(PASSES_ON in report, passes_on)
 
 
+def test_new_worker_on_a_backlog_has_not_waited():
+    with two_topics() as lab:
+        stamp = new_order(lab)
+        time.sleep(AGE_S)
+        write(producer(lab, 'worker', 'invoices'), 'invoices', timestamp=stamp)
+        wait, report = wait_and_report(lab)
+        check(wait < AGE_S - 1, f'a wait of {wait} s')
+        says(report, PASSES_ON)
+
+
+def test_record_from_before_the_first_connection_has_waited_for_dead_servers():
+    with two_topics() as lab:
+        lab.fault({'crash': 'servers', 'for': f'{AGE_S}s'})
+        worker = confluent_kafka.Producer(config(lab, 'worker', reconnect_backoff_max_ms=100))
+        write(worker, 'invoices')
+        wait, report = wait_and_report(lab)
+        check(wait >= AGE_S - 1 and PASSES_ON not in report, report)
+
+
+@with_each('nothing', 'cut', 'crash', 'cut after a write')
+def test_outage_of_records_from_before_the_lab_is_in_doubt(fault):
+    an_hour_ago = int(time.time() * 1000) - 3_600_000
+    with two_topics() as lab:
+        if fault == 'crash':
+            lab.fault({'crash': 'leader(invoices-0)', 'for': f'{AGE_S}s'})
+        elif fault == 'cut':
+            lab.fault({'cut': WORKER_LINKS, 'for': f'{AGE_S}s'})
+        worker = confluent_kafka.Producer(config(lab, 'worker', reconnect_backoff_max_ms=100))
+        if fault == 'cut after a write':
+            write(worker, 'invoices', timestamp=an_hour_ago)
+            time.sleep(6)  # so that nothing shows that the worker has work
+            lab.fault([{'cut': WORKER_LINKS, 'for': f'{AGE_S}s'}, {'reset': WORKER_LINKS}])
+        write(worker, 'invoices', timestamp=an_hour_ago)
+        for name, low, high in ((WRITES, 2, 60), ('longest write latency', '2s', '60s')):
+            found = [lab.judge(expect={'at most': {name: most}})['verdict'] for most in (low, high)]
+            same(found, ['pass' if fault == 'nothing' else 'inconclusive', 'pass'])
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))
