@@ -75,7 +75,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
         continue;
       // An empty group that changes its protocol counts its generations anew.
       const GroupStates& groups = state.groups();
-      if (group.expelled(*member) &&
+      if (member->outlived &&
           groups.has_newer_protocol(owner.node) != groups.has_newer_protocol(at.node)) {
         findings.excuse(kOneOwner, Excuse::kExpelledMember,
                         {at.event, n.partition, {}, group.text()});

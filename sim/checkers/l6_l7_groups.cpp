@@ -151,7 +151,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
   void check_lag(const Case& c) const {
     for (const GroupPartition& partition : c.group.partitions) {
       const PartitionState* records = c.state.find(partition.ref);
-      if (records == nullptr || records->deleted) continue;
+      if (records == nullptr || records->deleted || is_given_up(c, records->promise.name)) continue;
       const Offset next = read_to(c, partition, *records);
       const TransactionLedger& ledger = c.state.transactions();
       if (ledger.next_visible(*records, next) >= ledger.stable_end(*records)) continue;
@@ -174,6 +174,14 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
             causes_in(c.group, partition)});
       return;
     }
+  }
+  // Whether every running member is known to subscribe to other topics only.
+  static bool is_given_up(const Case& c, const std::string& topic) {
+    return !topic.empty() && std::ranges::all_of(c.members, [&](NodeIndex node) {
+      const auto* member =
+          dynamic_cast<const workload::GroupConsumerApplication*>(c.world.application(node));
+      return member != nullptr && std::ranges::count(member->topics(), topic) == 0;
+    });
   }
   static Offset read_to(const Case& c, const GroupPartition& partition,
                         const PartitionState& records) {

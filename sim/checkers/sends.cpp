@@ -137,8 +137,26 @@ void Sends::read_on(Scan& scan, const PartitionState& partition, const ReplicaSt
     const SentBatch batch = at(partition.ref, number);
     if (!batch.idempotent) continue;
     scan.firsts.try_emplace(batch.producer, Scan::First{number, batch.written_as});
+    scan.lasts[batch.producer] = entry.base;
     if (!batch.ended()) scan.waiting.emplace_back(entry.base, number);
   }
+}
+
+// Idempotent producers whose committed batches were lost, and who have not written since: their
+// next sequence leaves a gap in the scanned log.
+std::set<NodeIndex> Sends::with_lost_sequences(const Scan& scan,
+                                               const PartitionState& partition) const {
+  std::set<NodeIndex> found;
+  for (const GhostCut& cut : partition.cuts) {
+    for (const LogEntry& entry : cut.lost) {
+      if (entry.sent == kNoContent || entry.base < cut.from) continue;
+      const SentBatch batch = at(partition.ref, entry.sent);
+      const auto last = scan.lasts.find(batch.producer);
+      if (batch.idempotent && (last == scan.lasts.end() || last->second < cut.from))
+        found.insert(batch.producer);
+    }
+  }
+  return found;
 }
 
 void Sends::answered(NodeIndex node, std::uint64_t event, const note::ProduceAnswered& note,
@@ -156,6 +174,9 @@ void Sends::answered(NodeIndex node, std::uint64_t event, const note::ProduceAns
   read_on(scan, *partition, *leader);
   for (const auto& [producer, first] : scan.firsts) {
     if (first.written_as > Sequence(0)) refused.push_back({event, producer});
+  }
+  for (const NodeIndex producer : with_lost_sequences(scan, *partition)) {
+    refused.push_back({event, producer});
   }
   std::erase_if(scan.waiting,
                 [&](const auto& one) { return at(note.partition, one.second).ended(); });

@@ -84,9 +84,12 @@ class Sends {
     std::size_t entries = 0;
     std::uint64_t chain = 0;                                // of the last of them
     std::map<NodeIndex, First> firsts;                      // by idempotent producer
+    std::map<NodeIndex, Offset> lasts;                      // the same
     std::vector<std::pair<Offset, ContentNumber>> waiting;  // idempotent ones that had not ended
   };
   void read_on(Scan& scan, const PartitionState& partition, const ReplicaState& leader) const;
+  [[nodiscard]] std::set<NodeIndex> with_lost_sequences(const Scan& scan,
+                                                        const PartitionState& partition) const;
   [[nodiscard]] SentBatches& batches_of(PartitionRef partition);
   // Null when no producer told of having sent the content there.
   [[nodiscard]] SentBatch* edit(PartitionRef partition, std::uint64_t content);

@@ -373,6 +373,22 @@ TEST_CASE("a refused sequence excuses what was in flight then, and nothing else"
   }
 }
 
+TEST_CASE("R15: a leader that lost a producer's batch may refuse the next one, until it has one") {
+  static constexpr int kNoRefusal = 0, kAtTheGap = 1, kAfterAWrite = 2;
+  const auto refusal = GENERATE(kNoRefusal, kAtTheGap, kAfterAWrite);
+  Clients c;
+  c.send(2);
+  c.s.tell(Stream::kProducer, note::BatchSent{kOrders, 13, 1, 1, Sequence(2)});
+  c.lose_from(1);
+  if (refusal == kAfterAWrite) c.s.append(1, 13, 1, note::Role::kLeader);
+  const auto error = static_cast<std::int16_t>(protocol::ErrorCode::kOutOfOrderSequenceNumber);
+  if (refusal != kNoRefusal)
+    c.s.tell(1, note::ProduceAnswered{kOrders, Offset(-1), Offset(-1), error, -1});
+  while (c.s.log_end(1) < Offset(3)) c.s.append(1, 13, 1, note::Role::kLeader);
+  c.s.raise(1, 3, 1);
+  CHECK(c.s.count("R15") == (refusal == kAtTheGap ? 0 : 1));
+}
+
 TEST_CASE("K1: what happens to a record later does not excuse that a consumer passed over it") {
   Clients c;
   c.send(3);

@@ -470,6 +470,24 @@ TEST_CASE("G7: generations of a deleted group are not those of the next one") {
   }
 }
 
+TEST_CASE("G1: a group that was deleted to change its protocol counts its generations anew") {
+  for (const bool deleted : {false, true}) {
+    Stream s;
+    begins(s);
+    s.state().introduce_member(NodeIndex(kFirst), "billing", "", false);
+    s.state().introduce_member(NodeIndex(kSecond), "billing", "", true);
+    joins(s, kFirst, 1);
+    gets(s, kFirst, 1);
+    if (deleted) {
+      s.tell(kCoordinator,
+             note::GroupStateChanged{kBilling, note::GroupState::kDead, Generation(2), 0});
+    }
+    joins(s, kSecond, 1);
+    gets(s, kSecond, 1);
+    CHECK(s.count("G1") == (deleted ? 0 : 1));
+  }
+}
+
 TEST_CASE("G5: a reset excuses lower commits until the group has come past the old position") {
   Stream s;
   handed_on(s);
