@@ -117,13 +117,17 @@ std::string partition_missing_in(const world::World& world, const checkers::Clus
 // A member that the group went on without keeps its partitions until it hears of that.
 std::string former_owner(const world::World& world, const checkers::GroupState& group) {
   for (const checkers::GroupPartition& partition : group.partitions) {
-    if (partition.owners.size() < 2) continue;
     for (const checkers::Owner& owner : partition.owners) {
       const checkers::GroupMember* member = group.member(owner.node);
       if (member == nullptr || world.paused(owner.node)) continue;
-      if (member->generation < partition.owners.back().assigned_in) {
+      if (partition.owners.size() > 1 && member->generation < partition.owners.back().assigned_in) {
         return fmt::format("{} has not learned that {} rebalanced without it",
                            world.name(owner.node), group.name);
+      }
+      // A cooperative member may have to revoke it then.
+      if (group.classic && member->generation < group.completed.generation) {
+        return fmt::format("{} has not learned of generation {} of {}", world.name(owner.node),
+                           group.completed.generation.value(), group.name);
       }
     }
   }
@@ -178,7 +182,7 @@ std::optional<AutoCommits> auto_commits(const world::World& world) {
     if (config == nullptr || !config->enable_auto_commit) continue;
     const Duration interval = milliseconds(config->auto_commit_interval_ms);
     if (!out) out = {interval, interval};
-    out = {std::min(out->shortest, interval), std::max(out->longest, interval)};
+    out = {std::min(out->shortest, interval), std::max(out->longest, interval), out->members + 1};
   }
   return out;
 }

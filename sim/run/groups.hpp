@@ -37,9 +37,10 @@ using Excused = std::function<bool(const checkers::PartitionState&)>;
                                                             const scenario::Driver& driver);
 
 // The shortest and the longest auto.commit.interval.ms of the running members that commit
-// automatically; empty without one.
+// automatically, and their number; empty without one.
 struct AutoCommits {
   Duration shortest, longest;
+  std::int64_t members = 0;
 };
 [[nodiscard]] std::optional<AutoCommits> auto_commits(const world::World& world);
 

@@ -89,8 +89,13 @@ Offset expected_end(const world::World& world, const PartitionState& partition,
       world.now() - leader.written >= RestWatch::kQuiet)
     return leader.log_end;
   const std::optional<AutoCommits> commits = auto_commits(world);
-  if (!commits || commits->shortest >= RestWatch::kQuiet) return leader.log_end;
-  const std::size_t recent = std::min<std::size_t>(leader.entries.size(), kCommitsInFlightMax);
+  // Members may commit in turn, so together they can be frequent although each is not.
+  if (!commits || commits->shortest.ns / commits->members >= RestWatch::kQuiet.ns)
+    return leader.log_end;
+  const auto in_flight = commits->shortest < RestWatch::kQuiet
+                             ? kCommitsInFlightMax
+                             : static_cast<std::size_t>(commits->members);
+  const std::size_t recent = std::min({leader.entries.size(), in_flight, kCommitsInFlightMax});
   return recent == 0 ? leader.log_end : leader.entries[leader.entries.size() - recent].base;
 }
 

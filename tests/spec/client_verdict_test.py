@@ -65,6 +65,17 @@ class UnreadRecords(Case):
         self.assertEqual(result['verdict'], 'pass')
         self.assertLess(result['counts']['longest unread'], 4000)
 
+    def test_nor_need_it_while_the_run_goes_on_for_another_client(self):
+        late = {'consumer': {'assign': 't', 'start': '280s'}}
+        group = member(topics=['t', 'u'], config={
+            'max.poll.interval.ms': 8000, 'session.timeout.ms': 6000, 'request.timeout.ms': 5000,
+            'heartbeat.interval.ms': 1000, 'metadata.max.age.ms': 5000})
+        result = run(topics=[{'name': 't'}, {'name': 'u'}], duration='300s',
+                     clients=[producer(), producer('u'), group, late],
+                     faults=[{'at': '10s', 'subscribe': {'target': 'members(g)', 'topics': 't'}}],
+                     phases=[{'chaos': '20s'}, {'heal': 'all'}, {'quiesce': '280s'}])
+        self.assertEqual(result['verdict'], 'pass')
+
     def test_outputs_in_partitions_that_no_auditor_has_are_not_lost(self):
         result = run(topics=[{'name': 'in'}, {'name': 'out', 'partitions': 2}], duration='60s',
                      clients=[producer('in', keys={'uniform': [0, 999]}), copier(),
@@ -140,6 +151,17 @@ class AutomaticCommits(Case):
                 group = member(count=3, config={'auto.commit.interval.ms': interval})
                 result = run(clients=[producer(), group], duration='30s')
                 self.assertEqual((result['verdict'], result['counts']['lag']), ('pass', 0))
+
+    def test_members_that_commit_in_turn_do_not_keep_a_cluster_from_converging(self):
+        for count, interval in (4, 1000), (16, 5000):
+            with self.subTest(count):
+                config = {'auto.commit.interval.ms': interval, 'group.protocol': 'consumer'}
+                members = [member(name=f'm{i}x', start=f'{interval * i // count}ms', config=config)
+                           for i in range(count)]
+                result = run(topics=[{'name': 't', 'partitions': count}], duration='60s',
+                             clients=[producer(), *members],
+                             phases=[{'chaos': '20s'}, {'heal': 'all'}, {'quiesce': '40s'}])
+                self.assertEqual(result['verdict'], 'pass')
 
     def test_a_limit_on_lag_waits_for_the_next_commit(self):
         scenario = {'clients': [producer(), member()], 'duration': '60s'}
