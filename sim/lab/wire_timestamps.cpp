@@ -103,7 +103,8 @@ void WireTimestamps::sent(const Attempt& attempt, std::optional<Instant> transac
                                     first_contacts_.at(attempt.client->node)});
     const bool held = flow.still_hindered() || (flow.hindered && flow.hindered->to >= since);
     wait.since = held ? std::max(since, flow.hindered->from) : attempt.sent;
-  } else if (!made && flow.still_hindered()) {
+  } else if (!made && flow.still_hindered() &&
+             attempt.sent - flow.hindered->to <= kLongestReconnect) {
     const Duration time = attempt.sent - std::max(flow.active, flow.hindered->from);
     if (time > history::kStall) wait.doubt = time;
   }
