@@ -107,6 +107,9 @@ Blocker Consumer::coordinator_blocker(const Outlook& view) const {
   if (!group_) return {};
   Blocker out = group_->link.blocker(view.outbound, view.now);
   add_error(out, group_->commits.last_error());
+  const auto* classic = std::get_if<Membership>(&group_->place);
+  if (classic != nullptr && classic->joining() && out.kind == Blocker::Kind::kResponse)
+    out.rebalance_timeout_ms = config_.max_poll_interval_ms;
   return out;
 }
 

@@ -36,6 +36,8 @@ struct Blocker {
   std::optional<PartitionRef> partition = {};  // of the batch that a producer waits with
   // The partitions of the oldest Produce request to `node`; later requests queue behind it.
   std::vector<PartitionRef> ahead = {};
+  // Set while a JoinGroup is unanswered, which has its own timeout; other requests queue behind it.
+  std::optional<std::int64_t> rebalance_timeout_ms = {};
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

@@ -42,6 +42,7 @@ class Membership final : public Member {
   void run(Context& c, CoordinatorLink& link, Application application) override;
   // Whether join() is what the group waits for. The owner first lets go of what it must.
   [[nodiscard]] bool wants_to_join() const;
+  [[nodiscard]] bool joining() const { return state_ == State::kJoining; }
   // The member needs another rebalance.
   void rejoin(std::string_view reason);
   // Asks for a place in the next generation, as soon as a coordinator and the pause after a failure

@@ -120,6 +120,14 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
           causes_in(group, partition)});
   }
 
+  // A leader that has not heard of its successor serves what all in-sync replicas have. R13 checks
+  // that the successor commits it too.
+  static Offset readable_end(const PartitionState& records) {
+    Offset end = records.ghost_end;
+    for (const ReplicaState& replica : records.states) end = std::max(end, replica.high_watermark);
+    return end;
+  }
+
   static std::optional<Excuse> beyond_end(const PartitionState& records, Offset committed) {
     if (records.deleted) return Excuse::kDeletedTopic;
     if (records.misled()) return Excuse::kCorruptHeader;
@@ -134,13 +142,13 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     const GroupState& group = *state.groups().find(n.group);
     const PartitionState* records = state.find(n.partition);
     findings.checked(kCommitsRise);
-    if (records != nullptr && n.offset > records->ghost_end &&
+    if (records != nullptr && n.offset > readable_end(*records) &&
         !findings.excuse(kCommitsRise, beyond_end(*records, n.offset),
                          {at.event, n.partition, n.offset, group.text()})) {
       tell(kCommitsRise, at, findings,
            {fmt::format("{} committed an offset beyond the end of {}", group.text(),
                         name_of(n.partition)),
-            fmt::format("at most {}", records->ghost_end.value()),
+            fmt::format("at most {}", readable_end(*records).value()),
             fmt::format("{}", n.offset.value()), causes_in(group, *group.find(n.partition))});
     }
     const auto& acked = group.find(n.partition)->acked;

@@ -255,6 +255,12 @@ Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
     return shorter("socket.connection.setup.timeout.ms", Advice::Scope::kClient,
                    request.config->socket_connection_setup_timeout_ms, 1000);
   }
+  if (const auto join = request.blocker.rebalance_timeout_ms) {
+    // A paused broker will still answer, and a JoinGroup waits for the longer of two timeouts.
+    if (scene_.world.paused(broker) || *join <= request.config->request_timeout_ms) return {};
+    return shorter("max.poll.interval.ms", Advice::Scope::kClient, *join,
+                   request.config->request_timeout_ms);
+  }
   return shorter("request.timeout.ms", Advice::Scope::kClient, request.config->request_timeout_ms,
                  2000);
 }

@@ -469,7 +469,7 @@ std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex 
                         Cause::Step::kJoin);
   if (cause.why == Why::kUnknown) return std::nullopt;
   if (cause.why == Why::kNoMetadata) return refused(member).value_or(cause);
-  // A JoinGroup has the rebalance timeout.
+  // The end of its session may come first.
   if (cause.advice.setting == "request.timeout.ms") cause.advice = {};
   if (cause.why == Why::kPartitioned) cause.advice = member_timeout(reader, member);
   return cause;

@@ -8,6 +8,7 @@
 #include "engine/base/note_values.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/config/client_config.hpp"
+#include "sim/checkers/group_judgement.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::run {
@@ -80,6 +81,12 @@ std::string waits_text(const world::World& world, const checkers::ClusterState& 
                        const std::string& group) {
   const checkers::GroupState* found = state.groups().find(group_ref(group));
   if (found == nullptr) return {};
+  // A rebalance is not stored, so it ends with the coordinator that began it.
+  const std::optional<world::NodeIndex> coordinator = found->coordinator;
+  if (!coordinator || state.node(*coordinator).started > found->changed ||
+      !checkers::coordinates(state, *found, *coordinator)) {
+    return {};
+  }
   const std::string waited = to_string(world.now() - found->changed);
   if (found->state == note::GroupState::kPreparingRebalance) {
     return fmt::format("; it has waited {} for members to rejoin", waited);

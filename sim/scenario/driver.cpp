@@ -84,7 +84,7 @@ bool Driver::step(world::World& world) {
   } else if (!world.step()) {
     stage_ = Stage::kOver;
   }
-  if (stage_ == Stage::kStarting && admin_spoke_) check_ready(world);
+  if (stage_ == Stage::kStarting && may_be_ready_) check_ready(world);
   if (stage_ != Stage::kStarting && !watch_.unnamed().empty()) learn_names(world);
   if (triggers_.wants_faults()) look_at_faults(world);
   // A command that follows an answer is on the agenda for this instant, and goes first.
@@ -136,7 +136,7 @@ void Driver::prolong(Duration by) {
 }
 
 void Driver::check_ready(world::World& world) {
-  admin_spoke_ = false;
+  may_be_ready_ = false;
   const auto* admin =
       dynamic_cast<const workload::AdminApplication*>(world.application(roster_->admin));
   if (admin == nullptr) return;
@@ -144,7 +144,12 @@ void Driver::check_ready(world::World& world) {
     failure_ = admin->failure();
     stage_ = Stage::kOver;
   } else if (admin->ready()) {
-    become_ready(world);
+    // The metadata names leaders before the brokers have created their logs.
+    const auto creates_logs = [&world](world::NodeIndex server) {
+      return world.disk_backlog(server) > kReadyBacklogMax;
+    };
+    may_be_ready_ = std::any_of(roster_->servers.begin(), roster_->servers.end(), creates_logs);
+    if (!may_be_ready_) become_ready(world);
   }
 }
 
@@ -216,7 +221,7 @@ void Driver::learn_names(world::World& world) {
 }
 
 void Driver::on_event(const world::EventView& event) {
-  if (event.node == roster_->admin) admin_spoke_ = true;
+  if (event.node == roster_->admin) may_be_ready_ = true;
   for (const Note& note : event.effects->notes) {
     ++notes_seen_[note.index()];
     if (heeded_.has(note.index())) heed(event, note);

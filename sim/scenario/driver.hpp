@@ -88,6 +88,7 @@ class Driver final : public world::Observer {
  public:
   // A cluster that is not ready after so long never will be.
   static constexpr Duration kReadyMax = seconds(120);
+  static constexpr Duration kReadyBacklogMax = milliseconds(50);  // of a disk
 
   Driver(PlanRef plan, RosterRef roster, Openness openness = Openness::kClosed);
 
@@ -251,7 +252,7 @@ class Driver final : public world::Observer {
   Duration longest_rebalance_;
   std::map<GroupRef, Instant> rebalancing_;  // since when
   Triggers::Fired fired_;
-  bool admin_spoke_ = false;
+  bool may_be_ready_ = false;  // check_ready() has to look again
 };
 
 }  // namespace logarium::scenario

@@ -7,6 +7,7 @@
 
 #include <charconv>
 #include <optional>
+#include <set>
 
 #include "engine/base/printable.hpp"
 #include "engine/config/client_config.hpp"
@@ -83,9 +84,7 @@ void add_empty_selections(const Model& model, std::vector<std::string>& out) {
   for (const Fault& fault : model.faults) {
     const std::string why = never_matches(model, fault.action);
     if (why.empty()) continue;
-    std::string notice = fmt::format("{} can never match: {}", action_text(fault.action), why);
-    // A plan has a repeated fault many times.
-    if (std::find(out.begin(), out.end(), notice) == out.end()) out.push_back(std::move(notice));
+    out.push_back(fmt::format("{} can never match: {}", action_text(fault.action), why));
   }
 }
 
@@ -217,6 +216,9 @@ std::vector<std::string> notices(const Model& model) {
   if (model.cluster.config.contains("socket.request.max.bytes"))
     out.emplace_back(
         "simulated servers do not apply socket.request.max.bytes to simulated clients");
+  // A plan has a repeated fault many times.
+  std::set<std::string> seen;
+  std::erase_if(out, [&seen](const std::string& one) { return !seen.insert(one).second; });
   return out;
 }
 

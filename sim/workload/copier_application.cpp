@@ -118,7 +118,8 @@ void CopierApplication::processed(Instant now, Calls& out) {
     return;
   }
   stage_ = Stage::kSending;
-  if (history_.unended() == 0) outputs_ended(now, out);
+  if (history_.unended() == 0) return outputs_ended(now, out);
+  out.add(CommandId(next_command_++), std::make_shared<client::Flush>());
 }
 
 void CopierApplication::send_output(Instant now, Calls& out) {

@@ -58,7 +58,7 @@ void TransfersApplication::wake(const Now& now, Calls& out) {
     initialise(out);
   } else if (task_ == Task::kBetweenLegs) {
     send_leg(transfer_.to, transfer_.amount, now.monotonic, out);
-    task_ = Task::kSending;
+    flush(out);
   } else if (balances_.empty()) {
     send_barriers(now.monotonic, out);
   } else {
@@ -116,6 +116,11 @@ void TransfersApplication::send(std::size_t partition, client::ProduceRecord rec
   out.add(CommandId(next_command_++), std::move(call));
 }
 
+void TransfersApplication::flush(Calls& out) {
+  out.add(CommandId(next_command_++), std::make_shared<client::Flush>());
+  task_ = Task::kSending;
+}
+
 void TransfersApplication::send_barriers(Instant now, Calls& out) {
   barriers_.clear();
   transactor_.begin(next_uid(), now, out);
@@ -123,7 +128,7 @@ void TransfersApplication::send_barriers(Instant now, Calls& out) {
   for (std::size_t partition = 0; partition < partitions_used(); ++partition) {
     send(partition, {next_uid(), key, make_value(next_uid(), kUidBytes), {}}, now, out);
   }
-  task_ = Task::kSending;
+  flush(out);
   due_ = now + load_.interval;
 }
 

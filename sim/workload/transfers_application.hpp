@@ -85,6 +85,7 @@ class TransfersApplication final : public Application {
   [[nodiscard]] Uid next_uid() const { return make_uid(load_.application, history_.begun()); }
   [[nodiscard]] std::size_t partitions_used() const;
   void send(std::size_t partition, client::ProduceRecord record, Instant now, Calls& out);
+  void flush(Calls& out);
   void send_barriers(Instant now, Calls& out);
   void begin_transfer(Instant now, Calls& out);
   void send_leg(std::size_t account, std::int64_t change, Instant now, Calls& out);

@@ -72,6 +72,10 @@ class Disk {
   [[nodiscard]] Duration busy_for(Instant now) const {
     return idle() ? Duration{} : now - busy_since_;
   }
+  // How long the operations behind the present one may take, if all are syncs.
+  [[nodiscard]] Duration backlog() const {
+    return idle() ? Duration{} : options_.sync_latency.max() * (std::ssize(queue_) - 1);
+  }
   [[nodiscard]] std::uint64_t random_fingerprint() const { return random_.fingerprint(); }
 
  private:

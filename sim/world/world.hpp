@@ -134,6 +134,7 @@ class World {
   [[nodiscard]] Duration disk_busy_for(NodeIndex node) const {
     return at(node).disk.busy_for(now_);
   }
+  [[nodiscard]] Duration disk_backlog(NodeIndex node) const { return at(node).disk.backlog(); }
   [[nodiscard]] bool slowed(NodeIndex node) const { return at(node).slow_factor > 1; }
   // Messages sent so far from one node to another. Entries keep their places; new ones come last.
   [[nodiscard]] std::vector<Traffic> traffic() const { return network_.links().traffic(); }

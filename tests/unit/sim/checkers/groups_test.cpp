@@ -488,6 +488,18 @@ TEST_CASE("G1: a group that was deleted to change its protocol counts its genera
   }
 }
 
+TEST_CASE("G5: a member may commit what a deposed leader has served, and no more") {
+  Stream s;
+  handed_on(s);
+  s.commit(2, 1, 1);
+  s.replicate(500);
+  s.raise(0, 101);
+  commits(s, kSecond, 101, 2);
+  CHECK(s.count("G5") == 0);
+  commits(s, kSecond, 102, 2);
+  CHECK(s.count("G5") == 1);
+}
+
 TEST_CASE("G5: a reset excuses lower commits until the group has come past the old position") {
   Stream s;
   handed_on(s);
