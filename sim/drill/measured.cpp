@@ -33,6 +33,7 @@ void for_each_wait(AnyImpact& impact, const Visit& visit) {
   for (auto& wait : impact.unwritable) visit(wait, wait.topic, &ClientImpact::writes_ms);
   for (auto& wait : impact.unacknowledged) visit(wait, wait.topic, &ClientImpact::writes_ms);
   for (auto& wait : impact.unreadable) visit(wait, wait.topic, &ClientImpact::reads_ms);
+  for (auto& wait : impact.unreplicated) visit(wait, wait.topic, &ClientImpact::reads_ms);
   for (auto& wait : impact.offset_commits)
     visit(wait, std::string(group::kOffsetsTopic), &ClientImpact::commits_ms);
   for (auto& wait : impact.uncommitted)

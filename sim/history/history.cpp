@@ -11,12 +11,20 @@ namespace {
 void end_wait(Reading& reading, Instant now) {
   const std::optional<Instant> since = std::exchange(reading.waiting, std::nullopt);
   if (!since) return;
-  reading.longest_wait = std::max(reading.longest_wait, now - *since);
+  reading.longest_wait = std::max(reading.longest_wait, reading.backlog.oldest(now));
   if (now - *since > kStall) reading.stalls.push_back({*since, now});
 }
 
 void begin_wait(const Partition& partition, Reading& reading, Instant now) {
-  if (reading.wanted && !reading.waiting && reading.next < partition.end) reading.waiting = now;
+  reading.backlog.keep(reading.next, partition.end);
+  if (!reading.wanted || reading.next >= partition.end) return;
+  reading.backlog.grow(partition.end, now);
+  if (!reading.waiting) reading.waiting = now;
+}
+
+void end_unreplicated(Partition& partition, Instant now) {
+  const std::optional<Instant> since = std::exchange(partition.unreplicated_since, std::nullopt);
+  if (since && now - *since > kStall) partition.unreplicated.push_back({*since, now});
 }
 
 void move_to(Reading& reading, Offset to, Skip why) {
@@ -57,15 +65,25 @@ void History::created(PartitionRef ref, const std::string& topic, Instant now) {
 void History::deleted(PartitionRef ref) {
   Partition& partition = partition_at(ref);
   partition.deleted = true;
+  partition.unreplicated_since.reset();
   std::erase(topics_[partition.topic], ref);
   for (auto& [reader, reading] : partition.readings) unassigned(reader, ref);
+}
+
+void History::leader_has(PartitionRef ref, Offset log_end, Instant now) {
+  Partition& partition = partition_at(ref);
+  partition.leader_end = log_end;
+  // A new leader may lack what was written.
+  partition.written_end = std::min(partition.written_end, log_end);
+  if (partition.written_end <= partition.end) end_unreplicated(partition, now);
 }
 
 void History::log_grew(PartitionRef ref, Instant now) {
   if (!any_without_acks_ || !partitions_.contains(ref)) return;
   Partition& partition = partition_at(ref);
   partition.unstored.succeeded(now, now);
-  partition.last_unstored.reset();
+  if (std::exchange(partition.last_unstored, std::nullopt))
+    written_to_leader(ref, partition.leader_end, now);
 }
 
 void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
@@ -74,6 +92,8 @@ void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
   if (end > partition.end) log_grew(ref, now);
   partition.truncated = partition.truncated || end < partition.end;
   partition.end = end;
+  end_unreplicated(partition, now);
+  if (partition.written_end > end) partition.unreplicated_since = now;
   for (auto& [reader, reading] : partition.readings) {
     reading.appended = true;
     // After a loss the log ends before the reader's position, and what comes next is new to it.
@@ -130,6 +150,14 @@ void History::acknowledged(WriterId writer, PartitionRef ref, Instant since, Ins
   partition.acked = now;
 }
 
+void History::written_to_leader(PartitionRef ref, Offset end, Instant now) {
+  Partition& partition = partition_at(ref);
+  // A former leader may have acknowledged them.
+  if (end <= partition.end || end > partition.leader_end || partition.deleted) return;
+  partition.written_end = std::max(partition.written_end, end);
+  if (!partition.unreplicated_since) partition.unreplicated_since = now;
+}
+
 void History::sent_without_acks(WriterId writer, PartitionRef ref, Instant since, Instant now) {
   any_without_acks_ = true;
   waiter(writer, ref).succeeded(since, now);
@@ -183,6 +211,7 @@ void History::unassigned(ReaderId reader, PartitionRef ref) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.wanted = false;
   reading.waiting.reset();
+  reading.backlog.clear();
 }
 
 void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now) {
@@ -195,6 +224,7 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
   // A reader that begins at the end has not waited for the records that were there before it.
   if (first && !reading.appended) reading.waiting.reset();
   end_wait(reading, now);
+  reading.backlog.clear();
 }
 
 void History::delivered(const Delivery& delivery, PartitionRef ref, const Range& range,
@@ -221,6 +251,7 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];
   reading.next = std::max(reading.next, next);
+  reading.backlog.keep(reading.next, partition.end);
   if (reading.next >= partition.end) reading.waiting.reset();
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 // History: what the clients of a run did, in the same terms whether they are simulated or were seen
 // on the wire. Accounting (accounting.hpp) and all waits read nothing else. It never looks inside a
-// server: of a partition it knows the name, the committed end, when its log grew and when its
-// leader changed.
+// server: of a partition it knows the name, the committed end, how its leader's log grew and when
+// its leader changed.
 //
 // Operations are folded as they come. Only one Write per batch is kept, for the final read-back.
 
@@ -18,6 +18,7 @@
 #include "engine/base/ids.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/archive/packed.hpp"
+#include "sim/history/backlog.hpp"
 #include "sim/history/deliveries.hpp"
 #include "sim/history/latencies.hpp"
 #include "sim/history/waiter.hpp"
@@ -127,9 +128,10 @@ struct Reading {
   std::map<ClientId, std::int64_t> consumed;
 
   Offset next;                     // the first record that it may wait for
-  std::optional<Instant> waiting;  // since when that is committed
+  std::optional<Instant> waiting;  // since when it could have had that one
   std::vector<Period> stalls;
-  Duration longest_wait;
+  Backlog backlog;
+  Duration longest_wait;  // of a record
 };
 
 struct Partition {
@@ -144,6 +146,10 @@ struct Partition {
   std::vector<Period> silences;          // between two acknowledgements, longer than kStall
   Waiter unstored;                       // records were sent with acks=0, and the log did not grow
   std::optional<Instant> last_unstored;  // the newest such record, which may still be on its way
+  // Records that were written with acks=0 or 1 are not committed, and `end` stands still.
+  Offset leader_end, written_end;
+  std::optional<Instant> unreplicated_since;
+  std::vector<Period> unreplicated;  // that are over, longer than kStall
   std::map<ReaderId, Reading> readings;
   Latencies end_to_end;  // from sending to the first delivery to each reader
 };
@@ -164,6 +170,7 @@ class History {
   void created(PartitionRef ref, const std::string& topic, Instant now);
   void deleted(PartitionRef ref);
   void leader_changed(PartitionRef ref) { ++partition_at(ref).leader_changes; }
+  void leader_has(PartitionRef ref, Offset log_end, Instant now);
   void log_grew(PartitionRef ref, Instant now);
   void committed_up_to(PartitionRef ref, Offset end, Instant now);
 
@@ -182,6 +189,8 @@ class History {
   };
   [[nodiscard]] std::vector<Touched> take_touched();
   void acknowledged(WriterId writer, PartitionRef ref, Instant since, Instant now);
+  // The records below `end` are in the leader's log, and their producer waits for no follower.
+  void written_to_leader(PartitionRef ref, Offset end, Instant now);
   void sent_without_acks(WriterId writer, PartitionRef ref, Instant since, Instant now);
   // Its transactions wait whenever these writes do.
   void writes_in_transactions(WriterId writer, PartitionRef ref, const Committer& who) {

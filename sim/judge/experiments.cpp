@@ -18,12 +18,13 @@ struct WaitList {
   std::vector<Impact::Wait> Impact::*waits;
   std::string_view subject;
 };
-constexpr std::array<WaitList, 5> kWaitLists = {
+constexpr std::array<WaitList, 6> kWaitLists = {
     {{&Impact::unwritable, "writes to {partition}"},
      {&Impact::unreadable, "reads of {partition} by {who}"},
      {&Impact::uncommitted, "transactions of {who}"},
      {&Impact::unacknowledged, "writes of {who} to {partition}"},
-     {&Impact::offset_commits, "offset commits of {who}"}}};
+     {&Impact::offset_commits, "offset commits of {who}"},
+     {&Impact::unreplicated, "new records of {partition}"}}};
 
 // The wait in which a setting had its greatest part.
 struct Claim {
@@ -40,6 +41,10 @@ std::vector<std::string> settings_for(const Advice& advice, std::int64_t value) 
   if (!advice.bound.empty() && value < advice.value)
     out.push_back(fmt::format("broker:{}={}", advice.bound, value));
   return out;
+}
+
+Duration longest_stretch(const Impact::Wait& wait) {
+  return wait.longest().to - wait.longest().from;
 }
 
 // Empty when it was stopped.
@@ -68,13 +73,22 @@ std::optional<Experiment> experiment(const scenario::Model& model, std::uint64_t
   if (finish && !finish(run)) return std::nullopt;
   run.to_end();
   const Impact impact = impact_of(run, {});
+  Duration longest;
   for (const Impact::Wait& same : impact.*claim.list->waits) {
-    if (same.topic == wait.topic && same.partition == wait.partition && same.who == wait.who)
-      out.after = same.total;
+    if (same.topic != wait.topic || same.partition != wait.partition || same.who != wait.who)
+      continue;
+    out.after = same.total;
+    longest = longest_stretch(same);
   }
   // Any change moves some random choices, and with them a backoff or two.
   const Duration noise = std::min(milliseconds(500), claim.reason->lasted / 4);
   out.effect = out.after - out.before > noise || out.before - out.after > noise;
+  // Shorter waits that follow each other more often add up to the same.
+  if (!out.effect && wait.stretches.size() > 1 && longest * 2 <= longest_stretch(wait)) {
+    out.effect = out.of_longest = true;
+    out.before = longest_stretch(wait);
+    out.after = longest;
+  }
   return out;
 }
 

@@ -114,6 +114,7 @@ class ImpactFinder {
       if (!evidence_.covers(partition.topic)) continue;
       add_writes(ref, partition);
       for (const auto& [reader, reading] : partition.readings) add_reads(ref, reader, reading);
+      if (!partition.readings.empty()) add_unreplicated(ref, partition);
       end_to_end.add(partition.end_to_end);
     }
     for (const history::Writer& writer : history.writers()) {
@@ -123,7 +124,7 @@ class ImpactFinder {
       out_.longest_unread = std::max(out_.longest_unread, unread);
     add_commits();
     for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
-                       &out_.offset_commits}) {
+                       &out_.offset_commits, &out_.unreplicated}) {
       std::stable_sort(list->begin(), list->end(),
                        [](const auto& a, const auto& b) { return a.total > b.total; });
     }
@@ -349,8 +350,18 @@ class ImpactFinder {
     const bool stalls = !wait.stretches.empty() && wait.stretches.back().open;
     // A record that was never read has waited, too, also if its simulated group has no member left.
     const bool abandoned = reading.waiting && reader.joins && !evidence_.lab;
-    if (stalls || abandoned) unread = std::max(unread, now_ - *reading.waiting);
+    if (stalls || abandoned) unread = std::max(unread, reading.backlog.oldest(now_));
     keep(std::move(wait), out_.unreadable);
+  }
+
+  void add_unreplicated(PartitionRef ref, const history::Partition& partition) {
+    std::vector<Period> periods = partition.unreplicated;
+    if (const auto since = partition.unreplicated_since; since && now_ - *since > kStall)
+      periods.push_back({*since, now_, true});
+    if (periods.empty()) return;
+    Impact::Wait wait = wait_in(ref, "", 0);
+    for (const Period& period : periods) add_period(wait, {PartyKind::kLeader, 0, ref}, period);
+    keep(std::move(wait), out_.unreplicated);
   }
 
   // When the records of a real client's transactions waited.

@@ -67,6 +67,7 @@ struct Impact {
   std::vector<Wait> unreadable;      // by reader and partition
   std::vector<Wait> uncommitted;     // by transactional id
   std::vector<Wait> offset_commits;  // by member of a group
+  std::vector<Wait> unreplicated;    // by partition that has readers; only with acks=0 or 1
   Latency writes, end_to_end;
   // The longest that a committed record waited to be read, for whatever reason; by topic and
   // reader.

@@ -82,6 +82,7 @@ struct Experiment {
   std::vector<std::string> settings;  // as `--set` takes them
   std::string subject;                // "writes to orders-0"
   Duration before, after;             // that it waited in all
+  bool of_longest = false;            // the totals are alike, so these are its longest periods
   bool effect = false;
   std::string problem;  // why the scenario cannot run so; else empty
 };

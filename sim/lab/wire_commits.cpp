@@ -90,14 +90,22 @@ ErrorCode commit_error(const Message& response) {
 }  // namespace
 
 Duration WireCommits::Committing::all_doubt() const {
-  return cut_off && cut_off->length() > history::kStall ? doubt + cut_off->length() : doubt;
+  return is_cut_off() ? doubt + cut_off->length() : doubt;
+}
+
+void WireCommits::Committing::goes_on(Instant now) {
+  const std::optional<Instant> since = std::exchange(idle_since, std::nullopt);
+  if (since && now - *since > history::kStall && !is_cut_off()) pause = pause + (now - *since);
 }
 
 void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broker,
                             const Message& request) {
   if (protocol::is<protocol::ProduceRequest>(request)) {
     const auto& id = protocol::as<protocol::ProduceRequest>(request).transactional_id;
-    if (id) writing_[line] = {Committer::Kind::kTransactions, client.value(), *id};
+    if (!id) return;
+    writing_[line] = {Committer::Kind::kTransactions, client.value(), *id};
+    if (const auto state = committers_.find(writing_[line]); state != committers_.end())
+      state->second.goes_on(run_.world().now());
     return;
   }
   const std::optional<Committer> who = committer_of(client, request);
@@ -106,7 +114,9 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
   const bool stayed = std::exchange(state.present, true);
   if (!commits(request)) return;
   const Instant now = run_.world().now();
-  if (who->kind == Committer::Kind::kTransactions && stayed && state.error != ErrorCode::kNone) {
+  state.goes_on(now);
+  const bool failed = state.error != ErrorCode::kNone && state.pause == Duration{};
+  if (who->kind == Committer::Kind::kTransactions && stayed && failed) {
     // A producer does not go on without the step that failed, so it has waited since.
     run_.clients().history().commit_waiter(*who).failed(now, now);
     state.failing = state.failing || ends_with_commit(request) == false;
@@ -134,14 +144,19 @@ void WireCommits::end_attempt(const Committer& who, Committing& state, Instant s
                               ErrorCode error) {
   history::Waiter& waiter = run_.clients().history().commit_waiter(who);
   const Instant now = run_.world().now();
+  const bool of_transaction = who.kind == Committer::Kind::kTransactions;
+  if (of_transaction && error != ErrorCode::kNone && !will_retry(error)) state.failing = true;
+  state.idle_since = state.failing ? std::optional(now) : std::nullopt;
+  if (state.pause > Duration{}) {
+    if (error == ErrorCode::kNone && state.failing) return;
+    // Between two failures a pause is part of the wait.
+    if (error == ErrorCode::kNone) state.doubt = state.doubt + state.pause;
+    state.pause = {};
+  }
   if (error != ErrorCode::kNone || !state.failing) state.error = error;
   if (state.error == ErrorCode::kNone) return waiter.succeeded(since, now);
   waiter.failed(since, now);
-  if (who.kind == Committer::Kind::kTransactions) {
-    state.failing = state.failing || !will_retry(error);
-  } else if (history::is_of_rebalance(error)) {
-    waiter.stop();
-  }
+  if (!of_transaction && history::is_of_rebalance(error)) waiter.stop();
 }
 
 void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& request,
@@ -219,7 +234,7 @@ client::Blocker WireCommits::blocker(const Committer& who) const {
 
 std::map<Committer, Duration> WireCommits::doubts() const {
   std::map<Committer, Duration> out;
-  for (const auto& [who, state] : committers_) out[who] = state.all_doubt();
+  for (const auto& [who, state] : committers_) out[who] = state.all_doubt() + state.pause;
   return out;
 }
 

@@ -46,7 +46,13 @@ class WireCommits {
     std::optional<history::Period> cut_off;  // from its coordinator, since its last request
     Duration doubt;                          // before that
 
+    // After a transaction has failed, the application may have no work.
+    std::optional<Instant> idle_since;
+    Duration pause;  // such time since the last failure
+
+    [[nodiscard]] bool is_cut_off() const { return cut_off && cut_off->length() > history::kStall; }
     [[nodiscard]] Duration all_doubt() const;
+    void goes_on(Instant now);
   };
 
   void end_attempt(const history::Committer& who, Committing& state, Instant since,

@@ -152,6 +152,10 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
       history().sent_without_acks(writer, attempt.partition, since, now);
     } else if (attempt.outcome == Attempt::Outcome::kAcked) {
       history().acknowledged(writer, attempt.partition, since, now);
+      if (attempt.acks == 1) {
+        history().written_to_leader(attempt.partition, attempt.base + attempt.batch.record_count,
+                                    now);
+      }
       history().writer(writer).latency.add(now - since,
                                            static_cast<std::uint32_t>(attempt.batch.record_count));
     } else {

@@ -247,6 +247,16 @@ std::optional<Cause> Blame::unwritable(const PartitionState* partition) const {
   return cause;
 }
 
+Cause Blame::of_high_watermark(PartitionRef ref) const {
+  const PartitionState* partition = scene_.state.find(ref);
+  if (std::optional<Cause> cause = unwritable(partition)) {
+    cause->via.reset();
+    return *cause;
+  }
+  const std::optional<NodeIndex> follower = awaited_follower(partition);
+  return follower ? awaited(*follower) : Cause{};
+}
+
 // The client's timer that ends its wait for a broker that says nothing.
 Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
   if (request.config == nullptr) return {};

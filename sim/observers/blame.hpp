@@ -92,6 +92,7 @@ class Blame {
 
   [[nodiscard]] Cause of_write(history::WriterId writer, PartitionRef ref) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
+  [[nodiscard]] Cause of_high_watermark(PartitionRef ref) const;
   [[nodiscard]] Cause of_commit(const history::Committer& who) const;
   [[nodiscard]] Cause of_transaction(NodeIndex producer) const;
   // What keeps happening to the client's requests, if `cause` is only its consequence.

@@ -261,6 +261,9 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
       if (!reading.waiting || now - *reading.waiting < kWorthBlaming) continue;
       add({Kind::kReader, reader, ref}, blame.of_read(reader, ref), now);
     }
+    const std::optional<Instant>& since = partition.unreplicated_since;
+    if (since && now - *since >= kWorthBlaming && !partition.readings.empty())
+      add({Kind::kLeader, 0, ref}, blame.of_high_watermark(ref), now);
   }
   for (const auto& [who, waiter] : history.commit_waiters()) {
     // A real client's next attempt will show whether its transaction is waiting now.

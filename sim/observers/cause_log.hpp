@@ -18,7 +18,7 @@ namespace logarium::run {
 class CauseLog {
  public:
   struct Party {
-    enum class Kind : std::uint8_t { kWriter, kReader, kOffsetCommit, kTransaction };
+    enum class Kind : std::uint8_t { kWriter, kReader, kOffsetCommit, kTransaction, kLeader };
     Kind kind = Kind::kWriter;
     std::uint32_t id = 0;  // a WriterId, a ReaderId, or the client's node
     PartitionRef partition = {};

@@ -118,7 +118,9 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
     transactions_.look(event.node, *application, event.time);
   }
   const bool ended = event.input == nullptr && !scene.state.node(event.node).up;
-  if (ended && client.writer) history_.writer_stopped(*client.writer);
+  if (!ended || !client.writer) return;
+  history_.writer_stopped(*client.writer);
+  client.refusing.reset();
 }
 
 // ---- partitions ---------------------------------------------------------------------------------
@@ -144,10 +146,12 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
   if (const auto* committed = note.get_if<note::HighWatermarkMoved>()) {
     if (committed->role == note::Role::kLeader) moved = committed->partition;
   } else if (const auto* appended = note.get_if<note::Appended>()) {
-    if (appended->role == note::Role::kLeader)
-      history_.log_grew(appended->partition, scene.world.now());
+    if (appended->role != note::Role::kLeader) return;
+    follow_leader(scene, appended->partition);
+    history_.log_grew(appended->partition, scene.world.now());
   } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
     moved = leads->partition;
+    follow_leader(scene, leads->partition);
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     const auto& all = history_.partitions();
     auto at = all.lower_bound({deleted->topic, PartitionIndex(0)});
@@ -160,6 +164,13 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
   }
   history_.committed_up_to(*moved, partition.ghost_end, scene.world.now());
   skip_invisible(scene.state, *moved);
+}
+
+void ClientFeed::follow_leader(const Scene& scene, PartitionRef ref) {
+  if (!history_.partitions().contains(ref)) return;
+  const checkers::PartitionState& partition = *scene.state.find(ref);
+  const auto* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
+  if (leader != nullptr) history_.leader_has(ref, leader->log_end, scene.world.now());
 }
 
 void ClientFeed::skip_invisible(const checkers::ClusterState& state, PartitionRef ref) {
@@ -210,6 +221,10 @@ void ClientFeed::on_answers(const Scene& scene, const world::EventView& event, C
       const bool placed = batch.partition.partition.value() >= 0;
       produced(batch, placed ? next_ended_batch(event.effects->notes, note) : 0, client,
                event.time);
+      if (batch.base && scene.state.node(event.node).acks == 1) {
+        history_.written_to_leader(batch.partition, *batch.base + std::ssize(batch.tags),
+                                   event.time);
+      }
     } else if (client.reader && typeid(*result) == typeid(client::PollResult)) {
       polled(scene, event.node, *static_cast<const client::PollResult*>(result), client);
     }
@@ -217,7 +232,7 @@ void ClientFeed::on_answers(const Scene& scene, const world::EventView& event, C
 }
 
 void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t content,
-                          const Client& client, Instant now) {
+                          Client& client, Instant now) {
   const history::WriterId id = *client.writer;
   const history::Write write{.identity = content,
                              .order = workload::counter_of(result.tags.front()),
@@ -231,6 +246,8 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
   history::Writer& writer = history_.writer(id);
   writer.last_error = write.error;
   const Instant since = sent_at(result.tags.front()).value_or(now);
+  const bool refused = !placed && result.error == protocol::ErrorCode::kMessageTooLarge;
+  follow_refusals(client, refused, now);
   if (write.outcome == history::Outcome::kAcked) {
     for (const workload::Uid uid : result.tags)
       writer.latency.add(now - sent_at(uid).value_or(now));
@@ -246,6 +263,22 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
       history_.waiter(id, ref).failed(since, now);
     }
   }
+}
+
+// A producer refuses a record that is too large before it has a partition. It waits for all of
+// them once it has refused every record for as long as a wait takes.
+void ClientFeed::follow_refusals(Client& client, bool refused, Instant now) {
+  if (refused && !client.refusing) client.refusing = history::Period{now, now};
+  if (!client.refusing) return;
+  history::Period& refusing = *client.refusing;
+  if (refused) refusing.to = now;
+  if (refusing.length() > history::kStall) {
+    for (const PartitionRef ref : history_.partitions_of(history_.writer(*client.writer).topic)) {
+      history::Waiter& waiter = history_.waiter(*client.writer, ref);
+      refused ? waiter.failed(refusing.from, now) : waiter.stop();
+    }
+  }
+  if (!refused) client.refusing.reset();
 }
 
 void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::WriterId writer) {

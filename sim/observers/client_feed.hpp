@@ -46,7 +46,8 @@ class ClientFeed {
     std::uint64_t begun = 0;  // records that the history knows of
     std::size_t polls = 0, abandoned = 0;
     std::vector<std::pair<PartitionRef, history::Range>> last_poll;
-    std::set<PartitionRef> without_offset;  // its coordinator had none to tell
+    std::set<PartitionRef> without_offset;    // its coordinator had none to tell
+    std::optional<history::Period> refusing;  // all of its records, as too large
     std::optional<Instant> commits_since;
     std::optional<Instant> processes_since;  // the records of its last poll
   };
@@ -60,12 +61,14 @@ class ClientFeed {
   };
 
   void on_server_note(const Scene& scene, const Note& note);
+  void follow_leader(const Scene& scene, PartitionRef ref);
   void name_partitions(const checkers::ClusterState& state, Instant now);
 
   void count_sent(const workload::History& own, Client& client, Instant now);
   void on_answers(const Scene& scene, const world::EventView& event, Client& client);
-  void produced(const client::ProduceResult& result, std::uint64_t content, const Client& client,
+  void produced(const client::ProduceResult& result, std::uint64_t content, Client& client,
                 Instant now);
+  void follow_refusals(Client& client, bool refused, Instant now);
   void polled(const Scene& scene, NodeIndex node, const client::PollResult& result, Client& client);
   void measure_end_to_end(const workload::History& own, Client& client, Instant now);
   void on_command(const Scene& scene, const Command& command, history::ReaderId reader);

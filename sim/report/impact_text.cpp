@@ -141,6 +141,8 @@ std::string impact_text(const Outcome& outcome) {
       waits_text("writes", "{who} batched records",
                  grouped(impact.unacknowledged, &Impact::Wait::lingers), start) +
       waits_text("reads", "{who} stalled", grouped(impact.unreadable, any), start) +
+      waits_text("reads", "new records stayed above the high watermark",
+                 grouped(impact.unreplicated, any), start) +
       waits_text("commits", "transactions of {who} stalled", grouped(impact.uncommitted, any),
                  start) +
       waits_text("commits", "offsets of {who} stalled", grouped(impact.offset_commits, any), start);
@@ -167,12 +169,13 @@ std::string experiments_text(const Outcome& outcome) {
   if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";
   for (const Experiment& one : *outcome.experiments) {
     const std::string after = one.after == Duration{} ? "at most 1 s" : brief(one.after);
-    out += fmt::format("  with {}={}: {}\n", one.setting, one.to,
-                       !one.problem.empty()
-                           ? "cannot be tried: " + one.problem
-                           : fmt::format("{}{} wait {} instead of {}",
-                                         one.effect ? "" : "NO EFFECT: ", printable(one.subject),
-                                         after, brief(one.before)));
+    out += fmt::format(
+        "  with {}={}: {}\n", one.setting, one.to,
+        !one.problem.empty()
+            ? "cannot be tried: " + one.problem
+            : fmt::format("{}{} wait {}{} instead of {}",
+                          one.effect ? "" : "NO EFFECT: ", printable(one.subject), after,
+                          one.of_longest ? " at a time" : "", brief(one.before)));
   }
   return out;
 }

@@ -194,7 +194,8 @@ Json availability_json(const Impact& impact) {
           {"end_to_end_latency", latency_json(impact.end_to_end)},
           {"longest_unread_s", seconds_of(impact.longest_unread.ns)},
           {"without_acks", std::move(producers)},
-          {"without_offset_commits", waits_json(impact.offset_commits, "client")}};
+          {"without_offset_commits", waits_json(impact.offset_commits, "client")},
+          {"without_replication", waits_json(impact.unreplicated, "")}};
 }
 
 // Built in a loop: each pair of an initializer list costs the compiler much.
@@ -269,6 +270,7 @@ void add_lists(const Outcome& outcome, Json& json) {
                                    {"wait", one.subject},
                                    {"before_s", seconds_of(one.before.ns)},
                                    {"after_s", seconds_of(one.after.ns)},
+                                   {"of_longest", one.of_longest},
                                    {"effect", one.effect},
                                    {"problem", one.problem}});
   }

@@ -68,6 +68,20 @@ void add_session_timeout(const Cluster& cluster, std::vector<std::string>& out) 
                             name, *wanted, granted, tick));
 }
 
+void add_fetch_wait(const Cluster& cluster, std::vector<std::string>& out) {
+  const auto value = [&cluster](const std::string& name, std::int64_t otherwise) {
+    return cluster.config.contains(name) ? constant(name, {&cluster.config}) : otherwise;
+  };
+  const std::optional<std::int64_t> wait = value("replica.fetch.wait.max.ms", 500);
+  for (const char* name : {"replica.lag.time.max.ms", "replica.socket.timeout.ms"}) {
+    const std::optional<std::int64_t> limit = value(name, 30'000);
+    if (!wait || !limit || *wait <= *limit) continue;
+    out.push_back(
+        fmt::format("Apache Kafka does not start with replica.fetch.wait.max.ms={} above {}={}",
+                    *wait, name, *limit));
+  }
+}
+
 void add_cuts(const Model& model, std::vector<std::string>& out) {
   for (const Fault& fault : model.faults) {
     const Action& action = fault.action;
@@ -206,6 +220,7 @@ std::vector<std::string> notices(const Model& model) {
   add_defaults_of_topics(model, out);
   add_min_isr(model, out);
   add_session_timeout(model.cluster, out);
+  add_fetch_wait(model.cluster, out);
   add_cuts(model, out);
   add_empty_selections(model, out);
   add_uncounted(model, out);

@@ -130,6 +130,29 @@ def test_failed_transactions_are_one_wait_and_an_abort_by_choice_is_none():
         check(2 <= seen <= math.ceil(took), f'{seen} s, and none committed for {took} s')
 
 
+@with_each(1, 2)
+def test_a_pause_after_a_failed_transaction_is_in_doubt_unless_the_next_one_fails(failures):
+    with Lab() as lab:
+        bank = begin(lab)
+        before = lab.judge()['counts'][TRANSACTIONS]
+        lab.fault({'error code': {'api': 'Produce', 'error': 'UNKNOWN_PRODUCER_ID', 'count': failures}})
+        while True:
+            bank.begin_transaction()
+            bank.produce('orders', 'goods', '1')
+            try:
+                bank.commit_transaction(PATIENCE_S)
+                break
+            except confluent_kafka.KafkaException:
+                bank.abort_transaction(PATIENCE_S)
+            time.sleep(5)
+        limit = limited(lab, TRANSACTIONS, before + 4)
+        has(limit, as_expected=False)
+        seen = limit['counts'][TRANSACTIONS] - before
+        if failures == 1:
+            has(limit, verdict='inconclusive')
+        check((seen >= 5) == (failures == 2), f'{seen} s after {failures} failures')
+
+
 def test_offset_commits_that_are_all_denied_are_a_wait():
     with Lab() as lab:
         billing = lab.client('billing-1')

@@ -76,6 +76,28 @@ TEST_CASE("a producer that waits while another is acknowledged causes no outage"
   CHECK(without_any_ack(partition, partition.waiters.at(1), at_s(10)).empty());
 }
 
+TEST_CASE("a backlog knows how long its oldest record has waited, within a thousandth") {
+  Backlog backlog;
+  const auto at_ms = [](std::int64_t ms) { return Instant{0} + milliseconds(ms); };
+  for (std::int64_t i = 0; i < 100'000; ++i) backlog.grow(Offset(i + 1), at_ms(i));
+  for (const std::int64_t next : {0, 1, 7'777, 50'000, 99'999}) {
+    backlog.keep(Offset(next), Offset(100'000));
+    const std::int64_t error = backlog.oldest(at_ms(100'000)).whole_ms() - (100'000 - next);
+    CHECK((error >= 0 && error <= 100));
+  }
+  backlog.keep(Offset(100'000), Offset(100'000));
+  CHECK(backlog.oldest(at_ms(100'000)) == Duration{});
+}
+
+TEST_CASE("records that replace truncated ones wait from their own commit") {
+  Backlog backlog;
+  backlog.grow(Offset(10), at_s(1));
+  backlog.keep(Offset(0), Offset(5));
+  backlog.grow(Offset(8), at_s(20));
+  backlog.keep(Offset(5), Offset(8));
+  CHECK(backlog.oldest(at_s(21)) == seconds(1));
+}
+
 TEST_CASE("a record that replaced another at its offset is no repeat") {
   Deliveries deliveries;
   deliveries.add(offsets(0, 10), {}, Deliveries::Identity::kSure);

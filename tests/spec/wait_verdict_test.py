@@ -1,0 +1,154 @@
+#!/usr/bin/env python3
+"""Waits that are no outage of a broker, and a start that is no wait. Each expected figure follows
+from the scenario's own numbers. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from verdict_test import Case, call, copier, member, producer, run
+
+READER = {'consumer': {'name': 'c', 'assign': 't'}}
+
+
+def phases(chaos, quiesce):
+    return {'duration': f'{chaos + quiesce}s',
+            'phases': [{'chaos': f'{chaos}s'}, {'heal': 'all'}, {'quiesce': f'{quiesce}s'}]}
+
+
+def tried(result, setting):
+    return next(one for one in result['experiments'] if one['setting'] == setting)
+
+
+class Backlogs(Case):
+    def test_records_wait_for_a_slow_consumer_longer_than_one_poll_takes(self):
+        """3,000 records in 60 s take 120 s. The last poll begins 2 s before that."""
+        slow = member(processing={'per record': '40ms'}, config={'max.poll.records': 50})
+        result = run(clients=[producer(rate='50/s'), slow], **phases(60, 100),
+                     cluster={'config': {'group.initial.rebalance.delay.ms': 0}},
+                     expect={'at most': {'longest unread': '25s'}})
+        self.assertFalse(result['as_expected'])
+        counts = result['counts']
+        self.assertTrue(57_000 <= counts['longest unread'] <= 61_000, counts['longest unread'])
+        self.assertAlmostEqual(counts['longest unread'], counts['longest end-to-end latency'],
+                               delta=100)
+
+    def test_records_do_not_wait_for_a_consumer_that_has_not_started(self):
+        late = {'consumer': {'assign': 't', 'start': '30s'}}
+        result = run(clients=[producer(rate='50/s'), late], **phases(40, 20))
+        self.assertLess(result['counts']['longest unread'], 500)
+
+
+class Unreplicated(Case):
+    def frozen(self, acks, *options, clients=(READER,)):
+        config = {'acks': acks, 'enable.idempotence': False}
+        topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 2}}
+        return run(*options, topics=[topic], clients=[producer(config=config), *clients],
+                   faults=[{'at': '5s', 'for': '40s', 'crash': 'broker(2)'}], **phases(60, 60))
+
+    def test_consumers_get_nothing_while_too_few_replicas_are_in_sync(self):
+        for acks in '0', '1':
+            result = self.frozen(acks, '--explain')
+            self.wait(result, 'without_replication', 39.5, 42, 'under min ISR',
+                      'min.insync.replicas')
+            self.assertEqual(result['availability']['without_writes'], [])
+            self.assertLess(tried(result, 'min.insync.replicas')['after_s'], 11)
+
+    def test_with_acks_all_the_producer_waits_instead(self):
+        availability = self.frozen('all')['availability']
+        self.assertEqual(availability['without_replication'], [])
+        self.assertGreater(availability['without_writes'][0]['total_s'], 39)
+
+    def test_records_that_a_former_leader_took_are_lost_and_not_waited_for(self):
+        config = {'acks': '1', 'enable.idempotence': False}
+        cut = {'at': '5s', 'for': '25s', 'cut': {'from': 'broker(1)', 'to': 'servers'}}
+        result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], faults=[cut],
+                     clients=[producer(config=config), READER], **phases(35, 60))
+        self.assertGreater(result['counts']['lost'], 0)
+        wait, = result['availability']['without_replication']
+        self.assertTrue(7 <= wait['total_s'] <= 11, wait)
+
+    def test_without_a_reader_nobody_waits(self):
+        self.assertEqual(self.frozen('1', clients=())['availability']['without_replication'], [])
+
+    def test_a_pause_between_records_is_no_wait(self):
+        for acks in '0', '1':
+            config = {'acks': acks, 'enable.idempotence': False}
+            result = run(clients=[producer(rate='6/min', config=config), READER])
+            self.assertEqual(result['availability']['without_replication'], [])
+
+
+class RefusedRecords(Case):
+    def test_a_producer_that_refuses_all_of_its_records_is_stuck(self):
+        large = producer(name='large', config={'max.request.size': 1000}, **{'value size': '2KiB'})
+        result = run(clients=[large, producer()], **phases(20, 20),
+                     expect={'at most': {'seconds without acks': 2}})
+        self.assertFalse(result['as_expected'])
+        self.wait(result, 'without_acks', 19, 20.5, 'MESSAGE_TOO_LARGE')
+        self.assertEqual(result['availability']['without_writes'], [])
+
+    def test_one_that_refuses_some_is_not(self):
+        inputs = [producer('in', name='large', rate='20/s', **{'value size': '2KiB'}),
+                  producer('in', rate='20/s')]
+        small = {'guarantee': 'at most once', 'producer config': {'max.request.size': 1000}}
+        result = run(topics=[{'name': 'in'}, {'name': 'out', 'partitions': 30}],
+                     clients=[*inputs, copier(**small)], **phases(20, 20))
+        self.assertGreater(result['counts']['failed'], 390)
+        self.assertEqual(result['counts']['seconds without acks'], 0)
+
+
+class Start(Case):
+    def test_creating_logs_on_slow_disks_is_no_outage(self):
+        for sync in '20ms', '100ms':
+            result = run(disk={'sync latency': sync}, clients=[producer(), member()],
+                         duration='20s', expect={'at most': {'seconds without writes': 0}})
+            self.assertTrue(result['as_expected'], result['availability'])
+
+
+class LostJoin(Case):
+    CASE = {'clients': [producer(rate='20/s'), member()],
+            'faults': [{'at': '1s', 'for': '2s', 'power loss': 'coordinator(g)'}]}
+
+    def test_a_member_waits_for_its_rebalance_timeout(self):
+        """A JoinGroup times out 5 s after max.poll.interval.ms."""
+        result = run('--explain', **self.CASE)
+        self.wait(result, 'without_reads', 300, 306, 'dead connection', 'max.poll.interval.ms')
+        shorter = tried(result, 'max.poll.interval.ms')
+        self.assertAlmostEqual(shorter['after_s'], int(shorter['to']) / 1000 + 5, delta=2)
+
+    def test_the_rebalance_of_a_former_coordinator_is_not_the_reason(self):
+        report = call(['run'], {**self.CASE, **phases(10, 30)}).stdout
+        self.assertIn('no member of g owns t-0', report)
+        self.assertNotIn('for members to rejoin', report)
+
+
+class Settings(Case):
+    def test_shorter_waits_are_an_effect_although_their_sum_stays(self):
+        config = {'fetch.min.bytes': 1_000_000, 'fetch.max.wait.ms': 10_000}
+        result = run('--explain', **phases(40, 30),
+                     clients=[producer(), {'consumer': {'assign': 't', 'config': config}}])
+        shorter = tried(result, 'fetch.max.wait.ms')
+        self.assertTrue(shorter['effect'] and shorter['of_longest'], shorter)
+        self.assertAlmostEqual(shorter['before_s'], 10, delta=0.2)
+        self.assertAlmostEqual(shorter['after_s'], int(shorter['to']) / 1000, delta=0.2)
+
+    def test_linger_does_not_delay_a_commit(self):
+        lingers = {'producer config': {'linger.ms': 5000}}
+        result = run(topics=[{'name': name} for name in ('t', 'in', 'out')], **phases(20, 20),
+                     clients=[{'transfers': {'topic': 't', 'rate': '5/s', **lingers}},
+                              producer('in'), copier(**lingers)])
+        self.assertGreater(result['counts']['committed transfers'], 90)
+        self.assertEqual(result['counts']['seconds without commits'], 0)
+
+    def test_a_fetch_wait_that_kafka_refuses_is_noted(self):
+        for wait, noted in (2000, False), (2001, True):
+            config = {'replica.fetch.wait.max.ms': wait, 'replica.lag.time.max.ms': 2000}
+            report = call(['run'], {'cluster': {'config': config}, 'clients': [producer()]}).stdout
+            self.assertEqual('Apache Kafka does not start' in report, noted, report)
+
+    def test_a_repeated_fault_has_one_note(self):
+        cut = {'every': '5s', 'for': '1s', 'cut': {'from': 'brokers', 'to': 'brokers'}}
+        report = call(['run'], {'clients': [producer()], 'faults': [cut]}).stdout
+        self.assertEqual(report.count('partitions these nodes from each other'), 1)
+
+
+if __name__ == '__main__':
+    unittest.main()
