@@ -12,7 +12,7 @@ void end_wait(Reading& reading, Instant now) {
   const std::optional<Instant> since = std::exchange(reading.waiting, std::nullopt);
   if (!since) return;
   reading.longest_wait = std::max(reading.longest_wait, reading.backlog.oldest(now));
-  if (now - *since > kStall) reading.stalls.push_back({*since, now});
+  if (now - *since > kStall) reading.stalls.push_back({{*since, now}});
 }
 
 void begin_wait(const Partition& partition, Reading& reading, Instant now) {
@@ -62,12 +62,12 @@ void History::created(PartitionRef ref, const std::string& topic, Instant now) {
   }
 }
 
-void History::deleted(PartitionRef ref) {
+void History::deleted(PartitionRef ref, Instant now) {
   Partition& partition = partition_at(ref);
   partition.deleted = true;
-  partition.unreplicated_since.reset();
+  end_unreplicated(partition, now);
   std::erase(topics_[partition.topic], ref);
-  for (auto& [reader, reading] : partition.readings) unassigned(reader, ref);
+  for (auto& [reader, reading] : partition.readings) unassigned(reader, ref, now);
 }
 
 void History::leader_has(PartitionRef ref, Offset log_end, Instant now) {
@@ -185,7 +185,7 @@ void History::subscribed(ReaderId reader, const std::set<std::string>& topics, I
   const std::set<std::string> before = std::exchange(subscriptions_[reader], topics);
   for (const std::string& topic : before) {
     if (topics.contains(topic)) continue;
-    for (const PartitionRef ref : partitions_of(topic)) unassigned(reader, ref);
+    for (const PartitionRef ref : partitions_of(topic)) unassigned(reader, ref, now);
   }
   for (const std::string& topic : topics) {
     if (before.contains(topic)) continue;
@@ -207,9 +207,11 @@ void History::assigned(ReaderId reader, const TopicPartition& partition, Instant
   }
 }
 
-void History::unassigned(ReaderId reader, PartitionRef ref) {
+void History::unassigned(ReaderId reader, PartitionRef ref, Instant now) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.wanted = false;
+  if (reading.waiting && now - *reading.waiting > kStall)
+    reading.stalls.push_back({{*reading.waiting, now}, reading.backlog.oldest(now)});
   reading.waiting.reset();
   reading.backlog.clear();
 }

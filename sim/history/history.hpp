@@ -129,7 +129,12 @@ struct Reading {
 
   Offset next;                     // the first record that it may wait for
   std::optional<Instant> waiting;  // since when it could have had that one
-  std::vector<Period> stalls;
+  struct Stall {
+    Period period;
+    // Set if no record ended it: how long the oldest one had waited by then.
+    std::optional<Duration> unread = {};
+  };
+  std::vector<Stall> stalls;
   Backlog backlog;
   Duration longest_wait;  // of a record
 };
@@ -168,7 +173,7 @@ class History {
   // ---- partitions -------------------------------------------------------------------------------
   // A reader that had subscribed before the partition existed should get all of its records.
   void created(PartitionRef ref, const std::string& topic, Instant now);
-  void deleted(PartitionRef ref);
+  void deleted(PartitionRef ref, Instant now);
   void leader_changed(PartitionRef ref) { ++partition_at(ref).leader_changes; }
   void leader_has(PartitionRef ref, Offset log_end, Instant now);
   void log_grew(PartitionRef ref, Instant now);
@@ -207,7 +212,7 @@ class History {
   void assigned(ReaderId reader, PartitionRef ref, Instant now);
   // The same by name, also for a topic that is created later.
   void assigned(ReaderId reader, const TopicPartition& partition, Instant now);
-  void unassigned(ReaderId reader, PartitionRef ref);
+  void unassigned(ReaderId reader, PartitionRef ref, Instant now);
   // `why` is the reason if it passes records.
   void positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now);
   struct Delivery {

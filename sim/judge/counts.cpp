@@ -38,6 +38,23 @@ void add_latency(Counter::Counts& out, std::string_view kind, const history::Lat
   out[fmt::format("longest {} latency", kind)] = latency.max.whole_ms();
 }
 
+// A run does not wait for a group without members. What it has not read waits until the deadline.
+Duration lag_drain_time(const Run& run) {
+  const std::optional<Instant> healed = run.driver().healed_at();
+  if (!healed) return {};
+  for (const auto& [ref, partition] : run.history().partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      const history::Reader& reader = run.history().readers()[id];
+      const auto runs = [&run](history::ClientId client) {
+        return run.suite().state().node(NodeIndex(client)).up;
+      };
+      if (reader.joins && reading.waiting && std::ranges::none_of(reader.clients, runs))
+        return run.driver().plan().quiesce_within;
+    }
+  }
+  return std::max(*healed, run.rest().lagging_until()) - *healed;
+}
+
 struct WaitSum {
   Duration worst, all;
   void add(Duration one) { worst = std::max(worst, one), all = all + one; }
@@ -231,18 +248,25 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
     return filter.group.empty() || group_ref(filter.group) == ref;
   };
   Duration partition_time, any_time, longest;
+  std::set<GroupRef> groups;
   for (const auto& [ref, group] : run_.group_costs().groups()) {
     if (!wanted(ref)) continue;
     partition_time = partition_time + group.partition_time_at(now);
     any_time = any_time + group.any_time_at(now);
     out["partitions moved"] += group.moved();
-    out["greatest lag"] =
-        std::max(out["greatest lag"], GroupCosts::greatest_lag(group, state).records);
+    groups.insert(ref);
     for (const Rebalance& one : group.rebalances.all()) {
       out["rebalances"] += one.end == Rebalance::End::kStable ? 1 : 0;
       longest =
           std::max(longest, (one.end == Rebalance::End::kGoesOn ? now : one.ended) - one.began);
     }
+  }
+  for (const history::Reader& reader : run_.history().readers()) {
+    if (reader.joins && wanted(group_ref(reader.group))) groups.insert(group_ref(reader.group));
+  }
+  for (const GroupRef ref : groups) {
+    out["greatest lag"] = std::max(
+        out["greatest lag"], run_.group_costs().greatest_lag(ref, state, run_.history()).records);
   }
   out["longest rebalance"] = longest.whole_ms();
   out["partition-seconds without owner"] = whole_seconds(partition_time);
@@ -303,14 +327,11 @@ void Counter::add_cluster(Counts& out) const {
   const world::World& world = run_.world();
   const scenario::Driver& driver = run_.driver();
   const std::uint64_t controllers = driver.notes_seen(note_index<note::ControllerActive>());
-  const std::optional<Instant> healed = driver.healed_at();
   // These include applications that read only to restore their state, and coordinators that were
   // replaced without knowing it.
   if (evidence_.topics.empty()) out["consumed"] = signed_count(seen.consumed);
   out["rebalances"] = signed_count(driver.notes_seen(note_index<note::RebalanceCompleted>()));
-  out["longest rebalance"] = driver.longest_rebalance(world.now()).whole_ms();
-  out["lag drain time"] =
-      healed ? (std::max(*healed, run_.rest().lagging_until()) - *healed).whole_ms() : 0;
+  out["lag drain time"] = lag_drain_time(run_).whole_ms();
   out["faults"] = signed_count(driver.faults_applied());
   out["elections"] = signed_count(seen.elections);
   out["unclean elections"] = signed_count(seen.unclean_elections);

@@ -24,6 +24,8 @@ std::string_view end_text(Rebalance::End end) {
       return "stable";
     case Rebalance::End::kNobodyLeft:
       return "nobody left";
+    case Rebalance::End::kDropped:
+      return "dropped";
   }
   return "?";
 }
@@ -48,7 +50,8 @@ class Teller {
     out.partition_time = group.partition_time_at(now);
     out.any_time = group.any_time_at(now);
     out.moved = group.moved();
-    const GroupCosts::Lag lag = GroupCosts::greatest_lag(group, run_.suite().state());
+    const GroupCosts::Lag lag =
+        run_.group_costs().greatest_lag(ref, run_.suite().state(), run_.history());
     out.lag = lag.records;
     if (lag.records > 0) out.lag_partition = name_of(lag.partition);
     return out;

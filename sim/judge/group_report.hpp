@@ -23,7 +23,7 @@ struct GroupReport {
     Instant at;
     std::vector<Reason> reasons;
     std::uint32_t more_reasons = 0;  // beyond those
-    std::string end;                 // "stable", "nobody left", or "goes on"
+    std::string end;                 // "stable", "nobody left", "dropped", or "goes on"
     Duration took;                   // to that, or until the run's end
     std::int32_t generation = -1;    // that began; -1: none
     std::int32_t members = 0;        // of that generation

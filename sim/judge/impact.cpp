@@ -277,9 +277,10 @@ class ImpactFinder {
     list.push_back(std::move(wait));
   }
 
+  static bool lingers(const Phase& phase) { return phase.cause.why == Why::kLinger; }
   // A producer that lingers or is paused is not trying to write its records.
   static bool holds_back(const Phase& phase) {
-    return phase.cause.why == Why::kLinger || phase.cause.why == Why::kPausedClient;
+    return lingers(phase) || phase.cause.why == Why::kPausedClient;
   }
   // A refused sequence stops one producer. In a sampled run the others write too seldom for their
   // acknowledgements to show that.
@@ -331,26 +332,28 @@ class ImpactFinder {
     Duration& unread = out_.unread[{topic_of(ref), id}];
     unread = std::max(unread, reading.longest_wait);
     const history::Reader& reader = run_.history().readers()[id];
-    std::vector<Period> periods = reading.stalls;
+    std::vector<history::Reading::Stall> stalls = reading.stalls;
     if (reading.waiting && now_ - *reading.waiting > kStall)
-      periods.push_back({*reading.waiting, now_, true});
-    if (periods.empty()) return;
+      stalls.push_back({{*reading.waiting, now_, true}, reading.backlog.oldest(now_)});
+    if (stalls.empty()) return;
     Impact::Wait wait = wait_in(ref, reader.name, id);
     const auto is_no_wait = [](const Phase& phase) {
       return row_of(phase.cause.why).time == WhyRow::Time::kNoWait;
     };
-    for (const Period& period : periods) {
+    for (const auto& [period, never_read] : stalls) {
       const std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
       // A real consumer outside a group does not say that it has finished.
-      if (period.open && !reader.joins && phases.back().cause.why == Why::kNoFetch) continue;
+      if (never_read && !reader.joins && phases.back().cause.why == Why::kNoFetch) continue;
+      // A record that was never read has waited, too, also if its simulated group has no member
+      // left.
+      bool counts = reader.joins && !evidence_.lab;
       for (const std::vector<Phase>& stall : stalls_in(phases, is_no_wait)) {
-        add_stretch(wait, stall, PartyKind::kReader, period.open && stall.back().to == period.to);
+        const bool last = stall.back().to == period.to;
+        add_stretch(wait, stall, PartyKind::kReader, period.open && last);
+        counts = counts || last;
       }
+      if (never_read && counts) unread = std::max(unread, *never_read);
     }
-    const bool stalls = !wait.stretches.empty() && wait.stretches.back().open;
-    // A record that was never read has waited, too, also if its simulated group has no member left.
-    const bool abandoned = reading.waiting && reader.joins && !evidence_.lab;
-    if (stalls || abandoned) unread = std::max(unread, reading.backlog.oldest(now_));
     keep(std::move(wait), out_.unreadable);
   }
 
@@ -385,7 +388,10 @@ class ImpactFinder {
       wait.who = id;
       for (const CommitWaits::Wait& one : waits) {
         wait.id = one.client.value();
-        add_period(wait, {PartyKind::kTransaction, wait.id}, {one.from, one.to});
+        const Party party{PartyKind::kTransaction, wait.id};
+        // A commit flushes, so records linger only while the application works.
+        for (const Period& part : without(lingers, party, {one.from, one.to}))
+          add_period(wait, party, part);
       }
       keep(std::move(wait), out_.uncommitted);
     }

@@ -102,7 +102,8 @@ void WireReads::left(const Client& client) {
   const auto alone = alone_.find(client.node);
   if (alone == alone_.end()) return;
   for (const auto& [ref, partition] : history().partitions()) {
-    if (partition.readings.contains(alone->second)) history().unassigned(alone->second, ref);
+    if (partition.readings.contains(alone->second))
+      history().unassigned(alone->second, ref, run_.world().now());
   }
 }
 

@@ -155,7 +155,8 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     const auto& all = history_.partitions();
     auto at = all.lower_bound({deleted->topic, PartitionIndex(0)});
-    for (; at != all.end() && at->first.topic == deleted->topic; ++at) history_.deleted(at->first);
+    for (; at != all.end() && at->first.topic == deleted->topic; ++at)
+      history_.deleted(at->first, scene.world.now());
   }
   if (!moved || !history_.partitions().contains(*moved)) return;
   const checkers::PartitionState& partition = *scene.state.find(*moved);

@@ -16,7 +16,7 @@ constexpr NoteSet kOfGroups =
     NoteSet::of<note::GroupStateChanged, note::RebalanceStarted, note::RebalanceCompleted,
                 note::OffsetCommitted, note::OffsetForgotten, note::MemberJoined,
                 note::PartitionAssigned, note::PartitionRevoked, note::PositionReset,
-                note::TopicDeleted, note::ProcessEnded>();
+                note::TopicDeleted, note::ReplicaPlaced, note::ProcessEnded>();
 
 // Adds up what has passed since the number of partitions without an owner changed last.
 void add_up(Costs::Group& group, Instant now) {
@@ -46,7 +46,7 @@ void stop_counting(Costs::Group& group, Costs::Partition& partition, Instant now
 // Records of the partition that are committed and lie at or above the offset.
 std::int64_t records_from(const checkers::ClusterState& state, PartitionRef ref, Offset offset) {
   const checkers::PartitionState* partition = state.find(ref);
-  if (partition == nullptr || partition->deleted) return 0;
+  if (partition == nullptr) return 0;
   return std::max<std::int64_t>(partition->ghost_end - offset, 0);
 }
 
@@ -103,6 +103,7 @@ struct GroupCosts::Folder {
   }
   // While the committed offset stands a lag only grows, so it is greatest just before a change.
   void move_offset(Group& of, PartitionRef ref, std::optional<Offset> to) const {
+    if (self.deleted_.contains(ref.topic)) return;
     const std::optional<Offset> from = std::exchange(of.partitions[ref].committed, to);
     const std::int64_t lag = from ? records_from(state, ref, *from) : 0;
     if (lag > of.lag.records) of.lag = {lag, ref};
@@ -110,7 +111,7 @@ struct GroupCosts::Folder {
   // Where a member begins when nothing is committed yet.
   void operator()(const note::PositionReset& n) const {
     const auto member = self.members_.find(event.node);
-    if (member == self.members_.end()) return;
+    if (member == self.members_.end() || self.deleted_.contains(n.partition.topic)) return;
     Partition& partition = group(member->second.group).partitions[n.partition];
     if (!partition.committed) partition.committed = n.to;
   }
@@ -146,18 +147,33 @@ struct GroupCosts::Folder {
   void operator()(const note::PartitionRevoked& n) const {
     let_go(group(n.group), event.node, n.partition, event.time);
   }
+  // A partition that is added to a topic has no owner until the group notices it.
+  void operator()(const note::ReplicaPlaced& n) const {
+    for (auto& [ref, of] : self.groups_) {
+      const auto first = of.partitions.find({n.partition.topic, PartitionIndex(0)});
+      if (first == of.partitions.end() || !first->second.counts) continue;
+      const auto [added, fresh] = of.partitions.try_emplace(n.partition);
+      if (!fresh) continue;
+      add_up(of, event.time);
+      ++of.without_owner;
+      added->second.counts = true;
+      added->second.alone = event.time;
+    }
+  }
   void operator()(const note::ProcessEnded&) const { self.let_go_all(event.node, event.time); }
   void operator()(const note::TopicDeleted& n) const {
-    if (!self.deleted_.insert(n.topic).second) return;
+    if (self.deleted_.contains(n.topic)) return;
     for (auto& [ref, of] : self.groups_) {
       std::erase_if(of.held, [&n](const auto& one) { return one.second.topic == n.topic; });
       const auto first = of.partitions.lower_bound({n.topic, PartitionIndex(0)});
       auto last = first;
       for (; last != of.partitions.end() && last->first.topic == n.topic; ++last) {
         stop_counting(of, last->second, event.time);
+        move_offset(of, last->first, std::nullopt);
       }
       of.partitions.erase(first, last);
     }
+    self.deleted_.insert(n.topic);
   }
   template <class Other>
   void operator()(const Other&) const {}
@@ -223,12 +239,27 @@ std::optional<NodeIndex> GroupCosts::node_of(MemberRef member) const {
   return found == nodes_.end() ? std::nullopt : std::optional(found->second);
 }
 
-GroupCosts::Lag GroupCosts::greatest_lag(const Group& group, const checkers::ClusterState& state) {
+GroupCosts::Lag GroupCosts::greatest_lag(GroupRef of, const checkers::ClusterState& state,
+                                         const history::History& history) const {
+  static const Group kUnseen;
+  const auto found = groups_.find(of);
+  const Group& group = found == groups_.end() ? kUnseen : found->second;
   Lag greatest = group.lag;
-  for (const auto& [ref, partition] : group.partitions) {
-    if (!partition.committed) continue;
-    const std::int64_t lag = records_from(state, ref, *partition.committed);
+  const auto add = [&](PartitionRef ref, Offset from) {
+    const std::int64_t lag = records_from(state, ref, from);
     if (lag > greatest.records) greatest = {lag, ref};
+  };
+  for (const auto& [ref, partition] : group.partitions) {
+    if (partition.committed) add(ref, *partition.committed);
+  }
+  for (history::ReaderId id = 0; id < history.readers().size(); ++id) {
+    const history::Reader& reader = history.readers()[id];
+    if (!reader.joins || group_ref(reader.group) != of) continue;
+    for (const auto& [ref, partition] : history.partitions()) {
+      const history::Reading* reading = history.reading(id, ref);
+      if (reading != nullptr && reading->wanted && !reading->positioned)
+        add(ref, state.find(ref)->ghost_start);
+    }
   }
   return greatest;
 }

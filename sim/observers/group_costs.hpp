@@ -19,6 +19,7 @@
 
 #include "engine/base/note.hpp"
 #include "sim/checkers/cluster_state.hpp"
+#include "sim/history/history.hpp"
 #include "sim/observers/rebalances.hpp"
 #include "sim/world/types.hpp"
 
@@ -29,7 +30,7 @@ using world::NodeIndex;
 class GroupCosts {
  public:
   struct Partition {
-    bool counts = false;                            // somebody has had it
+    bool counts = false;                            // somebody has had it, or it was added
     std::uint32_t owners = 0;                       // members that have it
     std::optional<NodeIndex> last;                  // who got it last
     std::optional<Offset> committed;                // or where the group began to read
@@ -71,8 +72,10 @@ class GroupCosts {
                                Instant to) const;
   // Whose id in a group that was; empty for one that never became a member.
   [[nodiscard]] std::optional<NodeIndex> node_of(MemberRef member) const;
-  // The greatest lag so far, with what is uncommitted now.
-  [[nodiscard]] static Lag greatest_lag(const Group& group, const checkers::ClusterState& state);
+  // The greatest lag so far, with what is uncommitted now, also where the group has not begun to
+  // read.
+  [[nodiscard]] Lag greatest_lag(GroupRef group, const checkers::ClusterState& state,
+                                 const history::History& history) const;
 
  private:
   struct Folder;

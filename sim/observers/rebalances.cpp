@@ -13,6 +13,12 @@ bool puts_out(note::RebalanceReason reason) {
 }
 
 Rebalance& Rebalances::under_way(const At& began) {
+  // Members find a new coordinator within their session timeout.
+  constexpr Duration kResumesWithin = seconds(60);
+  if (!all_.empty() && all_.back().end == Rebalance::End::kDropped &&
+      began.time - all_.back().ended <= kResumesWithin) {
+    all_.back().end = Rebalance::End::kGoesOn;
+  }
   if (all_.empty() || all_.back().end != Rebalance::End::kGoesOn) {
     Rebalance& fresh = all_.emplace_back();
     fresh.began = began.time;
@@ -38,7 +44,7 @@ void Rebalances::apply(const At& at, const note::RebalanceCompleted& n) {
   one.generation = n.generation;
   one.members = n.members;
   one.slowest = n.slowest;
-  one.waited = n.waited;
+  one.waited = std::min(n.waited, n.took);
   if (n.generation.value() < 0) return;  // not told: then nothing tells the next one apart
   // In a group of the newer protocol the next one may begin before this one is told to be over.
   std::vector<RebalanceReason>& reasons = one.reasons;
@@ -56,8 +62,9 @@ void Rebalances::apply(const At& at, const note::RebalanceCompleted& n) {
 
 void Rebalances::apply(const At& at, const note::GroupStateChanged& n) {
   const bool empty = n.state == note::GroupState::kEmpty || n.state == note::GroupState::kDead;
-  if (!empty || all_.empty() || all_.back().end != Rebalance::End::kGoesOn) return;
-  all_.back().end = Rebalance::End::kNobodyLeft;
+  if (note::rebalances(n.state) || all_.empty() || all_.back().end != Rebalance::End::kGoesOn)
+    return;
+  all_.back().end = empty ? Rebalance::End::kNobodyLeft : Rebalance::End::kDropped;
   all_.back().ended = at.time;
   all_.back().last = at.event;
 }

@@ -23,7 +23,8 @@ struct RebalanceReason {
 // From the first reason until all members have their assignments. What else comes up meanwhile is a
 // further reason of the same rebalance.
 struct Rebalance {
-  enum class End : std::uint8_t { kGoesOn, kStable, kNobodyLeft };
+  // kDropped: a new coordinator has loaded the group as stable, and nobody has asked it again.
+  enum class End : std::uint8_t { kGoesOn, kStable, kNobodyLeft, kDropped };
   Instant began;
   std::uint64_t first = 0;               // event
   std::vector<RebalanceReason> reasons;  // the first kReasonsMax
@@ -47,7 +48,7 @@ class Rebalances {
   };
   void apply(const At& at, const note::RebalanceStarted& n);
   void apply(const At& at, const note::RebalanceCompleted& n);
-  // Of the states only those that end a rebalance matter: a group without members.
+  // Of the states only those that end a rebalance matter.
   void apply(const At& at, const note::GroupStateChanged& n);
 
   [[nodiscard]] const std::vector<Rebalance>& all() const { return all_; }

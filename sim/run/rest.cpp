@@ -6,6 +6,7 @@
 
 #include "engine/base/note_values.hpp"
 #include "engine/coordinator/state_topic.hpp"
+#include "engine/metadata/partition.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/unavailability.hpp"
 #include "sim/run/groups.hpp"
@@ -58,18 +59,9 @@ std::string servers_missing(const world::World& world, const scenario::Driver& d
   return {};
 }
 
-// Whether the client's start is planned for later in the run.
-bool starts_later(const world::World& world, const scenario::Driver& driver,
-                  world::NodeIndex client) {
-  if (!driver.ready_at()) return false;
-  const std::size_t index = driver.roster().client_of.at(client);
-  const Instant start = *driver.ready_at() + driver.plan().model.clients[index].start.duration();
-  return start > world.now() && driver.deadline() && start < *driver.deadline();
-}
-
 std::string clients_missing(const world::World& world, const scenario::Driver& driver) {
   for (const world::NodeIndex client : driver.roster().clients) {
-    if (starts_later(world, driver, client)) return world.name(client) + " has not started yet";
+    if (driver.starts_later(world, client)) return world.name(client) + " has not started yet";
     const workload::Application* application = world.application(client);
     const workload::History* history = application ? application->history() : nullptr;
     if (history != nullptr && history->unended() > 0) {
@@ -101,7 +93,7 @@ Offset expected_end(const world::World& world, const PartitionState& partition,
 
 enum class Replicas : std::uint8_t { kInSync, kAll };
 std::string partition_missing(const world::World& world, const PartitionState& partition,
-                              Replicas wanted) {
+                              Replicas wanted, bool is_written) {
   if (!partition.leader || partition.leader->value() < 0) return "it has no leader";
   const ReplicaState* leader = partition.replica(*partition.leader);
   if (leader == nullptr || !partition.legitimate(*leader)) return "its leader is not active";
@@ -116,6 +108,7 @@ std::string partition_missing(const world::World& world, const PartitionState& p
     }
     if (replica == nullptr || !partition.current(*replica))
       return "a replica is offline or in a different leader epoch";
+    if (is_written) continue;
     const auto lacks = [&](Offset offset) { return offset < expected || offset > leader->log_end; };
     if (lacks(replica->log_end)) return "a replica has not caught up";
     if (lacks(replica->high_watermark)) return "a replica's high watermark is not at the log end";
@@ -168,15 +161,17 @@ std::string deletions_missing(const scenario::Driver& driver, const ClusterState
   return {};
 }
 
+// A group that is still at work writes to the internal topics, so their followers may be behind.
 std::string partitions_missing(const world::World& world, const scenario::Driver& driver,
-                               const ClusterState& state) {
+                               const ClusterState& state, bool groups_work) {
   const bool all = driver.plan().heal == scenario::HealKind::kAll;
   for (const PartitionState& partition : state.partitions()) {
     if (partition.deleted || partition.ref == kMetadataPartition || partition.replicas.empty()) {
       continue;
     }
     const std::string missing =
-        partition_missing(world, partition, all ? Replicas::kAll : Replicas::kInSync);
+        partition_missing(world, partition, all ? Replicas::kAll : Replicas::kInSync,
+                          groups_work && metadata::is_internal(partition.promise.name));
     if (!missing.empty() && unavailable(world, driver, state, partition)) continue;
     if (!missing.empty()) {
       const auto explained = explained_unavailability(state, world, partition);
@@ -293,13 +288,13 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   idle = idle && changes == changes_;
   if (changes_ && changes != changes_) unsettled_until_ = world.now() + kSettled;
   changes_ = changes;
+  const std::string lag = lag_of_groups(world, driver, state);
   missing_ = servers_missing(world, driver, state);
   if (missing_.empty()) missing_ = quorum_missing(driver, state);
-  if (missing_.empty()) missing_ = partitions_missing(world, driver, state);
+  if (missing_.empty()) missing_ = partitions_missing(world, driver, state, !lag.empty());
   if (missing_.empty()) missing_ = deletions_missing(driver, state);
   if (missing_.empty()) missing_ = transactions_missing(world, driver, state);
   if (missing_.empty()) missing_ = reads_missing(world, driver, state);
-  const std::string lag = lag_of_groups(world, driver, state);
   if (!lag.empty()) lagging_until_ = world.now();
   if (missing_.empty()) missing_ = lag;
   const bool all_healed = driver.plan().heal == scenario::HealKind::kAll;

@@ -36,6 +36,15 @@ std::vector<std::string> servers_where(const world::World& world,
   return out;
 }
 
+std::string first_exit(const world::World& world) {
+  for (std::uint32_t i = 0; i < world.size(); ++i) {
+    const world::NodeIndex node(i);
+    if (world.node(node) == nullptr && !world.gave_up(node).empty())
+      return fmt::format(" ({}: {})", world.name(node), world.gave_up(node));
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string what_is_not_ready(const world::World& world, const checkers::ClusterState& state) {
@@ -43,7 +52,7 @@ std::string what_is_not_ready(const world::World& world, const checkers::Cluster
     return names_in(servers_where(world, state, wanted));
   };
   std::string names = where([](const NodeState& node) { return !node.up; });
-  if (!names.empty()) return "these servers are not running: " + names;
+  if (!names.empty()) return "these servers are not running: " + names + first_exit(world);
   names = where([](const NodeState& node) { return node.controls(); });
   if (names.empty() && state.has_zookeeper()) return "no broker has become the controller";
   if (names.empty()) return "the controllers do not agree on a leader";

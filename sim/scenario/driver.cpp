@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "engine/base/note_group.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/metadata/image.hpp"
@@ -254,12 +253,6 @@ void Driver::hear_answers(const world::EventView& event) {
   }
 }
 
-Duration Driver::longest_rebalance(Instant now) const {
-  Duration longest = longest_rebalance_;
-  for (const auto& [group, since] : rebalancing_) longest = std::max(longest, now - since);
-  return longest;
-}
-
 void Driver::heed(const world::EventView& event, const Note& note) {
   watch_.on_note(event.node, note);
   budget_.on_note(event.node, note, *roster_, watch_);
@@ -270,16 +263,6 @@ void Driver::heed(const world::EventView& event, const Note& note) {
       plan_for(event.time, StartNode{event.node});
     } else if (ended->cause == note::EndCause::kOwnFault) {
       revive(event.node, event.time);
-    }
-  }
-  if (const auto* completed = note.get_if<note::RebalanceCompleted>()) {
-    longest_rebalance_ = std::max(longest_rebalance_, completed->took);
-  } else if (const auto* group = note.get_if<note::GroupStateChanged>()) {
-    const bool rebalances = note::rebalances(group->state);
-    if (rebalances) {
-      rebalancing_.emplace(group->group, event.time);
-    } else {
-      rebalancing_.erase(group->group);
     }
   }
   if (stage_ != Stage::kChaos) return;

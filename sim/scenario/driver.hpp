@@ -148,9 +148,8 @@ class Driver final : public world::Observer {
   [[nodiscard]] std::uint64_t strikes() const { return strikes_; }
   // How often a note of this kind came (by its index), for expect.happened.
   [[nodiscard]] std::uint64_t notes_seen(std::size_t note) const { return notes_seen_[note]; }
-  // The longest that a consumer group took from being stable or empty to being stable again.
-  // One that goes on at `now` included.
-  [[nodiscard]] Duration longest_rebalance(Instant now) const;
+  // Whether it is a client whose `start` is still to come.
+  [[nodiscard]] bool starts_later(const world::World& world, world::NodeIndex node) const;
   // Whether what `expect.happened` names did: a note by its name, or a fault by its label.
   [[nodiscard]] bool happened(const std::string& what) const;
   [[nodiscard]] const std::vector<Realised>& realised() const { return realised_; }
@@ -249,8 +248,6 @@ class Driver final : public world::Observer {
   std::set<world::NodeIndex> away_;     // members of groups: left, or not come yet
   std::set<world::NodeIndex> revived_;  // servers that gave up once all was healed
   std::array<std::uint64_t, kNoteKindsMax> notes_seen_{};
-  Duration longest_rebalance_;
-  std::map<GroupRef, Instant> rebalancing_;  // since when
   Triggers::Fired fired_;
   bool may_be_ready_ = false;  // check_ready() has to look again
 };

@@ -216,9 +216,16 @@ void Driver::withdraw(world::World& world, std::size_t index) {
 
 // ---- the heal between chaos and quiesce ---------------------------------------------------------
 
+bool Driver::starts_later(const world::World& world, NodeIndex node) const {
+  const auto client = roster_->client_of.find(node);
+  if (!ready_at_ || client == roster_->client_of.end()) return false;
+  const Instant start = *ready_at_ + plan_->model.clients[client->second].start.duration();
+  return world.incarnation(node) == Incarnation(0) && start > world.now() && start < *deadline();
+}
+
 void Driver::start_down_nodes(world::World& world, const std::set<NodeIndex>& spared) {
   const auto start = [&](NodeIndex node) {
-    if (spared.contains(node) || away_.contains(node)) return;
+    if (spared.contains(node) || away_.contains(node) || starts_later(world, node)) return;
     if (shutdowns_.stopping.contains(node)) {
       shutdowns_.to_restart.insert(node);
     } else if (world.state(node) != world::ProcessState::kUp) {
@@ -233,7 +240,11 @@ void Driver::heal(world::World& world) {
   stage_ = Stage::kQuiesce;
   triggers_.disarm_all();
   // An election that has been prepared still takes place.
-  std::erase_if(agenda_, [](const auto& due) { return !std::holds_alternative<Give>(due.second); });
+  std::erase_if(agenda_, [&](const auto& due) {
+    const auto* start = std::get_if<StartNode>(&due.second);
+    return start != nullptr ? !starts_later(world, start->node)
+                            : !std::holds_alternative<Give>(due.second);
+  });
   end_those(world, [this](const Running& running) {
     const auto* operation = plan_->model.faults[running.fault].action.as<faults::AdminFault>();
     return operation != nullptr && operation->heals();

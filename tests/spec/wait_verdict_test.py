@@ -102,6 +102,10 @@ class Start(Case):
                          duration='20s', expect={'at most': {'seconds without writes': 0}})
             self.assertTrue(result['as_expected'], result['availability'])
 
+    def test_a_broker_that_gives_up_at_the_start_says_why(self):
+        report = call(['run'], {'disk': {'sync latency': '500ms'}, 'clients': [producer()]}).stdout
+        self.assertIn('no controller registered this broker in time', report)
+
 
 class LostJoin(Case):
     CASE = {'clients': [producer(rate='20/s'), member()],
@@ -136,6 +140,11 @@ class Settings(Case):
                      clients=[{'transfers': {'topic': 't', 'rate': '5/s', **lingers}},
                               producer('in'), copier(**lingers)])
         self.assertGreater(result['counts']['committed transfers'], 90)
+        self.assertEqual(result['counts']['seconds without commits'], 0)
+
+    def test_records_that_linger_while_the_application_works_are_no_stalled_commit(self):
+        bank = {'topic': 't', 'pause': '3s', 'producer config': {'linger.ms': 5000}}
+        result = run(clients=[{'transfers': bank}], **phases(30, 20))
         self.assertEqual(result['counts']['seconds without commits'], 0)
 
     def test_a_fetch_wait_that_kafka_refuses_is_noted(self):

@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+"""Counts of consumer groups when something has not ended, or has ended without being resolved. Each
+expected figure follows from the scenario's own numbers. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from verdict_test import Case, call, member, producer, run
+from wait_verdict_test import phases
+
+PROMPT = {'config': {'group.initial.rebalance.delay.ms': 0}}
+STEADY = producer(rate='10/s')
+COMMITS = {'commit': 'after processing'}
+
+
+class Counts(Case):
+    def between(self, result, name, least, most):
+        self.assertTrue(least <= result['counts'][name] <= most, (name, result['counts'][name]))
+
+
+class LongestRebalance(Counts):
+    """One member processes until 40 s, and another one joins at 5 s."""
+
+    def blocked(self, faults, times, protocol='classic'):
+        config = {'group.protocol': protocol}
+        clients = [producer(records=1), member(name='w', processing={'per poll': '40s'}, config=config),
+                   member(name='v', start='5s', config=config)]
+        return run(cluster=PROMPT, topics=[{'name': 't', 'partitions': 2}], clients=clients,
+                   faults=faults, expect={'at most': {'longest rebalance of group g': '1h'}}, **times)
+
+    def test_it_goes_on_with_a_new_coordinator(self):
+        for protocol in 'classic', 'consumer':
+            result = self.blocked([{'at': '22s', 'move coordinator': 'g'}], phases(50, 60), protocol)
+            for name in 'longest rebalance', 'longest rebalance of group g':
+                self.between(result, name, 35_000, 41_000)
+            for one in result['groups'][0]['rebalances']:
+                self.assertLessEqual(one['waited_s'], one['took_s'])
+
+    def test_it_counts_when_it_has_not_ended(self):
+        self.between(self.blocked([], phases(20, 10)), 'longest rebalance', 24_900, 25_100)
+
+    def test_it_ends_when_a_new_coordinator_never_hears_of_it(self):
+        """The members are told of a rebalance with their next heartbeat, at 12 s."""
+        clients = [STEADY, member(name='w'), member(name='v', start='9.5s')]
+        faults = [{'at': '9.7s', 'leave': 'client(v-1)'}, {'at': '10s', 'move coordinator': 'g'}]
+        result = run(cluster=PROMPT, clients=clients, faults=faults, **phases(200, 20))
+        self.assertEqual(result['groups'][0]['rebalances'][-1]['end'], 'dropped')
+        self.between(result, 'longest rebalance', 0, 2000)
+
+
+class Lag(Counts):
+    def test_a_group_without_members_does_not_drain_it(self):
+        for at, drained in ('10s', False), ('29s', True):
+            result = run(cluster=PROMPT, clients=[producer(rate='10/s', records=200), member()],
+                         faults=[{'at': at, 'leave': 'members(g)'}], **phases(30, 60),
+                         expect={'at most': {'lag drain time': '5s'}})
+            self.assertEqual(result['as_expected'], drained)
+
+    def test_it_counts_where_the_group_has_not_begun_to_read(self):
+        result = run(clients=[STEADY, member()], faults=[{'at': '1s', 'leave': 'members(g)'}],
+                     **phases(30, 60))
+        self.assertEqual(result['counts']['greatest lag'], result['counts']['acked'])
+
+    def test_deleting_the_topic_does_not_erase_a_stall(self):
+        faults = [{'at': '5s', 'crash': 'members(g)'}, {'at': '20s', 'delete topic': 't'}]
+        result = run(cluster=PROMPT, faults=faults, **phases(30, 60),
+                     clients=[producer(rate='10/s', records=190), member(**COMMITS)])
+        self.between(result, 'seconds without reads', 15, 16)
+        self.between(result, 'longest unread', 14_800, 15_100)
+        self.between(result, 'greatest lag', 139, 142)
+
+    def test_nor_does_giving_it_up(self):
+        faults = [{'at': '5s', 'error code': {'from': 'clients', 'api': 'Fetch',
+                                              'error': 'KAFKA_STORAGE_ERROR'}},
+                  {'at': '20s', 'subscribe': {'target': 'members(g)', 'topics': 'u'}}]
+        result = run(cluster=PROMPT, topics=[{'name': 't'}, {'name': 'u'}], faults=faults,
+                     clients=[STEADY, member(topics=['t', 'u'])], **phases(30, 60))
+        self.between(result, 'seconds without reads', 15, 16)
+
+
+class Owners(Counts):
+    def test_an_added_partition_has_none_until_the_group_notices_it(self):
+        result = run(cluster=PROMPT, **phases(30, 60),
+                     clients=[STEADY, member(config={'metadata.max.age.ms': 25_000})],
+                     topics=[{'name': 't', 'partitions': 1}],
+                     faults=[{'at': '10s', 'add partitions': {'topic': 't', 'partitions': 3}}])
+        self.between(result, 'time without owner', 14_900, 15_500)
+        self.between(result, 'partition-seconds without owner', 30, 32)
+
+
+class Ends(Counts):
+    def test_a_consumer_may_start_after_the_heal(self):
+        result = run(cluster=PROMPT, clients=[STEADY, member(start='80s')], **phases(30, 60))
+        self.assertEqual(result['verdict'], 'pass')
+        self.between(result, 'longest end-to-end latency', 79_800, 80_500)
+
+    def test_a_slow_member_is_why_the_cluster_has_not_converged(self):
+        slow = member(processing={'per record': '200ms'}, config={'max.poll.records': 5}, **COMMITS)
+        for seed in range(1, 6):
+            report = call(['run'], {'cluster': PROMPT, 'clients': [STEADY, slow], 'seed': seed,
+                                    **phases(30, 10)}).stdout
+            self.assertIn('has not read t-0 to its end', report)
+
+
+if __name__ == '__main__':
+    unittest.main()
