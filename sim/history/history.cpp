@@ -33,6 +33,13 @@ void move_to(Reading& reading, Offset to, Skip why) {
   reading.reached = to;
 }
 
+bool is_of_rebalance(protocol::ErrorCode error) {
+  using enum protocol::ErrorCode;
+  return error == kRebalanceInProgress || error == kIllegalGeneration ||
+         error == kUnknownMemberId || error == kFencedInstanceId || error == kFencedMemberEpoch ||
+         error == kStaleMemberEpoch;
+}
+
 }  // namespace
 
 // ---- partitions ---------------------------------------------------------------------------------
@@ -65,8 +72,12 @@ void History::created(PartitionRef ref, const std::string& topic, Instant now) {
 void History::deleted(PartitionRef ref, Instant now) {
   Partition& partition = partition_at(ref);
   partition.deleted = true;
+  partition.deleted_at = std::min(partition.deleted_at, now);
   end_unreplicated(partition, now);
   std::erase(topics_[partition.topic], ref);
+  std::vector<PartitionRef>& former = former_topics_[partition.topic];
+  if (!former.empty() && former.front().topic != ref.topic) former.clear();
+  if (former.empty() || former.back() < ref) former.push_back(ref);
   for (auto& [reader, reading] : partition.readings) unassigned(reader, ref, now);
 }
 
@@ -235,6 +246,8 @@ void History::delivered(const Delivery& delivery, PartitionRef ref, const Range&
   Reading& reading = partition.readings[delivery.reader];
   const std::uint32_t changes = partition.leader_changes + readers_[delivery.reader].rebalances;
   reading.deliveries.add(range, {delivery.source, changes}, delivery.identity);
+  if (delivery.client >= deliveries_.size()) deliveries_.resize(delivery.client + 1);
+  ++deliveries_[delivery.client];
   if (delivery.consumed) reading.consumed[delivery.client] += range.next - range.from;
   reading.start = std::min(reading.start.value_or(range.from), range.from);
   reading.reached = std::max(reading.reached, range.next);
@@ -263,6 +276,23 @@ void History::committed(ReaderId reader, PartitionRef ref, Offset offset) {
   if (!reading.start || offset > reading.reached) move_to(reading, offset, Skip::kCommittedEarly);
 }
 
+void History::offset_commit_failed(const Committer& who, protocol::ErrorCode error, Instant since,
+                                   Instant now) {
+  Waiter& waiter = commit_waiter(who);
+  waiter.failed(since, now);
+  if (!is_of_rebalance(error)) return;
+  const std::uint64_t deliveries = who.client < deliveries_.size() ? deliveries_[who.client] : 0;
+  Refusals& refusals = refusals_.try_emplace(who, Refusals{since, deliveries}).first->second;
+  if (refusals.first < waiter.last_success()) refusals = {since, deliveries};
+  if (std::exchange(refusals.deliveries, deliveries) == deliveries) return waiter.stop();
+  waiter.failed(refusals.first, now);
+}
+
+void History::committer_stopped(const Committer& who) {
+  commit_waiter(who).stop();
+  refusals_.erase(who);
+}
+
 // ---- questions ----------------------------------------------------------------------------------
 
 const std::vector<PartitionRef>& History::partitions_of(const std::string& topic) const {
@@ -271,18 +301,17 @@ const std::vector<PartitionRef>& History::partitions_of(const std::string& topic
   return found == topics_.end() ? none : found->second;
 }
 
+const std::vector<PartitionRef>& History::destinations_of(const std::string& topic) const {
+  const std::vector<PartitionRef>& present = partitions_of(topic);
+  const auto former = former_topics_.find(topic);
+  return !present.empty() || former == former_topics_.end() ? present : former->second;
+}
+
 const Reading* History::reading(ReaderId reader, PartitionRef ref) const {
   const auto partition = partitions_.find(ref);
   if (partition == partitions_.end()) return nullptr;
   const auto found = partition->second.readings.find(reader);
   return found == partition->second.readings.end() ? nullptr : &found->second;
-}
-
-bool is_of_rebalance(protocol::ErrorCode error) {
-  using enum protocol::ErrorCode;
-  return error == kRebalanceInProgress || error == kIllegalGeneration ||
-         error == kUnknownMemberId || error == kFencedInstanceId || error == kFencedMemberEpoch ||
-         error == kStaleMemberEpoch;
 }
 
 void append_ranges(const protocol::Batch& batch, Offset from, Offset next,

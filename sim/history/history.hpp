@@ -142,7 +142,7 @@ struct Reading {
 struct Partition {
   std::string topic;  // empty until it is named
   Offset end;         // of what is committed
-  Instant created{0};
+  Instant created{0}, deleted_at = kNever;
   bool deleted = false, truncated = false;
   std::uint32_t leader_changes = 0;
   archive::PackedVector<Write> writes;
@@ -228,6 +228,11 @@ class History {
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
   void committed(ReaderId reader, PartitionRef ref, Offset offset);
   [[nodiscard]] Waiter& commit_waiter(const Committer& who) { return commit_waiters_[who]; }
+  // A refusal because its partitions go to other members ends a member's wait, unless it keeps
+  // getting records and commits none of them.
+  void offset_commit_failed(const Committer& who, protocol::ErrorCode error, Instant since,
+                            Instant now);
+  void committer_stopped(const Committer& who);
   [[nodiscard]] Latencies& end_to_end(PartitionRef ref) { return partition_at(ref).end_to_end; }
 
   // ---- questions --------------------------------------------------------------------------------
@@ -241,6 +246,8 @@ class History {
   [[nodiscard]] const Transactional& transactional() const { return transactional_; }
   // Those that are not deleted.
   [[nodiscard]] const std::vector<PartitionRef>& partitions_of(const std::string& topic) const;
+  // The same, or while the topic does not exist those that it had last.
+  [[nodiscard]] const std::vector<PartitionRef>& destinations_of(const std::string& topic) const;
   // Null when the reader has had nothing to do with the partition.
   [[nodiscard]] const Reading* reading(ReaderId reader, PartitionRef ref) const;
 
@@ -269,13 +276,16 @@ class History {
   std::map<PartitionRef, Partition> partitions_;
   std::map<std::string, std::vector<PartitionRef>> topics_;
   std::map<Committer, Waiter> commit_waiters_;
+  struct Refusals {
+    Instant first;
+    std::uint64_t deliveries = 0;  // to the client, at the last one
+  };
+  std::map<Committer, Refusals> refusals_;
+  std::vector<std::uint64_t> deliveries_;                           // by ClientId
+  std::map<std::string, std::vector<PartitionRef>> former_topics_;  // the last that was deleted
   Transactional transactional_;
   bool any_without_acks_ = false;
 };
-
-// Whether an offset commit was refused because its partitions go to other members, which ends the
-// member's wait for it.
-[[nodiscard]] bool is_of_rebalance(protocol::ErrorCode error);
 
 // The records of a batch within [from, next): one range, or several where compaction left gaps.
 void append_ranges(const protocol::Batch& batch, Offset from, Offset next, std::vector<Range>& out);

@@ -32,6 +32,7 @@ class Waiter {
   [[nodiscard]] bool waited_after(Instant time) const {
     return (pending_ && pending_->to > time) || (failing_ && failing_->to > time);
   }
+  [[nodiscard]] Instant last_success() const { return succeeded_; }
   [[nodiscard]] bool failing() const { return failing_.has_value(); }
   // Each is longer than kStall and has no success in it; one may begin where another ends.
   [[nodiscard]] std::vector<Period> gaps(Instant now) const;

@@ -66,8 +66,10 @@ Counter::Counter(const Run& run, const Evidence& evidence, const Outcome& outcom
                  const ValuesRead& values)
     : run_(run), evidence_(evidence), outcome_(outcome), values_(values) {}
 
+// "orders#1" is the first topic that had the name "orders".
 bool Counter::has_topic(const Filter& filter, const std::string& topic) const {
-  return (filter.topic.empty() || filter.topic == topic) && evidence_.covers(topic);
+  const std::string name = topic.substr(0, topic.find('#'));
+  return (filter.topic.empty() || filter.topic == name) && evidence_.covers(name);
 }
 
 // By its own name, or by that of its entry in the scenario.
@@ -184,7 +186,7 @@ void Counter::add_values(const Filter& filter, Counts& out) const {
 
 void Counter::add_waits(const Filter& filter, Counts& out) const {
   const Impact& impact = outcome_.impact;
-  WaitSum writes, acks, reads, commits, offsets;
+  WaitSum writes, acks, reads, commits, offsets, replication;
   for (const Impact::Wait& wait : impact.unwritable) {
     if (filter.client.empty() && has_topic(filter, wait.topic)) writes.add(wait.total);
   }
@@ -196,6 +198,9 @@ void Counter::add_waits(const Filter& filter, Counts& out) const {
   for (const Impact::Wait& wait : impact.unreadable) {
     if (has_topic(filter, wait.topic) && has_reader(filter, run_.history().readers()[wait.id]))
       reads.add(wait.total);
+  }
+  for (const Impact::Wait& wait : impact.unreplicated) {
+    if (has_topic(filter, wait.topic)) replication.add(wait.total);
   }
   for (const Impact::Wait& wait : impact.uncommitted) {
     if (has_client(filter, wait.id)) commits.add(wait.total);
@@ -209,6 +214,7 @@ void Counter::add_waits(const Filter& filter, Counts& out) const {
   out["seconds without acks"] = whole_seconds(acks.worst);
   out["seconds without reads"] = whole_seconds(reads.worst);
   out["partition-seconds without reads"] = whole_seconds(reads.all);
+  out["seconds without replication"] = whole_seconds(replication.worst);
   out["seconds without commits"] = whole_seconds(commits.worst);
   out["seconds without offset commits"] = whole_seconds(offsets.worst);
 }
@@ -478,6 +484,8 @@ Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
 std::int64_t Counter::margin_of(const scenario::CountName& name) const {
   if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks")
     return whole_seconds(doubt_of_writes(name));
+  if (name.count->name == "inputs lost" || name.count->name == "inputs doubled")
+    return unread_outputs(name);
   if (!evidence_.real_clients) return 0;
   if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
   if (name.count->name.ends_with("write latency")) {

@@ -44,6 +44,8 @@ class Counter {
   [[nodiscard]] std::int64_t unclaimed_records(const Filter& filter) const;
   [[nodiscard]] bool any_producer(const Filter& filter) const;
   [[nodiscard]] bool any_consumer(const Filter& filter) const;
+  [[nodiscard]] std::int64_t unread_outputs(const Filter& filter) const;
+  [[nodiscard]] std::string_view missing_measure(const Filter& filter) const;
   [[nodiscard]] bool any_group(const Filter& filter) const;
   [[nodiscard]] bool any_transactional(const Filter& filter) const;
   void add_writes(const Filter& filter, Counts& out) const;

@@ -49,6 +49,30 @@ bool Counter::any_transactional(const Filter& filter) const {
                      [&](const auto& one) { return has_client(filter, one.first); });
 }
 
+std::int64_t Counter::unread_outputs(const Filter& filter) const {
+  std::int64_t sum = 0;
+  for (const Copied& one : outcome_.copied) {
+    if (has_topic(filter, one.topic) && (filter.group.empty() || filter.group == one.group))
+      sum += one.unread;
+  }
+  return sum;
+}
+
+// What a time is measured of, if there was none.
+std::string_view Counter::missing_measure(const Filter& filter) const {
+  const std::string_view name = filter.count->name;
+  if (name.ends_with("write latency") && within(filter)["acked"] == 0) return "acknowledged record";
+  if (name.ends_with("end-to-end latency") && within(filter)["consumed"] == 0)
+    return "delivered record";
+  if (name != "seconds without offset commits") return "";
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      if (reading.committed && has_reader(filter, run_.history().readers()[id])) return "";
+    }
+  }
+  return "offset commit";
+}
+
 std::string_view Counter::missing_client(const scenario::CountName& name) const {
   using scenario::Count;
   const Count& count = *name.count;
@@ -71,7 +95,7 @@ std::string_view Counter::missing_client(const scenario::CountName& name) const 
     return has_topic(name, one.topic) && (name.group.empty() || name.group == one.group);
   };
   const bool no_copier = std::none_of(outcome_.copied.begin(), outcome_.copied.end(), copies);
-  return count.has(Count::kOfCopiers) && no_copier ? "copier" : "";
+  return count.has(Count::kOfCopiers) && no_copier ? "copier" : missing_measure(name);
 }
 
 }  // namespace logarium::run

@@ -6,6 +6,8 @@
 #include <set>
 #include <string>
 
+#include "sim/judge/refusals.hpp"
+
 namespace logarium::run {
 namespace {
 
@@ -26,7 +28,7 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
 }
 
 std::uint64_t hits_of(const Run& run, std::size_t fault) {
-  return run.driver().outcomes()[fault].applied == 0
+  return run.driver().outcomes()[fault].applied == 0 || never_done(run, fault)
              ? 0
              : run.driver().progress(run.world(), fault).tally.hits;
 }
@@ -52,13 +54,13 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     if (outcome.over_budget > 0 || hits_of(run, i) > 0) continue;
     if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
     const IdleFault idle{name_of(fault),
-                         outcome.applied > 0 ? Kind::kHitNothing
-                         : outcome.fired > 0 ? Kind::kNoTarget
-                                             : Kind::kNeverFired,
+                         never_done(run, i)    ? Kind::kNotDone
+                         : outcome.applied > 0 ? Kind::kHitNothing
+                         : outcome.fired > 0   ? Kind::kNoTarget
+                                               : Kind::kNeverFired,
                          model.strict && !fault.optional};
-    if (idle.kind == Kind::kHitNothing && !names_what_it_hits(fault.action) &&
-        effective.contains(idle.name))
-      continue;
+    const bool vague = idle.kind == Kind::kHitNothing && !names_what_it_hits(fault.action);
+    if ((vague || idle.kind == Kind::kNotDone) && effective.contains(idle.name)) continue;
     if (std::find(out.begin(), out.end(), idle) == out.end()) out.push_back(idle);
   }
   return out;

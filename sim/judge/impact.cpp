@@ -21,8 +21,9 @@ using PartyKind = Party::Kind;
 
 // Equal apart from the advice and, unless they are the point, the last error and broker.
 bool same_cause(const Cause& a, const Cause& b) {
-  return a.why == b.why && a.node == b.node && a.via == b.via && a.step == b.step &&
-         (a.error == b.error || a.why == Why::kRetryBackoff);
+  const bool names_node = row_of(a.why).sentence.find("{node}") != std::string_view::npos;
+  return a.why == b.why && (a.node == b.node || !names_node) && a.via == b.via &&
+         a.step == b.step && (a.error == b.error || a.why == Why::kRetryBackoff);
 }
 
 // A timeout is named only if the cause ended with it, or would have with a shorter one. A backoff
@@ -97,6 +98,16 @@ std::vector<std::vector<Phase>> stalls_in(const std::vector<Phase>& phases, Left
     from = std::find_if_not(to, phases.end(), left_out);
   }
   return out;
+}
+
+// A real consumer outside a group does not say that it has finished. It may have since it stopped
+// fetching.
+void drop_after_last_fetch(std::vector<Phase>& phases) {
+  if (phases.back().cause.why != Why::kNoFetch) return;
+  const auto finished = std::find_if(phases.begin(), std::prev(phases.end()), [](const Phase& one) {
+    return one.cause.why == Why::kNoFetch && one.to - one.from > kStall;
+  });
+  phases.erase(finished, phases.end());
 }
 
 class ImpactFinder {
@@ -233,17 +244,17 @@ class ImpactFinder {
     return out;
   }
 
-  // Records may have waited since before their partition existed.
+  // Records may have waited before their partition existed, and after it was deleted.
   [[nodiscard]] std::vector<Phase> phases_of(const Party& party, const Period& period) const {
-    const Instant created = party.kind == PartyKind::kWriter
-                                ? run_.history().partitions().at(party.partition).created
-                                : period.from;
-    if (created <= period.from || created >= period.to) return observed(party, period);
-    std::vector<Phase> phases = observed(party, {created, period.to});
-    phases.insert(phases.begin(),
-                  {period.from,
-                   created,
-                   {Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition}});
+    if (party.kind != PartyKind::kWriter) return observed(party, period);
+    const history::Partition& partition = run_.history().partitions().at(party.partition);
+    const Cause no_topic{Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition};
+    const Instant from = std::max(period.from, partition.created);
+    const Instant to = std::min(period.to, partition.deleted_at);
+    if (from >= to) return {{period.from, period.to, no_topic}};
+    std::vector<Phase> phases = observed(party, {from, to});
+    if (from > period.from) phases.insert(phases.begin(), {period.from, from, no_topic});
+    if (to < period.to) phases.push_back({to, period.to, no_topic});
     return phases;
   }
 
@@ -341,18 +352,18 @@ class ImpactFinder {
       return row_of(phase.cause.why).time == WhyRow::Time::kNoWait;
     };
     for (const auto& [period, never_read] : stalls) {
-      const std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
-      // A real consumer outside a group does not say that it has finished.
-      if (never_read && !reader.joins && phases.back().cause.why == Why::kNoFetch) continue;
+      std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
+      if (never_read && !reader.joins) drop_after_last_fetch(phases);
       // A record that was never read has waited, too, also if its simulated group has no member
       // left.
-      bool counts = reader.joins && !evidence_.lab;
+      std::optional<Instant> waited_until;
       for (const std::vector<Phase>& stall : stalls_in(phases, is_no_wait)) {
-        const bool last = stall.back().to == period.to;
-        add_stretch(wait, stall, PartyKind::kReader, period.open && last);
-        counts = counts || last;
+        waited_until = stall.back().to;
+        add_stretch(wait, stall, PartyKind::kReader, period.open && waited_until == period.to);
       }
-      if (never_read && counts) unread = std::max(unread, *never_read);
+      if (reader.joins && !evidence_.lab) waited_until = period.to;
+      if (never_read && waited_until)
+        unread = std::max(unread, *never_read - (period.to - *waited_until));
     }
     keep(std::move(wait), out_.unreadable);
   }

@@ -35,6 +35,8 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "its trigger never came";
     case IdleFault::Kind::kNoTarget:
       return "it found no target";
+    case IdleFault::Kind::kNotDone:
+      return "the cluster refused it, or it was not needed";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }

@@ -51,7 +51,7 @@ struct Refusal {
 [[nodiscard]] std::string to_string(const Refusal& refusal);
 
 struct IdleFault {
-  enum class Kind : std::uint8_t { kNeverFired, kNoTarget, kHitNothing };
+  enum class Kind : std::uint8_t { kNeverFired, kNoTarget, kHitNothing, kNotDone };
   std::string name;
   Kind kind = Kind::kNeverFired;
   bool required = false;  // the run is inconclusive without it
@@ -74,6 +74,7 @@ struct Happening {
 struct Copied {
   std::string group, topic;
   std::int64_t lost = 0, doubled = 0, pending = 0;
+  std::int64_t unread = 0;  // outputs that no auditing consumer has reached
 };
 
 // The same run with one setting changed.

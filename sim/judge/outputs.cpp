@@ -50,6 +50,11 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
 KeyCounts keys_in(const Run& run, const Evidence& evidence,
                   const std::vector<std::string>& topics) {
   KeyCounts out;
+  for (const auto& [ref, partition] : run.history().partitions()) {
+    if (!evidence.lab && partition.deleted && partition.end > Offset(0) &&
+        std::ranges::count(topics, partition.topic) > 0)
+      out.undecided = partition.topic + " was deleted with its records";
+  }
   for (const std::string& topic : std::set(topics.begin(), topics.end())) {
     for (const PartitionRef ref : run.history().partitions_of(topic)) {
       count_keys(run, evidence, *run.suite().state().find(ref), out);

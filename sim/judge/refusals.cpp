@@ -215,6 +215,17 @@ NotDone not_done_of(const Run& run, std::size_t fault) {
   return out;
 }
 
+bool never_done(const Run& run, std::size_t fault) {
+  const std::vector<CommandId>& commands = run.driver().outcomes()[fault].commands;
+  const workload::AdminApplication* admin = admin_of(run);
+  if (admin == nullptr || commands.empty()) return false;
+  return std::all_of(commands.begin(), commands.end(), [admin](CommandId command) {
+    const workload::AdminApplication::Outcome* outcome = admin->outcome(command);
+    const ErrorCode error = outcome == nullptr ? ErrorCode::kNone : decision_in(*outcome).error;
+    return error != ErrorCode::kNone && !is_uncertain(error);
+  });
+}
+
 std::vector<Refusal> refusals_of(const Run& run) {
   std::vector<Refusal> out;
   const workload::AdminApplication* admin = admin_of(run);

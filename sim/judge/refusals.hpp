@@ -21,6 +21,8 @@ struct NotDone {
   std::string error;
 };
 [[nodiscard]] NotDone not_done_of(const Run& run, std::size_t fault);
+// Whether the cluster answered each of the fault's requests with a refusal, or that things were so.
+[[nodiscard]] bool never_done(const Run& run, std::size_t fault);
 [[nodiscard]] Reason reason_for(const Refusal& refusal);
 
 }  // namespace logarium::run

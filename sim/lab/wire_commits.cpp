@@ -155,8 +155,8 @@ void WireCommits::end_attempt(const Committer& who, Committing& state, Instant s
   }
   if (error != ErrorCode::kNone || !state.failing) state.error = error;
   if (state.error == ErrorCode::kNone) return waiter.succeeded(since, now);
-  waiter.failed(since, now);
-  if (!of_transaction && history::is_of_rebalance(error)) waiter.stop();
+  if (of_transaction) return waiter.failed(since, now);
+  run_.clients().history().offset_commit_failed(who, error, since, now);
 }
 
 void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& request,
@@ -192,7 +192,7 @@ void WireCommits::left(NodeIndex client) {
     // The next process with the transactional id takes over the wait of a failed transaction.
     if (state.failing) continue;
     state.error = ErrorCode::kNone;
-    run_.clients().history().commit_waiter(who).stop();
+    run_.clients().history().committer_stopped(who);
   }
 }
 

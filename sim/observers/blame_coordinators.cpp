@@ -44,6 +44,13 @@ bool began_empty(const GroupCosts& costs, GroupRef ref) {
          all[all.size() - 2].end == Rebalance::End::kNobodyLeft;
 }
 
+Cause of_late_polls(const history::Reader::LatePolls& late) {
+  return {Why::kLatePolls,
+          {},
+          {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
+           2 * late.longest.whole_ms()}};
+}
+
 const workload::GroupConsumerApplication* member_application(const world::World& world,
                                                              NodeIndex node) {
   return dynamic_cast<const workload::GroupConsumerApplication*>(world.application(node));
@@ -270,6 +277,10 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
     return {};
   }
   const Cause cause = of_coordinator(request, group);
+  for (const history::Reader& reader : history_.readers()) {
+    if (reader.group != group || !reader.late_polls.lately) continue;
+    if (is_vague(cause)) return of_late_polls(reader.late_polls);
+  }
   const checkers::GroupState* state = scene_.state.groups().find(group_ref(group));
   // The commit queues behind the member's JoinGroup.
   const bool joins = is_vague(cause) && state != nullptr && note::rebalances(state->state);
@@ -289,11 +300,7 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   const history::Reader::LatePolls& late = reader.late_polls;
   const bool follows = cause.why == Why::kBusy || cause.why == Why::kRebalance ||
                        cause.why == Why::kInitialDelay || cause.why == Why::kSlowMember;
-  if (!late.lately || !follows) return cause;
-  return {Why::kLatePolls,
-          {},
-          {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
-           2 * late.longest.whole_ms()}};
+  return late.lately && follows ? of_late_polls(late) : cause;
 }
 
 Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,

@@ -257,10 +257,12 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
     history_.sent_without_acks(id, result.partition, since, now);
   } else if (placed) {
     history::Waiter& waiter = history_.waiter(id, result.partition);
-    if (!history_.partitions().at(result.partition).deleted) waiter.failed(since, now);
+    const bool replaced = history_.partitions().at(result.partition).deleted &&
+                          !history_.partitions_of(writer.topic).empty();
+    if (!replaced) waiter.failed(since, now);
   } else if (result.error == protocol::ErrorCode::kRequestTimedOut) {
     // It could have gone to any partition.
-    for (const PartitionRef ref : history_.partitions_of(writer.topic)) {
+    for (const PartitionRef ref : history_.destinations_of(writer.topic)) {
       history_.waiter(id, ref).failed(since, now);
     }
   }
@@ -379,30 +381,44 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
     client.without_offset.clear();
     client.commits_since.reset();
     client.processes_since.reset();
-    commit_waiter(node).stop();
+    history_.committer_stopped(committer(node));
   }
 }
 
-history::Waiter& ClientFeed::commit_waiter(NodeIndex member) {
+history::Committer ClientFeed::committer(NodeIndex member) const {
   const history::Reader& reader = history_.readers()[*clients_[member.value()].reader];
-  return history_.commit_waiter({history::Committer::Kind::kOffsets, member.value(), reader.group});
+  return {history::Committer::Kind::kOffsets, member.value(), reader.group};
+}
+
+// A client that is no member any more refuses a commit itself.
+void ClientFeed::follow_own_refusals(const world::EventView& event) {
+  if (event.input == nullptr || !std::holds_alternative<CommandInput>(*event.input)) return;
+  for (const Action& action : event.effects->actions) {
+    const auto* answer = std::get_if<Answer>(&action);
+    const CommandResult* result = answer == nullptr ? nullptr : answer->result.get();
+    if (result == nullptr || typeid(*result) != typeid(client::CommitResult)) continue;
+    const protocol::ErrorCode error = static_cast<const client::CommitResult*>(result)->error;
+    if (error != protocol::ErrorCode::kNone)
+      history_.offset_commit_failed(committer(event.node), error, event.time, event.time);
+  }
 }
 
 void ClientFeed::follow_commits(const Scene& scene, const world::EventView& event, Client& client) {
   const Node* node = scene.world.node(event.node);
   const bool commits = node != nullptr && typeid(*node) == typeid(client::ClientNode) &&
                        static_cast<const client::ClientNode*>(node)->commits_offsets();
+  if (!commits && !client.commits_since) return follow_own_refusals(event);
   if (commits == client.commits_since.has_value()) return;
   if (commits) {
     client.commits_since = event.time;
     return;
   }
-  history::Waiter& waiter = commit_waiter(event.node);
-  waiter.failed(*std::exchange(client.commits_since, std::nullopt), event.time);
   const auto* library = dynamic_cast<const client::ClientNode*>(node);
   const auto error = library == nullptr ? protocol::ErrorCode::kNone
                                         : library->read_blocker({}, event.node_now.monotonic).error;
-  if (error == protocol::ErrorCode::kNone || history::is_of_rebalance(error)) waiter.stop();
+  const Instant since = *std::exchange(client.commits_since, std::nullopt);
+  history_.offset_commit_failed(committer(event.node), error, since, event.time);
+  if (error == protocol::ErrorCode::kNone) commit_waiter(event.node).stop();
 }
 
 void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollResult& result,

@@ -74,7 +74,11 @@ class ClientFeed {
   void on_command(const Scene& scene, const Command& command, history::ReaderId reader);
   void on_poll(const Scene& scene, NodeIndex node, Client& client);
   void on_reader_note(const Scene& scene, NodeIndex node, const Note& note, Client& client);
-  [[nodiscard]] history::Waiter& commit_waiter(NodeIndex member);
+  [[nodiscard]] history::Committer committer(NodeIndex member) const;
+  [[nodiscard]] history::Waiter& commit_waiter(NodeIndex member) {
+    return history_.commit_waiter(committer(member));
+  }
+  void follow_own_refusals(const world::EventView& event);
   void follow_commits(const Scene& scene, const world::EventView& event, Client& client);
   void look_at_producer(const Scene& scene, NodeIndex node, history::WriterId writer);
   [[nodiscard]] std::optional<Instant> sent_at(workload::Uid uid) const;

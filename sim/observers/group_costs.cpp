@@ -252,13 +252,17 @@ GroupCosts::Lag GroupCosts::greatest_lag(GroupRef of, const checkers::ClusterSta
   for (const auto& [ref, partition] : group.partitions) {
     if (partition.committed) add(ref, *partition.committed);
   }
+  const auto is_known = [&group](PartitionRef ref) {
+    const auto own = group.partitions.find(ref);
+    return own != group.partitions.end() && own->second.committed;
+  };
   for (history::ReaderId id = 0; id < history.readers().size(); ++id) {
     const history::Reader& reader = history.readers()[id];
     if (!reader.joins || group_ref(reader.group) != of) continue;
     for (const auto& [ref, partition] : history.partitions()) {
       const history::Reading* reading = history.reading(id, ref);
-      if (reading != nullptr && reading->wanted && !reading->positioned)
-        add(ref, state.find(ref)->ghost_start);
+      if (reading != nullptr && reading->wanted && !reading->committed && !is_known(ref))
+        add(ref, reading->start.value_or(state.find(ref)->ghost_start));
     }
   }
   return greatest;

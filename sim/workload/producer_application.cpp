@@ -41,6 +41,11 @@ void ProducerApplication::ended(const Now& now) {
   next_at_ = kNever;
 }
 
+bool ProducerApplication::stop(const Now&) {
+  next_at_ = kNever;
+  return true;
+}
+
 // Constant: the n-th call of this producer is at begin + (n * count + turn) * calls' spacing.
 // Poisson: exponential gaps of the same mean. Time in which the process was down is not made up.
 void ProducerApplication::plan_next(Instant now) {

@@ -38,6 +38,7 @@ class ProducerApplication final : public Application {
 
   void started(const Now& now, Calls& out) override;
   void ended(const Now& now) override;
+  [[nodiscard]] bool stop(const Now& now) override;
   void on_answer(const Now& now, CommandId id, const CommandResultRef& result, Calls& out) override;
   void wake(const Now& now, Calls& out) override;
   void instructed(const Now& now, const Instruction& instruction, Calls& out) override;

@@ -50,6 +50,7 @@ class Unreplicated(Case):
             self.wait(result, 'without_replication', 39.5, 42, 'under min ISR',
                       'min.insync.replicas')
             self.assertEqual(result['availability']['without_writes'], [])
+            self.assertIn(result['counts']['seconds without replication'], (40, 41, 42))
             self.assertLess(tried(result, 'min.insync.replicas')['after_s'], 11)
 
     def test_with_acks_all_the_producer_waits_instead(self):

@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""Limits and expectations that must not pass for want of a measurement. Each expected figure follows
+from the scenario's own numbers. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from group_verdict_test import COMMITS, PROMPT, STEADY, Counts
+from verdict_test import COMMITTED, call, copier, member, producer, run
+from wait_verdict_test import phases
+
+OFFSETS = 'seconds without offset commits'
+PIPELINE = [{'name': 'in'}, {'name': 'out'}]
+KEYED = producer('in', rate='20/s', keys={'uniform': [0, 9]})
+
+
+def recreated(topic, at, again):
+    return [{'at': at, 'delete topic': topic}, {'at': again, 'create topic': {'name': topic}}]
+
+
+class Limits(Counts):
+    def undecided(self, why, *options, **scenario):
+        done = call(['run'], {**phases(30, 60), **scenario}, *options)
+        self.assertIn('case: inconclusive', done.stdout, done.stderr)
+        self.assertIn(why, done.stdout)
+
+
+class RefusedCommits(Limits):
+    def test_a_member_that_is_expelled_before_each_commit_waits(self):
+        """Its first commit comes after one poll, at 3 s."""
+        late = member(processing={'per poll': '3s'}, config={'max.poll.interval.ms': 2000}, **COMMITS)
+        result = run(cluster=PROMPT, clients=[STEADY, late], **phases(30, 60),
+                     faults=[{'at': '25s', 'leave': 'members(g)'}])
+        self.between(result, OFFSETS, 18, 25)
+
+    def test_so_does_one_whose_commits_are_all_refused(self):
+        for error in 'REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION':
+            result = run(cluster=PROMPT, clients=[STEADY, member(**COMMITS)], **phases(30, 60),
+                         faults=[{'at': '10s', 'error code': {'api': 'OffsetCommit', 'error': error}}])
+            self.between(result, OFFSETS, 19, 21)
+
+    def test_single_refusals_with_successes_between_them_are_no_wait(self):
+        refusal = {'api': 'OffsetCommit', 'error': 'REBALANCE_IN_PROGRESS', 'count': 1}
+        result = run(cluster=PROMPT, clients=[STEADY, member(**COMMITS)], **phases(30, 60),
+                     faults=[{'at': at, 'error code': refusal} for at in ('5s', '20s')])
+        self.assertEqual(result['counts'][OFFSETS], 0)
+
+
+class DeletedTopics(Limits):
+    def test_a_producer_waits_while_its_topic_does_not_exist(self):
+        result = run(clients=[producer(rate='5/s')], faults=recreated('t', '10s', '200s'),
+                     **phases(210, 60))
+        for name in 'seconds without writes', 'seconds without writes in t':
+            self.between(result, name, 188, 192)
+        self.wait(result, 'without_writes', 188, 192, 'UNKNOWN_TOPIC_OR_PARTITION')
+
+    def test_a_wait_counts_for_the_name_after_the_topic_was_created_anew(self):
+        faults = [{'at': '5s', 'for': '4s', 'pause': 'brokers'}, *recreated('t', '20s', '21s')]
+        result = run(clients=[producer(rate='10/s', records=150)], faults=faults, **phases(30, 60))
+        self.between(result, 'seconds without writes in t', 4, 5)
+
+    def test_outputs_are_undecided_when_records_went_with_their_topic(self):
+        for topic in 'in', 'out':
+            self.undecided(f'{topic} was deleted with its records', topics=PIPELINE,
+                           clients=[KEYED, copier()], faults=recreated(topic, '10s', '11s'),
+                           expect={'outputs': [{'from': 'in', 'to': 'out'}]})
+
+
+class NothingMeasured(Limits):
+    def test_latency_needs_an_acknowledgement(self):
+        blind = producer(config={'acks': 0, 'enable.idempotence': False})
+        self.undecided('no acknowledged record', clients=[blind],
+                       expect={'at most': {'longest write latency': '1s'}})
+
+    def test_the_wait_for_commits_needs_a_commit(self):
+        self.undecided('no offset commit', expect={'at most': {OFFSETS: 5}},
+                       clients=[STEADY, member(config={'enable.auto.commit': False})])
+
+    def test_the_counts_of_inputs_need_an_auditor_that_reads_to_the_end(self):
+        auditor = {'consumer': {'group': 'a', 'topics': 'out', 'config': COMMITTED}}
+        for name in 'inputs lost', 'inputs doubled':
+            self.undecided('in doubt', topics=PIPELINE, clients=[KEYED, copier(), auditor],
+                           faults=[{'at': '6s', 'leave': 'members(a)'}], expect={'at most': {name: 0}})
+
+    def test_a_sample_may_miss_many_short_outages(self):
+        faults = [{'at': f'{2550 + 2500 * i}ms', 'pause': 'brokers', 'for': '1400ms'} for i in range(10)]
+        scenario = {'clients': [producer(rate='200/s')], 'faults': faults,
+                    'expect': {'at most': {'seconds without writes': 12}}}
+        self.between(run(**scenario, **phases(30, 60)), 'seconds without writes', 14, 15)
+        self.undecided('not judged', '--sample', '100', **scenario)
+
+    def test_a_strict_scenario_needs_its_operations_to_be_done(self):
+        topics = [{'name': 't', 'assignment': [[1, 2, 3]]}]
+        for fault in ({'move leader': 't-0'}, {'create topic': {'name': 't'}},
+                      {'delete records': {'partition': 't-0', 'before': 100_000}}):
+            self.undecided('fault without effect', topics=topics, clients=[STEADY], strict=True,
+                           faults=[{'at': '5s', **fault}])
+        done = {'at': '5s', 'move leader': {'partition': 't-0', 'to': 'broker(2)'}}
+        self.assertEqual(run(topics=topics, clients=[STEADY], strict=True, faults=[done])['verdict'], 'pass')
+
+
+class Producers(Limits):
+    def test_one_that_is_stopping_sends_no_more(self):
+        faults = [{'at': '10s', 'cut': {'from': 'clients', 'to': 'brokers'}},
+                  {'at': '15s', 'stop': 'clients'}]
+        self.assertEqual(run(clients=[STEADY], faults=faults, **phases(30, 60))['counts']['failed'], 0)
+
+    def test_the_wait_of_a_paused_one_is_shown(self):
+        report = call(['run'], {'clients': [producer(rate='20/s')],
+                                'faults': [{'at': '10002ms', 'for': '15s', 'pause': 'clients'}]}).stdout
+        self.assertIn('producer-1 held records for 15.0 s', report)
+
+
+if __name__ == '__main__':
+    unittest.main()
