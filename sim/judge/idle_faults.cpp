@@ -53,14 +53,14 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];
     if (outcome.over_budget > 0 || hits_of(run, i) > 0) continue;
     if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
+    const std::optional<Kind> not_done = never_done(run, i);
     const IdleFault idle{name_of(fault),
-                         never_done(run, i)    ? Kind::kNotDone
-                         : outcome.applied > 0 ? Kind::kHitNothing
-                         : outcome.fired > 0   ? Kind::kNoTarget
-                                               : Kind::kNeverFired,
+                         not_done.value_or(outcome.applied > 0 ? Kind::kHitNothing
+                                           : outcome.fired > 0 ? Kind::kNoTarget
+                                                               : Kind::kNeverFired),
                          model.strict && !fault.optional};
     const bool vague = idle.kind == Kind::kHitNothing && !names_what_it_hits(fault.action);
-    if ((vague || idle.kind == Kind::kNotDone) && effective.contains(idle.name)) continue;
+    if ((vague || not_done) && effective.contains(idle.name)) continue;
     if (std::find(out.begin(), out.end(), idle) == out.end()) out.push_back(idle);
   }
   return out;

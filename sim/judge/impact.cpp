@@ -21,9 +21,14 @@ using PartyKind = Party::Kind;
 
 // Equal apart from the advice and, unless they are the point, the last error and broker.
 bool same_cause(const Cause& a, const Cause& b) {
-  const bool names_node = row_of(a.why).sentence.find("{node}") != std::string_view::npos;
-  return a.why == b.why && (a.node == b.node || !names_node) && a.via == b.via &&
-         a.step == b.step && (a.error == b.error || a.why == Why::kRetryBackoff);
+  return a.why == b.why && a.node == b.node && a.via == b.via && a.step == b.step &&
+         (a.error == b.error || a.why == Why::kRetryBackoff);
+}
+
+// The same, also apart from a broker that the report does not name.
+bool reads_alike(Cause a, const Cause& b) {
+  if (row_of(a.why).sentence.find("{node}") == std::string_view::npos) a.node = b.node;
+  return same_cause(a, b);
 }
 
 // A timeout is named only if the cause ended with it, or would have with a shorter one. A backoff
@@ -36,7 +41,8 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
                          reason.cause.why == Why::kLatePolls ||
                          advice.setting == "transaction.max.timeout.ms";
-  if (!advice.setting.ends_with(".ms") || too_short) return reason.lasted * 2 >= kStall;
+  if (!advice.setting.ends_with(".ms") || too_short)
+    return reason.lasted * 2 >= kStall && (reason.lasted >= kStall || reason.lasted * 5 >= wait);
   const Duration timeout = milliseconds(advice.value);
   const Duration least =
       advice.other < advice.value ? milliseconds(advice.other) + kStall : timeout / 2;
@@ -213,7 +219,7 @@ class ImpactFinder {
     for (Impact::Reason& reason : reasons) {
       const auto known =
           std::find_if(wait.reasons.begin(), wait.reasons.end(),
-                       [&](const auto& one) { return same_cause(one.cause, reason.cause); });
+                       [&](const auto& one) { return reads_alike(one.cause, reason.cause); });
       if (known == wait.reasons.end()) {
         describe(wait.reasons.emplace_back(std::move(reason)), kind);
         continue;

@@ -162,7 +162,9 @@ void add_remarks(Outcome& outcome, const Run& run) {
     outcome.remarks.push_back(std::move(notice));
   }
   for (const IdleFault& idle : outcome.idle_faults) {
-    if (!idle.required) outcome.remarks.push_back(to_string(idle));
+    // A refusal has a note of its own.
+    if (!idle.required && idle.kind != IdleFault::Kind::kRefused)
+      outcome.remarks.push_back(to_string(idle));
   }
   std::uint64_t spared = 0;
   for (std::size_t i = 0; i < model.faults.size(); ++i) {

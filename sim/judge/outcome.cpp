@@ -35,8 +35,10 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "its trigger never came";
     case IdleFault::Kind::kNoTarget:
       return "it found no target";
-    case IdleFault::Kind::kNotDone:
-      return "the cluster refused it, or it was not needed";
+    case IdleFault::Kind::kRefused:
+      return "the cluster refused it";
+    case IdleFault::Kind::kNotNeeded:
+      return "the cluster was in that state already";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }

@@ -51,7 +51,7 @@ struct Refusal {
 [[nodiscard]] std::string to_string(const Refusal& refusal);
 
 struct IdleFault {
-  enum class Kind : std::uint8_t { kNeverFired, kNoTarget, kHitNothing, kNotDone };
+  enum class Kind : std::uint8_t { kNeverFired, kNoTarget, kHitNothing, kRefused, kNotNeeded };
   std::string name;
   Kind kind = Kind::kNeverFired;
   bool required = false;  // the run is inconclusive without it

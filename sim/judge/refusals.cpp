@@ -215,15 +215,18 @@ NotDone not_done_of(const Run& run, std::size_t fault) {
   return out;
 }
 
-bool never_done(const Run& run, std::size_t fault) {
-  const std::vector<CommandId>& commands = run.driver().outcomes()[fault].commands;
+std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
   const workload::AdminApplication* admin = admin_of(run);
-  if (admin == nullptr || commands.empty()) return false;
-  return std::all_of(commands.begin(), commands.end(), [admin](CommandId command) {
-    const workload::AdminApplication::Outcome* outcome = admin->outcome(command);
-    const ErrorCode error = outcome == nullptr ? ErrorCode::kNone : decision_in(*outcome).error;
-    return error != ErrorCode::kNone && !is_uncertain(error);
-  });
+  if (admin == nullptr) return std::nullopt;
+  std::optional<IdleFault::Kind> out;
+  for (const CommandId command : run.driver().outcomes()[fault].commands) {
+    const auto answer = answer_to(*admin, command, run.plan().model.faults[fault].action);
+    if (!answer || decision_in(*admin->outcome(command)).error == ErrorCode::kNone)
+      return std::nullopt;
+    if (answer->error != ErrorCode::kNone) out = IdleFault::Kind::kRefused;
+    if (!out) out = IdleFault::Kind::kNotNeeded;
+  }
+  return out;
 }
 
 std::vector<Refusal> refusals_of(const Run& run) {

@@ -2,6 +2,7 @@
 // Refusals: administrative actions of a scenario that the cluster did not carry out. The fault was
 // applied, for the request was sent; what the scenario is about may not have happened all the same.
 
+#include <optional>
 #include <vector>
 
 #include "sim/judge/outcome.hpp"
@@ -21,8 +22,8 @@ struct NotDone {
   std::string error;
 };
 [[nodiscard]] NotDone not_done_of(const Run& run, std::size_t fault);
-// Whether the cluster answered each of the fault's requests with a refusal, or that things were so.
-[[nodiscard]] bool never_done(const Run& run, std::size_t fault);
+// Set if the cluster has carried out none of the fault's requests, and has said so.
+[[nodiscard]] std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault);
 [[nodiscard]] Reason reason_for(const Refusal& refusal);
 
 }  // namespace logarium::run

@@ -88,7 +88,7 @@ class Driver final : public world::Observer {
  public:
   // A cluster that is not ready after so long never will be.
   static constexpr Duration kReadyMax = seconds(120);
-  static constexpr Duration kReadyBacklogMax = milliseconds(50);  // of a disk
+  static constexpr Duration kReadyBacklogMax = milliseconds(250);  // of a disk
 
   Driver(PlanRef plan, RosterRef roster, Openness openness = Openness::kClosed);
 
