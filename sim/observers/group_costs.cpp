@@ -260,9 +260,11 @@ GroupCosts::Lag GroupCosts::greatest_lag(GroupRef of, const checkers::ClusterSta
     const history::Reader& reader = history.readers()[id];
     if (!reader.joins || group_ref(reader.group) != of) continue;
     for (const auto& [ref, partition] : history.partitions()) {
-      const history::Reading* reading = history.reading(id, ref);
-      if (reading != nullptr && reading->wanted && !reading->committed && !is_known(ref))
-        add(ref, reading->start.value_or(state.find(ref)->ghost_start));
+      const auto own = partition.readings.find(id);
+      if (own == partition.readings.end()) continue;
+      const history::Reading& reading = own->second;
+      if (reading.wanted && !reading.committed && !is_known(ref))
+        add(ref, reading.start.value_or(state.find(ref)->ghost_start));
     }
   }
   return greatest;
