@@ -135,7 +135,8 @@ def test_a_pause_after_a_failed_transaction_is_in_doubt_unless_the_next_one_fail
     with Lab() as lab:
         bank = begin(lab)
         before = lab.judge()['counts'][TRANSACTIONS]
-        lab.fault({'error code': {'api': 'Produce', 'error': 'UNKNOWN_PRODUCER_ID', 'count': failures}})
+        error = {'api': 'Produce', 'error': 'UNKNOWN_PRODUCER_ID', 'count': failures}
+        lab.fault({'error code': error})
         while True:
             bank.begin_transaction()
             bank.produce('orders', 'goods', '1')

@@ -22,14 +22,17 @@ class LongestRebalance(Counts):
 
     def blocked(self, faults, times, protocol='classic'):
         config = {'group.protocol': protocol}
-        clients = [producer(records=1), member(name='w', processing={'per poll': '40s'}, config=config),
+        clients = [producer(records=1),
+                   member(name='w', processing={'per poll': '40s'}, config=config),
                    member(name='v', start='5s', config=config)]
         return run(cluster=PROMPT, topics=[{'name': 't', 'partitions': 2}], clients=clients,
-                   faults=faults, expect={'at most': {'longest rebalance of group g': '1h'}}, **times)
+                   expect={'at most': {'longest rebalance of group g': '1h'}},
+                   faults=faults, **times)
 
     def test_it_goes_on_with_a_new_coordinator(self):
         for protocol in 'classic', 'consumer':
-            result = self.blocked([{'at': '22s', 'move coordinator': 'g'}], phases(50, 60), protocol)
+            move = {'at': '22s', 'move coordinator': 'g'}
+            result = self.blocked([move], phases(50, 60), protocol)
             for name in 'longest rebalance', 'longest rebalance of group g':
                 self.between(result, name, 35_000, 41_000)
             for one in result['groups'][0]['rebalances']:

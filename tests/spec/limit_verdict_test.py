@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Limits and expectations that must not pass for want of a measurement. Each expected figure follows
-from the scenario's own numbers. Finds the program in $LOGARIUM."""
+"""Limits and expectations that must not pass for want of a measurement. Each expected figure
+follows from the scenario's own numbers. Finds the program in $LOGARIUM."""
 
 import unittest
 
@@ -27,15 +27,17 @@ class Limits(Counts):
 class RefusedCommits(Limits):
     def test_a_member_that_is_expelled_before_each_commit_waits(self):
         """Its first commit comes after one poll, at 3 s."""
-        late = member(processing={'per poll': '3s'}, config={'max.poll.interval.ms': 2000}, **COMMITS)
+        late = member(processing={'per poll': '3s'},
+                      config={'max.poll.interval.ms': 2000}, **COMMITS)
         result = run(cluster=PROMPT, clients=[STEADY, late], **phases(30, 60),
                      faults=[{'at': '25s', 'leave': 'members(g)'}])
         self.between(result, OFFSETS, 18, 25)
 
     def test_so_does_one_whose_commits_are_all_refused(self):
         for error in 'REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION':
+            refusal = {'api': 'OffsetCommit', 'error': error}
             result = run(cluster=PROMPT, clients=[STEADY, member(**COMMITS)], **phases(30, 60),
-                         faults=[{'at': '10s', 'error code': {'api': 'OffsetCommit', 'error': error}}])
+                         faults=[{'at': '10s', 'error code': refusal}])
             self.between(result, OFFSETS, 19, 21)
 
     def test_single_refusals_with_successes_between_them_are_no_wait(self):
@@ -79,10 +81,12 @@ class NothingMeasured(Limits):
         auditor = {'consumer': {'group': 'a', 'topics': 'out', 'config': COMMITTED}}
         for name in 'inputs lost', 'inputs doubled':
             self.undecided('in doubt', topics=PIPELINE, clients=[KEYED, copier(), auditor],
-                           faults=[{'at': '6s', 'leave': 'members(a)'}], expect={'at most': {name: 0}})
+                           faults=[{'at': '6s', 'leave': 'members(a)'}],
+                           expect={'at most': {name: 0}})
 
     def test_a_sample_may_miss_many_short_outages(self):
-        faults = [{'at': f'{2550 + 2500 * i}ms', 'pause': 'brokers', 'for': '1400ms'} for i in range(10)]
+        faults = [{'at': f'{2550 + 2500 * i}ms', 'pause': 'brokers', 'for': '1400ms'}
+                  for i in range(10)]
         scenario = {'clients': [producer(rate='200/s')], 'faults': faults,
                     'expect': {'at most': {'seconds without writes': 12}}}
         self.between(run(**scenario, **phases(30, 60)), 'seconds without writes', 14, 15)
@@ -95,18 +99,20 @@ class NothingMeasured(Limits):
             self.undecided('fault without effect', topics=topics, clients=[STEADY], strict=True,
                            faults=[{'at': '5s', **fault}])
         done = {'at': '5s', 'move leader': {'partition': 't-0', 'to': 'broker(2)'}}
-        self.assertEqual(run(topics=topics, clients=[STEADY], strict=True, faults=[done])['verdict'], 'pass')
+        result = run(topics=topics, clients=[STEADY], strict=True, faults=[done])
+        self.assertEqual(result['verdict'], 'pass')
 
 
 class Producers(Limits):
     def test_one_that_is_stopping_sends_no_more(self):
         faults = [{'at': '10s', 'cut': {'from': 'clients', 'to': 'brokers'}},
                   {'at': '15s', 'stop': 'clients'}]
-        self.assertEqual(run(clients=[STEADY], faults=faults, **phases(30, 60))['counts']['failed'], 0)
+        result = run(clients=[STEADY], faults=faults, **phases(30, 60))
+        self.assertEqual(result['counts']['failed'], 0)
 
     def test_the_wait_of_a_paused_one_is_shown(self):
-        report = call(['run'], {'clients': [producer(rate='20/s')],
-                                'faults': [{'at': '10002ms', 'for': '15s', 'pause': 'clients'}]}).stdout
+        pause = {'at': '10002ms', 'for': '15s', 'pause': 'clients'}
+        report = call(['run'], {'clients': [producer(rate='20/s')], 'faults': [pause]}).stdout
         self.assertIn('producer-1 held records for 15.0 s', report)
 
 
