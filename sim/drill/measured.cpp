@@ -47,7 +47,7 @@ std::vector<std::string> causes_of(const Impact::Wait& wait) {
     std::string text = reason.text;
     auto same = std::find_if(causes.begin(), causes.end(),
                              [&text](const auto& one) { return one.first == text; });
-    if (same == causes.end()) same = causes.insert(same, {std::move(text), {}});
+    if (same == causes.end()) same = causes.insert(same, {std::move(text), Duration{}});
     same->second = same->second + reason.lasted;
   }
   std::stable_sort(causes.begin(), causes.end(),
