@@ -29,6 +29,9 @@ class RevenueTest {
   @Test
   void exactlyOnceKeepsTheSums() throws Exception {
     assertEquals(paid, sumsAfterFaults("exactly_once_v2"));
+    // The first instance's last transaction may be open until its timeout.
+    lab.await("{'transaction state': 'any', 'becomes': 'complete abort'}",
+        "'after': 'kill', 'within': '60s'");
     Lab.Verdict verdict = lab.verdict("{'at least': {'aborted transactions': 1}}");
     System.out.println(verdict.report());
   }
@@ -49,7 +52,9 @@ class RevenueTest {
     lab.await("{'group': 'revenue', 'lag': 0}");
 
     String commit = guarantee.equals("at_least_once") ? "OffsetCommit" : "TxnOffsetCommit";
-    lab.fault("{'filter': {'from': 'client(first-*)', 'api': '" + commit + "'}}");
+    // A commit that hangs before the instance has written anything would leave nothing to undo.
+    lab.fault("{'when': {'request': 'Produce', 'from': 'client(first-*)'},"
+        + " 'filter': {'from': 'client(first-*)', 'api': '" + commit + "'}}");
     sell(200, 300);
     Thread.sleep(3000); // it processes them
     lab.fault("{'cut': {'from': 'client(first-*)', 'to': 'brokers'}}");
