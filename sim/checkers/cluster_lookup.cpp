@@ -30,6 +30,13 @@ const NodeState* ClusterState::server(NodeId id) const {
   return index ? &nodes_[index->value()] : nullptr;
 }
 
+const ReplicaState* PartitionState::last_leader() const {
+  const auto last = leaders.find(office);
+  if (last == leaders.end()) return nullptr;
+  if (const ReplicaState* present = replica(last->second)) return present;
+  return deleted ? removed_leader.get() : nullptr;
+}
+
 PartitionState& ClusterState::partition(PartitionRef ref) {
   if (last_ref_ == ref) return partitions_[last_partition_];
   const auto [at, fresh] = index_.get(ref);

@@ -142,6 +142,8 @@ struct ClusterState::Folder {
     PartitionState& partition = self.partition(n.partition);
     const NodeId id = node().id;
     partition.replica_removed(id, at.event);
+    if (const ReplicaState* last = partition.last_leader(); last != nullptr && last->id == id)
+      partition.removed_leader = std::make_shared<const ReplicaState>(*last);
     std::erase_if(partition.states, [&](const ReplicaState& r) { return r.id == id; });
   }
   void operator()(const note::BecameLeader& n) const {

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -221,6 +222,7 @@ struct PartitionState : cluster::Partition {
   std::uint64_t ghost_first_chain = 0;
   std::vector<GhostCut> cuts;
   std::vector<ReplicaState> states;  // in the order in which they showed up
+  std::shared_ptr<const ReplicaState> removed_leader;  // a replica that was deleted while in office
   std::vector<LossEvent> losses;
   std::optional<Misread> misread;  // until it ends, what the logs hold is not judged
   std::vector<Reader> readers;     // in the order in which they showed up
@@ -240,6 +242,8 @@ struct PartitionState : cluster::Partition {
     }
     return nullptr;
   }
+  // The replica that took office last, also after its deletion. Null when there is none.
+  [[nodiscard]] const ReplicaState* last_leader() const;
   // The chain of a log that begins with `entry`: what lies below is taken to agree with whoever has
   // the same batch there, or else with the ghost.
   [[nodiscard]] std::uint64_t chain_below(const LogEntry& entry) const;

@@ -46,6 +46,10 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
           partition.leader ? partition.replica(*partition.leader) : nullptr;
       if (partition.deleted || leader == nullptr || !partition.legitimate(*leader)) {
         for (const Acked& batch : acked_[i]) {
+          if (lost_before_deletion(partition, batch)) {
+            judge_missing(state, partition, *partition.last_leader(), batch, moment, findings);
+            continue;
+          }
           findings.excuse(kNoAcknowledgedLoss,
                           partition.deleted ? Excuse::kDeletedTopic : Excuse::kNoLeader,
                           {batch.event, partition.ref, batch.base});
@@ -84,14 +88,24 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
       return cut.concerns_removed(next, batch.event);
     });
   }
+  static bool holds(const LogEntries& log, const Acked& batch) {
+    const std::size_t at = entry_at(log, batch.base);
+    return at < log.size() && log[at].content == batch.content;
+  }
+  static bool never_committed(const PartitionState& partition, const Acked& batch) {
+    const auto took = [&batch](const GhostCut& cut) { return holds(cut.lost, batch); };
+    return batch.acks == 1 && !holds(partition.ghost, batch) &&
+           std::ranges::none_of(partition.cuts, took);
+  }
   // Retention has removed what stood at its offset, but that was another batch.
   static bool replaced_before_commit(const PartitionState& partition, const Acked& batch) {
-    const auto holds = [&batch](const LogEntries& log) {
-      const std::size_t at = entry_at(log, batch.base);
-      return at < log.size() && log[at].content == batch.content;
-    };
-    return batch.acks == 1 && entry_at(partition.ghost, batch.base) < partition.ghost.size() &&
-           !holds(partition.ghost) && std::ranges::none_of(partition.cuts, holds, &GhostCut::lost);
+    return never_committed(partition, batch) &&
+           entry_at(partition.ghost, batch.base) < partition.ghost.size();
+  }
+  // R4 has reported the loss of committed records when it happened.
+  static bool lost_before_deletion(const PartitionState& partition, const Acked& batch) {
+    const ReplicaState* last = partition.deleted ? partition.last_leader() : nullptr;
+    return last != nullptr && never_committed(partition, batch) && !holds(last->entries, batch);
   }
   // The leader's log does not hold the batch where it was acknowledged.
   void judge_missing(const ClusterState& state, const PartitionState& partition,

@@ -34,7 +34,6 @@ class Matcher {
   // The partition's records for its readers: those that share a fate stand together.
   std::vector<Stored> runs;
   std::int64_t acked = 0, unacked = 0, lost = 0;
-  std::int64_t deleted = 0;  // before they were committed
 
  private:
   // The entry that holds the offset, or the first after it.
@@ -93,18 +92,16 @@ class Matcher {
     const std::size_t entry = entry_from(write.base);
     const bool replaced = entry < log_.stored.size() && log_.stored[entry].range.from <= write.base;
     const bool truncated = before != nullptr && before->kind == Stored::Kind::kTruncated;
-    if (partition_.deleted && !truncated) {
-      deleted += write.records;
-      out_.writers[write.writer].deleted += write.records;
-    } else if (before != nullptr && !truncated) {
+    if (before != nullptr && !truncated) {
       runs.push_back(*before);
     } else if (!truncated && !replaced && write.base < log_.start) {
       runs.push_back({{LeaderEpoch(-1), write.base, write.base + std::int64_t{write.records}}});
     } else {
       lost += write.records;
       out_.writers[write.writer].lost += write.records;
-      note(Anomaly::Kind::kLost, write, write.base, write.base);
+      return note(Anomaly::Kind::kLost, write, write.base, write.base);
     }
+    if (partition_.deleted) out_.writers[write.writer].deleted += write.records;
   }
 
   void note(Anomaly::Kind kind, const Write& write, Offset offset, Offset other) {
@@ -287,7 +284,6 @@ Accounts account(const History& history, const ReadBack& read_back) {
       one.acked += matched.acked;
       one.unacked += matched.unacked;
       one.lost += matched.lost;
-      one.deleted += matched.deleted;
       one.repeats.after_change += reading.deliveries.repeats().after_change;
       one.repeats.without_change += reading.deliveries.repeats().without_change;
       one.repeats.doubtful += reading.deliveries.repeats().doubtful;

@@ -1,5 +1,5 @@
 #pragma once
-// Backlog: since when the committed records that a reader has not had yet have been waiting for it.
+// Backlog: since when the records of a partition have been waiting, for a reader or for their commit.
 // A time may be too early by a thousandth of the longest wait, which keeps a long backlog small.
 
 #include <cstddef>

@@ -27,6 +27,12 @@ void end_unreplicated(Partition& partition, Instant now) {
   if (since && now - *since > kStall) partition.unreplicated.push_back({*since, now});
 }
 
+// Call it after `end` or `written_end` has moved.
+void settle_uncommitted(Partition& partition, Instant now) {
+  partition.longest_replication = partition.longest_unreplicated(now);
+  partition.uncommitted.keep(partition.end, partition.written_end);
+}
+
 void move_to(Reading& reading, Offset to, Skip why) {
   if (reading.start && to > reading.reached) reading.jumps.push_back({reading.reached, to, why});
   reading.start = std::min(reading.start.value_or(to), to);
@@ -73,7 +79,7 @@ void History::deleted(PartitionRef ref, Instant now) {
   Partition& partition = partition_at(ref);
   partition.deleted = true;
   partition.deleted_at = std::min(partition.deleted_at, now);
-  end_unreplicated(partition, now);
+  leader_has(ref, partition.end, now);
   std::erase(topics_[partition.topic], ref);
   std::vector<PartitionRef>& former = former_topics_[partition.topic];
   if (!former.empty() && former.front().topic != ref.topic) former.clear();
@@ -86,6 +92,7 @@ void History::leader_has(PartitionRef ref, Offset log_end, Instant now) {
   partition.leader_end = log_end;
   // A new leader may lack what was written.
   partition.written_end = std::min(partition.written_end, log_end);
+  settle_uncommitted(partition, now);
   if (partition.written_end <= partition.end) end_unreplicated(partition, now);
 }
 
@@ -103,6 +110,7 @@ void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
   if (end > partition.end) log_grew(ref, now);
   partition.truncated = partition.truncated || end < partition.end;
   partition.end = end;
+  settle_uncommitted(partition, now);
   end_unreplicated(partition, now);
   if (partition.written_end > end) partition.unreplicated_since = now;
   for (auto& [reader, reading] : partition.readings) {
@@ -166,6 +174,7 @@ void History::written_to_leader(PartitionRef ref, Offset end, Instant now) {
   // A former leader may have acknowledged them.
   if (end <= partition.end || end > partition.leader_end || partition.deleted) return;
   partition.written_end = std::max(partition.written_end, end);
+  partition.uncommitted.grow(partition.written_end, now);
   if (!partition.unreplicated_since) partition.unreplicated_since = now;
 }
 
@@ -181,7 +190,7 @@ void History::writer_stopped(WriterId writer) {
   writers_[writer].unknown += writers_[writer].pending();
   for (auto& [ref, partition] : partitions_) {
     const auto waiter = partition.waiters.find(writer);
-    if (waiter != partition.waiters.end()) waiter->second.stop();
+    if (waiter != partition.waiters.end()) waiter->second.interrupt();
   }
 }
 
@@ -289,7 +298,7 @@ void History::offset_commit_failed(const Committer& who, protocol::ErrorCode err
 }
 
 void History::committer_stopped(const Committer& who) {
-  commit_waiter(who).stop();
+  commit_waiter(who).interrupt();
   refusals_.erase(who);
 }
 

@@ -6,6 +6,7 @@
 //
 // Operations are folded as they come. Only one Write per batch is kept, for the final read-back.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -155,8 +156,14 @@ struct Partition {
   Offset leader_end, written_end;
   std::optional<Instant> unreplicated_since;
   std::vector<Period> unreplicated;  // that are over, longer than kStall
+  Backlog uncommitted;               // the same records, also while `end` moves
+  Duration longest_replication;      // of one that has left `uncommitted`
   std::map<ReaderId, Reading> readings;
   Latencies end_to_end;  // from sending to the first delivery to each reader
+
+  [[nodiscard]] Duration longest_unreplicated(Instant now) const {
+    return std::max(longest_replication, uncommitted.oldest(now));
+  }
 };
 
 // A client that commits offsets for a group, or transactions under a transactional id.

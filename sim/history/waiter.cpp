@@ -7,6 +7,7 @@ namespace logarium::history {
 
 void Waiter::waits(Instant since, Instant now) {
   since = std::max(since, succeeded_);
+  if (std::exchange(interrupted_, false) && !waited_after(since - kStall)) end_pending();
   if (pending_ && since > pending_->to + kStall) end_pending();
   pending_ = Period{pending_ ? std::min(pending_->from, since) : since, now};
 }
@@ -18,6 +19,7 @@ void Waiter::failed(Instant since, Instant now) {
 }
 
 void Waiter::succeeded(Instant since, Instant now) {
+  if (interrupted_) stop();
   waits(since, now);
   stop();
   succeeded_ = now;

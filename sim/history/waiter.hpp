@@ -27,13 +27,15 @@ class Waiter {
   void succeeded(Instant since, Instant now);
   // The party is gone. What it waited for counts until it was last seen to wait.
   void stop();
+  // Its process has ended. The wait goes on if the next process has to wait within kStall, too.
+  void interrupt() { interrupted_ = true; }
 
   // Whether work has waited or failed later than `time`, and none has succeeded since.
   [[nodiscard]] bool waited_after(Instant time) const {
     return (pending_ && pending_->to > time) || (failing_ && failing_->to > time);
   }
   [[nodiscard]] Instant last_success() const { return succeeded_; }
-  [[nodiscard]] bool failing() const { return failing_.has_value(); }
+  [[nodiscard]] bool failing() const { return failing_ && !interrupted_; }
   // Each is longer than kStall and has no success in it; one may begin where another ends.
   [[nodiscard]] std::vector<Period> gaps(Instant now) const;
   // The same, joined and in order.
@@ -44,6 +46,7 @@ class Waiter {
  private:
   void end_pending();
 
+  bool interrupted_ = false;
   Instant succeeded_{0};
   std::optional<Period> failing_;  // from the first to the last failure since then
   std::optional<Period> pending_;

@@ -222,10 +222,11 @@ void Counter::add_waits(const Filter& filter, Counts& out) const {
 // Internal topics are left out: 50 partitions of one follow every broker.
 void Counter::add_partitions(const Filter& filter, Counts& out) const {
   history::Latencies end_to_end;
-  Duration unread;
+  Duration unread, unreplicated;
   for (const auto& [ref, partition] : run_.history().partitions()) {
     if (!has_topic(filter, partition.topic)) continue;
     end_to_end.add(partition.end_to_end);
+    unreplicated = std::max(unreplicated, partition.longest_unreplicated(run_.world().now()));
     for (const auto& [id, reading] : partition.readings) {
       if (!has_reader(filter, run_.history().readers()[id])) continue;
       for (const auto& [client, records] : reading.consumed) {
@@ -237,6 +238,7 @@ void Counter::add_partitions(const Filter& filter, Counts& out) const {
     if (has_topic(filter, of.first) && has_reader(filter, run_.history().readers()[of.second]))
       unread = std::max(unread, longest);
   }
+  out["longest unreplicated"] = unreplicated.whole_ms();
   out["longest unread"] = unread.whole_ms();
   add_latency(out, "end-to-end", end_to_end);
   for (const checkers::PartitionState& partition : run_.suite().state().partitions()) {

@@ -141,6 +141,17 @@ void add_unstored_sends(Outcome& outcome) {
       unstored, unstored == 1 ? "is" : "are"));
 }
 
+// Client impact shows only the time in which the high watermark stands still.
+void add_slow_replication(Outcome& outcome) {
+  const Duration longest = milliseconds(outcome.counts.at("longest unreplicated"));
+  const Duration shown = seconds(outcome.counts.at("seconds without replication"));
+  if (longest <= shown + history::kStall) return;
+  outcome.remarks.push_back(
+      fmt::format("records with acks=0 or 1 stayed above the high watermark for up to {} s, where "
+                  "no consumer gets them (\"longest unreplicated\")",
+                  in_seconds(longest, 1)));
+}
+
 void add_remarks(Outcome& outcome, const Run& run) {
   const scenario::Model& model = run.plan().model;
   if (model.network.mode == scenario::NetworkMode::kDatagram) {
@@ -511,6 +522,7 @@ Outcome judge(const Run& run, const Evidence& evidence) {
   outcome.remarks = evidence.remarks;
   add_failed_sends(outcome, run);
   add_unstored_sends(outcome);
+  add_slow_replication(outcome);
   add_remarks(outcome, run);
   outcome.refused = refusals_of(run);
   name_unobserved(outcome, run);

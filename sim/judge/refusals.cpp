@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "engine/client/client_node.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "engine/protocol/messages/alter_client_quotas.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
@@ -186,6 +187,23 @@ bool is_used(const scenario::Model& model, const std::string& topic) {
   });
 }
 
+bool has_client_id(const Run& run, const std::string& id) {
+  for (NodeIndex node(0); node.value() < run.world().size(); node = node.next()) {
+    const auto* setup = dynamic_cast<const client::ClientSetup*>(run.world().setup(node).get());
+    if (setup == nullptr) continue;
+    const auto has_it = [&id](const auto& config) { return config.client.client_id == id; };
+    if (std::visit(has_it, setup->config) || (setup->producer && has_it(*setup->producer)))
+      return true;
+  }
+  return run.driver().roster().foreign.contains(id);
+}
+
+bool is_quota_of_nobody(const Run& run, const scenario::Action& action) {
+  const auto* quota = action.as<scenario::faults::SetQuota>();
+  return quota != nullptr && !quota->client_id.empty() && quota->client_id != "<default>" &&
+         !has_client_id(run, quota->client_id);
+}
+
 void add_refusal(std::vector<Refusal>& refusals, Refusal refusal) {
   const auto same = std::find_if(refusals.begin(), refusals.end(), [&](const Refusal& other) {
     return other.action == refusal.action && other.error == refusal.error &&
@@ -217,9 +235,13 @@ NotDone not_done_of(const Run& run, std::size_t fault) {
 
 std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
   const workload::AdminApplication* admin = admin_of(run);
-  if (admin == nullptr) return std::nullopt;
+  const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
+  if (admin == nullptr || asked.commands.empty()) return std::nullopt;
+  if (asked.needless == asked.applied) return IdleFault::Kind::kNotNeeded;
+  if (is_quota_of_nobody(run, run.plan().model.faults[fault].action))
+    return IdleFault::Kind::kNoTarget;
   std::optional<IdleFault::Kind> out;
-  for (const CommandId command : run.driver().outcomes()[fault].commands) {
+  for (const CommandId command : asked.commands) {
     const auto answer = answer_to(*admin, command, run.plan().model.faults[fault].action);
     if (!answer || decision_in(*admin->outcome(command)).error == ErrorCode::kNone)
       return std::nullopt;

@@ -22,7 +22,7 @@ struct NotDone {
   std::string error;
 };
 [[nodiscard]] NotDone not_done_of(const Run& run, std::size_t fault);
-// Set if the cluster has carried out none of the fault's requests, and has said so.
+// Set if the cluster has refused each of the fault's requests, or they changed nothing for anybody.
 [[nodiscard]] std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault);
 [[nodiscard]] Reason reason_for(const Refusal& refusal);
 

@@ -363,7 +363,11 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
   const auto instead = [&cause](Why why, std::optional<NodeIndex> node, protocol::ErrorCode error) {
     return Cause{why, node, {}, error, cause.via, cause.step};
   };
-  if (is_denial(cause.error)) return instead(Why::kDenied, {}, cause.error);
+  if (is_denial(cause.error)) {
+    const bool injected = !clues_.denials.contains(client) &&
+                          scene_.world.fault_counts().of(world::FaultKind::kErrorCode) > 0;
+    return instead(injected ? Why::kRefused : Why::kDenied, {}, cause.error);
+  }
   constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
                                    Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
                                    Why::kReconnectBackoff, Why::kConnecting};

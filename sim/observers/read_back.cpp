@@ -8,9 +8,7 @@ namespace {
 // The replica whose uncommitted records count: the last leader or, while nobody leads, the one with
 // the longest log.
 const checkers::ReplicaState* with_tail(const checkers::PartitionState& partition) {
-  const auto office = partition.leaders.find(partition.office);
-  const checkers::ReplicaState* found =
-      office == partition.leaders.end() ? nullptr : partition.replica(office->second);
+  const checkers::ReplicaState* found = partition.last_leader();
   if (partition.leader) return found;
   for (const NodeId id : partition.replicas) {
     const checkers::ReplicaState* replica = partition.replica(id);

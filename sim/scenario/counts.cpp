@@ -120,6 +120,7 @@ constexpr Count kOwnCounts[] = {
     {"seconds without replication", "second with new records above the high watermark",
      "seconds with new records above the high watermark",
      kWaits | Count::kByTopic | Count::kOfConsumers, Count::kSeconds},
+    {"longest unreplicated", "", "", kWaits | Count::kByTopic | Count::kOfProducers, kMs},
     {"longest unread", "", "", kWaits | kOfReaders, kMs},
     {"median write latency", "", "", Count::kOfLatency | kOfWriters | kFalls, kMs},
     {"p99 write latency", "", "", Count::kOfLatency | kOfWriters | kFalls, kMs},

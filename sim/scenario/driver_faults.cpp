@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/scenario/driver.hpp"
 #include "sim/scenario/faults/admin.hpp"
 
@@ -15,6 +17,14 @@ std::vector<NodeIndex> without(std::vector<NodeIndex> nodes, const std::vector<N
     return std::find(others.begin(), others.end(), node) != others.end();
   });
   return nodes;
+}
+
+bool is_needless(const Action& action, const world::World& world, const Watch& watch) {
+  const auto* operation = action.as<faults::AdminFault>();
+  if (operation == nullptr || !watch.controller()) return false;
+  const server::ServerNode* server = checkers::server_at(world, *watch.controller());
+  const metadata::ImageRef image = server == nullptr ? nullptr : server->committed_image();
+  return image != nullptr && operation->changes_nothing(*image);
 }
 
 std::uint64_t effects_of(const world::World& world, const Hit& hit) {
@@ -158,6 +168,8 @@ void Driver::fire(world::World& world, std::size_t index) {
     ++outcome.over_budget;
     return;
   }
+  // An operation that is under way may change the state first.
+  const bool needless = commands_.empty() && is_needless(fault.action, world, watch_);
   // In an open run, a fault of messages with an empty side waits for a real client that it names.
   const bool done = injector.apply() || (kind.hits_messages() && openness_ != Openness::kClosed);
   outcome.commands.insert(outcome.commands.end(), injector.requests().begin(),
@@ -167,6 +179,7 @@ void Driver::fire(world::World& world, std::size_t index) {
     return;
   }
   for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);
+  if (needless) ++outcome.needless;
   applied(world, index, std::move(hit));
 }
 

@@ -60,6 +60,24 @@ class DeletedTopics(Limits):
         result = run(clients=[producer(rate='10/s', records=150)], faults=faults, **phases(30, 60))
         self.between(result, 'seconds without writes in t', 4, 5)
 
+    def test_records_that_were_lost_before_the_deletion_stay_lost(self):
+        """The leader is alone from 5 s on, and the producer ends 2 s later."""
+        hasty = producer(rate='100/s', records=700, config={'acks': 1, 'enable.idempotence': False})
+        alone = {'at': '5s', 'for': '15s', 'cut': {'from': 'broker(1)', 'to': 'servers'}}
+        case = {'topics': [{'name': 't', 'assignment': [[1, 2, 3]]}], 'clients': [hasty]}
+        for more in [], [{'at': '25s', 'delete topic': 't'}], recreated('t', '18s', '25s'):
+            result = run(**case, faults=[alone, *more], **phases(30, 60))
+            self.assertEqual(result['verdict'], 'fail')
+            self.between(result, 'lost', 198, 203)
+
+    def test_records_that_the_leader_had_at_the_deletion_are_not_lost(self):
+        hasty = producer(rate='100/s', records=700, config={'acks': 1, 'enable.idempotence': False})
+        faults = [{'at': '5s', 'for': '5s', 'pause': 'broker(2)'}, {'at': '8s', 'delete topic': 't'}]
+        result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], clients=[hasty],
+                     faults=faults, **phases(30, 60))
+        self.assertEqual(result['verdict'], 'pass')
+        self.between(result, 'acked in deleted topics', 700, 700)
+
     def test_outputs_are_undecided_when_records_went_with_their_topic(self):
         for topic in 'in', 'out':
             self.undecided(f'{topic} was deleted with its records', topics=PIPELINE,
@@ -93,17 +111,38 @@ class NothingMeasured(Limits):
         self.undecided('not judged', '--sample', '100', **scenario)
 
     def test_a_strict_scenario_needs_its_operations_to_be_done(self):
-        topics = [{'name': 't', 'assignment': [[1, 2, 3]]}]
+        topics = [{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}]
         for fault in ({'move leader': 't-0'}, {'create topic': {'name': 't'}},
+                      {'reassign': {'partition': 't-0', 'replicas': [1, 2, 3]}},
+                      {'change config': {'topic': 't', 'config': {'min.insync.replicas': 2}}},
+                      {'set quota': {'client.id': 'producer-2', 'producer_byte_rate': 100}},
                       {'delete records': {'partition': 't-0', 'before': 100_000}}):
             self.undecided('fault without effect', topics=topics, clients=[STEADY], strict=True,
                            faults=[{'at': '5s', **fault}])
-        done = {'at': '5s', 'move leader': {'partition': 't-0', 'to': 'broker(2)'}}
-        result = run(topics=topics, clients=[STEADY], strict=True, faults=[done])
-        self.assertEqual(result['verdict'], 'pass')
+        for fault in ({'move leader': {'partition': 't-0', 'to': 'broker(2)'}},
+                      {'reassign': {'partition': 't-0', 'replicas': [2, 1, 3]}},
+                      {'change config': {'topic': 't', 'config': {'min.insync.replicas': 1}}},
+                      {'set quota': {'client.id': 'producer-1', 'producer_byte_rate': 10**6}}):
+            result = run(topics=topics, clients=[STEADY], strict=True,
+                         faults=[{'at': '5s', **fault}])
+            self.assertEqual(result['verdict'], 'pass', fault)
 
 
 class Producers(Limits):
+    def test_one_that_keeps_restarting_does_not_hide_an_outage(self):
+        restarts = [{'at': f'{i}s', 'for': '200ms', 'crash': 'clients'} for i in range(2, 25)]
+        outage = {'at': '10s', 'for': '8s', 'pause': 'brokers'}
+        for faults, least, most in (restarts, 0, 0), ([*restarts, outage], 7, 9):
+            result = run(clients=[STEADY], faults=faults, **phases(30, 60))
+            self.between(result, 'seconds without writes', least, most)
+
+    def test_one_that_is_down_does_not_wait(self):
+        faults = [{'at': '5s', 'for': '20s', 'cut': {'from': 'clients', 'to': 'brokers'}},
+                  {'at': '8s', 'for': '14s', 'crash': 'clients'}]
+        result = run(clients=[STEADY], faults=faults, **phases(30, 60))
+        first, second = result['availability']['without_writes'][0]['stretches']
+        self.assertAlmostEqual(second['from_s'] - first['to_s'], 14, delta=0.3)
+
     def test_one_that_is_stopping_sends_no_more(self):
         faults = [{'at': '10s', 'cut': {'from': 'clients', 'to': 'brokers'}},
                   {'at': '15s', 'stop': 'clients'}]

@@ -67,6 +67,24 @@ class Unreplicated(Case):
         wait, = result['availability']['without_replication']
         self.assertTrue(7 <= wait['total_s'] <= 11, wait)
 
+    def test_slow_replication_is_measured_although_the_high_watermark_moves(self):
+        """The follower gets 50 of 100 KB a second, so the last record of 20 s takes 20 s more."""
+        config = {'acks': '1', 'enable.idempotence': False}
+        slow = {'from': 'broker(1)', 'to': 'broker(2)', 'limit': '50KB/s'}
+        result = run(cluster={'config': {'replica.fetch.max.bytes': 10_000,
+                                         'replica.lag.time.max.ms': 100_000}},
+                     topics=[{'name': 't', 'assignment': [[1, 2]]}], **phases(60, 60),
+                     clients=[producer(rate='100/s', records=2000, config=config,
+                                       **{'value size': '930B'}), READER],
+                     faults=[{'at': '0s', 'bandwidth': slow}],
+                     expect={'at most': {'longest unreplicated in t': '5s'}})
+        self.assertFalse(result['as_expected'])
+        counts = result['counts']
+        self.assertEqual(counts['seconds without replication'], 0)
+        self.assertAlmostEqual(counts['longest unreplicated'], 20_000, delta=2000)
+        self.assertAlmostEqual(counts['longest unreplicated'], counts['longest end-to-end latency'],
+                               delta=100)
+
     def test_without_a_reader_nobody_waits(self):
         self.assertEqual(self.frozen('1', clients=())['availability']['without_replication'], [])
 
@@ -78,6 +96,11 @@ class Unreplicated(Case):
 
 
 class RefusedRecords(Case):
+    def test_an_injected_denial_is_not_blamed_on_acls(self):
+        denial = {'api': 'Produce', 'error': 'TOPIC_AUTHORIZATION_FAILED'}
+        result = run(clients=[producer()], faults=[{'at': '5s', 'for': '5s', 'error code': denial}])
+        self.wait(result, 'without_writes', 4.5, 5.5, 'TOPIC_AUTHORIZATION_FAILED')
+
     def test_a_producer_that_refuses_all_of_its_records_is_stuck(self):
         large = producer(name='large', config={'max.request.size': 1000}, **{'value size': '2KiB'})
         result = run(clients=[large, producer()], **phases(20, 20),

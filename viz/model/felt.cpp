@@ -162,11 +162,14 @@ Felt Felt::read(const std::string& outcome) {
   const auto availability = json.find("availability");
   if (availability == json.end() || !availability->is_object()) return {};
   std::vector<FeltPartition> partitions;
-  for (const char* key : {"without_writes", "without_reads"}) {
+  for (const std::string key : {"without_writes", "without_reads", "without_replication"}) {
     const auto list = availability->find(key);
     if (list == availability->end() || !list->is_array()) continue;
     for (const Json& one : *list) {
-      if (auto partition = partition_felt(one)) partitions.push_back(std::move(*partition));
+      std::optional<FeltPartition> partition = partition_felt(one);
+      if (!partition) continue;
+      if (key == "without_replication") partition->reader = "new records";
+      partitions.push_back(std::move(*partition));
     }
   }
   return Felt(std::move(partitions));

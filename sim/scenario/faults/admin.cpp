@@ -4,6 +4,7 @@
 #include <map>
 
 #include "engine/group/coordinator.hpp"
+#include "engine/metadata/image.hpp"
 #include "sim/scenario/check_faults.hpp"
 #include "sim/scenario/security.hpp"
 
@@ -54,6 +55,21 @@ std::vector<NodeId> Reassign::brokers() const {
   std::vector<NodeId> out;
   for (const std::int64_t id : replicas) out.emplace_back(static_cast<std::int32_t>(id));
   return out;
+}
+
+bool Reassign::changes_nothing(const metadata::Image& image) const {
+  const TopicPartition named = partition_of(partition);
+  const metadata::Topic* topic = image.topic(named.topic);
+  const metadata::Partition* now = topic == nullptr ? nullptr : topic->partition(named.partition);
+  return now != nullptr && !now->reassigning() && std::ranges::equal(now->replicas, brokers());
+}
+
+bool ChangeConfig::changes_nothing(const metadata::Image& image) const {
+  const Properties& now = image.config(metadata::ResourceType::kTopic, topic);
+  return std::ranges::all_of(config, [&now](const auto& one) {
+    const auto found = now.find(one.first);
+    return found != now.end() && found->second == one.second.text;
+  });
 }
 
 void CreateTopic::validate(const Validation& check) const {

@@ -10,11 +10,17 @@
 #include "sim/scenario/faults/described.hpp"
 #include "sim/workload/admin_actions.hpp"
 
+namespace logarium::metadata {
+class Image;
+}
+
 namespace logarium::scenario::faults {
 
 struct AdminFault : FaultType {
   // Whether the error only says that the cluster is as the operation wants it.
   [[nodiscard]] virtual bool already_done(protocol::ErrorCode /*error*/) const { return false; }
+  // Whether the cluster is in that state already, for operations that Kafka then accepts anyway.
+  [[nodiscard]] virtual bool changes_nothing(const metadata::Image& /*image*/) const { return false; }
   // Whether the end of chaos undoes it, if it still lasts.
   [[nodiscard]] virtual bool heals() const { return false; }
 };
@@ -95,6 +101,7 @@ struct Reassign final : Described<Reassign, AdminFault> {
   }
   void validate(const Validation& check) const override;
   [[nodiscard]] std::vector<NodeId> brokers() const;
+  [[nodiscard]] bool changes_nothing(const metadata::Image& image) const override;
   bool apply(Injection& in) const override {
     return in.backend.request(workload::reassign(partition_of(partition), brokers()), nullptr);
   }
@@ -110,6 +117,7 @@ struct ChangeConfig final : Described<ChangeConfig, TopicOperation> {
     TopicOperation::fields(v);
     v.config({"config", "The configs to change.", Need::kRequired}, config, ConfigKind::kTopic);
   }
+  [[nodiscard]] bool changes_nothing(const metadata::Image& image) const override;
   bool apply(Injection& in) const override {
     bool any = false;
     for (const auto& [name, value] : config) {
