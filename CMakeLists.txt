@@ -42,7 +42,7 @@ set(shadow -Wshadow)
 if(LOGARIUM_UNITY)
   set(shadow $<$<CXX_COMPILER_ID:GNU>:-Wshadow=local>)
 endif()
-target_compile_options(logarium_flags INTERFACE -ffp-contract=off)
+target_compile_options(logarium_flags INTERFACE -ffp-contract=off -fno-plt)
 # Warnings take time to find, and users who only build the program or embed the library cannot act on
 # them. The preset dev has them, and so has every build with LOGARIUM_WERROR.
 if(embedded OR (LOGARIUM_UNITY AND NOT LOGARIUM_WERROR))

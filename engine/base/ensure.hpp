@@ -13,7 +13,7 @@ class EnsureFailure : public std::logic_error {
   using std::logic_error::logic_error;
 };
 
-[[noreturn]] void ensure_failed(const char* condition, const char* file, int line);
+[[noreturn, gnu::cold]] void ensure_failed(const char* condition, const char* file, int line);
 
 }  // namespace logarium
 

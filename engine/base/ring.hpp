@@ -71,8 +71,8 @@ class Ring {
     ENSURE(size_ > 0);
     // What is left in the slot was moved from, so it holds on to nothing.
     T value = std::move(slot(first_));
-    first_ = (first_ + 1) & (slots_.size() - 1);
-    --size_;
+    // A ring that is mostly empty keeps to its first slots, which are in the cache.
+    first_ = --size_ == 0 ? 0 : index(1);
     return value;
   }
   // Removes element i. REQUIRES: i < size(). O(size - i).
@@ -122,7 +122,7 @@ class Ring {
   [[nodiscard]] T& slot(std::size_t at) { return slots_.data()[at]; }
   // Kept out of line: it happens rarely, and push_back everywhere.
   [[gnu::noinline]] void grow() {
-    std::vector<T> bigger(slots_.empty() ? 4 : slots_.size() * 2);
+    std::vector<T> bigger(slots_.empty() ? (sizeof(T) > 128 ? 1 : 4) : slots_.size() * 2);
     for (std::size_t i = 0; i < size_; ++i) bigger[i] = std::move(slots_[index(i)]);
     slots_.swap(bigger);
     first_ = 0;

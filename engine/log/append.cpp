@@ -25,6 +25,13 @@ bool pins_memory(const protocol::Batch& batch, const Config& config) {
                                               std::max(config.tail_bytes, kLargeBatchBytes);
 }
 
+// Whether the batches behind it will have pushed it out of the tail by the time it is written, so
+// that nobody reads its records there. Those of transactions are read when they are written.
+bool passes_tail(const protocol::Batch& batch, std::int64_t bytes_behind, const Config& config) {
+  return bytes_behind > std::max(config.tail_bytes, config.tail_unreplicated_bytes) &&
+         !batch.is_transactional() && !batch.is_control();
+}
+
 // KIP-354: the active segment is never compacted, so it must end within the lag.
 std::int64_t roll_ms(const Config& config) {
   return config.compacted ? std::min(config.segment_ms, config.max_compaction_lag_ms)
@@ -43,7 +50,8 @@ Appended Log::append_as_leader(StepContext& ctx, protocol::Batch batch, LeaderEp
   return append(ctx, batch, note::Role::kLeader);
 }
 
-std::optional<Appended> Log::append_as_follower(StepContext& ctx, const protocol::Batch& batch) {
+std::optional<Appended> Log::append_as_follower(StepContext& ctx, const protocol::Batch& batch,
+                                                std::int64_t bytes_behind) {
   ENSURE(ready());
   if (!batch.readable() || batch.last_offset_delta < 0) return std::nullopt;
   const bool empty = segments_.size() == 1 && segments_.active().size == 0;
@@ -55,7 +63,7 @@ std::optional<Appended> Log::append_as_follower(StepContext& ctx, const protocol
     segments_.resize(0);
     add_only_segment(ctx, batch.base_offset);
     tail_.reset(batch.base_offset, 0);
-    return append(ctx, batch, note::Role::kFollower);
+    return append(ctx, batch, note::Role::kFollower, bytes_behind);
   }
   const bool metadata = identity_.slot == kMetadataLogSlot;
   if (batch.base_offset < pending_end_ || (metadata && batch.base_offset != pending_end_)) {
@@ -67,11 +75,13 @@ std::optional<Appended> Log::append_as_follower(StepContext& ctx, const protocol
     segments_.resize(segments_.size() - 1);
     add_only_segment(ctx, batch.base_offset);
   }
-  return append(ctx, batch, note::Role::kFollower);
+  return append(ctx, batch, note::Role::kFollower, bytes_behind);
 }
 
-Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role role) {
-  if (pins_memory(batch, *identity_.config)) return append(ctx, batch.compact(), role);
+Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role role,
+                     std::int64_t bytes_behind) {
+  const bool passing = passes_tail(batch, bytes_behind, *identity_.config);
+  if (!passing && pins_memory(batch, *identity_.config)) return append(ctx, batch.compact(), role);
   if (must_roll(ctx, batch)) {
     finish_active(ctx);
     const Offset base = std::max(pending_end_, batch.last_offset() - INT32_MAX);
@@ -92,8 +102,10 @@ Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role 
   const TransactionStep step = producers_.append(batch);
   if (step.aborted) segment.aborted.add(*step.aborted);
   if (batch.is_transactional()) verifications_.appended(batch);
-  tail_.push(batch, position, write, role, hashed ? Tail::Hashes::kKept : Tail::Hashes::kNone,
+  tail_.push(passing ? batch.without_payload(hashed ? batch.content() : 0) : batch, position, write,
+             role, hashed ? Tail::Hashes::kKept : Tail::Hashes::kNone,
              step.first.value_or(Offset(-1)));
+  if (passing) tail_.keep_none_up_to(write);
   pending_end_ = batch.next_offset();
   FileOp& op = ctx.issue(FileOpKind::kWrite, cookie_of(identity_.slot, What::kWrite, write));
   op.file = segment.file;

@@ -96,7 +96,9 @@ class Log {
   // pending_end(), or its epoch is below the latest known one. It may begin above, where compaction
   // has removed what stood between in the leader's log; metadata is never compacted. The first
   // batch of a log without batches may begin before the log start (KAFKA-6975). REQUIRES: ready().
-  std::optional<Appended> append_as_follower(StepContext& ctx, const protocol::Batch& batch);
+  // `bytes_behind`: how much the caller appends next, in this step.
+  std::optional<Appended> append_as_follower(StepContext& ctx, const protocol::Batch& batch,
+                                             std::int64_t bytes_behind = 0);
   // Duplicate or gap? Pending batches count. While the log is not ready():
   // NOT_LEADER_OR_FOLLOWER. A batch without a producer id is always SequenceOk. An unknown producer
   // may start anywhere, its records may have been deleted; at offset 0 there were none.
@@ -226,7 +228,8 @@ class Log {
   void emit_opened(StepContext& ctx);
   void make_directory(StepContext& ctx);
   void fail(StepContext& ctx, const IoDone& done);
-  Appended append(StepContext& ctx, const protocol::Batch& batch, note::Role role);
+  Appended append(StepContext& ctx, const protocol::Batch& batch, note::Role role,
+                  std::int64_t bytes_behind = 0);
   [[nodiscard]] bool must_roll(StepContext& ctx, const protocol::Batch& batch) const;
   void add_segment(StepContext& ctx, Offset base);
   void add_only_segment(StepContext& ctx, Offset base);

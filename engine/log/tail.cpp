@@ -1,6 +1,7 @@
 #include "engine/log/tail.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/hash.hpp"
@@ -39,13 +40,13 @@ void Tail::reset(Offset start, std::uint64_t chain) {
   start_chain_ = chain;
 }
 
-void Tail::push(const protocol::Batch& batch, std::int64_t position, std::uint64_t write,
-                note::Role role, Hashes hashes, Offset transaction_first) {
+void Tail::push(protocol::Batch batch, std::int64_t position, std::uint64_t write, note::Role role,
+                Hashes hashes, Offset transaction_first) {
   ENSURE(entries_.empty() || batch.base_offset >= entries_.back().batch.next_offset());
   const std::uint64_t before = entries_.empty() ? start_chain_ : entries_.back().chain;
   const std::uint64_t chain = hashes == Hashes::kKept ? chain_after(before, batch) : 0;
-  entries_.push_back({batch, position, write, chain, role, transaction_first});
   bytes_ += static_cast<std::int64_t>(batch.size_bytes());
+  entries_.push_back({std::move(batch), position, write, chain, role, transaction_first});
 }
 
 void Tail::done(std::uint64_t write) {
@@ -80,10 +81,11 @@ const TailEntry* Tail::next_written() {
 void Tail::evict(const Keep& keep) {
   const std::int64_t unreplicated_max = std::max(keep.bytes_max, keep.unreplicated_bytes_max);
   std::size_t n = 0;
-  while (bytes_ > keep.bytes_max && n < written_) {
+  while (n < written_) {
     const TailEntry& entry = entries_[n];
     const bool replicated = entry.batch.next_offset() <= keep.high_watermark;
-    if (!replicated && bytes_ <= unreplicated_max) break;
+    const bool fits = bytes_ <= (replicated ? keep.bytes_max : unreplicated_max);
+    if (fits && entry.write >= kept_from_) break;
     bytes_ -= static_cast<std::int64_t>(entry.batch.size_bytes());
     start_ = entry.batch.next_offset();
     start_chain_ = entry.chain;

@@ -40,8 +40,10 @@ class Tail {
   // Without hashes the chain is 0. REQUIRES: batch begins where the last one ends, or above that
   // where compaction removed what stood between.
   enum class Hashes : std::uint8_t { kNone, kKept };
-  void push(const protocol::Batch& batch, std::int64_t position, std::uint64_t write,
-            note::Role role, Hashes hashes = Hashes::kKept, Offset transaction_first = Offset(-1));
+  void push(protocol::Batch batch, std::int64_t position, std::uint64_t write, note::Role role,
+            Hashes hashes = Hashes::kKept, Offset transaction_first = Offset(-1));
+  // evict() drops the entries up to this write as soon as they are written. They need no payload.
+  void keep_none_up_to(std::uint64_t write) { kept_from_ = write + 1; }
   // Write number `write` is done. Calls next_written() then tell what became readable.
   void done(std::uint64_t write);
   // The next entry, in order, whose write and all before it are done; null when there is none.
@@ -83,6 +85,7 @@ class Tail {
   ChunkedVector<TailEntry, 32> entries_;
   std::size_t written_ = 0;           // entries at the front that were reported
   std::vector<std::uint64_t> early_;  // writes done before an earlier one
+  std::uint64_t kept_from_ = 0;       // the number of a write
   std::int64_t bytes_ = 0;
   Offset start_;
   std::uint64_t start_chain_ = 0;

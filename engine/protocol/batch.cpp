@@ -119,6 +119,13 @@ Batch Batch::compact() const {
   return same;
 }
 
+Batch Batch::without_payload(std::uint64_t content) const {
+  Batch same = *this;
+  same.payload_ = {};
+  same.content_ = content;
+  return same;
+}
+
 std::uint32_t Batch::computed_crc() const {
   const auto head = encoded_header();
   return crc32c_extend(crc32c(ByteView(head).subspan(kAttributesAt)), payload_.view());

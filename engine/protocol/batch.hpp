@@ -109,6 +109,8 @@ class Batch : public BatchHeader {
 
   // The same batch with Bytes::compact() of its payload.
   [[nodiscard]] Batch compact() const;
+  // The header alone, with that as its content().
+  [[nodiscard]] Batch without_payload(std::uint64_t content) const;
 
   // CRC-32C over attributes to the last record. O(payload).
   [[nodiscard]] std::uint32_t computed_crc() const;

@@ -206,7 +206,9 @@ void Fetchers::take_data(Env& env, Slot slot, Fetcher::Entry& entry, const Data&
       env.throttles.follower.add(env.now(), protocol::size_bytes(*data.records),
                                  partition.topic().record_weight);
     }
+    auto behind = static_cast<std::int64_t>(protocol::size_bytes(*data.records));
     for (const protocol::Batch& batch : *data.records) {
+      behind -= static_cast<std::int64_t>(batch.size_bytes());
       // KAFKA-17862: the leader may have appended in a later epoch meanwhile, which this fetch was
       // not checked against.
       if (env.setup.rules.on(Rule::kAppendOnlyFetchedEpoch) && entry.asked_epoch &&
@@ -215,7 +217,7 @@ void Fetchers::take_data(Env& env, Slot slot, Fetcher::Entry& entry, const Data&
         break;
       }
       damaged = log::validate_replicated(batch, env.setup.rules) != ErrorCode::kNone ||
-                !partition.log().append_as_follower(env.port.step, batch);
+                !partition.log().append_as_follower(env.port.step, batch, behind);
       MARK_IF(damaged, "replica: a follower refuses a fetched batch");
       if (damaged) break;
     }

@@ -84,7 +84,10 @@ class PackedVector {
     return at >= packed_ ? tail_.data()[at - packed_] : packed_at(at);
   }
   [[nodiscard]] T front() const { return (*this)[0]; }
-  [[nodiscard]] T back() const { return (*this)[size() - 1]; }
+  [[nodiscard]] T back() const {
+    ENSURE(!empty());
+    return tail_.empty() ? packed_at(packed_ - 1) : tail_.end()[-1];
+  }
   // As std::partition_point; unpacks one chunk at most.
   template <class Predicate>
   [[nodiscard]] std::size_t partition_point(const Predicate& holds) const {
@@ -214,7 +217,7 @@ class PackedVector {
     opened_chunk_ = chunk;
     return *rows;
   }
-  [[nodiscard]] const T& packed_at(std::size_t at) const {
+  [[nodiscard, gnu::noinline]] const T& packed_at(std::size_t at) const {
     if (at % kChunk == kChunk - 1) return full_[at / kChunk].last;
     return opened(at / kChunk)[at % kChunk];
   }

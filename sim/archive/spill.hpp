@@ -10,7 +10,7 @@ namespace logarium::archive {
 
 struct SpillOptions {
   std::string folder;  // empty: nothing is spilled
-  std::size_t resident_bytes_max = std::size_t{32} << 20;
+  std::size_t resident_bytes_max = std::size_t{16} << 20;
   // New blocks stay uncompressed while the process has no more than this of them, so a short run
   // does not pay for compression.
   std::size_t plain_bytes_max = 0;

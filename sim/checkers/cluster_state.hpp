@@ -221,7 +221,7 @@ struct PartitionState : cluster::Partition {
   Offset ghost_end;    // the highest high watermark of any legitimate leader
   std::uint64_t ghost_first_chain = 0;
   std::vector<GhostCut> cuts;
-  std::vector<ReplicaState> states;  // in the order in which they showed up
+  std::vector<ReplicaState> states;                    // in the order in which they showed up
   std::shared_ptr<const ReplicaState> removed_leader;  // a replica that was deleted while in office
   std::vector<LossEvent> losses;
   std::optional<Misread> misread;  // until it ends, what the logs hold is not judged

@@ -131,6 +131,7 @@ void* operator new(std::size_t size) {
   Block* block = classes[index].free;
   if (block == nullptr) return cut(index);
   classes[index].free = block->next;
+  __builtin_prefetch(block->next, 1);
   return block;
 }
 

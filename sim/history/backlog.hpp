@@ -1,6 +1,7 @@
 #pragma once
-// Backlog: since when the records of a partition have been waiting, for a reader or for their commit.
-// A time may be too early by a thousandth of the longest wait, which keeps a long backlog small.
+// Backlog: since when the records of a partition have been waiting, for a reader or for their
+// commit. A time may be too early by a thousandth of the longest wait, which keeps a long backlog
+// small.
 
 #include <cstddef>
 
@@ -28,6 +29,7 @@ class Backlog {
     for (std::size_t i = parts_.size(); i > 0 && parts_[i - 1].end > end; --i)
       parts_[i - 1].end = end;
   }
+  [[nodiscard]] bool empty() const { return parts_.empty(); }
   void clear() { parts_.clear(); }
   // How long the oldest has waited.
   [[nodiscard]] Duration oldest(Instant now) const {

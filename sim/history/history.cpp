@@ -29,6 +29,7 @@ void end_unreplicated(Partition& partition, Instant now) {
 
 // Call it after `end` or `written_end` has moved.
 void settle_uncommitted(Partition& partition, Instant now) {
+  if (partition.uncommitted.empty()) return;
   partition.longest_replication = partition.longest_unreplicated(now);
   partition.uncommitted.keep(partition.end, partition.written_end);
 }

@@ -246,6 +246,9 @@ class History {
   [[nodiscard]] const std::vector<Writer>& writers() const { return writers_; }
   [[nodiscard]] const std::vector<Reader>& readers() const { return readers_; }
   [[nodiscard]] const std::map<PartitionRef, Partition>& partitions() const { return partitions_; }
+  [[nodiscard]] bool has(PartitionRef ref) const {
+    return shortcuts_.to.find(ref) != nullptr || partitions_.contains(ref);
+  }
   [[nodiscard]] const std::map<Committer, Waiter>& commit_waiters() const {
     return commit_waiters_;
   }

@@ -158,7 +158,7 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
     for (; at != all.end() && at->first.topic == deleted->topic; ++at)
       history_.deleted(at->first, scene.world.now());
   }
-  if (!moved || !history_.partitions().contains(*moved)) return;
+  if (!moved || !history_.has(*moved)) return;
   const checkers::PartitionState& partition = *scene.state.find(*moved);
   if (std::exchange(leaders_[partition.index], partition.leader) != partition.leader) {
     history_.leader_changed(*moved);
@@ -168,7 +168,7 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
 }
 
 void ClientFeed::follow_leader(const Scene& scene, PartitionRef ref) {
-  if (!history_.partitions().contains(ref)) return;
+  if (!history_.has(ref)) return;
   const checkers::PartitionState& partition = *scene.state.find(ref);
   const auto* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
   if (leader != nullptr) history_.leader_has(ref, leader->log_end, scene.world.now());

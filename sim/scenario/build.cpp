@@ -57,6 +57,18 @@ world::TcpOptions tcp_options(const Tcp& tcp) {
           .keepalive_probes = static_cast<std::int32_t>(tcp.keepalive_probes.value())};
 }
 
+// All brokers live in one process, so the logs of a large cluster keep shorter tails of committed
+// batches in memory. Sampling shortens the tails by its own rule.
+void share_tails(const Model& model, BrokerConfig& config) {
+  constexpr std::int64_t kAllTailsBytes = 16 << 20, kTailBytesMin = 32 << 10;
+  std::int64_t partitions = 0;
+  for (const Topic& topic : model.topics)
+    partitions += std::max(topic.partitions.value(), std::ssize(topic.assignment));
+  if (model.sample > 1 || partitions * config.logarium_log_tail_bytes <= kAllTailsBytes) return;
+  config.logarium_log_tail_unreplicated_bytes = config.logarium_log_tail_bytes;
+  config.logarium_log_tail_bytes = std::max(kAllTailsBytes / partitions, kTailBytesMin);
+}
+
 world::WorldOptions world_options(const Plan& plan, const BuildOptions& options) {
   const Network& network = plan.model.network;
   world::WorldOptions out;
@@ -204,6 +216,7 @@ class Builder {
     // otherwise.
     ServerConfig start = cluster.has_zookeeper() ? zk_mode::with_defaults({}) : ServerConfig();
     start.broker.auto_create_topics_enable = false;
+    if (addresses_.empty()) share_tails(model_, start.broker);
     const auto parsed = parse_server_config(properties, start);
     ENSURE(parsed.ok());
     return {weighed(parsed.value().broker, model_), parsed.value().topic_defaults};

@@ -1,5 +1,6 @@
 #include "sim/workload/history.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
@@ -17,9 +18,33 @@ std::uint32_t History::partition_index(PartitionRef partition) {
 
 void History::begin_send(Uid uid, Instant at) {
   ENSURE(open_.empty() || uid == open_.back().uid + 1);
+  if (open_.size() > 2 * unended() + kEndedKeptMin) forget_ended();
   open_.push_back({uid, at, false});
   ++begun_;
   digest_.add(uid);
+}
+
+// One record that is stuck would otherwise keep all later ones here.
+void History::forget_ended() {
+  for (const OpenSend& open : std::exchange(open_, {})) {
+    if (!open.ended) open_.push_back(open);
+  }
+}
+
+History::OpenSend* History::find_open(Uid uid) {
+  if (open_.empty() || uid < open_.front().uid || uid > open_.back().uid) return nullptr;
+  // It is here unless there is a gap behind it.
+  const std::size_t last = open_.size() - 1;
+  std::size_t low = last - std::min<std::size_t>(open_.back().uid - uid, last);
+  for (std::size_t high = open_[low].uid == uid ? low : last; low < high;) {
+    const std::size_t middle = (low + high) / 2;
+    if (open_[middle].uid < uid) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return open_[low].uid == uid ? &open_[low] : nullptr;
 }
 
 void History::record(const OpenSend& open, const End& end, Instant at) {
@@ -49,11 +74,9 @@ void History::record(const OpenSend& open, const End& end, Instant at) {
 }
 
 void History::end_send(Uid uid, const End& end, Instant at) {
-  if (open_.empty() || uid < open_.front().uid) return;
-  const std::uint64_t index = uid - open_.front().uid;
-  if (index >= open_.size() || open_[index].ended) return;
-  open_[index].ended = true;
-  record(open_[index], end, at);
+  OpenSend* open = find_open(uid);
+  if (open == nullptr || std::exchange(open->ended, true)) return;
+  record(*open, end, at);
   while (!open_.empty() && open_.front().ended) open_.pop_front();
 }
 

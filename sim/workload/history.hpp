@@ -124,6 +124,10 @@ class History {
   void describe(StateVisitor& v) const;
 
  private:
+  static constexpr std::size_t kEndedKeptMin = 1024;
+
+  void forget_ended();
+  [[nodiscard]] OpenSend* find_open(Uid uid);
   std::uint32_t partition_index(PartitionRef partition);
   void record(const OpenSend& open, const End& end, Instant at);
 
@@ -132,7 +136,7 @@ class History {
   archive::PackedVector<SendOp, 512> sends_;
   archive::PackedVector<PollOp> polls_;
   archive::PackedVector<Uid, 1024> uids_;
-  Ring<OpenSend> open_;  // consecutive counters
+  Ring<OpenSend> open_;  // ascending; the last is the newest send
   std::uint64_t begun_ = 0, acked_ = 0, failed_ = 0, unknown_ = 0, corrupt_ = 0;
   std::uint32_t polls_made_ = 0;
   bool anew_ = false;

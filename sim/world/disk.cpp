@@ -248,11 +248,11 @@ std::int64_t Disk::apply_unfinished() {
       }
       queue_.drop();
     }
-    for (std::size_t i = 0; i < queue_.size(); ++i) {
-      torn += queue_[i].bytes.size() * weight_of(queue_[i].file);
+    for (; !queue_.empty(); queue_.drop()) {
+      torn += queue_.front().bytes.size() * weight_of(queue_.front().file);
     }
   }
-  queue_.clear();
+  queue_ = DiskQueue({options_.packs});
   ++generation_;
   return torn;
 }

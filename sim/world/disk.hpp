@@ -15,9 +15,9 @@
 #include "engine/base/random.hpp"
 #include "engine/base/search_hints.hpp"
 #include "engine/base/time.hpp"
+#include "sim/world/disk_queue.hpp"
 #include "sim/world/file_system.hpp"
 #include "sim/world/options.hpp"
-#include "sim/world/ring.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::world {
@@ -25,7 +25,10 @@ namespace logarium::world {
 class Disk {
  public:
   Disk(const DiskOptions& options, Random random)
-      : options_(options), random_(random), files_({options.record_weight, options.packs}) {}
+      : options_(options),
+        random_(random),
+        files_({options.record_weight, options.packs}),
+        queue_({options.packs}) {}
 
   // Queues an operation. True when the disk was idle: then begin() must be scheduled for.
   [[nodiscard]] bool submit(const FileOp& op);
@@ -109,7 +112,7 @@ class Disk {
   DiskOptions options_;
   Random random_;
   FileSystem files_;
-  Ring<FileOp> queue_;
+  DiskQueue queue_;
   std::vector<OpenFile> open_;  // by file id
   SearchHints open_hints_;
   std::set<FileId> spoiled_;  // an operation on them failed: no rename may name them

@@ -172,6 +172,7 @@ File& FileSystem::dirty(Inode file) {
 void FileSystem::write(Inode file, std::int64_t position, FileBytes bytes) {
   const std::int64_t before = nodes_[file].file->size();
   File& written = dirty(file);
+  if (!bytes.body.is_compact()) bytes.body = bytes.body.compact();
   written.write(position, std::move(bytes));
   if (options_.packs) written.pack();
   resize(file, before);

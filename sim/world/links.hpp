@@ -38,7 +38,7 @@ class Links {
   void add_node(std::string_view name) { names_.push_back(hash_text(name)); }
   // The link from one node to another; made when it is new.
   [[nodiscard]] LinkIndex get(std::uint32_t from, std::uint32_t to);
-  [[nodiscard]] bool cut(LinkIndex link) const { return links_[link].cut; }
+  [[nodiscard]] bool cut(LinkIndex link) const { return !faults_.empty() && links_[link].cut; }
   // In either direction.
   [[nodiscard]] bool cut_between(std::uint32_t a, std::uint32_t b) const;
   // A fault that slows messages runs: delay, reorder or bandwidth.

@@ -23,16 +23,16 @@ class Ring {
     ENSURE(size_ > 0);
     return cells_[head_];
   }
-  void push(T value) {
+  void push(T value) { extend() = std::move(value); }
+  // A new last element, with whatever an earlier one left in its cell.
+  [[nodiscard]] T& extend() {
     if (size_ == cells_.size()) grow();
-    cells_[wrap(head_ + size_)] = std::move(value);
-    ++size_;
+    return cells_[wrap(head_ + size_++)];
   }
   // Removes the front element; its cell keeps its memory.
   void drop() {
     ENSURE(size_ > 0);
-    head_ = wrap(head_ + 1);
-    --size_;
+    head_ = --size_ == 0 ? 0 : wrap(head_ + 1);
   }
   void clear() { *this = Ring(); }
 

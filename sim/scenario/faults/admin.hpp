@@ -20,7 +20,9 @@ struct AdminFault : FaultType {
   // Whether the error only says that the cluster is as the operation wants it.
   [[nodiscard]] virtual bool already_done(protocol::ErrorCode /*error*/) const { return false; }
   // Whether the cluster is in that state already, for operations that Kafka then accepts anyway.
-  [[nodiscard]] virtual bool changes_nothing(const metadata::Image& /*image*/) const { return false; }
+  [[nodiscard]] virtual bool changes_nothing(const metadata::Image& /*image*/) const {
+    return false;
+  }
   // Whether the end of chaos undoes it, if it still lasts.
   [[nodiscard]] virtual bool heals() const { return false; }
 };
