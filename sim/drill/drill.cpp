@@ -56,19 +56,37 @@ ClientImpact impact_on(const Measured& measured, const std::string& topic) {
   return found == measured.topics.end() ? ClientImpact{} : found->second;
 }
 
+// A power loss takes the last seconds of a log, of which a sample may have no record.
+void doubt_sampled_pass(const Drill& drill, const Failure& failure, Measured& measured) {
+  if (drill.steady.sample == 1 || measured.verdict != run::Verdict::kPass) return;
+  for (const auto& [name, topic] : drill.layout.topics) {
+    if (!topic.written || !topic.depends_on(failure.without_power)) continue;
+    measured.verdict = run::Verdict::kInconclusive;
+    measured.reason = fmt::format(
+        "all replicas of a partition of {} lost power, and the sample may miss a loss; run with "
+        "--sample 1",
+        name);
+    return;
+  }
+}
+
 // For each topic with a fix that a failure hit.
 std::map<std::string, Findings::FixTest> fixes_to_test(const Drill& drill,
                                                        const Findings& findings) {
   std::map<std::string, Findings::FixTest> out;
   for (const Risk& risk : drill.risks.topics) {
     Findings::FixTest worst;
+    // No placement of replicas shortens a wait for the quorum, so other failures show more.
+    const auto rank = [&drill](std::size_t failure, const ClientImpact& impact) {
+      const bool shows = impact.longest_ms() > 0 && !drill.failures[failure].loses_quorum;
+      return std::tuple(impact.lost, shows, impact.longest_ms());
+    };
     for (const Findings::Row& row : findings.rows) {
       // No placement of replicas helps a group whose member died.
       const std::string& kind = drill.failures[row.failure].kind;
       if (kind == "consumer" || kind == kNoFailure) continue;
       const ClientImpact impact = impact_on(row.measured, risk.topic);
-      if (std::pair(impact.lost, impact.longest_ms()) >
-          std::pair(worst.before.lost, worst.before.longest_ms())) {
+      if (rank(row.failure, impact) > rank(worst.failure, worst.before)) {
         worst = {row.failure, impact, {}, {}};
       }
     }
@@ -187,8 +205,10 @@ Findings run_drill(const Drill& drill, const DrillOptions& options) {
   for (std::size_t i = 0; i < drill.failures.size(); ++i)
     jobs.push_back({i, false, {{}, options.plots}});
   Findings findings;
-  for (auto& [number, measured] : run_round(drill, jobs, "failures", options))
+  for (auto& [number, measured] : run_round(drill, jobs, "failures", options)) {
+    doubt_sampled_pass(drill, drill.failures[number], measured);
     findings.rows.push_back({number, std::move(measured)});
+  }
   findings.complete = findings.rows.size() == jobs.size();
   std::stable_sort(findings.rows.begin(), findings.rows.end(), [](const auto& a, const auto& b) {
     return std::pair(severity(a.measured), a.failure != 0) >

@@ -9,7 +9,7 @@ std::string to_html(const Drill& drill, const Findings& findings) {
   const std::size_t first_line = text.find('\n');
   plots::Page page(text.substr(0, first_line));
   page.add_paragraph(drill.steady.story);
-  page.add_report(text.substr(first_line + 1));
+  page.add_report(text.substr(text.find("\n\n") + 1));
   for (const auto& [index, measured] : findings.rows) {
     const Failure& failure = drill.failures[index];
     page.add_heading(failure.title + ": " + std::string(to_string(measured.verdict)));

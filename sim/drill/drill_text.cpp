@@ -162,6 +162,7 @@ std::string to_text(const Drill& drill, const Findings& findings) {
   const std::size_t failures = drill.failures.size() - 1;
   std::string out = fmt::format("{}: {} failure{}, seed {}\n", drill.steady.name, failures,
                                 failures == 1 ? "" : "s", drill.seed);
+  if (!drill.steady.story.empty()) out += "  " + printable(drill.steady.story) + '\n';
   out += table_text(drill, findings) + details_text(drill, findings) + risks_text(drill, findings) +
          settings_text(drill, findings);
   std::string notes = renumbering_text(drill.layout);

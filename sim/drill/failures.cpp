@@ -7,6 +7,7 @@
 #include <cctype>
 #include <utility>
 
+#include "engine/base/printable.hpp"
 #include "engine/config/broker_config.hpp"
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/process.hpp"
@@ -64,8 +65,15 @@ class FailureList {
     const std::string name = fmt::format("broker {}", layout_.brokers.at(busiest).real_id);
     if (wants("rack")) add_racks();
     if (wants("broker")) {
-      add({"broker", "broker", name + " lost", "power loss of the busiest broker", {}, {}},
+      add({"broker",
+           "broker",
+           name + " lost",
+           "power loss of the busiest broker",
+           {},
+           {},
+           {busiest}},
           fault_at<faults::PowerLoss>(at_, {broker_target(busiest)}));
+      add_only_replicas();
     }
     if (wants("restart")) add_restart();
     if (wants("disk")) {
@@ -97,17 +105,51 @@ class FailureList {
     out_.push_back(std::move(failure));
   }
 
+  // Each topic with replication factor 1 loses a replica in some failure.
+  void add_only_replicas() {
+    for (const auto& entry : layout_.topics) {
+      const Layout::Topic& topic = entry.second;
+      const auto hits = [&](const Failure& one) { return topic.depends_on(one.without_power); };
+      if (!topic.written || topic.assignment.front().size() > 1 || std::ranges::any_of(out_, hits))
+        continue;
+      const std::int64_t id = topic.assignment.front().front();
+      add({fmt::format("broker-{}", id),
+           "broker",
+           fmt::format("broker {} lost", layout_.brokers.at(id).real_id),
+           fmt::format("power loss of the only replica of {}-0", entry.first),
+           {},
+           {},
+           {id}},
+          fault_at<faults::PowerLoss>(at_, {broker_target(id)}));
+    }
+  }
+
+  // Notes it if the rest is no majority.
+  bool holds_quorum(const std::string& rack) {
+    const std::int64_t inside = std::ranges::count(layout_.quorum_racks, rack);
+    if (2 * inside < std::ssize(layout_.quorum_racks)) return false;
+    notes_.push_back(fmt::format(
+        "rack {} has {} of {} {}, so no leader is elected without it; spread them over three racks",
+        printable(rack), inside, layout_.quorum_racks.size(),
+        model_.cluster.has_zookeeper() ? "ZooKeeper servers" : "controllers"));
+    return true;
+  }
+
   void add_racks() {
     auto racks = layout_.racks();
-    std::map<std::string, std::vector<std::int64_t>> controllers;
-    for (const auto& [id, controller] : layout_.controllers) {
+    const bool ensemble = model_.cluster.has_zookeeper();
+    std::map<std::string, std::vector<std::int64_t>> controllers;  // or ZooKeeper servers
+    for (const auto& [id, controller] : layout_.controllers)
       controllers[controller.rack].push_back(id);
-      if (!controller.rack.empty()) racks.try_emplace(controller.rack);
+    for (std::int64_t id = 0; const std::string& rack : layout_.quorum_racks) {
+      if (ensemble) controllers[rack].push_back(++id);
+      if (!rack.empty()) racks.try_emplace(rack);
     }
     if (racks.empty()) notes_.emplace_back("no rack was lost: the brokers are in no rack");
     if (!racks.empty() && controllers.contains("")) {
-      notes_.emplace_back(
-          "separate controllers survive the loss of each rack; \"controller racks\" places them");
+      notes_.push_back(
+          fmt::format("{} survive the loss of each rack; \"controller racks\" places them",
+                      ensemble ? "ZooKeeper servers" : "separate controllers"));
     }
     for (const auto& [rack, brokers] : racks) {
       std::vector<std::string> targets, lost;
@@ -116,9 +158,12 @@ class FailureList {
         targets.push_back(broker_target(id));
         ids.push_back(layout_.brokers.at(id).real_id);
       }
-      for (const std::int64_t id : controllers[rack]) targets.push_back(controller_target(id));
+      for (const std::int64_t id : controllers[rack])
+        targets.push_back(ensemble ? fmt::format("zookeeper({})", id) : controller_target(id));
       if (!brokers.empty()) lost.push_back(servers_text("broker", ids));
-      if (!controllers[rack].empty()) lost.push_back(servers_text("controller", controllers[rack]));
+      if (!controllers[rack].empty())
+        lost.push_back(
+            servers_text(ensemble ? "ZooKeeper server" : "controller", controllers[rack]));
       // broker.rack may be any text.
       std::string name = "rack-" + rack.substr(0, 100);
       std::replace_if(
@@ -134,7 +179,9 @@ class FailureList {
            fmt::format("rack {} lost", rack),
            fmt::format("power loss of {}", fmt::join(lost, " and ")),
            {},
-           {}},
+           {},
+           brokers,
+           holds_quorum(rack)},
           fault_at<faults::PowerLoss>(at_, std::move(targets)));
     }
   }

@@ -23,7 +23,9 @@ struct Failure {
   std::string title;   // "rack a lost"
   std::string detail;  // "power loss of brokers 103, 147 for 60 s"
   std::vector<scenario::Fault> faults;
-  Duration chaos;  // from ready until the heal
+  Duration chaos;                                // from ready until the heal
+  std::vector<std::int64_t> without_power = {};  // brokers
+  bool loses_quorum = false;
 };
 
 struct FailureOptions {

@@ -41,6 +41,12 @@ std::int64_t config_number(const scenario::ConfigMap& config, const std::string&
   return otherwise;
 }
 
+bool Layout::Topic::depends_on(const std::vector<std::int64_t>& some) const {
+  const auto is_among = [&some](std::int64_t id) { return std::ranges::count(some, id) > 0; };
+  return std::ranges::any_of(
+      assignment, [&](const auto& replicas) { return std::ranges::all_of(replicas, is_among); });
+}
+
 std::int64_t Layout::busiest_broker() const {
   std::map<std::int64_t, std::pair<double, std::int64_t>> loads = {{brokers.begin()->first, {}}};
   for (const auto& [name, topic] : topics) {
@@ -80,6 +86,8 @@ Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed) {
       out.controllers[id.value()] = server;
     }
   }
+  for (const world::NodeIndex node : roster.quorum())
+    out.quorum_racks.push_back(roster.racks.contains(node) ? roster.racks.at(node) : "");
   for (const scenario::Topic& topic : model.topics) {
     Layout::Topic& placed = out.topics[topic.name];
     placed.min_insync_replicas =

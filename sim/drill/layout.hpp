@@ -25,9 +25,13 @@ struct Layout {
     std::int64_t min_insync_replicas = 1;  // as configured; Kafka caps it at the replication factor
     double bytes_per_hour = 0;
     bool written = false;
+
+    // Whether these brokers have all replicas of one of its partitions.
+    [[nodiscard]] bool depends_on(const std::vector<std::int64_t>& some) const;
   };
   std::map<std::int64_t, Server> brokers;
   std::map<std::int64_t, Server> controllers;  // that are no brokers
+  std::vector<std::string> quorum_racks;       // of each voter, or of each ZooKeeper server
   std::map<std::string, Topic> topics;
 
   // The one that leads the most bytes, and then the most partitions.

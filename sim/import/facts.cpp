@@ -50,13 +50,20 @@ std::vector<std::string> Notes::lines() const {
 void Facts::place(const std::string& topic, std::int32_t partition, Replicas replicas) {
   TopicFacts& facts = topics[topic];
   facts.partitions = std::max(facts.partitions, partition + 1);
+  for (const BrokerId id : replicas) brokers.try_emplace(id);
+  if (facts.reassigned.contains(partition)) return;
   Replicas& known = facts.replicas[partition];
   if (!known.empty() && known != replicas) {
     notes.add(Notes::Kind::kAssumed, "of several assignments of a partition, the last one holds",
               fmt::format("{}-{}", topic, partition));
   }
-  for (const BrokerId id : replicas) brokers.try_emplace(id);
   known = std::move(replicas);
+}
+
+void Facts::reassign(const std::string& topic, std::int32_t partition, Replicas replicas) {
+  topics[topic].reassigned.erase(partition);
+  place(topic, partition, std::move(replicas));
+  topics[topic].reassigned.insert(partition);
 }
 
 bool remove_replicas(Replicas& replicas, const Replicas& ids) {

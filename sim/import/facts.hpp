@@ -29,6 +29,7 @@ struct TopicFacts {
   std::int32_t partitions = 0;
   std::int32_t replication_factor = 0;  // 0: no source has described the topic as a whole
   std::map<std::int32_t, Replicas> replicas;
+  std::set<std::int32_t> reassigned;  // partitions
   Properties config;
   std::optional<std::int64_t> records_per_hour;
   std::optional<std::int64_t> record_bytes;
@@ -66,6 +67,7 @@ struct Facts {
   std::map<BrokerId, BrokerFacts> brokers;
   std::set<BrokerId> voters;                         // of the metadata quorum; empty: not known
   std::map<BrokerId, std::string> controller_racks;  // of voters that are no brokers
+  bool zookeeper = false;
   std::optional<bool> elr;
   Properties server_config;  // of brokers whose id is not known
   Properties controller_config;
@@ -74,10 +76,13 @@ struct Facts {
   std::map<std::string, GroupFacts> groups;
   std::optional<Properties> producer_config;
   std::map<std::string, GroupFacts> consumers;  // by group.id; "" for all groups
+  std::set<std::string> unread;  // what the cluster refused to tell: "configs of topics"
   Notes notes;
 
   // Notes it if the partition had other replicas before.
   void place(const std::string& topic, std::int32_t partition, Replicas replicas);
+  // The same for a planned assignment, which only a later plan overrides.
+  void reassign(const std::string& topic, std::int32_t partition, Replicas replicas);
 };
 
 // False, and without effect, where that would remove none or all.

@@ -78,13 +78,15 @@ Result<Imported> imported(Facts facts, const ImportOptions& options) {
   model.name = unique_name(options.name, no_names);
   if (const Result<> added = add_servers(facts, brokers.value(), model.cluster); !added)
     return added.error();
-  model.story = "An imported cluster without faults.";
+  model.story = "An imported cluster. Its file begins with what the import assumed.";
+  for (const std::string& what : facts.unread)
+    model.story += fmt::format(" The import could not read {}.", what);
   model.topics = scenario_topics(facts);
   model.clients = scenario_clients(facts);
   set_rates(facts, options.rate_max, model);
   facts.notes.add(Notes::Kind::kAssumed,
-                  "servers behave as Kafka 4, on the default network and disks; preferred replicas "
-                  "lead, and logs are empty at the start");
+                  "servers behave as Kafka 4 and start at once, on the default network and disks; "
+                  "preferred replicas lead, and logs are empty at the start");
   Imported out{"", summary_of(model), facts.notes.lines()};
   for (const std::string& note : out.notes) out.text += comment_text(note);
   out.text += scenario::write(model);

@@ -98,7 +98,7 @@ Result<> read_reassignment(std::string_view text, std::size_t line, Facts& facts
     const std::int32_t partition = index_in(member(entry, "partition"));
     const std::string problem = partition_problem(topic->text, partition, replicas);
     if (!problem.empty()) return wrong(entry.place, problem);
-    facts.place(topic->text, partition, std::move(replicas));
+    facts.reassign(topic->text, partition, std::move(replicas));
   }
   return Ok{};
 }

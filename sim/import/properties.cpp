@@ -89,7 +89,7 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
   const std::set<BrokerId> voters = voters_in(take_value(given, "controller.quorum.voters"));
   if (!voters.empty()) facts.voters = voters;
   if (!take_value(given, "zookeeper.connect").empty() && roles.empty()) {
-    facts.notes.add(Notes::Kind::kMapped, "ZooKeeper becomes a KRaft quorum");
+    facts.zookeeper = true;
     facts.elr = false;
   }
   const std::string rack = take_value(given, "broker.rack");
@@ -129,7 +129,9 @@ Result<> read_client_properties(std::string_view text, const std::string& file, 
            scenario::has_config(ConfigKind::kProducer, config.first);
   };
   if (!writes && !reads && std::none_of(given.begin(), given.end(), of_clients))
-    return Error{file + ": there is no config of a Kafka client in it (NAME=VALUE)"};
+    return Error{file +
+                 ": there is no config of a Kafka client in it (NAME=VALUE, with the Java client's "
+                 "names and no prefix)"};
   std::string group = take_value(given, "group.id");
   if (is_placeholder(group)) group.clear();
   const bool is_static = !take_value(given, "group.instance.id").empty();

@@ -50,6 +50,7 @@ class ClusterReader {
 
  private:
   void unread(std::string_view what, std::string_view why, std::string subject = {}) {
+    facts_.unread.emplace(what);
     facts_.notes.add(Notes::Kind::kLeftOut,
                      fmt::format("{}, which could not be read ({})", what, why),
                      std::move(subject));

@@ -36,6 +36,11 @@ void set_brokers(const Facts& facts, scenario::Cluster& cluster) {
 }
 
 void set_controllers(Facts& facts, scenario::Cluster& cluster) {
+  if (facts.zookeeper && facts.voters.empty()) {
+    cluster.metadata = scenario::MetadataKind::kZooKeeper;
+    return facts.notes.add(Notes::Kind::kAssumed, "3 ZooKeeper servers, in no rack");
+  }
+  if (facts.zookeeper) facts.notes.add(Notes::Kind::kMapped, "ZooKeeper becomes a KRaft quorum");
   if (facts.voters.empty()) {
     return facts.notes.add(Notes::Kind::kAssumed, "3 separate KRaft controllers, in no rack");
   }
@@ -156,7 +161,7 @@ Result<> add_servers(Facts& facts, std::size_t least, scenario::Cluster& cluster
   drop_topic_defaults(common);
   common = compatible_configs(kServer, {}, common, facts.notes);
   cluster.config = config_map(common);
-  cluster.elr = facts.elr.value_or(true);
+  cluster.elr = facts.elr.value_or(true) && !cluster.has_zookeeper();
   std::map<std::string, std::string> racks = rack_names(facts);
   set_controller_racks(facts, racks, cluster);
   for (const auto& [id, broker] : facts.brokers) {

@@ -117,7 +117,7 @@ std::vector<Chart> charts_of(const Series& series) {
                              Unit::kCount,
                              {line("records", Unit::kCount, &Interval::lag)}},
                             {"Partitions",
-                             "internal topics included",
+                             "as the controller sees them, with internal topics",
                              Unit::kCount,
                              {line("under-replicated", Unit::kCount, &Interval::under_replicated),
                               line("offline", Unit::kCount, &Interval::offline)}}};
