@@ -100,7 +100,10 @@ bool Readers::take(Waiting& waiting, const ReadScope& scope,
     waiting.batches.push_back(batch);
     if (waiting.bytes >= waiting.request.max_bytes) return true;
   }
-  return false;
+  // A chunk begins at an index entry and ends inside a batch, so it never quite fills a request of
+  // its own size. The rest is not worth another chunk, for which the whole response would wait.
+  return waiting.bytes >= kChunkMax / 2 &&
+         waiting.request.max_bytes - waiting.bytes <= kChunkMax / 16;
 }
 
 bool Readers::next_segment(Waiting& waiting, const ReadScope& scope) {

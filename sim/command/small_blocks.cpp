@@ -1,7 +1,7 @@
-// The program's operator new: blocks of up to 16 KiB come from free lists by size. A simulated run
-// makes some five small blocks per event, and glibc's general allocator costs a tenth of it; its
-// chunks of history (base/chunked.hpp) lie here too, in huge pages, where they cost no page faults.
-// Larger blocks are malloc's. Memory of small blocks is kept for later ones, never given back.
+// The program's operator new: blocks of up to 1 KiB come from free lists by size, in huge pages. A
+// simulated run makes some five small blocks per event, and glibc's general allocator costs a tenth
+// of it. Their memory is kept for later blocks of the same size, never given back. Larger blocks
+// are malloc's, which reuses the memory of a past backlog for any size.
 //
 // Linked into programs that run simulations, beside their main; the sanitizers keep their own. Each
 // thread has its own lists, and a block may be freed by another thread than made it.
@@ -29,10 +29,8 @@
 namespace {
 
 constexpr std::size_t kStep = 16;
-constexpr std::size_t kFineMax = 1024;  // in steps of kStep up to here, then eight per doubling
-constexpr std::size_t kFineClasses = kFineMax / kStep;
-constexpr std::size_t kBlockMax = std::size_t{16} << 10;
-constexpr std::size_t kClasses = kFineClasses + 4 * 8;
+constexpr std::size_t kBlockMax = 1024;
+constexpr std::size_t kClasses = kBlockMax / kStep;
 constexpr std::size_t kPage = std::size_t{16} << 10;    // holds blocks of one size
 constexpr std::size_t kRegion = std::size_t{16} << 30;  // addresses, not memory
 constexpr std::size_t kPages = kRegion / kPage;
@@ -56,20 +54,8 @@ struct Region {
   std::uint8_t size_class[kPages]{};
 };
 
-// A coarse class is (9 to 16) << shift, shift from 7 on.
-constexpr std::size_t class_of(std::size_t size) {
-  if (size <= kFineMax) return size == 0 ? 0 : (size - 1) / kStep;
-  const auto shift = static_cast<std::size_t>(std::bit_width(size - 1)) - 4;
-  return kFineClasses + (shift - 7) * 8 + ((size - 1) >> shift) - 8;
-}
-constexpr std::size_t block_size(std::size_t index) {
-  if (index < kFineClasses) return (index + 1) * kStep;
-  const std::size_t coarse = index - kFineClasses;
-  return (coarse % 8 + 9) << (coarse / 8 + 7);
-}
-static_assert(block_size(class_of(kFineMax + 1)) == 1152 && class_of(1152) == class_of(1025));
-static_assert(block_size(class_of(2048)) == 2048 && block_size(class_of(2049)) == 2304);
-static_assert(class_of(kBlockMax) == kClasses - 1 && block_size(kClasses - 1) == kBlockMax);
+constexpr std::size_t class_of(std::size_t size) { return size == 0 ? 0 : (size - 1) / kStep; }
+constexpr std::size_t block_size(std::size_t index) { return (index + 1) * kStep; }
 
 constinit thread_local Class classes[kClasses]{};
 constinit Region region{};
@@ -101,16 +87,12 @@ void* allocate(std::size_t size) {
   Class& cls = classes[index];
   const std::size_t size = block_size(index);
   if (static_cast<std::size_t>(cls.end - cls.at) < size) {
-    // Large blocks get several pages at once, lest much of each is left over.
-    const std::size_t pages = index < kFineClasses ? 1 : 4;
     std::byte* begin = region_begin();
-    const std::size_t page = begin == nullptr ? kPages : region.used.fetch_add(pages);
-    if (page + pages > kPages) return allocate(size);
-    for (std::size_t i = 0; i < pages; ++i) {
-      region.size_class[page + i] = static_cast<std::uint8_t>(index);
-    }
+    const std::size_t page = begin == nullptr ? kPages : region.used.fetch_add(1);
+    if (page >= kPages) return allocate(size);
+    region.size_class[page] = static_cast<std::uint8_t>(index);
     cls.at = begin + page * kPage;
-    cls.end = cls.at + pages * kPage;
+    cls.end = cls.at + kPage;
   }
   std::byte* block = cls.at;
   cls.at += size;

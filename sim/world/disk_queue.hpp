@@ -16,7 +16,7 @@ namespace logarium::world {
 class DiskQueue {
  public:
   // With `packs`, the operations behind so many or behind so many bytes are packed.
-  static constexpr std::size_t kPlainOperations = 2048;
+  static constexpr std::size_t kPlainOperations = 1024;
   static constexpr std::int64_t kPlainBytes = std::int64_t{2} << 20;
   struct Options {
     bool packs = false;
