@@ -74,6 +74,7 @@ struct Writer {
   std::int64_t acked = 0, failed = 0, unknown = 0, unanswered = 0;
   std::int64_t resent =
       0;  // its application may have sent them again, so that they are stored twice
+  std::int64_t blocked = 0;  // failed for lack of time before they were in a batch
   std::map<std::int16_t, std::int64_t> errors = {};
   std::int16_t last_error = 0;  // 0 after a success
   Latencies latency = {};       // from sending to the acknowledgement

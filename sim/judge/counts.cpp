@@ -465,6 +465,19 @@ Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
   return doubt;
 }
 
+Duration Counter::doubt_of_reads(const scenario::CountName& name) const {
+  Duration longest;
+  for (const auto& [group, wait] : evidence_.doubtful_reads) {
+    if (name.group.empty() || name.group == group) longest = std::max(longest, wait);
+  }
+  for (const Evidence::UnseenRead& one : evidence_.unseen_reads) {
+    const bool in_group = name.group.empty() || one.group.empty() || name.group == one.group;
+    const bool in_topic = one.topic.empty() || has_topic(name, one.topic);
+    if (in_group && in_topic && has_client(name, one.client)) longest = std::max(longest, one.time);
+  }
+  return longest;
+}
+
 Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
   using Kind = history::Committer::Kind;
   const Kind kind = name.count->has(Count::kOfGroups) ? Kind::kOffsets : Kind::kTransactions;
@@ -499,11 +512,9 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     }
     return longest.whole_ms();
   }
+  if (name.count->name == "longest unread") return doubt_of_reads(name).whole_ms();
   if (name.count->name.ends_with("without reads")) {
-    Duration longest;
-    for (const auto& [group, wait] : evidence_.doubtful_reads) {
-      if (name.group.empty() || name.group == group) longest = std::max(longest, wait);
-    }
+    const Duration longest = doubt_of_reads(name);
     // It may have wanted every partition.
     const bool summed = name.count->name != "seconds without reads";
     return whole_seconds(longest) * (summed ? std::ssize(run_.history().partitions()) : 1);

@@ -40,6 +40,7 @@ class Counter {
   [[nodiscard]] bool touches(const Filter& filter, const std::string& topic) const;
   [[nodiscard]] std::string topic_of(Uuid id) const;
   [[nodiscard]] Duration doubt_of_writes(const scenario::CountName& name) const;
+  [[nodiscard]] Duration doubt_of_reads(const scenario::CountName& name) const;
   [[nodiscard]] Duration doubt_of_commits(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t unclaimed_records(const Filter& filter) const;
   [[nodiscard]] bool any_producer(const Filter& filter) const;

@@ -37,6 +37,13 @@ struct Evidence {
   std::map<history::WriterId, Duration> doubtful_latencies;
   // By group: for how long a client that may be one of its consumers had no coordinator.
   std::map<std::string, Duration> doubtful_reads;
+  // For how long a consumer may have waited without a fetch. An empty group or topic: any.
+  struct UnseenRead {
+    history::ClientId client = 0;
+    std::string group, topic;
+    Duration time;
+  };
+  std::vector<UnseenRead> unseen_reads;
   // For how long a client could not reach its coordinator, and may have had something to commit.
   std::map<history::Committer, Duration> doubtful_commits;
   std::vector<std::string> doubts;  // each makes the run inconclusive

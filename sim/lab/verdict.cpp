@@ -96,6 +96,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   evidence.doubtful_waits = lab.feed().doubtful_waits();
   evidence.doubtful_commits = lab.feed().commits().doubts();
   evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
+  lab.feed().reads().doubts().add_to(evidence);
   add_timestamps(lab, evidence);
   add_duplicates(fates, judging, evidence);
   add_faults(lab.faults(), judging, evidence);

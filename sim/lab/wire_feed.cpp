@@ -156,8 +156,7 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
         history().written_to_leader(attempt.partition, attempt.base + attempt.batch.record_count,
                                     now);
       }
-      history().writer(writer).latency.add(now - since,
-                                           static_cast<std::uint32_t>(attempt.batch.record_count));
+      timestamps_.add_latencies(attempt, history().writer(writer).latency);
     } else {
       history().waiter(writer, attempt.partition).failed(since, now);
     }

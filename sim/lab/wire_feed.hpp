@@ -93,9 +93,9 @@ class WireFeed final : public run::RealClients {
 
   run::Run& run_;
   const Ledger& ledger_;
-  WireReads reads_{run_};
-  WireCommits commits_{run_};
   WireTimestamps timestamps_{run_};
+  WireReads reads_{run_, timestamps_};
+  WireCommits commits_{run_};
   std::map<NodeIndex, Peer> peers_;
   std::map<std::pair<history::WriterId, PartitionRef>, Duration> doubts_;  // that are over
   std::map<history::WriterId, Duration> doubtful_latencies_;

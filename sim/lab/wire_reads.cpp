@@ -9,6 +9,7 @@
 #include "engine/protocol/messages/heartbeat.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
+#include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/sync_group.hpp"
@@ -48,6 +49,7 @@ std::optional<PartitionRef> WireReads::known(const std::string& topic, Uuid id,
 }
 
 void WireReads::requested(Ledger::Line line, const Client& client, const Message& request) {
+  doubts_.connected(client.node);
   if (is<protocol::FetchRequest>(request))
     return fetch(line, client, as<protocol::FetchRequest>(request));
   hear_search(client, request);
@@ -58,6 +60,8 @@ void WireReads::answered(Ledger::Line line, const Client& client, const Message&
                          const Message& response) {
   if (is<protocol::FetchResponse>(response)) {
     deliver(line, client, as<protocol::FetchResponse>(response));
+  } else if (is<protocol::ListOffsetsResponse>(response)) {
+    hear_listed(client, as<protocol::ListOffsetsResponse>(response));
   } else if (is<protocol::OffsetFetchResponse>(response)) {
     const auto& told = as<protocol::OffsetFetchResponse>(response);
     hear_offsets(client, told.topics);
@@ -96,6 +100,7 @@ bool WireReads::joining(NodeIndex client, const std::string& group) const {
 }
 
 void WireReads::left(const Client& client) {
+  doubts_.disconnected(client.node);
   for (auto& [group, membership] : memberships_[client.node]) membership.active = false;
   std::erase_if(searching_since_,
                 [&client](const auto& one) { return one.first.first == client.node; });
@@ -155,11 +160,19 @@ void WireReads::hear_search(const Client& client, const Message& request) {
 void WireReads::hear_membership(Ledger::Line line, const Client& client, const Message& request) {
   const auto leave = [&](const std::string& group) {
     auto& own = memberships_[client.node];
-    if (const auto found = own.find(group); found != own.end()) found->second.active = false;
+    if (!own.contains(group)) return;
+    own[group].active = false;
+    doubts_.leaves(client.node, reader_of_group(group));
+  };
+  const auto polls_within = [&](const auto& asked) {
+    if (asked.rebalance_timeout_ms <= 0) return;
+    doubts_.joins(client.node, reader_of_group(asked.group_id),
+                  milliseconds(asked.rebalance_timeout_ms));
   };
   if (is<protocol::JoinGroupRequest>(request)) {
     const auto& asked = as<protocol::JoinGroupRequest>(request);
     Membership& own = join(client, asked.group_id);
+    polls_within(asked);
     own.join_line = line;
     own.joins_until = kNever;
     if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
@@ -171,6 +184,7 @@ void WireReads::hear_membership(Ledger::Line line, const Client& client, const M
     const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
     if (asked.member_epoch < 0) return leave(asked.group_id);
     Membership& own = join(client, asked.group_id);
+    polls_within(asked);
     own.join_line = line;
     own.joins_until = asked.member_epoch == 0 ? kNever : Instant{0};
     if (!asked.subscribed_topic_names) return;
@@ -211,6 +225,23 @@ void WireReads::hear_assignment(const Client& client, const Message& request,
 }
 
 // ---- fetches ------------------------------------------------------------------------------------
+
+bool WireReads::is_new_to(const Client& client, PartitionRef ref) {
+  if (!memberships_[client.node].empty()) return false;
+  const auto alone = alone_.find(client.node);
+  const history::Reading* reading =
+      alone == alone_.end() ? nullptr : history().reading(alone->second, ref);
+  return reading == nullptr || !reading->wanted;
+}
+
+void WireReads::hear_listed(const Client& client, const protocol::ListOffsetsResponse& response) {
+  for (const auto& topic : response.topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (ref && is_new_to(client, *ref)) doubts_.offset_listed(client.node, *ref, one.error_code);
+    }
+  }
+}
 
 // The fetches of a member that is leaving stay its group's.
 void WireReads::bind(const Client& client, PartitionRef ref, Fetching& fetching) {
@@ -270,9 +301,11 @@ void WireReads::fetch(Ledger::Line line, const Client& client,
       const auto ref = known(topic.topic, topic.topic_id, partition.partition);
       if (!ref) continue;
       Fetching& fetching = own[*ref];
+      const Offset to(partition.fetch_offset);
+      if (fetching.readers.empty() && is_new_to(client, *ref))
+        doubts_.first_fetch(client.node, *ref, to);
       bind(client, *ref, fetching);
       fetching.current = true;
-      const Offset to(partition.fetch_offset);
       const Offset before = std::exchange(fetching.asked, to);
       // An offset beyond the log is no position: the client will be told to reset it.
       const bool moved = to != before && to != fetching.next && to >= Offset(0);

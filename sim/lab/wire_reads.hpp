@@ -12,17 +12,20 @@
 #include <vector>
 
 #include "sim/lab/ledger.hpp"
+#include "sim/lab/wire_read_doubts.hpp"
 
 namespace logarium::protocol {
 struct FetchRequest;
-}
+struct ListOffsetsResponse;
+}  // namespace logarium::protocol
 
 namespace logarium::lab {
 
 class WireReads {
  public:
-  // REQUIRES: the run outlives it.
-  explicit WireReads(run::Run& run) : run_(run) {}
+  // REQUIRES: both outlive it.
+  WireReads(run::Run& run, const WireTimestamps& timestamps)
+      : run_(run), doubts_(run, timestamps) {}
 
   void requested(Ledger::Line line, const Client& client, const Message& request);
   void answered(Ledger::Line line, const Client& client, const Message& request,
@@ -36,6 +39,7 @@ class WireReads {
                                                            PartitionRef ref) const;
   [[nodiscard]] protocol::ErrorCode last_error(NodeIndex client, PartitionRef ref) const;
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
+  [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
   // Client ids whose fetches fit more than one group.
   [[nodiscard]] const std::set<std::string>& ambiguous() const { return ambiguous_; }
   // By group: the longest that a client which was no member yet looked for the coordinator. Nothing
@@ -77,6 +81,9 @@ class WireReads {
   void hear_search(const Client& client, const Message& request);
   void hear_membership(Ledger::Line line, const Client& client, const Message& request);
   void hear_assignment(const Client& client, const Message& request, const Message& response);
+  // Whether nothing in the history shows yet that the client wants the partition.
+  [[nodiscard]] bool is_new_to(const Client& client, PartitionRef ref);
+  void hear_listed(const Client& client, const protocol::ListOffsetsResponse& response);
   void bind(const Client& client, PartitionRef ref, Fetching& fetching);
   void fetch(Ledger::Line line, const Client& client, const protocol::FetchRequest& request);
   [[nodiscard]] history::Skip reason_for(history::ReaderId reader, PartitionRef ref, Offset to,
@@ -92,6 +99,7 @@ class WireReads {
                                             PartitionRef ref);
 
   run::Run& run_;
+  ReadDoubts doubts_;
   std::map<Ledger::Line, std::map<PartitionRef, Fetching>> fetches_;
   std::map<NodeIndex, std::map<std::string, Membership>> memberships_;
   std::map<std::string, history::ReaderId> groups_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/protocol/messages/fetch.hpp"
+#include "engine/protocol/records.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -32,15 +33,36 @@ WireTimestamps::Flow& WireTimestamps::flow_of(const Attempt& attempt) {
   Flow& flow = at->second;
   if (!fresh) return flow;
   flow.active = first_contacts_.at(client);
-  for (const auto& period : {leaderless_[attempt.partition], cut_off_[client]}) {
-    if (!period || period->length() < kLate || period->to < flow.active ||
-        attempt.sent - period->to > kLongestReconnect)
-      continue;
-    const history::Period other = flow.hindered.value_or(*period);
-    flow.hindered =
-        history::Period{std::min(other.from, period->from), std::max(other.to, period->to)};
-  }
+  flow.hindered = recent_outage(client, attempt.partition, flow.active);
   return flow;
+}
+
+std::optional<history::Period> WireTimestamps::recent_outage(NodeIndex client, PartitionRef ref,
+                                                             Instant since) const {
+  std::optional<history::Period> out;
+  for (const auto& period : {leaderless_.contains(ref) ? leaderless_.at(ref) : std::nullopt,
+                             cut_off_.contains(client) ? cut_off_.at(client) : std::nullopt}) {
+    if (!period || period->length() < kLate || period->to < since ||
+        run_.world().now() - period->to > kLongestReconnect)
+      continue;
+    const history::Period other = out.value_or(*period);
+    out = history::Period{std::min(other.from, period->from), std::max(other.to, period->to)};
+  }
+  return out;
+}
+
+void WireTimestamps::add_latencies(const Attempt& attempt, history::Latencies& latencies) const {
+  const Instant now = run_.world().now(), since = waits_since(attempt);
+  if (since >= attempt.sent)
+    return latencies.add(now - since, static_cast<std::uint32_t>(attempt.batch.record_count));
+  const std::int64_t began_ms = run_.world().options().wall_start.unix_ms();
+  const std::int64_t sent_ms = began_ms + Duration{attempt.sent.ns}.whole_ms();
+  protocol::RecordReader reader(attempt.batch);
+  for (protocol::RecordView record; reader.next(record);) {
+    const Instant made{
+        milliseconds(std::clamp(record.timestamp, began_ms, sent_ms) - began_ms + 1).ns};
+    latencies.add(now - std::clamp(made, since, attempt.sent));
+  }
 }
 
 // A client connects at the latest when it is given a record, unless the server is down.
@@ -125,7 +147,12 @@ void WireTimestamps::ended(const Attempt& attempt) {
   Flow& flow = known->second;
   --flow.unanswered;
   flow.active = now;
-  if (attempt.acks == 0 || attempt.outcome == Attempt::Outcome::kAcked) {
+  // Such an error is about these records, and holds up no others.
+  const auto error = static_cast<protocol::ErrorCode>(attempt.error);
+  const bool invalid = error == protocol::ErrorCode::kMessageTooLarge ||
+                       error == protocol::ErrorCode::kInvalidRecord ||
+                       error == protocol::ErrorCode::kInvalidTimestamp;
+  if (attempt.acks == 0 || attempt.outcome == Attempt::Outcome::kAcked || invalid) {
     flow.ended = now;
   } else {
     flow.hinder(attempt.sent, now);

@@ -44,6 +44,11 @@ class WireTimestamps {
   [[nodiscard]] Duration doubt(const Attempt& attempt) const {
     return waits_[attempt.number].doubt;
   }
+  // One value for each record of an attempt that is acknowledged now.
+  void add_latencies(const Attempt& attempt, history::Latencies& latencies) const;
+  // What has just kept the client from the partition's leader, if that lasted beyond `since`.
+  [[nodiscard]] std::optional<history::Period> recent_outage(NodeIndex client, PartitionRef ref,
+                                                             Instant since) const;
   // The ids of the clients that pass on timestamps.
   [[nodiscard]] const std::set<std::string>& passing_on() const { return passing_on_; }
 

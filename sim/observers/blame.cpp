@@ -302,6 +302,7 @@ Cause Blame::follow(const Request& request) const {
     return *stuck;
   }
   if (auto cause = locked_out(request, broker)) return *cause;
+  if (auto cause = stranded(request)) return *cause;
   const auto throttled = clues_.throttled_until.find(request.client);
   if (throttled != clues_.throttled_until.end() &&
       throttled->second + kUnusual > scene_.world.now()) {
@@ -309,6 +310,20 @@ Cause Blame::follow(const Request& request) const {
   }
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
   return or_setback(request.client, at_client(request, broker));
+}
+
+// A client that reaches no broker cannot learn their new addresses until it bootstraps again.
+std::optional<Cause> Blame::stranded(const Request& request) const {
+  const auto reached = [&](NodeIndex one) { return scene_.world.connected(request.client, one); };
+  if (request.config == nullptr || !scene_.world.tried_old_address(request.client) ||
+      std::ranges::any_of(scene_.driver.roster().brokers, reached)) {
+    return std::nullopt;
+  }
+  if (!request.config->rebootstraps()) return Cause{Why::kOldAddresses};
+  return Cause{Why::kOldAddresses,
+               {},
+               shorter("metadata.recovery.rebootstrap.trigger.ms", Advice::Scope::kClient,
+                       request.config->metadata_recovery_rebootstrap_trigger_ms, 5000)};
 }
 
 // What keeps a broker that can be reached from answering.

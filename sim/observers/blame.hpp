@@ -119,6 +119,7 @@ class Blame {
   [[nodiscard]] Cause awaited(NodeIndex follower) const;
   [[nodiscard]] Cause lagging(NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;
+  [[nodiscard]] std::optional<Cause> stranded(const Request& request) const;
   [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Cause at_client(const Request& request, std::optional<NodeIndex> broker) const;
   [[nodiscard]] Advice timeout_of(const Request& request, NodeIndex broker) const;

@@ -93,6 +93,8 @@ constexpr WhyRow kWhyRows[] = {
      "requests to {node} or their responses are dropped again and again", kHides},
     {Why::kReplicaFetchWait, "replica fetch wait",
      "the leader holds the fetch of follower {node} until it has enough data", kAdds},
+    {Why::kOldAddresses, "old addresses",
+     "the client tries addresses that the brokers no longer have", kHides},
 };
 
 }  // namespace

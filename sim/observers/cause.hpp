@@ -70,6 +70,7 @@ enum class Why : std::uint8_t {
   kControllerFailover,
   kDropped,
   kReplicaFetchWait,
+  kOldAddresses,
 };
 
 struct WhyRow {

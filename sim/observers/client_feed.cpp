@@ -261,6 +261,7 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
                           !history_.partitions_of(writer.topic).empty();
     if (!replaced) waiter.failed(since, now);
   } else if (result.error == protocol::ErrorCode::kRequestTimedOut) {
+    writer.blocked += write.records;
     // It could have gone to any partition.
     for (const PartitionRef ref : history_.destinations_of(writer.topic)) {
       history_.waiter(id, ref).failed(since, now);

@@ -163,7 +163,12 @@ std::string group_missing(const world::World& world, const scenario::Driver& dri
       return world.name(member.node) + " is still processing records";
   }
   const checkers::GroupState* known = state.groups().find(group_ref(group));
-  return known == nullptr ? "" : former_owner(world, *known);
+  if (known == nullptr) return {};
+  if (known->state == note::GroupState::kEmpty && !holdings.owners.empty()) {
+    return fmt::format("{} has not learned that {} removed it",
+                       world.name(holdings.owners.begin()->second), group);
+  }
+  return former_owner(world, *known);
 }
 
 }  // namespace

@@ -82,6 +82,7 @@ struct Process {
   bool application_running = false;  // started() was called in this incarnation
   bool finishing = false;            // asked to stop; its application finishes what it works on
 
+  bool tried_old_address = false;  // in its last attempt to connect
   bool paused = false;
   FaultTag pause_tag, slow_tag, clock_tag;
   std::int64_t slow_factor = 1;

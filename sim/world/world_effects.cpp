@@ -124,10 +124,11 @@ void World::transmit(NodeIndex node, ConnectionId connection, const Exchange& ex
 }
 
 void World::open_connection(NodeIndex node, const Connect& effect) {
-  const Process& process = at(node);
+  Process& process = at(node);
   const auto address = by_address_.find(effect.to);
   // No machine has the address any more, so the node's own timeout ends the attempt.
-  if (address != by_address_.end() && !address->second) return;
+  process.tried_old_address = address != by_address_.end() && !address->second;
+  if (process.tried_old_address) return;
   const std::optional<NodeIndex> target =
       address == by_address_.end() ? find(effect.to.host) : address->second;
   if (!target) {

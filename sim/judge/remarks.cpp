@@ -1,0 +1,171 @@
+#include "sim/judge/remarks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
+#include "engine/protocol/error_code.hpp"
+#include "sim/checkers/names.hpp"
+#include "sim/judge/finding_names.hpp"
+#include "sim/judge/idle_faults.hpp"
+#include "sim/run/groups.hpp"
+#include "sim/scenario/check.hpp"
+#include "sim/scenario/notices.hpp"
+
+namespace logarium::run {
+namespace {
+
+// Where a leader refused batches as out of sequence. One that does not know a producer takes any of
+// its batches as the first; an earlier one, sent to a leader that died, then waits in vain.
+std::string out_of_sequence(const Run& run) {
+  std::string found;
+  for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
+    if (!run.suite().state().sends().any_sent_anew(partition.ref)) continue;
+    found += (found.empty() ? "" : ", ") + checkers::name_of(partition.ref);
+  }
+  return found;
+}
+
+// "producers reported errors for 15 records: REQUEST_TIMED_OUT 15"
+void add_failed_sends(Outcome& outcome, const Run& run) {
+  std::map<std::int16_t, std::int64_t> failed;
+  std::int64_t blocked = 0;
+  for (const Records::Producer& one : outcome.records.producers) {
+    blocked += one.sent.blocked;
+    for (const auto& [error, records] : one.sent.errors) failed[error] += records;
+  }
+  if (failed.empty()) return;
+  std::string remark =
+      fmt::format("{} failed:", outcome.counts.at("failed") == 1
+                                    ? "1 record"
+                                    : fmt::format("{} records", outcome.counts.at("failed")));
+  for (const auto& [error, records] : failed) {
+    remark += fmt::format("{} {} {}", error == failed.begin()->first ? "" : ",",
+                          protocol::name_of(static_cast<protocol::ErrorCode>(error)), records);
+  }
+  if (blocked > 0) {
+    remark += fmt::format(
+        "; {} of them got no room in buffer.memory, or no metadata, within max.block.ms", blocked);
+  }
+  if (const auto read = outcome.counts.find("failed and read");
+      read != outcome.counts.end() && read->second > 0) {
+    remark += fmt::format(
+        "; {} of them {} stored and read anyway, so sending them again creates duplicates",
+        read->second, read->second == 1 ? "was" : "were");
+  }
+  const bool timed_out =
+      failed.contains(static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut));
+  if (const std::string where = out_of_sequence(run); timed_out && !where.empty()) {
+    remark += fmt::format(
+        "; leaders of {} refused batches as out of sequence, which they do until "
+        "delivery.timeout.ms when a later batch came first (KAFKA-14359)",
+        where);
+    if (outcome.sample > 1) {
+      remark += "; sampling makes that more frequent, since leaders have heard of fewer producers";
+    }
+  }
+  outcome.remarks.push_back(with_topic_names(std::move(remark), outcome.topic_names));
+}
+
+void add_unstored_sends(Outcome& outcome) {
+  std::int64_t unstored = 0;
+  for (const Records::Producer& one : outcome.records.producers) unstored += one.stored.unstored;
+  if (unstored == 0 || outcome.lab) return;
+  outcome.remarks.push_back(fmt::format(
+      "{} of the records sent with acks=0 {} not in the log; \"lost\" does not count that",
+      unstored, unstored == 1 ? "is" : "are"));
+}
+
+// Client impact shows only the time in which the high watermark stands still.
+void add_slow_replication(Outcome& outcome) {
+  const Duration longest = milliseconds(outcome.counts.at("longest unreplicated"));
+  const Duration shown = seconds(outcome.counts.at("seconds without replication"));
+  if (longest <= shown + history::kStall) return;
+  outcome.remarks.push_back(
+      fmt::format("records with acks=0 or 1 stayed above the high watermark for up to {} s, where "
+                  "no consumer gets them (\"longest unreplicated\")",
+                  in_seconds(longest, 1)));
+}
+
+// A real producer shows its records only when it sends them.
+void add_unseen_sends(Outcome& outcome, const scenario::Expect& expect) {
+  const std::vector<Impact::Wait>& waits = outcome.impact.unacknowledged;
+  if (!waits.empty() && expect.at_most.contains("failed")) {
+    outcome.remarks.emplace_back(
+        "\"failed\" leaves out records that a producer gave up before it sent them; a limit on "
+        "\"acked\" finds those");
+  }
+  const auto unexplained = std::ranges::find_if(waits, [](const Impact::Wait& wait) {
+    return wait.reasons.front().cause.why == Why::kUnknown;
+  });
+  if (unexplained == waits.end()) return;
+  outcome.remarks.push_back(fmt::format(
+      "the waits of {} begin at the timestamps of its records, so they include linger.ms and the "
+      "age of a timestamp that the application has set",
+      printable(unexplained->who)));
+}
+
+void add_notices(Outcome& outcome, const Run& run) {
+  const scenario::Model& model = run.plan().model;
+  if (model.network.mode == scenario::NetworkMode::kDatagram) {
+    outcome.remarks.emplace_back(
+        "the network drops, duplicates and reorders single messages, which TCP would hide");
+  }
+  for (std::string& member : members_that_stopped(run.world(), run.driver())) {
+    outcome.remarks.push_back(std::move(member));
+  }
+  for (const history::Reader& reader : run.history().readers()) {
+    const history::Reader::LatePolls& late = reader.late_polls;
+    if (late.count == 0) continue;
+    outcome.remarks.push_back(fmt::format(
+        "members of {} exceeded max.poll.interval.ms={} in {} {}; the longest took {} s",
+        printable(reader.name), late.limit.whole_ms(), late.count,
+        late.count == 1 ? "poll" : "polls", in_seconds(late.longest, 1)));
+  }
+  for (std::string& notice : scenario::notices(model)) {
+    outcome.remarks.push_back(std::move(notice));
+  }
+  for (const IdleFault& idle : outcome.idle_faults) {
+    // A refusal has a note of its own.
+    if (!idle.required && idle.kind != IdleFault::Kind::kRefused)
+      outcome.remarks.push_back(to_string(idle));
+  }
+  std::uint64_t spared = 0;
+  for (std::size_t i = 0; i < model.faults.size(); ++i) {
+    spared += run.driver().outcomes()[i].over_budget;
+    const bool whole = outcome.lab || model.faults[i].optional;
+    if (const auto cut = whole ? std::nullopt : scenario::cut_short(model, model.faults[i])) {
+      outcome.remarks.push_back(
+          fmt::format("a fault was cut short: {} had {} before chaos ended; to run in full it "
+                      "needs a duration of {}",
+                      name_of(model.faults[i]), to_string(cut->left), to_string(cut->needed)));
+    }
+  }
+  if (spared > 0) {
+    outcome.remarks.push_back(
+        fmt::format("{} faults were skipped, because they would exceed the fault budget", spared));
+  }
+  // One letter apart, and the limit would say nothing.
+  if (model.expect.at_most.contains("duplicate") && outcome.counts["duplicates"] > 0) {
+    outcome.remarks.emplace_back(
+        "`duplicate` counts messages that the network duplicated; records read more than once are "
+        "`duplicates`");
+  }
+}
+
+}  // namespace
+
+void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
+  outcome.remarks = evidence.remarks;
+  add_failed_sends(outcome, run);
+  add_unstored_sends(outcome);
+  add_slow_replication(outcome);
+  if (evidence.real_clients && evidence.clients.empty())
+    add_unseen_sends(outcome, run.plan().model.expect);
+  add_notices(outcome, run);
+}
+
+}  // namespace logarium::run
