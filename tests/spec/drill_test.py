@@ -134,6 +134,29 @@ class Drill(unittest.TestCase):
         self.assertIn('brokers 0, 1001 and controllers 1002, 1004 ', failures['rack-a']['detail'])
         self.assertIn('power loss of controller 1003 ', failures['rack-d']['detail'])
 
+    def quick(self, scenario, *options):
+        result = json.loads(self.drill(scenario, '--for', '20s', '--json', *options).stdout)
+        return result, {one['name']: one for one in result['failures']}
+
+    def test_a_single_replica_is_lost_also_on_a_quiet_broker_and_a_sample_does_not_hide_it(self):
+        scenario = cluster([SAFE, topic('single', [4], 1), topic('too', [4], 1)])
+        _, failures = self.quick(scenario, '--only', 'broker', '--no-advice')
+        self.assertEqual(sorted(failures), ['broker', 'broker-4', 'none'])
+        self.assertAlmostEqual(failures['broker-4']['topics']['single']['lost'], 30, delta=2)
+        _, failures = self.quick(scenario, '--only', 'broker', '--no-advice', '--sample', '100')
+        self.assertEqual(failures['broker']['verdict'], 'pass')
+        self.assertEqual(failures['broker-4']['verdict'], 'inconclusive')
+
+    def test_a_rack_with_the_quorum_is_named_and_tests_no_fix_of_a_topic(self):
+        for metadata, servers in ('kraft', 'controllers'), ('zookeeper', 'ZooKeeper servers'):
+            scenario = cluster([topic('tight', [1, 2, 3], 3)])
+            scenario['cluster'] |= {'metadata': metadata, 'controller racks': ['a', 'a', 'b']}
+            result, failures = self.quick(scenario, '--only', 'rack')
+            self.assertIn(f'rack a has 2 of 3 {servers}', ' '.join(result['notes']))
+            self.assertNotIn('rack b has', ' '.join(result['notes']))
+            self.assertRegex(' '.join(failures['rack-a']['causes']), 'no majority|no leader')
+            self.assertNotEqual(result['topics_at_risk'][0]['test']['failure'], 'rack-a')
+
     def test_a_saved_failure_is_the_same_run(self):
         for name in ('rack-a', 'consumer'):
             report, failure = self.report(name), self.failures[name]

@@ -249,6 +249,17 @@ class Import(unittest.TestCase):
         self.assertIn('the last one holds: pay_in-0', self.notes)
         self.assertIn('pay_in has 2 instead of up to 3', self.notes)
 
+    def test_a_reassignment_holds_also_before_the_description(self):
+        scenario = self.imported([reassignment(('pay_in', 0, [0, 7])), CLEAN])
+        self.assertEqual(scenario['topics'][0]['assignment'], [[0, 7], [7, 40]])
+
+    def test_a_cluster_on_zookeeper_keeps_its_mode(self):
+        server = 'broker.id=7\nzookeeper.connect=z:2181\nzookeeper.session.timeout.ms=6000\n'
+        cluster = self.imported(CLEAN, servers=[server])['cluster']
+        self.assertEqual(cluster['metadata'], 'zookeeper')
+        self.assertEqual(cluster['config']['zookeeper.session.timeout.ms'], 6000)
+        self.runs()
+
     def test_groups_come_from_each_table(self):
         members = (
             'GROUP CONSUMER-ID GROUP-INSTANCE-ID HOST CLIENT-ID #PARTITIONS ASSIGNMENT\n'

@@ -119,6 +119,31 @@ class RefusedRecords(Case):
         self.assertEqual(result['counts']['seconds without acks'], 0)
 
 
+class FullBuffer(Case):
+    def test_records_that_find_no_room_name_their_settings(self):
+        for block_ms, named in (100, True), (60_000, False):
+            config = {'buffer.memory': 40_000, 'max.block.ms': block_ms}
+            report = call(['run'], {'clients': [producer(rate='200/s', config=config)],
+                                    'faults': [{'at': '5s', 'for': '5s', 'pause': 'brokers'}]})
+            self.assertEqual('no room in buffer.memory' in report.stdout, named, report.stdout)
+
+
+class OldAddresses(Case):
+    CASE = {'clients': [producer(rate='2/s'), member()],
+            'faults': [{'at': '10s', 'new address': f'broker({i})'} for i in (1, 2, 3)]}
+
+    def test_clients_wait_until_they_bootstrap_again(self):
+        setting = 'metadata.recovery.rebootstrap.trigger.ms'
+        result = run('--explain', **self.CASE)
+        self.assertEqual(result['verdict'], 'pass')
+        self.wait(result, 'without_offset_commits', 295, 335, 'old addresses', setting)
+        self.assertLess(tried(result, setting)['after_s'], 90)
+
+    def test_a_group_that_has_removed_its_running_members_has_not_converged(self):
+        report = call(['run'], {**self.CASE, **phases(20, 200)}).stdout
+        self.assertIn('has not learned that g removed it', report)
+
+
 class Start(Case):
     def test_creating_logs_on_slow_disks_is_no_outage(self):
         for sync in '20ms', '100ms':

@@ -116,6 +116,36 @@ TEST_CASE("reads come from memory within the tail and from the disk before it") 
   }
 }
 
+TEST_CASE("a batch that later ones would push out of the tail is read from the disk") {
+  LogHost host, reference;
+  protocol::Batch batch = make_batch({3, 5000});
+  batch.restamp(Offset(0), LeaderEpoch(1));
+  host.create();
+  reference.create();
+  // The later batches do not come, as when they are damaged.
+  host.step([&](StepContext& ctx) { return host->append_as_follower(ctx, batch, 1'000'000); });
+  reference.step([&](StepContext& ctx) { return reference->append_as_follower(ctx, batch); });
+  CHECK(host->tail().entries().back().batch.payload().empty());
+  host.settle();
+  reference.settle();
+  CHECK(host->chain() == reference->chain());
+  CHECK(host.read_all().at(0).payload() == batch.payload());
+}
+
+TEST_CASE("a fetch of a megabyte takes one read of the disk") {
+  constexpr std::int64_t kMegabyte = 1 << 20;
+  LogHost host;
+  host.create();
+  for (int i = 0; i < 3000; ++i) host.append(make_batch({1, 1000}));
+  host.settle();
+  log::ReadRequest request = all_of(host, Offset(10));
+  request.max_bytes = kMegabyte;
+  static_cast<void>(host.step([&](StepContext& ctx) { return host->read(ctx, request); }));
+  CHECK(host.perform_one());
+  CHECK_FALSE(host.perform_one());
+  CHECK(protocol::size_bytes(*host.read(request)) > 1'030'000);
+}
+
 TEST_CASE("what is not replicated stays in memory up to a bound of its own") {
   log::Config config = small();
   config.tail_unreplicated_bytes = 400;

@@ -323,4 +323,19 @@ TEST_CASE("copies of an application continue identically") {
 }
 
 }  // namespace
+TEST_CASE("records that are stuck keep no ended ones open, and each ends once") {
+  History history;
+  const History::End acked{.outcome = SendOutcome::kAcked};
+  for (Uid uid = 1; uid <= 20'000; ++uid) {
+    history.begin_send(uid, Instant{0});
+    if (uid % 100 != 1) history.end_send(uid, acked, Instant{0});
+  }
+  CHECK(history.open().size() < 2000);
+  for (Uid uid = 20'001; uid > 0; --uid)
+    history.end_send(uid, {.outcome = SendOutcome::kFailed}, Instant{0});
+  CHECK(history.acked() == 19'800);
+  CHECK(history.failed() == 200);
+  CHECK(history.open().empty());
+}
+
 }  // namespace logarium::workload

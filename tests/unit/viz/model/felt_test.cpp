@@ -51,6 +51,14 @@ FeltStretch stretch(std::int64_t from_ms, std::int64_t to_ms, std::string why) {
 
 }  // namespace
 
+TEST_CASE("records above the high watermark are a stall of reads, not of writes") {
+  const Felt felt = Felt::read(R"({"availability": {"without_replication": [{"topic": "orders",
+    "partition": 0, "stretches": [{"from_s": 2, "to_s": 40, "why": "under min ISR"}]}]}})");
+  CHECK_FALSE(felt.writes("orders-0", at_ms(10'000)));
+  CHECK(words_of(felt.reads("orders-0", at_ms(10'000)).value()) ==
+        "reads of new records stalled for 8 s (under min ISR)");
+}
+
 TEST_CASE("the cause at an instant is the one that applied then, not the longest") {
   const Felt felt = Felt::read(R"({"availability": {"without_writes": [
     {"topic": "orders", "partition": 0, "stretches": [{"from_s": 2, "to_s": 40,
