@@ -61,6 +61,7 @@ std::optional<Log::Dirt> Log::dirt(WallTime now) const {
 
 void Log::compact(StepContext& ctx, const Dirt& dirt, std::int64_t buffer_bytes) {
   ENSURE(ready() && !cleaner_);
+  compaction_began_ = ctx.now();
   cleaner_.put(
       Cleaner({dirt.from, dirt.to, ctx.wall().unix_ms(), buffer_bytes}, ++generation_of_cleaner_));
   cleaner_->start(ctx, clean_view());

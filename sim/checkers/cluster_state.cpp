@@ -188,6 +188,8 @@ struct ClusterState::Folder {
       append_history(partition, replica, entry, replica.log_end);
     }
     replica.log_end = n.next;
+    // The first batch of a log that was started anew may begin below its start.
+    replica.synced_end = std::min(replica.synced_end, n.base);
     replica.written = at.time;
     replica.told_chain = n.chain;
   }

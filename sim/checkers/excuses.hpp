@@ -22,6 +22,7 @@ enum class Excuse : std::uint8_t {
   kSentAgain,
   kExpiredProducer,
   kExpelledMember,
+  kOvertakenCommit,
   kReplacedMember,
   kLostGroupState,
   kPausedProcess,

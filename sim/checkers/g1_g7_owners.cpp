@@ -1,9 +1,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include "engine/base/note_group.hpp"
+#include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
@@ -33,6 +35,17 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     } else {
       check_committed(state, at, note.get<note::OffsetCommitted>(), findings);
     }
+  }
+  // A static member that leaves for not polling keeps its place, but not what it had to revoke.
+  [[nodiscard]] bool watches_group_steps() const override { return true; }
+  void on_group_step(const ClusterState&, const world::World&, const world::EventView& event,
+                     Findings&) override {
+    using Heartbeat = protocol::ConsumerGroupHeartbeatRequest;
+    constexpr std::int32_t kStaticLeave = -2;
+    const auto* received = std::get_if<Received>(event.input);
+    if (received == nullptr || !protocol::is<Heartbeat>(*received->frame.body)) return;
+    const auto& request = protocol::as<Heartbeat>(*received->frame.body);
+    if (request.member_epoch == kStaticLeave) left_[member_ref(request.member_id)] = event.number;
   }
   void check_fully(const ClusterState& state, const world::World& world, const Moment& moment,
                    Findings& findings) override {
@@ -124,8 +137,9 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       const GroupMember* member = group.member(owner.node);
       if (owner.node == at.node || member == nullptr) continue;
       if (!groups.has_newer_protocol(owner.node)) continue;
+      const bool has_left = left_.contains(member->id) && left_.at(member->id) > member->joined;
       // An answer may come late to this member, too.
-      if (group.expelled(*member) || (self != nullptr && group.expelled(*self))) {
+      if (has_left || group.expelled(*member) || (self != nullptr && group.expelled(*self))) {
         findings.excuse(kOneOwner, Excuse::kExpelledMember,
                         {at.event, n.partition, {}, group.text()});
         continue;
@@ -210,6 +224,8 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
           one_instance ? "one process for each group.instance.id" : "one owner",
           fmt::format("{} owners", owners.size()), causes_in(owned.group, owned.partition)});
   }
+
+  std::map<MemberRef, std::uint64_t> left_;  // the event in which each last did
 };
 
 }  // namespace

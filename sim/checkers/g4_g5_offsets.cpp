@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -37,6 +38,23 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
       for (const auto& one : topic.partitions) own = own || one.commit_timestamp != -1;
     }
     if (own) own_retention_.insert(group_ref(request.group_id));
+  }
+  [[nodiscard]] bool watches_group_steps() const override { return true; }
+  void on_group_step(const ClusterState&, const world::World&, const world::EventView& event,
+                     Findings&) override {
+    const auto* received = std::get_if<Received>(event.input);
+    if (received == nullptr || !protocol::is<protocol::OffsetCommitRequest>(*received->frame.body))
+      return;
+    std::uint64_t& newest = newest_commits_[event.origin.node];
+    newest = std::max(newest, event.origin.event);
+    if (event.origin.event == newest) return;
+    const auto& request = protocol::as<protocol::OffsetCommitRequest>(*received->frame.body);
+    for (const auto& topic : request.topics) {
+      for (const auto& one : topic.partitions) {
+        overtaken_.emplace(group_ref(request.group_id), request.generation_id_or_member_epoch,
+                           one.partition_index, one.committed_offset);
+      }
+    }
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
@@ -165,8 +183,12 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
       }
     }
     if (!acked || n.offset >= acked->offset || !coordinates(state, group, at.node)) return;
-    if (findings.excuse(kCommitsRise, forgotten(state, group, acked->event),
-                        scope_of(state, group, at.event)))
+    const bool overtaken = overtaken_.contains(
+        {n.group, n.generation.value(), n.partition.partition.value(), n.offset.value()});
+    if (findings.excuse(
+            kCommitsRise,
+            overtaken ? Excuse::kOvertakenCommit : forgotten(state, group, acked->event),
+            scope_of(state, group, at.event)))
       return;
     tell(kCommitsRise, at, findings,
          {fmt::format("the committed offset of {} in {} went back without a reset", group.text(),
@@ -185,6 +207,9 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
   std::map<std::pair<GroupRef, PartitionRef>, WentBack> went_back_;  // the last time
   std::vector<note::OffsetForgotten> expired_;                       // in this event
   std::set<GroupRef> own_retention_;
+  std::map<std::uint32_t, std::uint64_t> newest_commits_;  // that arrived: when each node sent it
+  // Group, generation, partition index and offset of those that arrived after a newer one.
+  std::set<std::tuple<GroupRef, std::int32_t, std::int32_t, std::int64_t>> overtaken_;
 };
 
 }  // namespace

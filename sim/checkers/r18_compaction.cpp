@@ -9,6 +9,7 @@
 #include "engine/base/note_replica.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"
+#include "engine/protocol/control.hpp"
 #include "engine/protocol/records.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/client_view.hpp"
@@ -28,25 +29,34 @@ struct Kept {
   std::optional<std::uint64_t> key;
   std::optional<std::uint64_t> value;  // none: a tombstone
   Uid uid = kNoUid;                    // of what a simulated application wrote
+  ProducerId transaction = protocol::kNoProducerId;
   bool operator==(const Kept&) const = default;
 };
 using KeptRecords = std::map<Offset, Kept>;
+// Whether each marker commits, by its producer and offset.
+using KeptMarkers = std::map<std::pair<ProducerId, Offset>, bool>;
 
 // Adds the records of a segment file; false when it holds damage.
-bool read_records(const world::FileSystem& files, const std::string& path, KeptRecords& out) {
+bool read_records(const world::FileSystem& files, const std::string& path, KeptRecords& out,
+                  KeptMarkers* markers = nullptr) {
   const auto inode = files.find(path);
   if (inode == world::FileSystem::kNone) return false;
   const world::File& file = files.file(inode);
   for (const protocol::Batch& batch :
        protocol::split_batches(file.read(0, file.size()), protocol::Tail::kDropPartial)) {
     if (!batch.readable() || !batch.crc_matches()) return false;
-    if (batch.is_control()) continue;
+    if (batch.is_control()) {
+      const auto marker = markers == nullptr ? std::nullopt : protocol::marker_of(batch);
+      if (marker) (*markers)[{batch.producer_id, batch.base_offset}] = marker->commits();
+      continue;
+    }
     protocol::RecordReader reader(batch);
     protocol::RecordView record;
     while (reader.next(record)) {
       Kept& kept = out[record.offset];
       if (record.key) kept.key = hash_bytes(*record.key);
       if (record.value) kept.value = hash_bytes(*record.value);
+      if (batch.is_transactional()) kept.transaction = batch.producer_id;
       kept.uid = workload::uid_of(record).value_or(kNoUid);
     }
     if (reader.error()) return false;
@@ -54,13 +64,28 @@ bool read_records(const world::FileSystem& files, const std::string& path, KeptR
   return true;
 }
 
-// Aborted records say nothing of their keys.
-void drop_aborted(const ClusterState& state, PartitionRef ref, KeptRecords& records) {
+// Aborted records say nothing of their keys. A marker decides before it is replicated, since its
+// coordinator has stored the decision first.
+void drop_aborted(const ClusterState& state, PartitionRef ref, KeptRecords& records,
+                  const KeptMarkers& markers = {}) {
   if (!state.transactions().active()) return;
+  const PartitionState& partition = *state.find(ref);
   std::erase_if(records, [&](const auto& record) {
-    return state.transactions().outcome_at(*state.find(ref), record.first) ==
-           note::TransactionOutcome::kAborted;
+    const auto outcome = state.transactions().outcome_at(partition, record.first);
+    if (outcome == note::TransactionOutcome::kAborted) return true;
+    if (outcome == note::TransactionOutcome::kCommitted) return false;
+    const auto marker = markers.lower_bound({record.second.transaction, record.first});
+    return marker != markers.end() && marker->first.first == record.second.transaction &&
+           !marker->second;
   });
+}
+
+// A follower's high watermark falls with a new leader's, also during a pass of its cleaner.
+Offset committed_in(const ClusterState& state, NodeIndex node, const log::Log& log) {
+  const PartitionState& partition = *state.find(log.identity().partition);
+  const ReplicaState* replica = partition.replica(state.node(node).id);
+  return std::max(log.high_watermark(),
+                  replica == nullptr ? Offset(0) : partition.agreement(*replica));
 }
 
 // Property R18, from the files on the simulated disks: what a cleaner left is compared with what
@@ -153,13 +178,13 @@ class Compaction final : public CheckerOf<Compaction> {
   void compare(const ClusterState& state, const world::FileSystem& files, const log::Log& log,
                const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings) {
     const std::string& directory = log.identity().directory;
-    KeptRecords before;
-    KeptRecords later;
-    KeptRecords after;
+    KeptRecords before, later, after;
+    KeptMarkers markers;
     bool sound = read_records(files, file_path(directory, one.base, log::kCleanedSuffix), after);
     for (const Offset base : segments_in(files, directory, one.base)) {
       KeptRecords& into = base < one.next ? before : later;
-      sound = read_records(files, file_path(directory, base, log::kLogSuffix), into) && sound;
+      sound =
+          read_records(files, file_path(directory, base, log::kLogSuffix), into, &markers) && sound;
     }
     findings.checked(kCompaction);
     if (!sound) {  // recovery will cut it
@@ -168,15 +193,18 @@ class Compaction final : public CheckerOf<Compaction> {
       return;
     }
     for (KeptRecords* records : {&before, &later, &after})
-      drop_aborted(state, one.partition, *records);
+      drop_aborted(state, one.partition, *records, markers);
+    const Offset committed = committed_in(state, at.node, log);
     std::map<std::uint64_t, Offset> newest;
     for (const KeptRecords* records : {&before, &later}) {
       for (const auto& [offset, record] : *records) {
-        if (record.key && offset < log.high_watermark()) newest[*record.key] = offset;
+        if (record.key && offset < committed) newest[*record.key] = offset;
       }
     }
     remember_versions(one.partition, before);
     const std::int64_t retention_ms = log.identity().config->delete_retention_ms;
+    // KIP-534: a tombstone's time runs from the start of the pass that met it.
+    const Instant began = at.time - (at.clocks.monotonic - log.compaction_began());
     for (const auto& [offset, record] : after) {
       const auto old = before.find(offset);
       if (old == before.end() || old->second != record) {
@@ -184,7 +212,7 @@ class Compaction final : public CheckerOf<Compaction> {
              fmt::format("a different record at offset {}", offset.value()));
         return;
       }
-      if (record.key && !record.value) met_.try_emplace({one.partition, offset}, at.time);
+      if (record.key && !record.value) met_.try_emplace({one.partition, offset}, began);
     }
     for (const auto& [offset, record] : before) {
       if (after.contains(offset) || !record.key || newest[*record.key] > offset) continue;

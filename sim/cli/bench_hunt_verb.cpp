@@ -23,7 +23,9 @@ std::vector<explore::Hunter> hunters_in(const std::string& folder, bool& good) {
     for (const scenario::Problem& problem : read.problems) complain(to_string(problem));
     good = good && read.ok();
     if (!read.ok() || !rules_switched_off(read.model).empty()) continue;
-    if (read.model.expect.verdict == "pass") out.push_back({entry.path, std::move(read.model)});
+    const std::string& verdict = read.model.expect.verdict;
+    if (verdict == "pass" || verdict == "pass or explained loss")
+      out.push_back({entry.path, std::move(read.model)});
   }
   return out;
 }

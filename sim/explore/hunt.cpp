@@ -35,6 +35,12 @@ std::vector<std::uint64_t> events_of(const std::vector<Hunter>& scenarios, std::
   return out;
 }
 
+// An explained loss that the scenario expects is no catch.
+bool fails_unexpectedly(const SeedResult& one, const scenario::Model& model) {
+  return one.verdict == run::Verdict::kFail &&
+         (model.expect.verdict == "pass" || !one.violated.empty() || one.property == kCrash);
+}
+
 // Runs the scenarios with one rule off until one of them fails.
 class Chase {
  public:
@@ -98,7 +104,7 @@ class Chase {
       const auto spent = one.counts.find(kMicroseconds);
       if (spent != one.counts.end()) quarry_.cpu_s += static_cast<double>(spent->second) / 1e6;
       ++quarry_.runs;
-      if (one.verdict == run::Verdict::kFail) caught_ = looked_at_;
+      if (fails_unexpectedly(one, broken_[schedule_.at(looked_at_).scenario])) caught_ = looked_at_;
       ++looked_at_;
     }
   }
@@ -109,8 +115,8 @@ class Chase {
     const Job job = [this, turn](std::uint64_t) {
       return run_seed(scenarios_[turn.scenario].model, turn.seed);
     };
-    const auto each = [&passes](const SeedResult& one) {
-      passes = one.verdict != run::Verdict::kFail;
+    const auto each = [&](const SeedResult& one) {
+      passes = !fails_unexpectedly(one, scenarios_[turn.scenario].model);
     };
     return run_jobs({number, number}, 1, job, each) && passes;
   }

@@ -250,7 +250,8 @@ class Import(unittest.TestCase):
         self.assertIn('pay_in has 2 instead of up to 3', self.notes)
 
     def test_a_reassignment_holds_also_before_the_description(self):
-        scenario = self.imported([reassignment(('pay_in', 0, [0, 7])), CLEAN])
+        (self.folder / 'plan').write_text(reassignment(('pay_in', 0, [0, 7])))
+        scenario = self.imported(CLEAN, '--describe', 'plan')
         self.assertEqual(scenario['topics'][0]['assignment'], [[0, 7], [7, 40]])
 
     def test_a_cluster_on_zookeeper_keeps_its_mode(self):

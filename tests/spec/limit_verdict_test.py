@@ -115,14 +115,14 @@ class NothingMeasured(Limits):
         for fault in ({'move leader': 't-0'}, {'create topic': {'name': 't'}},
                       {'reassign': {'partition': 't-0', 'replicas': [1, 2, 3]}},
                       {'change config': {'topic': 't', 'config': {'min.insync.replicas': 2}}},
-                      {'set quota': {'client.id': 'producer-2', 'producer_byte_rate': 100}},
+                      {'set quota': {'client.id': 'producer-2', 'producer_byte_rate': '100B/s'}},
                       {'delete records': {'partition': 't-0', 'before': 100_000}}):
             self.undecided('fault without effect', topics=topics, clients=[STEADY], strict=True,
                            faults=[{'at': '5s', **fault}])
         for fault in ({'move leader': {'partition': 't-0', 'to': 'broker(2)'}},
                       {'reassign': {'partition': 't-0', 'replicas': [2, 1, 3]}},
                       {'change config': {'topic': 't', 'config': {'min.insync.replicas': 1}}},
-                      {'set quota': {'client.id': 'producer-1', 'producer_byte_rate': 10**6}}):
+                      {'set quota': {'client.id': 'producer-1', 'producer_byte_rate': '1MB/s'}}):
             result = run(topics=topics, clients=[STEADY], strict=True,
                          faults=[{'at': '5s', **fault}])
             self.assertEqual(result['verdict'], 'pass', fault)
