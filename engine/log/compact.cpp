@@ -61,7 +61,7 @@ std::optional<Log::Dirt> Log::dirt(WallTime now) const {
 
 void Log::compact(StepContext& ctx, const Dirt& dirt, std::int64_t buffer_bytes) {
   ENSURE(ready() && !cleaner_);
-  compaction_began_ = ctx.now();
+  pass_began_ = ctx.now();
   cleaner_.put(
       Cleaner({dirt.from, dirt.to, ctx.wall().unix_ms(), buffer_bytes}, ++generation_of_cleaner_));
   cleaner_->start(ctx, clean_view());
@@ -143,6 +143,7 @@ void Log::swap_in(StepContext& ctx, Cleaner::Copy copy) {
   ctx.note(note::SegmentCompacted{identity_.partition, base, copy.next, copy.records, copy.removed,
                                   copy.without_key, copy.segment.size,
                                   copy.bytes_before - copy.segment.size});
+  compaction_began_ = pass_began_;
   segments_.replace(copy.first, copy.count, std::move(copy.segment));
   write_indexes(ctx, identity_, segments_[copy.first]);
   // Producers are known at the start of each segment that there is.

@@ -210,7 +210,7 @@ class Log {
   void compact(StepContext& ctx, const Dirt& dirt, std::int64_t buffer_bytes);
   // Everything below was compacted: for cleaner-offset-checkpoint.
   [[nodiscard]] Offset compacted_end() const { return compacted_end_; }
-  // Of the latest pass, by the monotonic clock.
+  // Of the pass that last replaced a segment, by the monotonic clock.
   [[nodiscard]] Instant compaction_began() const { return compaction_began_; }
   // A changed topic config.
   void set_config(ConfigRef config) { identity_.config = std::move(config); }
@@ -282,7 +282,7 @@ class Log {
   Deleter deleter_;
   Readers readers_;
   Offset compacted_end_;
-  Instant compaction_began_;
+  Instant pass_began_, compaction_began_;
   bool compactable_ = true;  // no compaction has failed
   Box<Cleaner> cleaner_;     // while one is under way
   std::uint32_t generation_of_cleaner_ = 0;

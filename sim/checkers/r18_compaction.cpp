@@ -212,7 +212,9 @@ class Compaction final : public CheckerOf<Compaction> {
              fmt::format("a different record at offset {}", offset.value()));
         return;
       }
-      if (record.key && !record.value) met_.try_emplace({one.partition, offset}, began);
+      if (!record.key || record.value) continue;
+      Instant& met = met_.try_emplace({one.partition, offset}, began).first->second;
+      met = std::min(met, began);
     }
     for (const auto& [offset, record] : before) {
       if (after.contains(offset) || !record.key || newest[*record.key] > offset) continue;

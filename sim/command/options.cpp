@@ -9,6 +9,7 @@
 
 #include "engine/config/definition.hpp"
 #include "sim/archive/spill.hpp"
+#include "sim/command/huge_pages.hpp"
 #include "sim/command/output.hpp"
 #include "sim/run/memory.hpp"
 #include "sim/scenario/library.hpp"
@@ -30,7 +31,8 @@ CLI::Validator seed_up_to(std::uint64_t greatest) {
 }
 
 void limit_memory(std::int64_t bytes) {
-  run::set_memory_limit({bytes, [](const run::OutOfMemory& failure) { throw failure; }});
+  run::set_memory_limit(
+      {bytes, [](const run::OutOfMemory& failure) { throw failure; }, advise_huge_pages});
 }
 
 void limit_memory_to(const std::string& text) {

@@ -109,7 +109,11 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
       return runs(server) && scene_.state.node(server).leads_ensemble;
     };
     const auto leader = std::find_if(roster.zookeepers.begin(), roster.zookeepers.end(), leads);
-    if (leader == roster.zookeepers.end()) return Cause{Why::kNoEnsemble, failed};
+    // A leader notices only after syncLimit that its followers are gone.
+    const auto running =
+        std::ranges::count_if(roster.zookeepers, [this](NodeIndex one) { return runs(one); });
+    if (leader == roster.zookeepers.end() || 2 * running <= std::ssize(roster.zookeepers))
+      return Cause{Why::kNoEnsemble, failed};
     // A write that waits for the disk holds up every later one. A slowed process may delay nothing.
     if (auto cause = slow(*leader); cause && cause->why == Why::kSlowDisk) return cause;
     const std::optional<NodeIndex> active = scene_.driver.watch().controller();

@@ -1,9 +1,6 @@
 #include "sim/run/memory.hpp"
 
 #include <fmt/format.h>
-#include <malloc.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <fstream>
@@ -35,21 +32,6 @@ std::string memory_text(std::int64_t bytes) {
   return fmt::format("{}{} {}iB", tenths / 10,
                      tenths % 10 == 0 ? "" : fmt::format(".{}", tenths % 10),
                      "MGT"[shift / 10 - 2]);
-}
-
-// A large run reads all over malloc's heap, and is a tenth slower in small pages. The heap grows in
-// large steps, so that each is advised before most of it is touched. All of this is only a hint.
-void advise_huge_pages() {
-  constexpr int kStep = 32 << 20;
-  static char* const begin = [] {
-    mallopt(M_TOP_PAD, kStep);
-    mallopt(M_TRIM_THRESHOLD, 2 * kStep);
-    mallopt(M_MMAP_THRESHOLD, kStep / 4);
-    char* const end = static_cast<char*>(sbrk(0));
-    return end - reinterpret_cast<std::uintptr_t>(end) % static_cast<std::uintptr_t>(getpagesize());
-  }();
-  const char* const end = static_cast<char*>(sbrk(0));
-  if (end > begin) madvise(begin, static_cast<std::size_t>(end - begin), MADV_HUGEPAGE);
 }
 
 void exceed(std::string_view cause, std::string_view reduce) {
@@ -129,7 +111,7 @@ void check_memory_during(const scenario::Plan& plan, Instant now) {
     steps_until_check =
         std::min(steps_until_check, kBytesBetweenChecks / client.value_size.value());
   }
-  advise_huge_pages();
+  if (process_limit.checked != nullptr) process_limit.checked();
   if (resident_bytes() <= process_limit.bytes) return;
   exceed(fmt::format("{} with seed {} reached the memory limit of {} after {} of simulated time",
                      plan.model.name, plan.seed, memory_text(process_limit.bytes),

@@ -30,6 +30,7 @@ struct MemoryLimit {
   std::int64_t bytes = 0;  // 0: none
   // Called between events when the limit is exceeded. Like a std::new_handler, it does not return.
   void (*exceeded)(const OutOfMemory&) = nullptr;
+  void (*checked)() = nullptr;  // called whenever a run measures its memory
 };
 void set_memory_limit(const MemoryLimit& limit);
 [[nodiscard]] const MemoryLimit& memory_limit();

@@ -27,7 +27,7 @@ def test_member_that_leaves_may_hang(hangs):
         read(billing, 3)
         if not hangs:
             billing.unsubscribe()
-        eventually(lambda: (hangs or not billing.poll(0.05)) and lab.group()['state'] == 'Empty',
+        eventually(lambda: (hangs or not billing.poll(0.05)) and not lab.group()['members'],
                    'an empty group')
         time.sleep(1.5)  # for its last fetch
         place(lab, range(3))

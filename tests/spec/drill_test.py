@@ -140,6 +140,7 @@ class Drill(unittest.TestCase):
 
     def test_a_single_replica_is_lost_also_on_a_quiet_broker_and_a_sample_does_not_hide_it(self):
         scenario = cluster([SAFE, topic('single', [4], 1), topic('too', [4], 1)])
+        scenario['clients'][0]['producer']['rate'] = '20/s'
         _, failures = self.quick(scenario, '--only', 'broker', '--no-advice')
         self.assertEqual(sorted(failures), ['broker', 'broker-4', 'none'])
         self.assertAlmostEqual(failures['broker-4']['topics']['single']['lost'], 30, delta=2)
