@@ -31,10 +31,16 @@ const NodeState* ClusterState::server(NodeId id) const {
 }
 
 const ReplicaState* PartitionState::last_leader() const {
+  if (deleted && kept_office == office) return kept_leader.get();
   const auto last = leaders.find(office);
-  if (last == leaders.end()) return nullptr;
-  if (const ReplicaState* present = replica(last->second)) return present;
-  return deleted ? removed_leader.get() : nullptr;
+  return last == leaders.end() ? nullptr : replica(last->second);
+}
+
+void PartitionState::keep_last_leader(NodeId id) {
+  const ReplicaState* last = last_leader();
+  if (last == nullptr || last->id != id || kept_office == office) return;
+  kept_leader = std::make_shared<const ReplicaState>(*last);
+  kept_office = office;
 }
 
 PartitionState& ClusterState::partition(PartitionRef ref) {

@@ -142,8 +142,7 @@ struct ClusterState::Folder {
     PartitionState& partition = self.partition(n.partition);
     const NodeId id = node().id;
     partition.replica_removed(id, at.event);
-    if (const ReplicaState* last = partition.last_leader(); last != nullptr && last->id == id)
-      partition.removed_leader = std::make_shared<const ReplicaState>(*last);
+    partition.keep_last_leader(id);
     std::erase_if(partition.states, [&](const ReplicaState& r) { return r.id == id; });
   }
   void operator()(const note::BecameLeader& n) const {
@@ -423,6 +422,9 @@ struct ClusterState::Folder {
     for (PartitionState& partition : self.partitions_) {
       if (partition.ref.topic != n.topic) continue;
       partition.deleted = true;
+      for (const ReplicaState& replica : partition.states) {
+        if (!replica.open) partition.keep_last_leader(replica.id);
+      }
       partition.changed = at.time;
     }
   }
@@ -516,9 +518,12 @@ struct ClusterState::Folder {
     state.quorum_leader = std::nullopt;
     state.leads_ensemble = false;
     self.groups_.process_ended(at.node);
+    bool loading = false;
     for (PartitionState& partition : self.partitions_) {
       if (ReplicaState* replica = partition.replica(state.id)) {
         partition.steps_down(*replica, at.event);
+        if (partition.deleted) partition.keep_last_leader(state.id);
+        loading = loading || (!replica->open && replica->log_end > Offset(0));
         replica->open = false;
         replica->leading = false;
         replica->leader_epoch = LeaderEpoch(-1);
@@ -528,6 +533,10 @@ struct ClusterState::Folder {
       loss_on_node(LossEvent::Kind::kPowerLoss, name_of(state.id) + " lost power");
     } else if (n.cause != note::EndCause::kClean) {
       loss_on_node(LossEvent::Kind::kUncleanStop, name_of(state.id) + " stopped uncleanly");
+    } else if (loading) {
+      // It leaves no clean-shutdown file (KAFKA-13773).
+      loss_on_node(LossEvent::Kind::kUncleanStop,
+                   name_of(state.id) + " stopped before it had loaded its logs");
     }
   }
   void operator()(const note::BytesLost& n) const { self.counts_.bytes_lost += n.bytes; }

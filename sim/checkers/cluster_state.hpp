@@ -221,8 +221,9 @@ struct PartitionState : cluster::Partition {
   Offset ghost_end;    // the highest high watermark of any legitimate leader
   std::uint64_t ghost_first_chain = 0;
   std::vector<GhostCut> cuts;
-  std::vector<ReplicaState> states;                    // in the order in which they showed up
-  std::shared_ptr<const ReplicaState> removed_leader;  // a replica that was deleted while in office
+  std::vector<ReplicaState> states;                 // in the order in which they showed up
+  std::shared_ptr<const ReplicaState> kept_leader;  // see keep_last_leader()
+  LeaderEpoch kept_office{-1};
   std::vector<LossEvent> losses;
   std::optional<Misread> misread;  // until it ends, what the logs hold is not judged
   std::vector<Reader> readers;     // in the order in which they showed up
@@ -244,6 +245,8 @@ struct PartitionState : cluster::Partition {
   }
   // The replica that took office last, also after its deletion. Null when there is none.
   [[nodiscard]] const ReplicaState* last_leader() const;
+  // If that is the replica of `id`, a deleted topic is judged by its log as it is now.
+  void keep_last_leader(NodeId id);
   // The chain of a log that begins with `entry`: what lies below is taken to agree with whoever has
   // the same batch there, or else with the ghost.
   [[nodiscard]] std::uint64_t chain_below(const LogEntry& entry) const;

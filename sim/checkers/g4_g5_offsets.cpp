@@ -183,8 +183,14 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
       }
     }
     if (!acked || n.offset >= acked->offset || !coordinates(state, group, at.node)) return;
-    const bool overtaken = overtaken_.contains(
-        {n.group, n.generation.value(), n.partition.partition.value(), n.offset.value()});
+    // The coordinator must refuse it once the partition may have had another owner.
+    const auto& owners = group.find(n.partition)->owners;
+    const bool current =
+        n.generation == acked->generation ||
+        (group.newer && !owners.empty() && owners.back().assigned_in <= n.generation);
+    const bool overtaken =
+        current && overtaken_.contains({n.group, n.generation.value(),
+                                        n.partition.partition.value(), n.offset.value()});
     if (findings.excuse(
             kCommitsRise,
             overtaken ? Excuse::kOvertakenCommit : forgotten(state, group, acked->event),

@@ -29,6 +29,12 @@ class Waiter {
   void stop();
   // Its process has ended. The wait goes on if the next process has to wait within kStall, too.
   void interrupt() { interrupted_ = true; }
+  // The next process has taken over at once. What was pending has failed, so the wait goes on with
+  // the next failure however late that comes.
+  void resume() {
+    interrupted_ = false;
+    if (pending_) failed(pending_->from, pending_->to);
+  }
 
   // Whether work has waited or failed later than `time`, and none has succeeded since.
   [[nodiscard]] bool waited_after(Instant time) const {

@@ -181,7 +181,8 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
     }
     if (seen > most || seen + margin <= most) continue;
     out.push_back({fmt::format("cannot decide \"at most {}\": saw {}, and {} more are in doubt",
-                               scenario::count_text(name, most), seen, margin)});
+                               scenario::count_text(name, most), seen_text(name, seen),
+                               seen_text(name, margin))});
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     if (pipeline.undecided.empty()) continue;

@@ -13,35 +13,52 @@ namespace logarium::lab {
 void ReadDoubts::disconnected(NodeIndex client) {
   connected_.erase(client);
   std::erase_if(refused_, [client](const auto& one) { return one.first.first == client; });
-  for (history::ReaderId id = 0; !absent_.empty() && id < run_.history().readers().size(); ++id)
-    end_absence({client, id});
+  for (const auto& [member, periods] : may_hang_) {
+    if (member.first == client) closed(client, member.second);
+  }
 }
 
 void ReadDoubts::joins(NodeIndex client, history::ReaderId group, Duration poll_interval) {
-  end_absence({client, group});
+  std::vector<history::Period>& periods = may_hang_[{client, group}];
+  if (!periods.empty() && periods.back().to == kNever) return;
   // Its last poll may have come a little before its request.
-  may_time_out_.try_emplace({client, group}, run_.world().now() + poll_interval - history::kStall);
+  periods.push_back({run_.world().now() + poll_interval - history::kStall, kNever});
 }
 
 // A client sends the same request when its application unsubscribes and when it hangs.
 void ReadDoubts::leaves(NodeIndex client, history::ReaderId group) {
-  const auto from = may_time_out_.extract({client, group});
-  if (from && from.mapped() <= run_.world().now()) absent_[from.key()] = run_.world().now();
+  std::vector<history::Period>& periods = may_hang_[{client, group}];
+  if (!periods.empty() && periods.back().from > run_.world().now()) periods.pop_back();
 }
 
-Duration ReadDoubts::unread_since(const Member& member, Instant left) const {
+void ReadDoubts::closed(NodeIndex client, history::ReaderId group) {
+  leaves(client, group);
+  std::vector<history::Period>& periods = may_hang_[{client, group}];
+  if (!periods.empty()) periods.back().to = std::min(periods.back().to, run_.world().now());
+}
+
+Duration ReadDoubts::unread_in(history::ReaderId group,
+                               const std::vector<history::Period>& periods) const {
   Duration longest;
   for (const auto& [ref, partition] : run_.history().partitions()) {
-    const auto reading = partition.readings.find(member.second);
-    if (reading == partition.readings.end() || !reading->second.waiting) continue;
-    longest = std::max(longest, run_.world().now() - std::max(left, *reading->second.waiting));
+    const history::Reading* reading = run_.history().reading(group, ref);
+    if (reading == nullptr) continue;
+    std::vector<history::Reading::Stall> stalls = reading->stalls;
+    if (reading->waiting) stalls.push_back({{*reading->waiting, run_.world().now()}});
+    const run::CauseLog::Party party{run::CauseLog::Party::Kind::kReader, group, ref};
+    Duration sum;
+    for (const auto& stall : stalls) {
+      for (const run::CauseLog::Phase& phase : run_.causes().phases(party, stall.period)) {
+        if (phase.cause.why != run::Why::kNotRunning) continue;
+        for (const history::Period& period : periods) {
+          const Duration both = std::min(phase.to, period.to) - std::max(phase.from, period.from);
+          if (both > history::kStall) sum = sum + both;
+        }
+      }
+    }
+    longest = std::max(longest, sum);
   }
-  return longest > history::kStall ? longest : Duration{};
-}
-
-void ReadDoubts::end_absence(const Member& member) {
-  if (const auto left = absent_.extract(member))
-    absences_[member] = absences_[member] + unread_since(member, left.mapped());
+  return longest;
 }
 
 void ReadDoubts::start_delayed(const Start& start, Instant since) {
@@ -61,16 +78,17 @@ void ReadDoubts::offset_listed(NodeIndex client, PartitionRef ref, protocol::Err
 
 void ReadDoubts::first_fetch(NodeIndex client, PartitionRef ref, Offset offset) {
   if (offset >= run_.history().partitions().at(ref).end) return;
+  // A producer with the same client.id hides when the consumer connected.
+  if (std::ranges::count(run_.history().writers(), client.value(), &history::Writer::client) > 0)
+    return;
   const Instant since = connected_.at(client);
   if (const auto outage = timestamps_.recent_outage(client, ref, since))
     start_delayed({client, ref}, std::max(since, outage->from));
 }
 
 void ReadDoubts::add_to(run::Evidence& evidence) const {
-  std::map<Member, Duration> absences = absences_;
-  for (const auto& [member, left] : absent_)
-    absences[member] = absences[member] + unread_since(member, left);
-  for (const auto& [member, time] : absences) {
+  for (const auto& [member, periods] : may_hang_) {
+    const Duration time = unread_in(member.second, periods);
     if (time == Duration{}) continue;
     const std::string& group = run_.history().readers()[member.second].group;
     evidence.unseen_reads.push_back({member.first.value(), group, "", time});

@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/judge/evidence.hpp"
 #include "sim/lab/wire_timestamps.hpp"
@@ -24,6 +25,8 @@ class ReadDoubts {
   // max.poll.interval.ms.
   void joins(NodeIndex client, history::ReaderId group, Duration poll_interval);
   void leaves(NodeIndex client, history::ReaderId group);
+  // It has left, and closed its connection to the coordinator.
+  void closed(NodeIndex client, history::ReaderId group);
 
   // Of a client that has not read the partition yet, and is in no group.
   void offset_listed(NodeIndex client, PartitionRef ref, protocol::ErrorCode error);
@@ -35,18 +38,17 @@ class ReadDoubts {
   using Member = std::pair<NodeIndex, history::ReaderId>;
   using Start = std::pair<NodeIndex, PartitionRef>;
 
-  // For how long the group's records have waited since the member left.
-  [[nodiscard]] Duration unread_since(const Member& member, Instant left) const;
-  void end_absence(const Member& member);
+  // For how long within the periods a partition's records waited for a group without members.
+  [[nodiscard]] Duration unread_in(history::ReaderId group,
+                                   const std::vector<history::Period>& periods) const;
   void start_delayed(const Start& start, Instant since);
 
   const run::Run& run_;
   const WireTimestamps& timestamps_;
   std::map<NodeIndex, Instant> connected_;
-  std::map<Member, Instant> may_time_out_;  // from then on
-  std::map<Member, Instant> absent_;        // since it left, perhaps for not polling
-  std::map<Member, Duration> absences_;     // that are over
-  std::map<Start, Instant> refused_;        // since the first ListOffsets that failed
+  // When it was connected and may have been out of its group for not polling. The last may be open.
+  std::map<Member, std::vector<history::Period>> may_hang_;
+  std::map<Start, Instant> refused_;  // since the first ListOffsets that failed
   std::map<std::pair<NodeIndex, std::string>, Duration> late_starts_;  // by topic
 };
 

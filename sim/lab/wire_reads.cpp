@@ -86,8 +86,9 @@ void WireReads::closed(Ledger::Line line, const Client& client) {
   constexpr Duration kReconnect = seconds(5);
   fetches_.erase(line);
   for (auto& [group, own] : memberships_[client.node]) {
-    if (own.join_line == line)
-      own.joins_until = std::min(own.joins_until, run_.world().now() + kReconnect);
+    if (own.join_line != line) continue;
+    own.joins_until = std::min(own.joins_until, run_.world().now() + kReconnect);
+    if (!own.active) doubts_.closed(client.node, reader_of_group(group));
   }
 }
 

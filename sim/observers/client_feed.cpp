@@ -383,6 +383,9 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
     client.commits_since.reset();
     client.processes_since.reset();
     history_.committer_stopped(committer(node));
+    client.ended = scene.world.now();
+  } else if (note.is<note::ProcessStarted>() && client.ended) {
+    if (scene.world.now() - *client.ended <= history::kStall) commit_waiter(node).resume();
   }
 }
 

@@ -49,6 +49,7 @@ class ClientFeed {
     std::set<PartitionRef> without_offset;    // its coordinator had none to tell
     std::optional<history::Period> refusing;  // all of its records, as too large
     std::optional<Instant> commits_since;
+    std::optional<Instant> ended;            // its last process
     std::optional<Instant> processes_since;  // the records of its last poll
   };
 

@@ -18,12 +18,14 @@ def judged(lab, more):
     return lab.judge(expect={'at most': {READS: counted + more}})
 
 
-@with_each(True, False)
-def test_member_that_leaves_may_hang(hangs):
+@with_each('hangs', 'static', 'replaced', 'unsubscribes')
+def test_member_that_leaves_may_hang(how):
+    hangs = how != 'unsubscribes'
+    static = {'group_instance_id': 'one'} if how == 'static' else {}
     with Lab('--topic', 'orders') as lab:
         place(lab, range(3))
         billing = member(lab, auto_offset_reset='earliest', session_timeout_ms=6000,
-                         max_poll_interval_ms=6000 if hangs else 300_000)
+                         max_poll_interval_ms=6000 if hangs else 300_000, **static)
         read(billing, 3)
         if not hangs:
             billing.unsubscribe()
@@ -32,6 +34,10 @@ def test_member_that_leaves_may_hang(hangs):
         time.sleep(1.5)  # for its last fetch
         place(lab, range(3))
         time.sleep(4)
+        if how == 'replaced':
+            successor = member(lab, 'successor', auto_offset_reset='earliest')
+            read(successor, 3)
+            successor.close()
         verdict = judged(lab, 2)
         same(verdict['verdict'], 'inconclusive' if hangs else 'pass')
         same('it may have exceeded max.poll.interval.ms' in verdict['report'], hangs)

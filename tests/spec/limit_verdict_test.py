@@ -40,6 +40,15 @@ class RefusedCommits(Limits):
                          faults=[{'at': '10s', 'error code': refusal}])
             self.between(result, OFFSETS, 19, 21)
 
+    def test_restarts_between_automatic_commits_do_not_end_the_wait(self):
+        refusal = {'api': 'OffsetCommit', 'error': 'COORDINATOR_LOAD_IN_PROGRESS'}
+        restarts = [{'at': f'{i}s', 'for': '200ms', 'crash': 'members(g)'} for i in range(3, 39, 3)]
+        worker = member(static=True, config={'auto.commit.interval.ms': 2000})
+        outage = {'at': '10s', 'for': '20s', 'error code': refusal}
+        for faults, least, most in (restarts, 0, 0), ([*restarts, outage], 17, 22):
+            result = run(cluster=PROMPT, clients=[STEADY, worker], faults=faults, **phases(40, 60))
+            self.between(result, OFFSETS, least, most)
+
     def test_single_refusals_with_successes_between_them_are_no_wait(self):
         refusal = {'api': 'OffsetCommit', 'error': 'REBALANCE_IN_PROGRESS', 'count': 1}
         result = run(cluster=PROMPT, clients=[STEADY, member(**COMMITS)], **phases(30, 60),
@@ -72,11 +81,14 @@ class DeletedTopics(Limits):
 
     def test_records_that_the_leader_had_at_the_deletion_are_not_lost(self):
         hasty = producer(rate='100/s', records=700, config={'acks': 1, 'enable.idempotence': False})
-        faults = [{'at': '5s', 'for': '5s', 'pause': 'broker(2)'}, {'at': '8s', 'delete topic': 't'}]
-        result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], clients=[hasty],
-                     faults=faults, **phases(30, 60))
-        self.assertEqual(result['verdict'], 'pass')
-        self.between(result, 'acked in deleted topics', 700, 700)
+        faults = [{'at': '5s', 'for': '5s', 'pause': 'broker(2)'},
+                  {'at': '8s', 'delete topic': 't'}]
+        wiped = [{'at': '7500ms', 'crash': 'broker(1)'}, {'at': '25s', 'wipe': 'broker(1)'}]
+        for more in [], wiped:
+            result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], clients=[hasty],
+                         faults=faults + more, **phases(30, 60))
+            self.assertEqual(result['verdict'], 'pass')
+            self.between(result, 'acked in deleted topics', 700, 700)
 
     def test_outputs_are_undecided_when_records_went_with_their_topic(self):
         for topic in 'in', 'out':
