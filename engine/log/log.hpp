@@ -268,8 +268,8 @@ class Log {
 
   Identity identity_;
   State state_ = State::kClosed;
-  Offset log_start_, log_end_, pending_end_, high_watermark_;
   std::uint32_t generation_ = 0;  // of truncation; reads of an older one are stale
+  Offset log_start_, log_end_, pending_end_, high_watermark_;
   std::uint64_t next_write_ = 1;
   Segments segments_;
   Tail tail_;
@@ -284,8 +284,8 @@ class Log {
   Offset compacted_end_;
   Instant pass_began_, compaction_began_;
   bool compactable_ = true;  // no compaction has failed
-  Box<Cleaner> cleaner_;     // while one is under way
   std::uint32_t generation_of_cleaner_ = 0;
+  Box<Cleaner> cleaner_;     // while one is under way
   Box<Recovery> recovery_;   // in kRecovering and kCutting only
   std::string doomed_path_;  // in kErasing: what the directory is called now
   Ring<Event> events_;
