@@ -382,20 +382,19 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
   const auto instead = [&cause](Why why, std::optional<NodeIndex> node, protocol::ErrorCode error) {
     return Cause{why, node, {}, error, cause.via, cause.step};
   };
+  const Instant now = scene_.world.now();
+  const auto denial = clues_.denials.find(client);
+  const bool denied = denial != clues_.denials.end() && denial->second.at + kDenialHolds >= now;
   if (is_denial(cause.error)) {
-    const bool injected = !clues_.denials.contains(client) &&
-                          scene_.world.fault_counts().of(world::FaultKind::kErrorCode) > 0;
+    const bool injected =
+        !denied && scene_.world.fault_counts().of(world::FaultKind::kErrorCode) > 0;
     return instead(injected ? Why::kRefused : Why::kDenied, {}, cause.error);
   }
   constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
                                    Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
                                    Why::kReconnectBackoff, Why::kConnecting};
   if (std::ranges::count(kConsequences, cause.why) == 0) return cause;
-  const Instant now = scene_.world.now();
-  if (const auto denial = clues_.denials.find(client);
-      denial != clues_.denials.end() && denial->second.at + kDenialHolds >= now) {
-    return instead(Why::kDenied, {}, denial->second.error);
-  }
+  if (denied) return instead(Why::kDenied, {}, denial->second.error);
   if (cause.why == Why::kLinger) return cause;
   for (auto drop = clues_.drops.lower_bound({client, NodeIndex(0)});
        drop != clues_.drops.end() && drop->first.first == client; ++drop) {

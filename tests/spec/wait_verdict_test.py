@@ -101,6 +101,18 @@ class RefusedRecords(Case):
         result = run(clients=[producer()], faults=[{'at': '5s', 'for': '5s', 'error code': denial}])
         self.wait(result, 'without_writes', 4.5, 5.5, 'TOPIC_AUTHORIZATION_FAILED')
 
+    def test_real_and_injected_denials_of_one_client_keep_their_causes(self):
+        acl = {'user': 'shop', 'allow': 'write', 'topic': 't'}
+        denial = {'api': 'Produce', 'error': 'TOPIC_AUTHORIZATION_FAILED'}
+        for removed, injected in ('5s', '20s'), ('20s', '5s'):
+            result = run(cluster={'security': {'protocol': 'sasl-ssl', 'acls': [acl]}},
+                         clients=[producer(name='shop')], **phases(35, 30),
+                         faults=[{'at': removed, 'for': '4s', 'remove acl': acl},
+                                 {'at': injected, 'for': '10s', 'error code': denial}])
+            causes = result['availability']['without_writes'][0]['causes']
+            seen = [('ACLs' in one['text'], round(one['lasted_s'])) for one in causes[:2]]
+            self.assertEqual(seen, [(False, 10), (True, 4)], causes)
+
     def test_a_producer_that_refuses_all_of_its_records_is_stuck(self):
         large = producer(name='large', config={'max.request.size': 1000}, **{'value size': '2KiB'})
         result = run(clients=[large, producer()], **phases(20, 20),
