@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "engine/base/note_group.hpp"
+#include "engine/group/consumer_group.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
@@ -41,11 +42,11 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
   void on_group_step(const ClusterState&, const world::World&, const world::EventView& event,
                      Findings&) override {
     using Heartbeat = protocol::ConsumerGroupHeartbeatRequest;
-    constexpr std::int32_t kStaticLeave = -2;
     const auto* received = std::get_if<Received>(event.input);
     if (received == nullptr || !protocol::is<Heartbeat>(*received->frame.body)) return;
     const auto& request = protocol::as<Heartbeat>(*received->frame.body);
-    if (request.member_epoch == kStaticLeave) left_[member_ref(request.member_id)] = event.number;
+    if (request.member_epoch == group::kLeavesForAWhile)
+      left_[member_ref(request.member_id)] = event.number;
   }
   void check_fully(const ClusterState& state, const world::World& world, const Moment& moment,
                    Findings& findings) override {

@@ -9,7 +9,6 @@
 #include <sys/mman.h>
 
 #include <atomic>
-#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>

@@ -93,8 +93,8 @@ class World {
   [[nodiscard]] const std::string& name(NodeIndex node) const { return at(node).name; }
   [[nodiscard]] const WorldOptions& options() const { return options_; }
   [[nodiscard]] NodeId node_id(NodeIndex node) const { return at(node).id; }
-  // For its next start.
   [[nodiscard]] bool tried_old_address(NodeIndex node) const { return at(node).tried_old_address; }
+  // For its next start.
   [[nodiscard]] const NodeSetupRef& setup(NodeIndex node) const { return at(node).setup; }
   [[nodiscard]] NodeKind kind(NodeIndex node) const { return at(node).kind; }
   [[nodiscard]] ProcessState state(NodeIndex node) const { return at(node).state; }
