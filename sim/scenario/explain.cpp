@@ -27,6 +27,8 @@ std::string in_words(const Number& number, Unit unit) {
       return text(number.low);
     case Number::Shape::kUniform:
       return fmt::format("{} to {}", text(number.low), text(number.high));
+    case Number::Shape::kLogUniform:
+      return fmt::format("{} to {} (log-uniform)", text(number.low), text(number.high));
     case Number::Shape::kExponential: {
       // An interval is at least a moment long, which says nothing beside a longer mean.
       const std::int64_t moment = number.low > number.mean / 100 ? 0 : number.low;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <span>
 
 #include "engine/base/ensure.hpp"
@@ -55,6 +56,18 @@ std::span<const Suffix> suffixes(Unit unit) {
   return {};
 }
 
+// Each value x has a probability proportional to 1 / x, by rejection sampling over octaves.
+std::int64_t draw_log_uniform(Random& random, std::int64_t least, std::int64_t greatest) {
+  ENSURE(least > 0);
+  const auto low = static_cast<std::uint64_t>(least), high = static_cast<std::uint64_t>(greatest);
+  const auto octaves = static_cast<std::uint64_t>(std::bit_width(high / low));
+  while (true) {  // more than a third of the attempts succeed
+    const std::uint64_t base = low << random.below(octaves);
+    const std::uint64_t value = base + random.below(octaves == 1 ? high - low + 1 : base);
+    if (value <= high && random.below(value) < base) return static_cast<std::int64_t>(value);
+  }
+}
+
 }  // namespace
 
 std::int64_t Number::value() const {
@@ -68,6 +81,8 @@ std::int64_t Number::draw(Random& random) const {
       return low;
     case Shape::kUniform:
       return random.between(low, high);
+    case Shape::kLogUniform:
+      return draw_log_uniform(random, low, high);
     case Shape::kExponential:
       return std::min(high, low + random.exponential(Duration{mean}).ns);
     case Shape::kPick:
@@ -95,6 +110,7 @@ workload::Delay to_delay(const Number& number) {
       return workload::Delay::uniform({number.low}, {number.high});
     case Number::Shape::kExponential:
       return workload::Delay::exponential({number.mean}, {number.low}, {number.high});
+    case Number::Shape::kLogUniform:
     case Number::Shape::kPick:
     case Number::Shape::kZipf:
       break;

@@ -24,11 +24,11 @@ enum class Unit : std::uint8_t {
 };
 
 struct Number {
-  enum class Shape : std::uint8_t { kConstant, kUniform, kExponential, kPick, kZipf };
+  enum class Shape : std::uint8_t { kConstant, kUniform, kExponential, kPick, kZipf, kLogUniform };
   Shape shape = Shape::kConstant;
-  std::int64_t low = 0;   // the constant, or the least value
-  std::int64_t high = 0;  // the greatest value of uniform and exponential; of zipf: below it
-  std::int64_t mean = 0;  // of exponential, beyond `low`
+  std::int64_t low = 0;               // the constant, or the least value
+  std::int64_t high = 0;              // the greatest value, except for pick; zipf stays below it
+  std::int64_t mean = 0;              // of exponential, beyond `low`
   std::vector<std::int64_t> choices;  // of pick
 
   [[nodiscard]] static Number constant(std::int64_t value) {

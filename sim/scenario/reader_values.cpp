@@ -275,7 +275,8 @@ bool Reader::read_exponential(const Here& here, Number& member, const NumberRule
 
 bool Reader::read_distribution(const Here& here, Number& member, const NumberRule& rule) {
   static constexpr std::string_view kShapes =
-      "{\"uniform\": [low, high]}, {\"exponential\": {\"mean\": ..., \"max\": ...}}, "
+      "{\"uniform\": [low, high]}, {\"log uniform\": [low, high]}, "
+      "{\"exponential\": {\"mean\": ..., \"max\": ...}}, "
       "{\"pick\": [...]} or {\"zipf\": n}";
   if (here.value->members.size() != 1) {
     wrong(here, fmt::format("a distribution must have exactly one key: {}", kShapes));
@@ -286,7 +287,8 @@ bool Reader::read_distribution(const Here& here, Number& member, const NumberRul
   findings_.remember(inner.path, inner.place);
   member = Number{};
   if (only.key == "exponential") return read_exponential(inner, member, rule);
-  if (only.key == "uniform" || only.key == "pick") {
+  const bool logarithmic = only.key == "log uniform";
+  if (only.key == "uniform" || logarithmic || only.key == "pick") {
     std::vector<std::int64_t> values;
     if (!read_list_of_amounts(inner, values, rule)) return false;
     if (only.key == "pick") {
@@ -295,9 +297,13 @@ bool Reader::read_distribution(const Here& here, Number& member, const NumberRul
       if (member.choices.empty()) wrong(inner, "pick needs at least one value");
       return !member.choices.empty();
     }
-    member.shape = Number::Shape::kUniform;
+    member.shape = logarithmic ? Number::Shape::kLogUniform : Number::Shape::kUniform;
     if (values.size() != 2 || values[0] > values[1]) {
-      wrong(inner, "uniform takes two values, the smaller first");
+      wrong(inner, only.key + " takes two values, the smaller first");
+      return false;
+    }
+    if (logarithmic && values[0] <= 0) {
+      wrong(inner, "log uniform takes values greater than 0");
       return false;
     }
     member.low = values[0];

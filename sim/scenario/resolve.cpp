@@ -25,8 +25,10 @@ class Resolver final : public Visitor {
   explicit Resolver(Random random) : random_(random) {}
 
   void number(const Field& f, Number& member, const NumberRule& rule) override {
+    const bool once =
+        member.shape == Number::Shape::kPick || member.shape == Number::Shape::kLogUniform;
     const bool later = rule.draws == Draws::kPerNode || rule.draws == Draws::kPerRecord ||
-                       (rule.draws == Draws::kPerMessage && member.shape != Number::Shape::kPick);
+                       (rule.draws == Draws::kPerMessage && !once);
     if (later || member.is_constant()) return;
     Random stream = random_.derive(f.name);
     member = Number::constant(member.draw(stream));

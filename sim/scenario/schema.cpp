@@ -87,6 +87,7 @@ Value number_schema(Unit unit) {
   Value& list = out.put("anyOf", Value::list());
   list.items.push_back(one());
   list.items.push_back(with("uniform", list_of(one())));
+  list.items.push_back(with("log uniform", list_of(one())));
   list.items.push_back(with("exponential", either(one(), std::move(exponential))));
   list.items.push_back(with("pick", list_of(one())));
   if (unit == Unit::kCount) list.items.push_back(with("zipf", one()));

@@ -39,8 +39,10 @@ Value to_json(const Number& number, Unit unit, Amounts amounts) {
   switch (number.shape) {
     case Number::Shape::kConstant:
       return amount_of(number.low);
-    case Number::Shape::kUniform: {
-      Value& list = out.put("uniform", Value::list());
+    case Number::Shape::kUniform:
+    case Number::Shape::kLogUniform: {
+      const bool linear = number.shape == Number::Shape::kUniform;
+      Value& list = out.put(linear ? "uniform" : "log uniform", Value::list());
       list.items = {amount_of(number.low), amount_of(number.high)};
       return out;
     }
