@@ -216,8 +216,14 @@ void Fetchers::take_data(Env& env, Slot slot, Fetcher::Entry& entry, const Data&
         MARK("replica: a fetched batch is of a later epoch");
         break;
       }
-      damaged = log::validate_replicated(batch, env.setup.rules) != ErrorCode::kNone ||
-                !partition.log().append_as_follower(env.port.step, batch, behind);
+      const bool valid = log::validate_replicated(batch, env.setup.rules) == ErrorCode::kNone;
+      damaged = !valid || !partition.log().append_as_follower(env.port.step, batch, behind);
+      // KAFKA-6975: the log starts inside this batch, and the segments hold only deleted records.
+      if (const Offset end = partition.log_end();
+          valid && damaged && partition.settled() && partition.log().log_start() == end &&
+          batch.base_offset < end && end < batch.next_offset()) {
+        return start_over(env, slot, end);
+      }
       MARK_IF(damaged, "replica: a follower refuses a fetched batch");
       if (damaged) break;
     }
@@ -334,10 +340,15 @@ void Fetchers::resolved(Env& env, Slot slot, Offset leader_offset, End end) {
   }
   MARK("replica: a follower is below its leader's log start");
   // All we have is older than what the leader kept.
+  start_over(env, slot, leader_offset);
+}
+
+void Fetchers::start_over(Env& env, Slot slot, Offset start) {
+  Partition& partition = env.replicas.touch(slot);
   Fetcher* fetcher = fetcher_of(slot);
   partition.set_fetching(Fetching::kWriting);
   fetcher->set_writing(*fetcher->find(slot));
-  partition.log().truncate_fully_and_start_at(env.port.step, leader_offset,
+  partition.log().truncate_fully_and_start_at(env.port.step, start,
                                               note::TruncateCause::kOutOfRange);
 }
 

@@ -46,6 +46,7 @@ class Fetchers {
   void take_data(Env& env, Slot slot, Fetcher::Entry& entry, const Data& data);
   void refuse(Env& env, Slot slot, const Fetcher::Entry& entry, protocol::ErrorCode error);
   void truncate(Env& env, Slot slot, Offset target, note::TruncateCause cause);
+  void start_over(Env& env, Slot slot, Offset start);
   void back_off(Env& env, Slot slot);
   void resolve(Env& env, Slot slot, End end);
   void resolved(Env& env, Slot slot, Offset leader_offset, End end);
