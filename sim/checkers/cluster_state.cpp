@@ -184,6 +184,8 @@ struct ClusterState::Folder {
         if (alone && n.leader_epoch < cut.leader_epoch) cut.reach = std::max(cut.reach, n.next);
       }
     } else {
+      if (n.base > replica.log_end && n.base <= partition.compacted_below)
+        self.sends_.reloaded(at.node, n.partition, n.base);
       append_history(partition, replica, entry, replica.log_end);
     }
     replica.log_end = n.next;

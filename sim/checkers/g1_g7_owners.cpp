@@ -77,6 +77,17 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     return findings.excuse(property, excuse, scope_of(state, group, at.event));
   }
 
+  // An empty group that changes its protocol counts its generations anew.
+  static bool of_former_protocol(const ClusterState& state, const Owned& owned,
+                                 const ClusterState::At& at, NodeIndex other, Findings& findings) {
+    const GroupStates& groups = state.groups();
+    const GroupMember* member = owned.group.member(other);
+    return member != nullptr && member->outlived &&
+           groups.has_newer_protocol(other) != groups.has_newer_protocol(at.node) &&
+           findings.excuse(kOneOwner, Excuse::kExpelledMember,
+                           {at.event, owned.partition.ref, {}, owned.group.text()});
+  }
+
   void check_assigned(const ClusterState& state, const ClusterState::At& at,
                       const note::PartitionAssigned& n, Findings& findings) const {
     const GroupState& group = *state.groups().find(n.group);
@@ -87,14 +98,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       const GroupMember* member = group.member(owner.node);
       if (member == nullptr || owner.node == at.node || member->generation != n.generation)
         continue;
-      // An empty group that changes its protocol counts its generations anew.
-      const GroupStates& groups = state.groups();
-      if (member->outlived &&
-          groups.has_newer_protocol(owner.node) != groups.has_newer_protocol(at.node)) {
-        findings.excuse(kOneOwner, Excuse::kExpelledMember,
-                        {at.event, n.partition, {}, group.text()});
-        continue;
-      }
+      if (of_former_protocol(state, {group, partition}, at, owner.node, findings)) continue;
       const bool both_new = owner.assigned_in == n.generation;
       const Property property = both_new ? kOneOwner : kGivenUpFirst;
       if (excused(property, state, group, at, owner.node, member->joined, findings)) continue;
@@ -166,6 +170,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       if (partition.owner(at.node) == nullptr) continue;
       for (const Owner& owner : partition.owners) {
         if (owner.node == at.node || owner.assigned_in != n.generation) continue;
+        if (of_former_protocol(state, {group, partition}, at, owner.node, findings)) continue;
         const std::uint64_t since = std::min(owner.since, partition.owner(at.node)->since);
         if (excused(kGivenUpFirst, state, group, at, owner.node, since, findings)) continue;
         tell(kGivenUpFirst, at, findings,

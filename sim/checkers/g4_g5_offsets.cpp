@@ -52,6 +52,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     for (const auto& topic : request.topics) {
       for (const auto& one : topic.partitions) {
         overtaken_.emplace(group_ref(request.group_id), request.generation_id_or_member_epoch,
+                           topic.topic_id.is_zero() ? topic.name : "", topic.topic_id,
                            one.partition_index, one.committed_offset);
       }
     }
@@ -188,9 +189,13 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     const bool current =
         n.generation == acked->generation ||
         (group.newer && !owners.empty() && owners.back().assigned_in <= n.generation);
+    const auto came_late = [&](const std::string& name, Uuid id) {
+      return overtaken_.contains({n.group, n.generation.value(), name, id,
+                                  n.partition.partition.value(), n.offset.value()});
+    };
     const bool overtaken =
-        current && overtaken_.contains({n.group, n.generation.value(),
-                                        n.partition.partition.value(), n.offset.value()});
+        current && (came_late({}, n.partition.topic) ||
+                    (records != nullptr && came_late(records->promise.name, {})));
     if (findings.excuse(
             kCommitsRise,
             overtaken ? Excuse::kOvertakenCommit : forgotten(state, group, acked->event),
@@ -214,8 +219,10 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
   std::vector<note::OffsetForgotten> expired_;                       // in this event
   std::set<GroupRef> own_retention_;
   std::map<std::uint32_t, std::uint64_t> newest_commits_;  // that arrived: when each node sent it
-  // Group, generation, partition index and offset of those that arrived after a newer one.
-  std::set<std::tuple<GroupRef, std::int32_t, std::int32_t, std::int64_t>> overtaken_;
+  // Group, generation, topic (name or id), partition and offset of those that came after a newer
+  // one.
+  std::set<std::tuple<GroupRef, std::int32_t, std::string, Uuid, std::int32_t, std::int64_t>>
+      overtaken_;
 };
 
 }  // namespace

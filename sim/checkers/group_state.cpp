@@ -145,12 +145,16 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
     state.classic = state.state == note::GroupState::kCompletingRebalance;
   if (n.state == note::GroupState::kEmpty)
     state.empty_since = std::min(state.empty_since.value_or(at.clocks.wall), at.clocks.wall);
+  // Only a stored generation counts: the next coordinator may use the others' numbers again.
+  if (state.state == note::GroupState::kCompletingRebalance &&
+      n.state == note::GroupState::kStable && state.coordinator == at.node) {
+    state.last_classic = n.generation;
+  }
   state.state = n.state;
   state.generation = n.generation;
   state.changed = at.time;
   if (n.state == note::GroupState::kReconciling) state.newer = true;
   if (n.state == note::GroupState::kPreparingRebalance) state.newer = false;
-  if (n.state == note::GroupState::kCompletingRebalance) state.last_classic = n.generation;
   if (n.state != note::GroupState::kDead) {
     state.coordinator = at.node;
     return;

@@ -81,7 +81,9 @@ bool PartitionState::same_up_to(const LogEntries& one, const LogEntry& last,
   if (last.next == other_last.next && last.chain == other_last.chain) return true;
   if (cuts.empty()) return false;
   const Offset from = std::max({ghost_start, one.front().base, other.front().base});
-  if (last.base < from) return true;
+  if (last.next <= from) return true;
+  // The log start lies inside the batch.
+  if (last.base < from) return chain_after({}, 0, last) == chain_after({}, 0, other_last);
   const auto first_of = [from](const LogEntries& entries) {
     const std::size_t at = entries_below(entries, from);
     return entries[at + (entries[at].base < from ? 1 : 0)];

@@ -39,7 +39,7 @@ struct ExpiryCase {
   }
   // An open transaction keeps its producer id, and its marker renews it.
   [[nodiscard]] bool old_enough(std::size_t at) const {
-    const auto batch = stored_batch(world, partition, leader.entries[at]);
+    const auto batch = remains_of_batch(world, partition, leader.entries[at]);
     return batch && !batch->is_transactional() && expires(batch->max_timestamp);
   }
   // The batch before the log's last one from the same producer.

@@ -60,6 +60,7 @@ class FollowerHighWatermark final : public CheckerOf<FollowerHighWatermark> {
     const std::size_t below = entries_below(follower.entries, follower.high_watermark);
     if (leader == partition.states.end() || below == 0) return;
     const LogEntry own = follower.entries[below - 1];
+    if (own.next <= leader->log_start) return;
     const std::size_t place = entry_at(leader->entries, own.base);
     if (own.base < partition.compacted_below || place == leader->entries.size()) return;
     const LogEntry committed = leader->entries[place];

@@ -30,7 +30,8 @@ class Sends {
   void acked(std::uint64_t event, std::uint32_t before, const note::BatchAcked& note);
   // The batch's number; kNoContent when no producer told of it. REQUIRES: as a leader.
   ContentNumber appended(std::uint64_t event, const note::Appended& note);
-  // The replica has read its producers from disk, for a log that ends at `end`.
+  // The replica has read its producers from disk, for a log that ends at `end`, or has copied a log
+  // whose batches just below `end` were removed by compaction.
   void reloaded(NodeIndex node, PartitionRef partition, Offset end) {
     loaded_[{node, partition}] = end;
   }

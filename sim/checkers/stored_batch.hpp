@@ -19,5 +19,9 @@ namespace logarium::checkers {
 [[nodiscard]] std::optional<protocol::Batch> stored_batch(const world::World& world,
                                                           const PartitionState& partition,
                                                           const LogEntry& entry);
+// The same, also when compaction has removed some or all of its records.
+[[nodiscard]] std::optional<protocol::Batch> remains_of_batch(const world::World& world,
+                                                              const PartitionState& partition,
+                                                              const LogEntry& entry);
 
 }  // namespace logarium::checkers
