@@ -48,7 +48,8 @@ Bytes assignment_for(const Bytes& subscription, const PartitionSet& partitions,
 std::optional<std::string_view> upgrade_obstacle(const Scene& scene, const Group& classic) {
   if (!scene.config.may_upgrade) return "group.consumer.migration.policy does not allow it";
   if (!classic.is_of_consumers()) return "its members are not consumers";
-  if (!classic.subscriptions_known()) return "a subscription is malformed";
+  // Subscriptions are read when the first rebalance has chosen a protocol.
+  if (classic.protocol() && !classic.subscriptions_known()) return "a subscription is malformed";
   if (classic.members().size() > static_cast<std::size_t>(scene.config.consumer_size_max)) {
     return "it has more members than group.consumer.max.size";
   }
