@@ -138,6 +138,10 @@ constexpr std::array<RuleInfo, kRuleCount> kTable = {{
      "Before a log counts as synced its directory is synced too, or a power loss can lose a whole "
      "new segment file.",
      "KAFKA-10471, Kafka LocalLog.flush"},
+    {Rule::kTruncateProducerState, "truncate-producer-state",
+     "A truncation rebuilds the producer state, so that the retry of a truncated batch is not "
+     "taken for a duplicate.",
+     "KIP-98"},
     {Rule::kKeepLastBatchOfProducer, "keep-last-batch-of-producer",
      "Compaction keeps the last batch of each producer, even if it is empty, since reloading the "
      "log recovers the next sequence number from it.",

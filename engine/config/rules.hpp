@@ -57,6 +57,7 @@ enum class Rule : std::uint8_t {
   kKeepEpochZero,              // epoch cache entries of epoch 0 survive recovery
   kRemoveCleanMarkerAtStart,   // the clean-shutdown marker goes as soon as it was read
   kSyncNewFilesIntoDirectory,  // a new segment is durable with its name
+  kTruncateProducerState,      // a truncation rebuilds what is known of producers
   kKeepLastBatchOfProducer,    // compaction leaves each producer's last sequence
   kTombstonesAgeFromCleaning,  // ... and tombstones until slow readers have passed
   // quorum

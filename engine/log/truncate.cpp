@@ -5,6 +5,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/mark.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/config/rules.hpp"
 #include "engine/log/io.hpp"
 #include "engine/log/log.hpp"
 #include "engine/log/paths.hpp"
@@ -116,7 +117,7 @@ void Log::cut_active(StepContext& ctx, const Tail::Cut& cut) {
 
 // The producer state as it was at `end`, from memory; false when that takes reading.
 bool Log::restore_producers(Offset end) {
-  if (!producers_.reaches(end)) return true;
+  if (!producers_.reaches(end) || !identity_.rules.on(Rule::kTruncateProducerState)) return true;
   if (tail_.start() > segments_.front().base) return false;
   producers_.clear();
   for (const TailEntry& entry : tail_.entries()) producers_.append(entry.batch);

@@ -38,6 +38,7 @@ constexpr std::array kCatalogue = {
     Entry{kTrueEnds, make_true_ends},
     Entry{kLogStarts, make_log_starts},
     Entry{kFollowerHighWatermark, make_follower_high_watermark},
+    Entry{kProducerState, make_producer_state},
     Entry{kOneQuorumLeader, make_one_quorum_leader},
     Entry{kOneVote, make_one_vote},
     Entry{kQuorumLogKept, make_quorum_log_kept},

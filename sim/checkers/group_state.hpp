@@ -95,7 +95,7 @@ struct GroupState {
     Instant time;
   };
   Completed completed;
-  Generation last_classic{-1};  // the newest generation that began by the classic protocol
+  Generation last_classic{-1};  // the newest generation that the classic protocol stored
   std::vector<GroupMember> members;
   std::vector<GroupPartition> partitions;
   FlatMap<PartitionRef, std::size_t> places;  // in `partitions`

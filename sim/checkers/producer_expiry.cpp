@@ -14,13 +14,14 @@
 namespace logarium::checkers {
 namespace {
 
-// A leader's log, and the latest time that its wall clock can have shown.
+// A leader's log at one of its events.
 struct ExpiryCase {
   const Sends& sends;
   const world::World& world;
   const PartitionState& partition;
   const ReplicaState& leader;
-  WallTime latest;
+  const ProducerExpiry& expiry;
+  const EventAt& now;
 
   // Empty unless an idempotent producer sent it.
   [[nodiscard]] std::optional<SentBatch> sent(std::size_t at) const {
@@ -28,14 +29,7 @@ struct ExpiryCase {
     return batch && batch->idempotent ? batch : std::nullopt;
   }
   [[nodiscard]] bool expires(std::int64_t timestamp_ms) const {
-    const BrokerConfig* config = broker_config_at(world, leader.node);
-    if (config == nullptr) return false;
-    // Asked at every append, and config_in_force() copies all configs.
-    const std::int64_t limit_ms =
-        has_dynamic_configs(world, leader.node)
-            ? config_in_force(world, leader.node).broker.producer_id_expiration_ms
-            : config->producer_id_expiration_ms;
-    return latest.unix_ms() - timestamp_ms >= limit_ms;
+    return expiry.may_have_expired(world, now, timestamp_ms);
   }
   // An open transaction keeps its producer id, and its marker renews it.
   [[nodiscard]] bool old_enough(std::size_t at) const {
@@ -80,11 +74,7 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
                           const EventAt& at, const Note& note) {
   earliest_ = std::min(earliest_, WallTime{at.clocks.wall.ns - at.time.ns});
   const auto case_of = [&](const PartitionState& partition, const ReplicaState& leader) {
-    WallTime latest = at.clocks.wall;
-    if (const auto ahead = most_ahead_.find(at.node); ahead != most_ahead_.end()) {
-      latest = std::max(latest, WallTime{at.time.ns + ahead->second.ns});
-    }
-    return ExpiryCase{sends, world, partition, leader, latest};
+    return ExpiryCase{sends, world, partition, leader, *this, at};
   };
   if (const auto* appended = note.get_if<note::Appended>()) {
     if (appended->role != note::Role::kLeader) return;
@@ -118,6 +108,21 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
     Duration& most = most_ahead_.try_emplace(at.node, ahead).first->second;
     most = std::max(most, ahead);
   }
+}
+
+bool ProducerExpiry::may_have_expired(const world::World& world, const EventAt& at,
+                                      std::int64_t timestamp_ms) const {
+  const BrokerConfig* config = broker_config_at(world, at.node);
+  if (config == nullptr) return false;
+  WallTime latest = at.clocks.wall;  // that its clock can have shown
+  if (const auto ahead = most_ahead_.find(at.node); ahead != most_ahead_.end())
+    latest = std::max(latest, WallTime{at.time.ns + ahead->second.ns});
+  // Asked at every append, and config_in_force() copies all configs.
+  const std::int64_t limit_ms =
+      has_dynamic_configs(world, at.node)
+          ? config_in_force(world, at.node).broker.producer_id_expiration_ms
+          : config->producer_id_expiration_ms;
+  return latest.unix_ms() - timestamp_ms >= limit_ms;
 }
 
 bool ProducerExpiry::explains(PartitionRef partition, const LogEntry& entry) const {

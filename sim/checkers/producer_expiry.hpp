@@ -28,6 +28,9 @@ class ProducerExpiry {
             const Note& note);
   // Whether the batch is a retry that its leader wrote after the producer id could have expired.
   [[nodiscard]] bool explains(PartitionRef partition, const LogEntry& entry) const;
+  // Whether the broker of this event may have forgotten a producer whose last batch has this time.
+  [[nodiscard]] bool may_have_expired(const world::World& world, const EventAt& at,
+                                      std::int64_t timestamp_ms) const;
 
  private:
   std::set<std::tuple<PartitionRef, LeaderEpoch, Offset>> retries_;

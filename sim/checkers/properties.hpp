@@ -86,6 +86,10 @@ inline constexpr Property kLogStarts{
 inline constexpr Property kFollowerHighWatermark{
     "R23", "a follower's high watermark covers only committed records",
     "Every record below a follower's high watermark has been committed by a leader."};
+inline constexpr Property kProducerState{
+    "R24", "producer state matches the log",
+    "After a restart or a truncation, a replica's producer epochs, sequences, and open and aborted "
+    "transactions agree with the last 32 batches of its log, or 128 with transactions."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
     "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases."};
@@ -320,6 +324,7 @@ inline constexpr Property kNotesAgree{
 [[nodiscard]] std::unique_ptr<Checker> make_compaction();
 [[nodiscard]] std::unique_ptr<Checker> make_log_starts();
 [[nodiscard]] std::unique_ptr<Checker> make_follower_high_watermark();
+[[nodiscard]] std::unique_ptr<Checker> make_producer_state();
 [[nodiscard]] std::unique_ptr<Checker> make_one_quorum_leader();
 [[nodiscard]] std::unique_ptr<Checker> make_one_vote();
 [[nodiscard]] std::unique_ptr<Checker> make_quorum_log_kept();

@@ -15,7 +15,7 @@
 
 namespace logarium::checkers {
 
-// A property: R1..R23 replication and log, Q1..Q5 quorum, C1..C4 controller, G1..G10 consumer
+// A property: R1..R24 replication and log, Q1..Q5 quorum, C1..C4 controller, G1..G10 consumer
 // groups, T1..T6 transactions, L1..L12 liveness, K1.. what clients observe. `meaning` is one
 // sentence a user of Kafka understands.
 struct Property {
