@@ -85,7 +85,10 @@ void configure_members(const std::string& id, Facts& facts, scenario::Client& cl
   for (const std::string& key : {id, std::string()}) {
     const auto file = facts.consumers.find(key);
     if (file == facts.consumers.end()) continue;
-    given.insert(file->second.config.begin(), file->second.config.end());
+    for (const auto& [name, value] : file->second.config) {
+      if (given.emplace(name, value).first->second != value)
+        facts.notes.add(Notes::Kind::kAssumed, "the file that names a group decides its", name);
+    }
     client.is_static = client.is_static || file->second.is_static;
   }
   if (!facts.consumers.contains(id) && !facts.consumers.contains("")) {

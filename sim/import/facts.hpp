@@ -67,7 +67,11 @@ struct Facts {
   std::map<BrokerId, BrokerFacts> brokers;
   std::set<BrokerId> voters;                         // of the metadata quorum; empty: not known
   std::map<BrokerId, std::string> controller_racks;  // of voters that are no brokers
+  // A dynamic quorum (KIP-853) has no list of voters in its files.
+  std::set<BrokerId> controllers_with_file;
+  std::size_t controller_addresses = 0;  // in controller.quorum.bootstrap.servers
   bool zookeeper = false;
+  std::size_t zookeeper_addresses = 0;  // in zookeeper.connect; 0: not known
   std::optional<bool> elr;
   Properties server_config;  // of brokers whose id is not known
   Properties controller_config;
@@ -76,6 +80,7 @@ struct Facts {
   std::map<std::string, GroupFacts> groups;
   std::optional<Properties> producer_config;
   std::map<std::string, GroupFacts> consumers;  // by group.id; "" for all groups
+  bool librdkafka = false;                      // some clients use it
   std::set<std::string> unread;  // what the cluster refused to tell: "configs of topics"
   Notes notes;
 

@@ -66,6 +66,7 @@ std::string summary_of(const scenario::Model& model) {
 
 Result<Imported> imported(Facts facts, const ImportOptions& options) {
   constexpr std::size_t kClientsMax = 20'000, kFileBytesMax = std::size_t{16} << 20;
+  assume_voters(facts);
   if (const Result<> set = set_racks(facts, options.racks); !set) return set.error();
   const Result<std::size_t> brokers = select_topics(facts, options.topics);
   if (!brokers) return brokers.error();
@@ -81,6 +82,8 @@ Result<Imported> imported(Facts facts, const ImportOptions& options) {
   model.story = "An imported cluster. Its file begins with what the import assumed.";
   for (const std::string& what : facts.unread)
     model.story += fmt::format(" The import could not read {}.", what);
+  if (facts.librdkafka)
+    model.story += " For clients on librdkafka, request.timeout.ms stands for socket.timeout.ms.";
   model.topics = scenario_topics(facts);
   model.clients = scenario_clients(facts);
   set_rates(facts, options.rate_max, model);

@@ -8,6 +8,7 @@
 #include "engine/config/kafka_names.hpp"
 #include "engine/config/value_text.hpp"
 #include "engine/live/properties_file.hpp"
+#include "sim/import/client_file.hpp"
 #include "sim/import/configs.hpp"
 #include "sim/scenario/config_names.hpp"
 
@@ -16,10 +17,9 @@ namespace {
 
 using scenario::ConfigKind;
 
-Properties properties_in(std::string_view text) {
+Properties properties_in(const Entries& entries) {
   Properties out;
-  for (live::PropertyLine& line : live::parse_properties(text))
-    out[std::move(line.name)] = std::move(line.value);
+  for (const live::PropertyLine& entry : entries) out[entry.name] = entry.value;
   return out;
 }
 
@@ -67,10 +67,74 @@ std::set<BrokerId> voters_in(std::string_view text) {
 
 bool is_placeholder(const std::string& value) { return value.find("${") != std::string::npos; }
 
+// In "a:2181,b:2181/chroot" or "CONTROLLER://a:9093"; 0 when a placeholder may stand for several.
+std::size_t count_addresses(const std::string& list) {
+  const std::vector<std::string_view> addresses = split(list, ", \t");
+  return addresses.size() == 1 && is_placeholder(list) ? 0 : addresses.size();
+}
+
+bool is_only_of(ConfigKind kind, const std::string& name) {
+  const bool producers = scenario::has_config(ConfigKind::kProducer, name);
+  return producers != scenario::has_config(ConfigKind::kConsumer, name) &&
+         producers == (kind == ConfigKind::kProducer);
+}
+
+// For neither kind if no name is a client's.
+ClientFile by_kind(const Properties& given) {
+  bool writes = false, reads = false, either = false;
+  for (const auto& [name, value] : given) {
+    writes = writes || name.ends_with(".serializer") || is_only_of(ConfigKind::kProducer, name);
+    reads = reads || name.ends_with(".deserializer") || is_only_of(ConfigKind::kConsumer, name);
+    either = either || name == "bootstrap.servers" || name == "metadata.broker.list" ||
+             name == "security.protocol" || scenario::has_config(ConfigKind::kProducer, name);
+  }
+  ClientFile out;
+  if (writes || (either && !reads)) out.producer = ClientConfigs{given};
+  if (reads || (either && !writes)) out.consumer = ClientConfigs{given};
+  return out;
+}
+
+ClientFile in_java_names(const Entries& entries, const std::string& file, Facts& facts) {
+  if (auto spring = from_spring(entries, facts.notes)) return *std::move(spring);
+  const std::optional<Properties> translated = from_librdkafka(entries, facts.notes);
+  facts.notes.add(Notes::Kind::kAssumed,
+                  translated ? "librdkafka batches, queues and recovers like the Java client, with "
+                               "the configs of"
+                             : "the Java client, with its defaults, reads",
+                  file);
+  if (!translated) return by_kind(properties_in(entries));
+  facts.librdkafka = true;
+  ClientFile out = by_kind(*translated);
+  add_librdkafka_defaults(out);
+  return out;
+}
+
+// Each kind passes over the other's configs. A default replaces no value of an earlier file.
+void add_client(ConfigKind kind, ClientConfigs configs, Properties& known, Notes& notes) {
+  const bool writes = kind == ConfigKind::kProducer;
+  std::erase_if(configs.given, [writes](const auto& config) {
+    return is_only_of(writes ? ConfigKind::kConsumer : ConfigKind::kProducer, config.first);
+  });
+  override_configs(known, usable_configs(kind, configs.given, notes), notes);
+  for (const auto& [name, value] : configs.defaults) {
+    if (known.emplace(name, value).second)
+      notes.add(Notes::Kind::kAssumed, "defaults of the client's library", name + '=' + value);
+  }
+}
+
 }  // namespace
 
+void take_zookeeper(Properties& given, Facts& facts) {
+  const std::string connect = take_value(given, "zookeeper.connect");
+  const auto roles = given.find("process.roles");
+  if (connect.empty() || (roles != given.end() && !roles->second.empty())) return;
+  facts.zookeeper = true;
+  facts.zookeeper_addresses = std::max(facts.zookeeper_addresses, count_addresses(connect));
+  facts.elr = false;
+}
+
 Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
-  Properties given = properties_in(text);
+  Properties given = properties_in(live::parse_properties(text));
   const auto of_servers = [](const auto& config) {
     return scenario::is_of_servers(config.first) &&
            !scenario::has_config(ConfigKind::kProducer, config.first);
@@ -84,14 +148,15 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
   if (!id && !id_text.empty() && id_text != "-1" && !is_placeholder(id_text))
     return Error{
         fmt::format("{}: {}.id is not a number", file, node_id.empty() ? "broker" : "node")};
+  take_zookeeper(given, facts);
   const std::string roles = lower_case(take_value(given, "process.roles"));
   const bool controller = roles.find("controller") != std::string::npos;
   const std::set<BrokerId> voters = voters_in(take_value(given, "controller.quorum.voters"));
   if (!voters.empty()) facts.voters = voters;
-  if (!take_value(given, "zookeeper.connect").empty() && roles.empty()) {
-    facts.zookeeper = true;
-    facts.elr = false;
-  }
+  if (controller && id) facts.controllers_with_file.insert(*id);
+  facts.controller_addresses =
+      std::max(facts.controller_addresses,
+               count_addresses(take_value(given, "controller.quorum.bootstrap.servers")));
   const std::string rack = take_value(given, "broker.rack");
   if (controller && roles.find("broker") == std::string::npos) {
     if (id && !rack.empty() && !is_placeholder(rack)) facts.controller_racks[*id] = rack;
@@ -114,46 +179,24 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
 }
 
 Result<> read_client_properties(std::string_view text, const std::string& file, Facts& facts) {
-  Properties given = properties_in(text);
-  // Whether the file has a config that only this kind has.
-  const auto has_own = [&given](ConfigKind kind, ConfigKind other, std::string_view ending) {
-    return std::any_of(given.begin(), given.end(), [&](const auto& config) {
-      return config.first.ends_with(ending) || (scenario::has_config(kind, config.first) &&
-                                                !scenario::has_config(other, config.first));
-    });
-  };
-  const bool writes = has_own(ConfigKind::kProducer, ConfigKind::kConsumer, ".serializer");
-  const bool reads = has_own(ConfigKind::kConsumer, ConfigKind::kProducer, ".deserializer");
-  const auto of_clients = [](const auto& config) {
-    return config.first == "bootstrap.servers" || config.first == "security.protocol" ||
-           scenario::has_config(ConfigKind::kProducer, config.first);
-  };
-  if (!writes && !reads && std::none_of(given.begin(), given.end(), of_clients))
+  const Result<Entries> entries = client_entries(text, facts.notes);
+  if (!entries) return Error{file + ':' + entries.error().message};
+  auto [producer, consumer] = in_java_names(entries.value(), file, facts);
+  if (!producer && !consumer)
     return Error{file +
-                 ": there is no config of a Kafka client in it (NAME=VALUE, with the Java client's "
-                 "names and no prefix)"};
-  std::string group = take_value(given, "group.id");
-  if (is_placeholder(group)) group.clear();
-  const bool is_static = !take_value(given, "group.instance.id").empty();
-  // Each kind passes over the other's configs.
-  const auto usable = [&](ConfigKind kind, ConfigKind other) {
-    Properties own = given;
-    std::erase_if(own, [&](const auto& config) {
-      return scenario::has_config(other, config.first) && !scenario::has_config(kind, config.first);
-    });
-    return usable_configs(kind, own, facts.notes);
-  };
-  if (writes || !reads) {
+                 ": there is no config of a Kafka client in it (NAME=VALUE, with the names of the "
+                 "Java client, librdkafka or spring.kafka)"};
+  if (producer) {
     if (!facts.producer_config) facts.producer_config.emplace();
-    override_configs(*facts.producer_config, usable(ConfigKind::kProducer, ConfigKind::kConsumer),
-                     facts.notes);
+    add_client(ConfigKind::kProducer, *producer, *facts.producer_config, facts.notes);
     facts.notes.add(Notes::Kind::kMapped, "all producers get the configs of", file);
   }
-  if (reads || !writes) {
+  if (consumer) {
+    std::string group = take_value(consumer->given, "group.id");
+    if (is_placeholder(group)) group.clear();
     GroupFacts& consumers = facts.consumers[group];
-    override_configs(consumers.config, usable(ConfigKind::kConsumer, ConfigKind::kProducer),
-                     facts.notes);
-    consumers.is_static = consumers.is_static || is_static;
+    if (!take_value(consumer->given, "group.instance.id").empty()) consumers.is_static = true;
+    add_client(ConfigKind::kConsumer, *consumer, consumers.config, facts.notes);
     facts.notes.add(
         Notes::Kind::kMapped,
         (group.empty() ? "all consumers get" : "group " + group + " gets") + " the configs of",

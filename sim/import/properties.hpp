@@ -12,6 +12,8 @@ namespace logarium::importer {
 // Error: the file has no config of a server, or a wrong id.
 [[nodiscard]] Result<> read_server_properties(std::string_view text, const std::string& file,
                                               Facts& facts);
+// Takes zookeeper.connect out of a broker's configs. A broker with process.roles ignores it.
+void take_zookeeper(Properties& given, Facts& facts);
 // The file is for producers or consumers if it has configs of only that kind, and else for both.
 // With a group.id it is for that group alone. Error: it has no config of a client.
 [[nodiscard]] Result<> read_client_properties(std::string_view text, const std::string& file,

@@ -16,6 +16,7 @@
 #include "engine/protocol/messages/list_partition_reassignments.hpp"
 #include "sim/admin/groups.hpp"
 #include "sim/import/configs.hpp"
+#include "sim/import/properties.hpp"
 #include "sim/import/topic_lines.hpp"
 
 namespace logarium::importer {
@@ -40,9 +41,9 @@ class ClusterReader {
   Result<> read(Duration observe) {
     if (const Result<> done = read_metadata(); !done) return done;
     read_reassignments();
-    read_quorum();
-    read_features();
     read_configs();
+    if (!facts_.zookeeper) read_quorum();
+    read_features();
     read_groups();
     if (observe > Duration{}) read_traffic(observe);
     return Ok{};
@@ -191,6 +192,7 @@ class ClusterReader {
         continue;
       }
       Properties& given = configs.begin()->second;
+      take_zookeeper(given, facts_);
       for (const char* known : {"broker.rack", "broker.id", "node.id", "process.roles"})
         given.erase(known);
       facts_.brokers[id].config =

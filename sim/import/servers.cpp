@@ -35,14 +35,33 @@ void set_brokers(const Facts& facts, scenario::Cluster& cluster) {
   if (ids != scenario::broker_ids(cluster)) cluster.broker_ids = ids;
 }
 
+// An even number of servers tolerates as many failures as the odd number below it.
+void set_ensemble(Facts& facts, scenario::Cluster& cluster) {
+  constexpr std::int64_t kEnsembleMax = 5;
+  cluster.metadata = scenario::MetadataKind::kZooKeeper;
+  const auto listed = static_cast<std::int64_t>(facts.zookeeper_addresses);
+  if (listed == 0) return facts.notes.add(Notes::Kind::kAssumed, "3 ZooKeeper servers, in no rack");
+  const std::int64_t servers = std::min(kEnsembleMax, listed % 2 == 0 ? listed - 1 : listed);
+  cluster.zookeepers = scenario::Number::constant(servers);
+  facts.notes.add(Notes::Kind::kAssumed,
+                  "one ZooKeeper server, in no rack, for each address in zookeeper.connect",
+                  std::to_string(listed));
+  if (servers == listed) return;
+  facts.notes.add(
+      Notes::Kind::kMapped,
+      fmt::format("{} ZooKeeper servers become {}, as a scenario has 1, 3 or 5", listed, servers));
+}
+
 void set_controllers(Facts& facts, scenario::Cluster& cluster) {
-  if (facts.zookeeper && facts.voters.empty()) {
-    cluster.metadata = scenario::MetadataKind::kZooKeeper;
-    return facts.notes.add(Notes::Kind::kAssumed, "3 ZooKeeper servers, in no rack");
-  }
+  if (facts.zookeeper && facts.voters.empty()) return set_ensemble(facts, cluster);
   if (facts.zookeeper) facts.notes.add(Notes::Kind::kMapped, "ZooKeeper becomes a KRaft quorum");
   if (facts.voters.empty()) {
-    return facts.notes.add(Notes::Kind::kAssumed, "3 separate KRaft controllers, in no rack");
+    if (const auto listed = static_cast<std::int64_t>(facts.controller_addresses); listed > 0)
+      cluster.controllers = scenario::Number::constant(listed);
+    const std::int64_t count = cluster.controllers.value();
+    return facts.notes.add(
+        Notes::Kind::kAssumed,
+        fmt::format("{} separate KRaft controller{}, in no rack", count, count == 1 ? "" : "s"));
   }
   const std::vector<std::int64_t> ids(facts.voters.begin(), facts.voters.end());
   cluster.controllers = scenario::Number::constant(std::ssize(ids));
@@ -128,6 +147,19 @@ std::map<std::string, std::string> rack_names(Facts& facts) {
 }
 
 }  // namespace
+
+void assume_voters(Facts& facts) {
+  std::set<BrokerId> voters = facts.controllers_with_file;
+  if (!facts.voters.empty() || voters.empty() || facts.controller_addresses == 0) return;
+  const bool combined = facts.brokers.contains(*voters.begin());
+  for (const auto& [id, broker] : facts.brokers) {
+    if (combined && !broker.config && voters.size() < facts.controller_addresses) voters.insert(id);
+  }
+  if (voters.size() < facts.controller_addresses) return;
+  for (const BrokerId id : voters)
+    facts.notes.add(Notes::Kind::kAssumed, "the voters of the dynamic quorum", std::to_string(id));
+  facts.voters = std::move(voters);
+}
 
 Properties common_config(const Facts& facts) {
   std::optional<Properties> shared;

@@ -13,4 +13,8 @@ namespace logarium::importer {
 // The configs that hold for all servers.
 [[nodiscard]] Properties common_config(const Facts& facts);
 
+// A dynamic quorum has a voter for each bootstrap address: the controllers whose files are given,
+// and with combined roles further brokers. Without effect if that makes too few.
+void assume_voters(Facts& facts);
+
 }  // namespace logarium::importer

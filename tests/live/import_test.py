@@ -222,6 +222,18 @@ sasl.jaas.config={login} password="hush";
     check(not re.search('hush|alice|127.0.0.1', text + notes), text)
 
 
+def a_cluster_on_zookeeper_keeps_its_mode():
+    (port,) = free_ports(1)
+    bootstrap = f'127.0.0.1:{port}'
+    with Server('--metadata', 'zookeeper', '--brokers', '1', '--port', str(port)).await_ready():
+        logarium(bootstrap, 'topics', 'create', 'orders')
+        eventually(lambda: logarium(bootstrap, 'topics', 'list'), 'orders')
+        scenario, notes, text = imported('--bootstrap-server', bootstrap, '--observe', '0s')
+    cluster = scenario['cluster']
+    check((cluster.get('metadata'), cluster.get('zookeepers')) == ('zookeeper', 1), text)
+    check('could not be read' not in notes, notes)
+
+
 def a_cluster_that_does_not_respond_gives_no_scenario():
     with socket.socket() as deaf:
         deaf.bind(('127.0.0.1', 0))
@@ -240,6 +252,7 @@ if __name__ == '__main__':
             [
                 a_cluster_is_imported_and_drilled,
                 a_secured_cluster_is_imported_without_its_secrets,
+                a_cluster_on_zookeeper_keeps_its_mode,
                 a_cluster_that_does_not_respond_gives_no_scenario,
             ]
         )

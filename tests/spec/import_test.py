@@ -10,6 +10,7 @@ import tempfile
 import unittest
 
 PROGRAM = os.path.abspath(os.environ.get('LOGARIUM', 'build/release/bin/logarium'))
+CLIENTS = pathlib.Path(__file__).resolve().parent / 'import_clients'
 
 HEAD = (
     'Topic: pay_in\tTopicId: 3kQ-x_9TRw2\tPartitionCount: 2\tReplicationFactor: 2\t'
@@ -261,6 +262,27 @@ class Import(unittest.TestCase):
         self.assertEqual(cluster['config']['zookeeper.session.timeout.ms'], 6000)
         self.runs()
 
+    def test_zookeeper_connect_gives_the_size_of_the_ensemble(self):
+        for listed, servers in (1, 1), (2, 1), (3, 3), (4, 3), (5, 5), (7, 5):
+            hosts = ', '.join(f'hush{i}:2181' for i in range(listed))
+            cluster = self.imported(CLEAN, servers=[f'zookeeper.connect={hosts}/kafka'])['cluster']
+            self.assertEqual(cluster['zookeepers'], servers)
+            self.assertEqual(f'servers become {servers}' in self.notes, listed != servers)
+            self.assertNotIn('hush', self.printed)
+        self.imported(CLEAN, servers=['zookeeper.connect=${ZK}'])
+        self.assertIn('assumed: 3 ZooKeeper servers', self.notes)
+
+    def test_a_dynamic_quorum_has_a_voter_for_each_address(self):
+        def cluster(node, roles, addresses, *options):
+            server = f'node.id={node}\nprocess.roles={roles}\n'
+            server += f'controller.quorum.bootstrap.servers={addresses}'
+            found = self.imported(CLEAN, *options, servers=[server])['cluster']
+            return [found.get(key) for key in ('roles', 'controllers', 'controller racks')]
+
+        self.assertEqual(cluster(7, 'broker,controller', 'a:1,b:1,c:1'), ['combined', None, None])
+        self.assertEqual(cluster(7, 'broker', 'a:1,b:1,c:1,d:1,e:1'), [None, 5, None])
+        self.assertEqual(cluster(9, 'controller', 'a:1', '--rack', 'a=9'), [None, 1, 'a'])
+
     def test_groups_come_from_each_table(self):
         members = (
             'GROUP CONSUMER-ID GROUP-INSTANCE-ID HOST CLIENT-ID #PARTITIONS ASSIGNMENT\n'
@@ -367,6 +389,57 @@ class Import(unittest.TestCase):
         self.assertIn('does not accept: linger.ms', self.notes)
         self.assertIn('conflict with other configs: session.timeout.ms', self.notes)
         self.runs()
+
+    def clients_of(self, *files):
+        producer, consumer = self.imported(CLEAN, clients=files)['clients']
+        self.assertNotIn('hush', self.printed)
+        return producer['producer'].get('config'), consumer['consumer']
+
+    def test_each_form_of_spring_boot_gives_the_same_clients(self):
+        for name in 'application.properties', 'application.yml', 'application.env':
+            with self.subTest(name):
+                producer, consumer = self.clients_of((CLIENTS / name).read_text())
+                self.assertEqual(
+                    producer, {'acks': 1, 'batch.size': 32768, 'request.timeout.ms': 5000}
+                )
+                self.assertEqual(
+                    consumer['config'], {'heartbeat.interval.ms': 2000, 'request.timeout.ms': 9000}
+                )
+                self.assertEqual(consumer['group'], 'billing')
+                self.assertEqual(consumer['commit'], 'after processing')
+                self.assertEqual(self.notes.count('spring.kafka.bootstrap'), 1)
+                self.assertIn('spring.kafka.consumer.session', self.notes)
+        self.runs()
+        self.refused('0:2: YAML is indented', CLEAN, clients=['spring:\n\tkafka:\n'])
+        self.refused('0:3: expected NAME', CLEAN, clients=['spring:\n kafka:\n  producer: {a: 1}'])
+        self.refused('no config of a Kafka client', CLEAN, clients=['app:\n  acks: 1\n'])
+
+    def test_librdkafka_has_its_own_names_and_defaults(self):
+        producer, consumer = self.clients_of((CLIENTS / 'librdkafka.properties').read_text())
+        shared = {
+            'reconnect.backoff.ms': 100,
+            'reconnect.backoff.max.ms': 10000,
+            'socket.connection.setup.timeout.ms': 30000,
+        }
+        timeouts = {'linger.ms': 50, 'delivery.timeout.ms': 5000, 'request.timeout.ms': 4950}
+        self.assertEqual(producer, shared | timeouts | {'acks': 1, 'enable.idempotence': False})
+        reads = {'auto.offset.reset': 'earliest', 'isolation.level': 'read_committed'}
+        self.assertEqual(consumer['config'], shared | reads | {'request.timeout.ms': 60000})
+        self.assertIn('something else in librdkafka: request.timeout.ms', self.notes)
+        self.assertEqual(self.notes.count('queue.buffering.max.messages'), 1)
+        self.runs()
+        producer, _ = self.clients_of('message.timeout.ms=0', 'sasl.username=hush\nacks=1')
+        self.assertEqual(producer['delivery.timeout.ms'], 2**31 - 1)
+
+    def test_the_file_of_a_group_overrides_that_of_all_consumers(self):
+        _, consumer = self.clients_of('group.id=g\nmax.poll.records=1', 'max.poll.records=2')
+        self.assertEqual(consumer['config'], {'max.poll.records': 1})
+        self.assertIn('names a group decides its: max.poll.records', self.notes)
+
+    def test_the_java_client_ignores_a_name_of_librdkafka(self):
+        producer, _ = self.clients_of('key.serializer=a.B\nrequest.required.acks=1\n')
+        self.assertIsNone(producer)
+        self.assertIn('not simulated: key.serializer, request.required.acks', self.notes)
 
     def test_no_secret_is_copied_or_printed(self):
         secrets = (

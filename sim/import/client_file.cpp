@@ -1,0 +1,117 @@
+#include "sim/import/client_file.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/config/value_text.hpp"
+
+namespace logarium::importer {
+namespace {
+
+struct SourceLine {
+  int number = 0;
+  std::size_t indent = 0;
+  std::string_view text;  // without the indent and a YAML comment
+  bool tabbed = false;
+};
+struct SourceDocument {
+  std::string text;
+  std::vector<SourceLine> lines;  // that are neither empty nor comments
+};
+
+std::vector<SourceDocument> documents_in(std::string_view text) {
+  std::vector<SourceDocument> out(1);
+  for (int number = 1; !text.empty(); ++number) {
+    const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
+    text.remove_prefix(line.size());
+    if (!text.empty()) text.remove_prefix(text.starts_with("\r\n") ? 2 : 1);
+    const std::string_view bare =
+        without_blanks(line.substr(0, std::min(line.find(" #"), line.find("\t#"))));
+    if (bare == "---" || bare == "#---" || bare == "!---") {
+      out.emplace_back();
+      continue;
+    }
+    out.back().text.append(line) += '\n';
+    const std::size_t indent = line.find_first_not_of(" \t");
+    if (!bare.empty() && bare.front() != '#' && bare.front() != '!')
+      out.back().lines.push_back({number, indent, bare, line.find('\t') < indent});
+  }
+  return out;
+}
+
+bool is_nested(const SourceDocument& document) {
+  const auto opens = [](const SourceLine& line, const SourceLine& next) {
+    return line.text.ends_with(':') && line.text.find('=') == std::string_view::npos &&
+           next.indent > line.indent;
+  };
+  return std::ranges::adjacent_find(document.lines, opens) != document.lines.end();
+}
+
+std::string unquoted(std::string_view text) {
+  text = without_blanks(text);
+  const bool quoted =
+      text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'');
+  return std::string(quoted ? text.substr(1, text.size() - 2) : text);
+}
+
+// Lists and the further lines of a value are skipped: they hold addresses, keys and JAAS entries.
+Result<Entries> yaml_entries(const std::vector<SourceLine>& lines) {
+  constexpr std::size_t kNameMax = 1000;
+  Entries out;
+  std::vector<std::pair<std::size_t, std::string>> parents;  // indent and name
+  std::size_t value_indent = SIZE_MAX;
+  for (const auto& [number, indent, text, tabbed] : lines) {
+    if (indent > value_indent) continue;
+    if (tabbed) return Error{fmt::format("{}: YAML is indented with spaces, not tabs", number)};
+    value_indent = indent;
+    if (text.starts_with('-')) {
+      if (!parents.empty()) out.push_back({parents.back().second, "(a list)", number});
+      continue;
+    }
+    while (!parents.empty() && parents.back().first >= indent) parents.pop_back();
+    const std::size_t colon = std::min(text.find(':'), text.size());
+    const std::string name =
+        (parents.empty() ? "" : parents.back().second + '.') + unquoted(text.substr(0, colon));
+    const std::string_view value = without_blanks(text.substr(std::min(colon + 1, text.size())));
+    const bool unread = colon == text.size() || (value.find_first_of("{*&") == 0 && value != "{}");
+    if (name.size() > kNameMax || (unread && name.starts_with("spring.kafka"))) {
+      return Error{
+          fmt::format("{}: expected NAME: VALUE, without YAML's anchors or braces", number)};
+    }
+    if (value.empty()) {
+      parents.emplace_back(indent, name);
+      value_indent = SIZE_MAX;
+    } else {
+      out.push_back({name, std::string(value), number});
+    }
+  }
+  return out;
+}
+
+bool selects_profile(const live::PropertyLine& entry) {
+  return entry.name == "spring.profiles" || entry.name.starts_with("spring.config.activate.");
+}
+
+}  // namespace
+
+Result<Entries> client_entries(std::string_view text, Notes& notes) {
+  const std::vector<SourceDocument> documents = documents_in(text);
+  const bool yaml = std::ranges::any_of(documents, is_nested);
+  Entries out;
+  for (const SourceDocument& document : documents) {
+    const Result<Entries> read = yaml ? yaml_entries(document.lines)
+                                      : Result<Entries>(live::parse_properties(document.text));
+    if (!read) return read.error();
+    if (!out.empty() && std::ranges::any_of(read.value(), selects_profile)) {
+      notes.add(Notes::Kind::kLeftOut,
+                "documents for Spring profiles; to import one, remove its on-profile line");
+    } else {
+      for (const auto& entry : read.value()) out.push_back({entry.name, unquoted(entry.value)});
+    }
+  }
+  return out;
+}
+
+}  // namespace logarium::importer

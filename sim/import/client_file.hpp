@@ -1,0 +1,37 @@
+#pragma once
+// A client's config file under the names of the Java client, which the simulator models. The values
+// are not checked yet, and may be secrets (configs.hpp).
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "engine/base/result.hpp"
+#include "engine/live/properties_file.hpp"
+#include "sim/import/facts.hpp"
+
+namespace logarium::importer {
+
+using Entries = std::vector<live::PropertyLine>;
+
+struct ClientConfigs {
+  Properties given;
+  Properties defaults{};  // of the client's library, where they differ from the Java client's
+};
+// A kind of client is empty if the file is not for it.
+struct ClientFile {
+  std::optional<ClientConfigs> producer, consumer;
+};
+
+// The entries of a properties file, or of nested YAML with its keys joined by dots. Documents for a
+// Spring profile are left out. Error: "LINE: ...", for YAML that is not read.
+[[nodiscard]] Result<Entries> client_entries(std::string_view text, Notes& notes);
+
+// Empty unless an entry begins with spring.kafka.
+[[nodiscard]] std::optional<ClientFile> from_spring(const Entries& entries, Notes& notes);
+
+// Empty unless a name is librdkafka's alone, and none is the Java client's alone.
+[[nodiscard]] std::optional<Properties> from_librdkafka(const Entries& entries, Notes& notes);
+void add_librdkafka_defaults(ClientFile& file);
+
+}  // namespace logarium::importer
