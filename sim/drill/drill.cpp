@@ -57,16 +57,22 @@ ClientImpact impact_on(const Measured& measured, const std::string& topic) {
 }
 
 // A power loss takes the last seconds of a log, of which a sample may have no record.
+// Empty when a run that shows no loss in the topic can be trusted.
+std::string sampling_doubt(const Drill& drill, const Failure& failure, const std::string& name,
+                           const Layout::Topic& topic) {
+  if (drill.steady.sample == 1 || !topic.written || !topic.depends_on(failure.without_power))
+    return {};
+  return fmt::format(
+      "all replicas of a partition of {} lost power, and the sample may miss a loss; run with "
+      "--sample 1",
+      name);
+}
+
 void doubt_sampled_pass(const Drill& drill, const Failure& failure, Measured& measured) {
-  if (drill.steady.sample == 1 || measured.verdict != run::Verdict::kPass) return;
   for (const auto& [name, topic] : drill.layout.topics) {
-    if (!topic.written || !topic.depends_on(failure.without_power)) continue;
-    measured.verdict = run::Verdict::kInconclusive;
-    measured.reason = fmt::format(
-        "all replicas of a partition of {} lost power, and the sample may miss a loss; run with "
-        "--sample 1",
-        name);
-    return;
+    if (measured.verdict != run::Verdict::kPass) return;
+    measured.reason = sampling_doubt(drill, failure, name, topic);
+    if (!measured.reason.empty()) measured.verdict = run::Verdict::kInconclusive;
   }
 }
 
@@ -112,6 +118,15 @@ std::vector<DrillJob> settings_to_test(const Findings& findings) {
   return out;
 }
 
+std::vector<std::string> owners_of(const Trial& trial, const Findings& findings) {
+  std::set<std::string> out;
+  for (const Findings::Row& row : findings.rows) {
+    const auto found = row.measured.owners.find(trial.setting + '=' + trial.from);
+    if (found != row.measured.owners.end()) out.insert(found->second.begin(), found->second.end());
+  }
+  return {out.begin(), out.end()};
+}
+
 void test_advice(const Drill& drill, const DrillOptions& options, Findings& findings) {
   const std::map<std::string, Findings::FixTest> wanted = fixes_to_test(drill, findings);
   std::vector<DrillJob> jobs = settings_to_test(findings);
@@ -123,13 +138,20 @@ void test_advice(const Drill& drill, const DrillOptions& options, Findings& find
   findings.complete = results.size() == jobs.size();
   for (const auto& [number, measured] : results) {
     const DrillJob& job = jobs[number];
-    for (const Trial& trial : measured.trials) findings.settings.push_back({job.failure, trial});
+    for (const Trial& trial : measured.trials)
+      findings.settings.push_back({job.failure, trial, owners_of(trial, findings)});
     // A run that ends with an explained loss has still measured its waits.
     const bool shows = measured.verdict == run::Verdict::kPass || measured.all.lost > 0;
-    for (const auto& [topic, test] : wanted) {
-      if (!job.fixed || test.failure != job.failure) continue;
-      findings.fixes[topic] = {test.failure, test.before, impact_on(measured, topic),
-                               shows ? "" : measured.reason};
+    for (const Risk& risk : drill.risks.topics) {
+      const auto found = wanted.find(risk.topic);
+      if (!job.fixed || found == wanted.end() || found->second.failure != job.failure) continue;
+      Findings::FixTest& test = findings.fixes[risk.topic] = found->second;
+      test.after = impact_on(measured, risk.topic);
+      if (!shows) {
+        test.problem = measured.reason;
+      } else if (test.after.lost == 0) {
+        test.problem = sampling_doubt(drill, drill.failures[job.failure], risk.topic, risk.fixed);
+      }
     }
   }
   const auto gain = [](const Findings::SettingTest& one) {
@@ -145,12 +167,17 @@ std::string problem_of(const scenario::Model& model) {
   return read.ok() ? "" : read.problems.front().message;
 }
 
-void note_unacknowledged(Drill& drill) {
-  const auto has_no_acks = [](const scenario::Client& client) {
-    return config_number(client.config, "acks", -1) == 0;
-  };
-  if (std::none_of(drill.steady.clients.begin(), drill.steady.clients.end(), has_no_acks)) return;
-  drill.notes.emplace_back("records with acks=0 show neither in \"lost\" nor in \"writes\"");
+void note_weak_acks(Drill& drill) {
+  std::set<std::int64_t> acks;
+  for (const scenario::Client& client : drill.steady.clients)
+    acks.insert(config_number(client.config, "acks", -1));
+  if (acks.contains(0))
+    drill.notes.emplace_back("records with acks=0 show neither in \"lost\" nor in \"writes\"");
+  if (acks.contains(1)) {
+    drill.notes.emplace_back(
+        "with acks=1 any failure of a leader can lose acknowledged records, also where this seed "
+        "lost none; use acks=all");
+  }
 }
 
 void note_unwritten(Drill& drill) {
@@ -190,7 +217,7 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
   }
   drill.risks = risks_of(drill.steady, drill.layout);
   note_unwritten(drill);
-  note_unacknowledged(drill);
+  note_weak_acks(drill);
   return drill;
 }
 
@@ -220,8 +247,7 @@ Findings run_drill(const Drill& drill, const DrillOptions& options) {
 
 std::string_view cost_of(const Trial& trial) {
   const std::string& name = trial.setting;
-  if (name == "min.insync.replicas" || name == "transaction.state.log.min.isr" ||
-      name == "unclean.leader.election.enable") {
+  if (name == "min.insync.replicas" || name == "unclean.leader.election.enable") {
     return "a further failure can then lose acknowledged records";
   }
   if (name == "delivery.timeout.ms") return "records then fail sooner";

@@ -43,6 +43,7 @@ struct Findings {
   struct SettingTest {
     std::size_t failure = 0;
     Trial trial;
+    std::vector<std::string> where;  // its owners in all failures; see Measured::owners
   };
   std::vector<Row> rows;                 // the worst first
   std::map<std::string, FixTest> fixes;  // by topic

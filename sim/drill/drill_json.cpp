@@ -38,8 +38,11 @@ Json failure_json(const Failure& failure, const Measured& one) {
 }
 
 Json risk_json(const Drill& drill, const Risk& risk, const Findings& findings) {
-  Json out = {
-      {"topic", risk.topic}, {"risks", risk.kinds}, {"advice", risk.fix}, {"test", nullptr}};
+  Json out = {{"topic", risk.topic},
+              {"risks", risk.kinds},
+              {"advice", risk.fix},
+              {"remaining_risks", risk.remaining},
+              {"test", nullptr}};
   if (const auto found = findings.fixes.find(risk.topic); found != findings.fixes.end()) {
     const Findings::FixTest& test = found->second;
     out["test"] = {{"failure", drill.failures[test.failure].name},
@@ -51,10 +54,12 @@ Json risk_json(const Drill& drill, const Risk& risk, const Findings& findings) {
   return out;
 }
 
-Json setting_json(const Failure& failure, const Trial& trial) {
+Json setting_json(const Failure& failure, const Trial& trial,
+                  const std::vector<std::string>& where) {
   return {{"setting", trial.setting},
           {"from", trial.from},
           {"to", trial.to},
+          {"where", where},
           {"set", trial.set},
           {"failure", failure.name},
           {"wait", trial.wait},
@@ -75,8 +80,8 @@ std::string to_json(const Drill& drill, const Findings& findings) {
   for (const auto& [failure, measured] : findings.rows)
     failures.push_back(failure_json(drill.failures[failure], measured));
   for (const Risk& risk : drill.risks.topics) risks.push_back(risk_json(drill, risk, findings));
-  for (const auto& [failure, trial] : findings.settings)
-    settings.push_back(setting_json(drill.failures[failure], trial));
+  for (const auto& [failure, trial, where] : findings.settings)
+    settings.push_back(setting_json(drill.failures[failure], trial, where));
   Json out = {{"scenario", drill.steady.name}, {"seed", drill.seed},
               {"complete", findings.complete}, {"brokers", brokers},
               {"failures", failures},          {"topics_at_risk", risks},

@@ -7,7 +7,9 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
+#include "engine/config/value_text.hpp"
 #include "sim/drill/drill.hpp"
+#include "sim/scenario/config_names.hpp"
 
 namespace logarium::drill {
 namespace {
@@ -95,14 +97,16 @@ std::string fix_text(const Drill& drill, const std::string& topic, const Finding
 // Topics with the same risks, fix and result share an entry, which shows the one that was hit
 // hardest.
 std::string risks_text(const Drill& drill, const Findings& findings) {
-  enum class Test : std::uint8_t { kHelps, kNoGain, kNone };
-  std::map<std::tuple<std::vector<std::string>, std::string, Test>, std::vector<std::string>> alike;
+  enum class Test : std::uint8_t { kHelps, kNoGain, kProblem, kNone };
+  using Names = std::vector<std::string>;
+  std::map<std::tuple<Names, std::string, Names, Test>, Names> alike;
   for (const Risk& risk : drill.risks.topics) {
     const auto test = findings.fixes.find(risk.topic);
-    const Test result = test == findings.fixes.end() ? Test::kNone
-                        : test->second.helps()       ? Test::kHelps
-                                                     : Test::kNoGain;
-    alike[{risk.kinds, risk.fix, result}].push_back(risk.topic);
+    const Test result = test == findings.fixes.end()   ? Test::kNone
+                        : test->second.helps()         ? Test::kHelps
+                        : test->second.problem.empty() ? Test::kNoGain
+                                                       : Test::kProblem;
+    alike[{risk.kinds, risk.fix, risk.remaining, result}].push_back(risk.topic);
   }
   std::string out = "\nTopics at risk\n";
   if (alike.empty()) {
@@ -111,9 +115,13 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
                        drill.layout.racks().empty() ? "" : " or rack");
   }
   for (const auto& [key, topics] : alike) {
-    const auto& [kinds, fix, result] = key;
+    const auto& [kinds, fix, remaining, result] = key;
     out += fmt::format("  {}: {}\n", some_of(topics), fmt::join(kinds, "; "));
     out += fmt::format("    advice   {}\n", fix.empty() ? "add brokers or racks" : fix);
+    if (!fix.empty() && !remaining.empty()) {
+      out += fmt::format("             still at risk without more brokers or racks: {}\n",
+                         fmt::join(remaining, "; "));
+    }
     if (result == Test::kNone) {
       out += "             not tested\n";
       continue;
@@ -128,12 +136,25 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
   return out;
 }
 
+// A trial also sets the brokers' lower bound of its setting, even where that is low enough.
+std::string bound_text(const Drill& drill, const Trial& trial) {
+  if (trial.set.size() < 2) return {};
+  const std::string bound = trial.set[1].substr(trial.set[1].find(':') + 1);
+  const std::string name = bound.substr(0, bound.find('='));
+  const ConfigEntry* entry = scenario::find_config(scenario::ConfigKind::kServer, name);
+  const std::int64_t usual = entry == nullptr ? 0 : whole_number(entry->default_value).value_or(0);
+  if (config_number(drill.steady.cluster.config, name, usual) <= whole_number(trial.to)) return {};
+  return fmt::format("    needs {} on the brokers\n", bound);
+}
+
 std::string settings_text(const Drill& drill, const Findings& findings) {
   std::string out;
-  for (const auto& [failure, trial] : findings.settings) {
+  for (const auto& [failure, trial, where] : findings.settings) {
     const std::string_view cost = trial.helps ? cost_of(trial) : "";
     out += fmt::format("  {}={} instead of {}{}{}\n", trial.setting, trial.to, trial.from,
                        cost.empty() ? "" : "; ", cost);
+    if (!where.empty()) out += "    set on " + printable(some_of(where)) + '\n';
+    out += bound_text(drill, trial);
     out += !trial.problem.empty()
                ? fmt::format("    not tested: {}\n", printable(trial.problem))
                : fmt::format("    {} ({}): {} wait {} instead of {}\n",
@@ -166,7 +187,7 @@ std::string to_text(const Drill& drill, const Findings& findings) {
   out += table_text(drill, findings) + details_text(drill, findings) + risks_text(drill, findings) +
          settings_text(drill, findings);
   std::string notes = renumbering_text(drill.layout);
-  for (const std::string& note : drill.notes) notes += "  note: " + note + '\n';
+  for (const std::string& note : drill.notes) notes += "  note: " + printable(note) + '\n';
   if (!findings.complete) notes += "  note: the drill was stopped before all runs were done\n";
   return notes.empty() ? out : out + '\n' + notes;
 }

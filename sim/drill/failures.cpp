@@ -11,8 +11,8 @@
 #include "engine/config/broker_config.hpp"
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/process.hpp"
+#include "sim/scenario/notices.hpp"
 #include "sim/scenario/plan.hpp"
-#include "sim/scenario/sample.hpp"
 
 namespace logarium::drill {
 namespace {
@@ -195,7 +195,9 @@ class FailureList {
     Failure failure{"restart",
                     "restart",
                     "rolling restart",
-                    "graceful restart of each server, a broker every " + seconds_text(step),
+                    fmt::format("graceful restart of each {} every {}",
+                                model_.cluster.has_zookeeper() ? "broker, one" : "server, a broker",
+                                seconds_text(step)),
                     {},
                     at_};
     for (const auto& [id, controller] : layout_.controllers) {
@@ -278,7 +280,9 @@ class FailureList {
 
 scenario::Model steady_model(const scenario::Model& model, std::uint64_t seed,
                              std::vector<std::string>& notes) {
-  if (model.sample > 1) notes.push_back(scenario::sample_notice(model));
+  scenario::Model faultless = model;
+  faultless.faults.clear();
+  for (std::string& notice : scenario::notices(faultless)) notes.push_back(std::move(notice));
   if (!model.faults.empty()) notes.emplace_back("the scenario's own faults are left out");
   const scenario::Plan plan = scenario::resolve(model, seed);
   scenario::Model out = plan.model;

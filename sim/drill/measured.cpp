@@ -13,6 +13,7 @@
 #include "sim/judge/experiments.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/plots/collector.hpp"
+#include "sim/scenario/clients.hpp"
 
 namespace logarium::drill {
 
@@ -21,7 +22,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
-                                   p99_write_ms, causes, settings, trials, plots)
+                                   p99_write_ms, causes, settings, owners, trials, plots)
 
 namespace {
 
@@ -60,6 +61,68 @@ std::vector<std::string> causes_of(const Impact::Wait& wait) {
   return out;
 }
 
+// Clients by the names that waits have for them: nodes, groups and transactional ids.
+using ClientNames = std::map<std::string, std::string>;
+
+ClientNames client_names(const scenario::Model& model) {
+  ClientNames out;
+  for (const scenario::Client& client : model.clients) {
+    const std::string own = scenario::client_name(client);
+    const bool reads = client.kind == scenario::ClientKind::kConsumer;
+    const std::string name = client.group.empty() ? (reads ? "consumer " : "producer ") + own
+                             : reads              ? "group " + client.group
+                                                  : "client " + own;
+    for (std::int64_t i = 1; i <= client.count.value(); ++i)
+      out[fmt::format("{}-{}", own, i)] = name;
+    if (!client.group.empty()) out.emplace(client.group, name);
+  }
+  return out;
+}
+
+// Empty for a wait of all producers, each of which has its own wait as well.
+std::string setting_owner(const ClientNames& clients, const Impact::Wait& wait,
+                          const Impact::Reason& reason) {
+  const run::Advice& advice = reason.cause.advice;
+  if (advice.scope == run::Advice::Scope::kBroker) {
+    const bool of_controllers = advice.setting == "broker.session.timeout.ms" ||
+                                advice.setting.starts_with("controller.quorum.");
+    return of_controllers ? "controllers" : "brokers";
+  }
+  if (advice.scope == run::Advice::Scope::kTopic) {
+    const std::string topic =
+        reason.via.empty() ? wait.topic : reason.via.substr(0, reason.via.rfind('-'));
+    return topic.empty() ? "" : "topic " + topic;
+  }
+  // A client may wait for another one's timeout, as a reader does for an open transaction.
+  for (const std::string& name : {reason.node, wait.who}) {
+    if (clients.contains(name)) return clients.at(name);
+  }
+  return wait.who;
+}
+
+// The configs that create an internal topic have no effect once the scenario lists it, as a drill's
+// does if there are enough brokers. Its advice is that of the topics at risk.
+bool creates_listed_topic(const scenario::Model& model, std::string_view setting) {
+  return std::ranges::any_of(model.topics, [setting](const scenario::Topic& topic) {
+    return (topic.name == group::kOffsetsTopic && setting.starts_with("offsets.topic.")) ||
+           (topic.name == txn::kStateTopic && setting.starts_with("transaction.state.log."));
+  });
+}
+
+void add_settings(const scenario::Model& model, const Impact& impact, Measured& out) {
+  const ClientNames clients = client_names(model);
+  for_each_wait(impact, [&](const Impact::Wait& wait, const std::string&, auto) {
+    for (const Impact::Reason& reason : wait.reasons) {
+      const run::Advice& advice = reason.cause.advice;
+      if (advice.setting.empty() || creates_listed_topic(model, advice.setting)) continue;
+      const std::string setting(advice.setting);
+      out.settings[setting] = std::max(out.settings[setting], reason.lasted.whole_ms());
+      if (const std::string owner = setting_owner(clients, wait, reason); !owner.empty())
+        out.owners[setting + '=' + value_text(advice, advice.value)].insert(owner);
+    }
+  });
+}
+
 void add_waits(const Impact& impact, Measured& out) {
   std::map<std::pair<std::string, std::int32_t>, std::int64_t> partitions;
   const Impact::Wait* longest = nullptr;
@@ -72,11 +135,6 @@ void add_waits(const Impact& impact, Measured& out) {
       most = std::max(most, ms);
     }
     if (longest == nullptr || wait.total > longest->total) longest = &wait;
-    for (const Impact::Reason& reason : wait.reasons) {
-      if (reason.cause.advice.setting.empty()) continue;
-      std::int64_t& most = out.settings[std::string(reason.cause.advice.setting)];
-      most = std::max(most, reason.lasted.whole_ms());
-    }
   });
   for (const auto& [partition, ms] : partitions) {
     for (ClientImpact* sum : {&out.all, &out.topics[partition.first]}) {
@@ -131,6 +189,7 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   out.failed = outcome.counts["failed"];
   out.p99_write_ms = outcome.impact.writes.p99.whole_ms();
   add_waits(outcome.impact, out);
+  add_settings(model, outcome.impact, out);
   out.all.lost = outcome.counts["lost"];
   for (const auto& [name, topic] : layout.topics) {
     if (const std::int64_t lost = outcome.counts["lost in " + name]) out.topics[name].lost = lost;

@@ -109,8 +109,11 @@ Risks risks_of(const scenario::Model& steady, const Layout& layout) {
   for (scenario::Topic& topic : out.fixed.topics) {
     const Layout::Topic& before = layout.topics.at(topic.name);
     Layout::Topic after = before;
-    if (std::vector<std::string> kinds = finder.kinds(before); !kinds.empty())
-      out.topics.push_back({topic.name, std::move(kinds), finder.fix(after)});
+    if (std::vector<std::string> kinds = finder.kinds(before); !kinds.empty()) {
+      std::string fix = finder.fix(after);
+      out.topics.push_back(
+          {topic.name, std::move(kinds), std::move(fix), after, finder.kinds(after)});
+    }
     topic.replication_factor = scenario::Number::constant(std::ssize(after.assignment.front()));
     topic.assignment = std::move(after.assignment);
     if (after.min_insync_replicas != before.min_insync_replicas)

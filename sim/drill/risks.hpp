@@ -15,6 +15,8 @@ struct Risk {
   // one rack", "too few replicas outside one rack"
   std::vector<std::string> kinds;
   std::string fix;  // "replication factor 3"; empty: the cluster has too few brokers or racks
+  Layout::Topic fixed;
+  std::vector<std::string> remaining;  // the kinds that the fix leaves
 };
 
 struct Risks {

@@ -205,6 +205,48 @@ class Drill(unittest.TestCase):
             report['availability']['without_reads'][0]['total_s'], one['after_s'], delta=0.002
         )
 
+    def test_a_setting_names_whose_it_is(self):
+        where = {one['setting']: one['where'] for one in self.result['settings']}
+        self.assertEqual(where['session.timeout.ms'], ['group g'])
+        self.assertEqual(where['broker.session.timeout.ms'], ['controllers'])
+        scenario = cluster([SAFE, topic('slow', [2, 3, 1], 2), topic('tight', [3, 2], 2)])
+        del scenario['clients'][3], scenario['clients'][1]['producer']['config']
+        text = self.drill(scenario, '--only', 'broker', '--for', '40s').stdout
+        self.assertRegex(text, r'request.timeout.ms=5000 .*\n +set on producer to-slow\n')
+        self.assertRegex(text, r'min.insync.replicas=1 instead.*\n +set on topic tight\n')
+
+    def test_a_setting_names_the_bound_of_the_brokers_that_it_needs(self):
+        scenario = cluster([SAFE])
+        for config, needs in ({'group.protocol': 'consumer'}, True), ({}, False):
+            scenario['clients'][1]['consumer'] |= {'config': config}
+            scenario['topics'] = [SAFE | {'partitions': 2, 'assignment': [[1, 2, 3]] * 2}]
+            text = self.drill(scenario, '--only', 'consumer').stdout
+            self.assertIn('session.timeout.ms=', text)
+            self.assertEqual('min.session.timeout.ms=' in text, needs, text)
+
+    def test_a_sample_does_not_confirm_a_fix_whose_replicas_all_lose_power(self):
+        scenario = cluster([topic('single', [1], 1)], cluster={'racks': ['a']})
+        del scenario['clients'][1]
+        result, _ = self.quick(scenario, '--only', 'rack', '--sample', '100')
+        (risk,) = result['topics_at_risk']
+        self.assertIn('the sample may miss a loss', risk['test']['problem'])
+        self.assertEqual(risk['remaining_risks'], ['all replicas in one rack'])
+
+    def test_an_internal_topic_gets_no_advice_that_contradicts_its_fix(self):
+        scenario = cluster([SAFE])
+        scenario['cluster']['config']['offsets.topic.replication.factor'] = 1
+        text = self.drill(scenario, '--only', 'coordinator').stdout
+        self.assertIn('tested (coordinator of g hangs): __consumer_offsets', text)
+        self.assertNotIn('offsets.topic.replication.factor', text)
+
+    def test_notes_name_weak_acks_and_properties_without_effect(self):
+        scenario = cluster([SAFE])
+        scenario['clients'][0]['producer']['config'] = {'acks': 1, 'partitioner.class': 'a.B'}
+        scenario['cluster']['metadata'] = 'zookeeper'
+        result, failures = self.quick(scenario, '--only', 'restart', '--no-advice')
+        self.assertRegex(' '.join(result['notes']), 'partitioner.class.*with acks=1')
+        self.assertIn('restart of each broker', failures['restart']['detail'])
+
     def test_a_fix_that_does_not_help_is_not_recommended(self):
         """With two racks, one of them has two of three replicas."""
         scenario = cluster([topic('single', [1], 2)])
