@@ -116,9 +116,11 @@ Blocker Consumer::coordinator_blocker(const Outlook& view) const {
 Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   const std::optional<std::uint32_t> slot = find(partition);
   if (!slot && !group_) return {.kind = Blocker::Kind::kMetadata};
-  if (!slot || holds_back()) return {.kind = Blocker::Kind::kAssignment};
+  const bool rebalances = group_ && group_->preparation == GroupSide::Preparation::kCommitting;
+  if (!slot || (rebalances && holds_back())) return {.kind = Blocker::Kind::kAssignment};
   const Partition& p = partitions_[*slot];
-  if (p.state == State::kFailed && !policy()) return {.kind = Blocker::Kind::kPosition};
+  if (holds_back() || (p.state == State::kFailed && !policy()))
+    return {.kind = Blocker::Kind::kPosition};
   // The next fetch from a broker waits until the application has taken all of the last one.
   for (const Fetched& one : fetched_) {
     const bool ahead = one.from == p.session && p.last_error == ErrorCode::kNone;

@@ -205,6 +205,11 @@ bool Consumer::lose_recreated(Context& c, std::uint32_t slot) {
 // While offsets are committed before all partitions are given up, positions must not move past
 // them: the records would be read twice.
 bool Consumer::holds_back() const {
+  // Java's poll throws NoOffsetForPartitionException before it takes records of any partition.
+  const auto lacks_offset = [](const Partition& p) {
+    return p.state == State::kFailed && !p.position;
+  };
+  if (!policy() && std::ranges::any_of(partitions_, lacks_offset)) return true;
   if (!group_ || group_->preparation != Preparation::kCommitting) return false;
   const auto* classic = std::get_if<Membership>(&group_->place);
   return classic != nullptr && !classic->cooperative();

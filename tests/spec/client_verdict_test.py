@@ -23,6 +23,15 @@ class NoResetPolicy(Case):
         for reason in result['reasons']:
             self.assertIn('no valid offset, and auto.offset.reset=none', json.dumps(reason))
 
+    def test_one_partition_without_an_offset_stops_the_others(self):
+        clients = [producer(rate='10/s'), member(name='first'),
+                   member(name='second', topics=['t', 'u'], start='10s', config=NONE)]
+        result = run(topics=[{'name': 't'}, {'name': 'u'}], clients=clients, duration='60s',
+                     faults=[{'at': '8s', 'leave': 'client(first-1)'}])
+        self.assertEqual(result['verdict'], 'inconclusive')
+        self.assertTrue(0 < result['counts']['consumed'] < 90, result['counts'])
+        self.wait(result, 'without_reads', 10, 1000, 'no position')
+
     def test_a_consumer_that_retention_overtakes_stops(self):
         reader = {'consumer': {'name': 'c', 'assign': 't', 'config': NONE}}
         config = {'retention.ms': 2000, 'segment.ms': 1000}
