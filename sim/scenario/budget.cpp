@@ -101,6 +101,11 @@ bool Budget::allows_placement() const {
   });
 }
 
+bool Budget::loading(world::NodeIndex node, const Roster& roster) const {
+  const auto id = id_of(node, roster);
+  return id && brokers_.contains(*id) && brokers_.at(*id).loading;
+}
+
 bool Budget::limits(const Descriptor& kind) {
   return kind.loses_state() || kind.harm == Harm::kUncleanStop || kind.harm == Harm::kFailingDisk;
 }
@@ -190,7 +195,8 @@ void Budget::on_note(world::NodeIndex node, const Note& note, const Roster& rost
     brokers_[*id].harmed = Copy{.lost = true};
   } else if (ended == nullptr) {
     on_started(*id);
-  } else if (ended->cause != note::EndCause::kClean) {
+  } else if (std::exchange(brokers_[*id].loading, false) ||
+             ended->cause != note::EndCause::kClean) {
     harm(node, {}, roster, watch);
     Broker& broker = brokers_[*id];
     broker.harmed = Copy{.lost = broker.harmed && broker.harmed->lost};
@@ -201,6 +207,7 @@ void Budget::on_started(NodeId broker) {
   for (auto& [key, copy] : copies_) {
     if (key.second == broker) copy.started = true;
   }
+  brokers_[broker].loading = true;
   std::optional<Copy>& harmed = brokers_[broker].harmed;
   if (harmed) harmed->started = true;
 }
@@ -209,6 +216,7 @@ void Budget::on_registered(const note::BrokerRegistered& registered, const Watch
   Broker& broker = brokers_[registered.broker];
   if (registered.epoch <= broker.epoch) return;
   broker.epoch = registered.epoch;
+  broker.loading = false;
   if (broker.harmed && broker.harmed->started) broker.harmed.reset();
   for (auto& [key, copy] : copies_) {
     if (key.second != registered.broker || !copy.started) continue;

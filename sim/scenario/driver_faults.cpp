@@ -6,6 +6,7 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/scenario/driver.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/process.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -24,7 +25,7 @@ bool is_needless(const Action& action, const world::World& world, const Watch& w
   if (operation == nullptr || !watch.controller()) return false;
   const server::ServerNode* server = checkers::server_at(world, *watch.controller());
   const metadata::ImageRef image = server == nullptr ? nullptr : server->committed_image();
-  return image != nullptr && operation->changes_nothing(*image);
+  return image != nullptr && operation->changes_nothing(*image, world);
 }
 
 std::uint64_t effects_of(const world::World& world, const Hit& hit) {
@@ -126,7 +127,10 @@ void Driver::add(world::Tally& sum, const world::Tally& more) {
 }
 
 void Driver::keep_budget(std::size_t index, Hit& hit) {
-  const Descriptor& kind = plan_->model.faults[index].action.descriptor();
+  const Action& action = plan_->model.faults[index].action;
+  const bool stops =
+      action.as<faults::Stop>() != nullptr || action.as<faults::Restart>() != nullptr;
+  const Descriptor& kind = stops ? faults::Crash::kDescriptor : action.descriptor();
   if (plan_->model.budget != BudgetKind::kKeep || !Budget::limits(kind)) return;
   std::set<NodeIndex> doomed;
   for (const auto& [key, running] : running_) {
@@ -136,6 +140,10 @@ void Driver::keep_budget(std::size_t index, Hit& hit) {
   }
   std::vector<NodeIndex> kept;
   for (const NodeIndex node : hit.nodes) {
+    if (stops && !budget_.loading(node, *roster_)) {
+      kept.push_back(node);
+      continue;
+    }
     // One at a time, so that several nodes of one fault count together.
     Budget trial = budget_;
     for (const NodeIndex other : kept) trial.struck(kind, other, *roster_, watch_);

@@ -127,17 +127,36 @@ class NothingMeasured(Limits):
         for fault in ({'move leader': 't-0'}, {'create topic': {'name': 't'}},
                       {'reassign': {'partition': 't-0', 'replicas': [1, 2, 3]}},
                       {'change config': {'topic': 't', 'config': {'min.insync.replicas': 2}}},
+                      {'change config': {'topic': 't', 'config': {'cleanup.policy': 'delete'}}},
+                      {'change config': {'topic': 't', 'config': {'retention.ms': 3_600_000}}},
+                      {'delete records': {'partition': 't-0', 'before': 0}},
                       {'set quota': {'client.id': 'producer-2', 'producer_byte_rate': '100B/s'}},
                       {'delete records': {'partition': 't-0', 'before': 100_000}}):
             self.undecided('fault without effect', topics=topics, clients=[STEADY], strict=True,
+                           cluster={'config': {'log.retention.hours': 1}},
                            faults=[{'at': '5s', **fault}])
+        again = [{'at': at, 'delete records': {'partition': 't-0', 'before': before}}
+                 for at, before in (('5s', 9), ('6s', 8))]
+        self.undecided('fault without effect', clients=[STEADY], strict=True, faults=again)
         for fault in ({'move leader': {'partition': 't-0', 'to': 'broker(2)'}},
                       {'reassign': {'partition': 't-0', 'replicas': [2, 1, 3]}},
                       {'change config': {'topic': 't', 'config': {'min.insync.replicas': 1}}},
+                      {'change config': {'topic': 't', 'config': {'retention.ms': 3_600_000}}},
+                      {'delete records': {'partition': 't-0', 'before': 1}},
+                      {'delete records': 't-0'},
                       {'set quota': {'client.id': 'producer-1', 'producer_byte_rate': '1MB/s'}}):
             result = run(topics=topics, clients=[STEADY], strict=True,
                          faults=[{'at': '5s', **fault}])
             self.assertEqual(result['verdict'], 'pass', fault)
+
+    def test_the_budget_takes_a_stop_during_log_loading_for_unclean(self):
+        topics = [{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}]
+        for stop, loss, skips in ('6001ms', '7s', 1), ('6001ms', '5s', 1), ('12s', '15s', 0):
+            result = run(topics=topics, clients=[STEADY], budget='keep', **phases(30, 60),
+                         faults=[{'at': '1s', 'for': '5s', 'stop': 'broker(2)'},
+                                 {'at': stop, 'stop': 'broker(2)'},
+                                 {'at': loss, 'power loss': 'broker(3)'}])
+            self.assertEqual(str(result['remarks']).count('fault budget'), skips, (stop, loss))
 
 
 class Producers(Limits):

@@ -5,8 +5,12 @@
 
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/replica/manager.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
 #include "sim/scenario/check_faults.hpp"
 #include "sim/scenario/security.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::scenario::faults {
 
@@ -57,19 +61,50 @@ std::vector<NodeId> Reassign::brokers() const {
   return out;
 }
 
-bool Reassign::changes_nothing(const metadata::Image& image) const {
+bool Reassign::changes_nothing(const metadata::Image& image, const world::World&) const {
   const TopicPartition named = partition_of(partition);
   const metadata::Topic* topic = image.topic(named.topic);
   const metadata::Partition* now = topic == nullptr ? nullptr : topic->partition(named.partition);
   return now != nullptr && !now->reassigning() && std::ranges::equal(now->replicas, brokers());
 }
 
-bool ChangeConfig::changes_nothing(const metadata::Image& image) const {
-  const Properties& now = image.config(metadata::ResourceType::kTopic, topic);
-  return std::ranges::all_of(config, [&now](const auto& one) {
-    const auto found = now.find(one.first);
-    return found != now.end() && found->second == one.second.text;
-  });
+// A topic inherits what it does not set, and brokers may differ in that.
+bool ChangeConfig::changes_nothing(const metadata::Image& image, const world::World& world) const {
+  if (image.topic(topic) == nullptr) return false;
+  const Properties& own = image.config(metadata::ResourceType::kTopic, topic);
+  Properties changes;
+  for (const auto& [name, value] : config) {
+    if (own.contains(name) && own.at(name) == value.text) continue;
+    if (std::ranges::count(config_entries(TopicConfig()), name, &ConfigEntry::name) == 0)
+      return false;
+    changes.emplace(name, value.text);
+  }
+  for (NodeIndex node(0); node.value() < world.size(); node = node.next()) {
+    const auto* setup = dynamic_cast<const server::ServerSetup*>(world.setup(node).get());
+    if (setup == nullptr) continue;
+    const Properties& of_broker =
+        image.config(metadata::ResourceType::kBroker, std::to_string(world.node_id(node).value()));
+    const TopicConfig before = effective_topic_config(
+        image.topic_config(setup->config.topic_defaults, topic), of_broker, own);
+    const Result<TopicConfig> after = parse_topic_config(before, changes);
+    if (!after || config_overrides(after.value()) != config_overrides(before)) return false;
+  }
+  return true;
+}
+
+bool DeleteRecords::changes_nothing(const metadata::Image& image, const world::World& world) const {
+  const TopicPartition named = partition_of(partition);
+  const metadata::Topic* topic = image.topic(named.topic);
+  if (topic == nullptr || topic->partition(named.partition) == nullptr) return false;
+  for (NodeIndex node(0); node.value() < world.size(); node = node.next()) {
+    const auto* server = dynamic_cast<const server::ServerNode*>(world.node(node));
+    if (server == nullptr || server->replicas() == nullptr ||
+        topic->partition(named.partition)->leader != world.node_id(node))
+      continue;
+    if (const replica::Partition* leader = server->replicas()->find({topic->id, named.partition}))
+      return leader->log_start() >= (before < 0 ? leader->log_end() : Offset(before));
+  }
+  return before == 0;
 }
 
 void CreateTopic::validate(const Validation& check) const {

@@ -13,6 +13,9 @@
 namespace logarium::metadata {
 class Image;
 }
+namespace logarium::world {
+class World;
+}
 
 namespace logarium::scenario::faults {
 
@@ -20,7 +23,8 @@ struct AdminFault : FaultType {
   // Whether the error only says that the cluster is as the operation wants it.
   [[nodiscard]] virtual bool already_done(protocol::ErrorCode /*error*/) const { return false; }
   // Whether the cluster is in that state already, for operations that Kafka then accepts anyway.
-  [[nodiscard]] virtual bool changes_nothing(const metadata::Image& /*image*/) const {
+  [[nodiscard]] virtual bool changes_nothing(const metadata::Image& /*image*/,
+                                             const world::World& /*world*/) const {
     return false;
   }
   // Whether the end of chaos undoes it, if it still lasts.
@@ -103,7 +107,8 @@ struct Reassign final : Described<Reassign, AdminFault> {
   }
   void validate(const Validation& check) const override;
   [[nodiscard]] std::vector<NodeId> brokers() const;
-  [[nodiscard]] bool changes_nothing(const metadata::Image& image) const override;
+  [[nodiscard]] bool changes_nothing(const metadata::Image& image,
+                                     const world::World& world) const override;
   bool apply(Injection& in) const override {
     return in.backend.request(workload::reassign(partition_of(partition), brokers()), nullptr);
   }
@@ -119,7 +124,8 @@ struct ChangeConfig final : Described<ChangeConfig, TopicOperation> {
     TopicOperation::fields(v);
     v.config({"config", "The configs to change.", Need::kRequired}, config, ConfigKind::kTopic);
   }
-  [[nodiscard]] bool changes_nothing(const metadata::Image& image) const override;
+  [[nodiscard]] bool changes_nothing(const metadata::Image& image,
+                                     const world::World& world) const override;
   bool apply(Injection& in) const override {
     bool any = false;
     for (const auto& [name, value] : config) {
@@ -193,6 +199,8 @@ struct DeleteRecords final : Described<DeleteRecords, AdminFault> {
     v.integer({"before", "An offset; -1: the high watermark."}, before,
               {Unit::kCount, -1, std::int64_t{1} << 60});
   }
+  [[nodiscard]] bool changes_nothing(const metadata::Image& image,
+                                     const world::World& world) const override;
   bool apply(Injection& in) const override {
     const auto offset = before < 0 ? std::nullopt : std::optional(Offset(before));
     return in.backend.request(workload::delete_records(partition_of(partition), offset), nullptr);
