@@ -256,25 +256,19 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
     return filter.group.empty() || group_ref(filter.group) == ref;
   };
   Duration partition_time, any_time, longest;
-  std::set<GroupRef> groups;
   for (const auto& [ref, group] : run_.group_costs().groups()) {
     if (!wanted(ref)) continue;
     partition_time = partition_time + group.partition_time_at(now);
     any_time = any_time + group.any_time_at(now);
     out["partitions moved"] += group.moved();
-    groups.insert(ref);
     for (const Rebalance& one : group.rebalances.all()) {
       out["rebalances"] += one.end == Rebalance::End::kStable ? 1 : 0;
       longest =
           std::max(longest, (one.end == Rebalance::End::kGoesOn ? now : one.ended) - one.began);
     }
   }
-  for (const history::Reader& reader : run_.history().readers()) {
-    if (reader.joins && wanted(group_ref(reader.group))) groups.insert(group_ref(reader.group));
-  }
-  for (const GroupRef ref : groups) {
-    out["greatest lag"] = std::max(
-        out["greatest lag"], run_.group_costs().greatest_lag(ref, state, run_.history()).records);
+  for (const auto& [ref, lag] : run_.group_costs().greatest_lags(state, run_.history())) {
+    if (wanted(ref)) out["greatest lag"] = std::max(out["greatest lag"], lag.records);
   }
   out["longest rebalance"] = longest.whole_ms();
   out["partition-seconds without owner"] = whole_seconds(partition_time);
@@ -448,6 +442,11 @@ Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
     if (sum.ns > 0 && has_topic(name, partition.topic) && touches(name, partition.topic))
       in_vain.add(sum);
   }
+  for (const auto& [topic, wait] : evidence_.doubtful_waits) {
+    if (!has_topic(name, topic) || !touches(name, topic)) continue;
+    for (std::size_t i = run_.history().destinations_of(topic).size(); i > 0; --i)
+      in_vain.add(wait);
+  }
   Duration doubt = name.count->name.starts_with("partition-") ? in_vain.all : in_vain.worst;
   // Other producers may keep the log growing. Then only the share of its own records tells.
   for (const Records::Producer& one : outcome_.records.producers) {
@@ -459,9 +458,6 @@ Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
     const Duration share{outcome_.simulated.ns / sent * one.stored.unstored};
     if (share > history::kStall) doubt = std::max(doubt, share);
   }
-  for (const auto& [topic, wait] : evidence_.doubtful_waits) {
-    if (has_topic(name, topic) && touches(name, topic)) doubt = std::max(doubt, wait);
-  }
   return doubt;
 }
 
@@ -470,10 +466,16 @@ Duration Counter::doubt_of_reads(const scenario::CountName& name) const {
   for (const auto& [group, wait] : evidence_.doubtful_reads) {
     if (name.group.empty() || name.group == group) longest = std::max(longest, wait);
   }
-  for (const Evidence::UnseenRead& one : evidence_.unseen_reads) {
-    const bool in_group = name.group.empty() || one.group.empty() || name.group == one.group;
-    const bool in_topic = one.topic.empty() || has_topic(name, one.topic);
-    if (in_group && in_topic && has_client(name, one.client)) longest = std::max(longest, one.time);
+  // One consumer's doubts about one topic add up.
+  std::map<std::pair<history::ClientId, std::string>, Duration> sums;
+  for (const auto* list : {&evidence_.unseen_reads, &outcome_.impact.unfetched}) {
+    for (const Impact::UnseenRead& one : *list) {
+      const bool in_group = name.group.empty() || one.group.empty() || name.group == one.group;
+      if (!in_group || !has_topic(name, one.topic) || !has_client(name, one.client)) continue;
+      Duration& sum = sums[{one.client, one.topic}];
+      sum = sum + one.time;
+      longest = std::max(longest, sum);
+    }
   }
   return longest;
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/protocol/batch.hpp"
+#include "sim/judge/impact.hpp"
 #include "sim/observers/read_back.hpp"
 
 namespace logarium::run {
@@ -30,20 +31,15 @@ struct Evidence {
     std::int64_t committed = 0, aborted = 0;
   };
   std::map<history::ClientId, Transactions> transactions;
-  // By topic: for how long a writer could not connect, of which nothing shows that it had work.
+  // By topic: for how long a writer may have waited. Nothing shows that it had work while it could
+  // not connect, or why it held records back.
   std::map<std::string, Duration> doubtful_waits;
   // The longest time for which a writer could not connect before it sent records whose timestamps
   // do not show since when they waited.
   std::map<history::WriterId, Duration> doubtful_latencies;
   // By group: for how long a client that may be one of its consumers had no coordinator.
   std::map<std::string, Duration> doubtful_reads;
-  // For how long a consumer may have waited without a fetch. An empty group or topic: any.
-  struct UnseenRead {
-    history::ClientId client = 0;
-    std::string group, topic;
-    Duration time;
-  };
-  std::vector<UnseenRead> unseen_reads;
+  std::vector<Impact::UnseenRead> unseen_reads;
   // For how long a client could not reach its coordinator, and may have had something to commit.
   std::map<history::Committer, Duration> doubtful_commits;
   std::vector<std::string> doubts;  // each makes the run inconclusive

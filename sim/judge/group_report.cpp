@@ -34,7 +34,8 @@ class Teller {
  public:
   explicit Teller(const Run& run) : run_(run), topics_(run.driver().watch().names()) {}
 
-  [[nodiscard]] GroupReport report(GroupRef ref, const GroupCosts::Group& group) const {
+  [[nodiscard]] GroupReport report(GroupRef ref, const GroupCosts::Group& group,
+                                   const GroupCosts::Lag& lag) const {
     const Instant now = run_.world().now();
     const checkers::GroupState* known = run_.suite().state().groups().find(ref);
     GroupReport out;
@@ -50,8 +51,6 @@ class Teller {
     out.partition_time = group.partition_time_at(now);
     out.any_time = group.any_time_at(now);
     out.moved = group.moved();
-    const GroupCosts::Lag lag =
-        run_.group_costs().greatest_lag(ref, run_.suite().state(), run_.history());
     out.lag = lag.records;
     if (lag.records > 0) out.lag_partition = name_of(lag.partition);
     return out;
@@ -94,9 +93,10 @@ class Teller {
 
 std::vector<GroupReport> group_reports(const Run& run, const ValuesRead& values) {
   const Teller teller(run);
+  const auto lags = run.group_costs().greatest_lags(run.suite().state(), run.history());
   std::vector<GroupReport> out;
   for (const auto& [ref, group] : run.group_costs().groups()) {
-    GroupReport& report = out.emplace_back(teller.report(ref, group));
+    GroupReport& report = out.emplace_back(teller.report(ref, group, lags.at(ref)));
     for (const ValuesRead::Repeated& one : values.repeated) {
       if (run.history().readers()[one.reader].group == report.group) report.repeated += one.records;
     }

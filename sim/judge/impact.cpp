@@ -106,14 +106,18 @@ std::vector<std::vector<Phase>> stalls_in(const std::vector<Phase>& phases, Left
   return out;
 }
 
-// A real consumer outside a group does not say that it has finished. It may have since it stopped
-// fetching.
-void drop_after_last_fetch(std::vector<Phase>& phases) {
-  if (phases.back().cause.why != Why::kNoFetch) return;
-  const auto finished = std::find_if(phases.begin(), std::prev(phases.end()), [](const Phase& one) {
-    return one.cause.why == Why::kNoFetch && one.to - one.from > kStall;
+// A real consumer outside a group does not say whether it has paused or given the partition up.
+// Removes the phases since it stopped fetching, and returns their time. One that only had to
+// connect to the leader, and then fetched again, has waited.
+Duration drop_unfetched(std::vector<Phase>& phases, const history::Reading::Stall& stall) {
+  const bool for_good = stall.unread && phases.back().cause.why == Why::kNoFetch;
+  const auto stopped = std::ranges::find_if(phases, [for_good](const Phase& one) {
+    return one.cause.why == Why::kNoFetch && one.to - one.from > kStall &&
+           (for_good || one.cause.node);
   });
-  phases.erase(finished, phases.end());
+  const Duration time = stopped == phases.end() ? Duration{} : stall.period.to - stopped->from;
+  phases.erase(stopped, phases.end());
+  return time;
 }
 
 class ImpactFinder {
@@ -139,6 +143,10 @@ class ImpactFinder {
     }
     for (const auto& [of, unread] : out_.unread)
       out_.longest_unread = std::max(out_.longest_unread, unread);
+    for (const auto& [of, time] : unfetched_) {
+      const history::Reader& reader = history.readers()[of.first];
+      out_.unfetched.push_back({reader.clients.front(), reader.group, of.second, time});
+    }
     add_commits();
     for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
                        &out_.offset_commits, &out_.unreplicated}) {
@@ -229,21 +237,22 @@ class ImpactFinder {
     }
   }
 
-  // A real producer sends no records while its transaction waits for the coordinator.
-  [[nodiscard]] std::vector<Phase> observed(const Party& party, const Period& period) const {
-    std::vector<Phase> phases = run_.causes().phases(party, period);
+  // A real producer sends no records while it waits for its producer id or its coordinator.
+  [[nodiscard]] std::vector<Phase> observed(const Party& writer, const Period& period) const {
     const auto& transactional = run_.history().transactional();
-    const auto who = transactional.find({party.id, party.partition});
-    if (party.kind != PartyKind::kWriter || who == transactional.end()) return phases;
+    const auto who = transactional.find({writer.id, writer.partition});
+    const bool plain = who == transactional.end();
+    const Party first =
+        plain ? Party{PartyKind::kProducerId, run_.history().writers()[writer.id].client} : writer;
+    const Party second = plain ? writer : CauseLog::party_of(who->second);
     std::vector<Phase> out;
-    for (const Phase& phase : phases) {
+    for (const Phase& phase : run_.causes().phases(first, period)) {
       if (phase.cause.why != Why::kUnknown) {
         out.push_back(phase);
         continue;
       }
-      for (Phase part :
-           run_.causes().phases(CauseLog::party_of(who->second), {phase.from, phase.to})) {
-        if (part.cause.why != Why::kUnknown) part.cause.step = Cause::Step::kTransaction;
+      for (Phase part : run_.causes().phases(second, {phase.from, phase.to})) {
+        if (!plain && part.cause.why != Why::kUnknown) part.cause.step = Cause::Step::kTransaction;
         out.push_back(part);
       }
     }
@@ -252,7 +261,7 @@ class ImpactFinder {
 
   // Records may have waited before their partition existed, and after it was deleted.
   [[nodiscard]] std::vector<Phase> phases_of(const Party& party, const Period& period) const {
-    if (party.kind != PartyKind::kWriter) return observed(party, period);
+    if (party.kind != PartyKind::kWriter) return run_.causes().phases(party, period);
     const history::Partition& partition = run_.history().partitions().at(party.partition);
     const Cause no_topic{Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition};
     const Instant from = std::max(period.from, partition.created);
@@ -357,9 +366,13 @@ class ImpactFinder {
     const auto is_no_wait = [](const Phase& phase) {
       return row_of(phase.cause.why).time == WhyRow::Time::kNoWait;
     };
-    for (const auto& [period, never_read] : stalls) {
+    Duration unfetched;
+    for (const history::Reading::Stall& whole : stalls) {
+      const auto& [period, never_read] = whole;
       std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
-      if (never_read && !reader.joins) drop_after_last_fetch(phases);
+      // The consumers of a scenario keep their partitions.
+      if (!reader.joins && (never_read || evidence_.clients.empty()))
+        unfetched = unfetched + drop_unfetched(phases, whole);
       // A record that was never read has waited, too, also if its simulated group has no member
       // left.
       std::optional<Instant> waited_until;
@@ -371,6 +384,8 @@ class ImpactFinder {
       if (never_read && waited_until)
         unread = std::max(unread, *never_read - (period.to - *waited_until));
     }
+    if (unfetched.ns > 0 && evidence_.clients.empty())
+      unfetched_[{id, wait.topic}] = std::max(unfetched_[{id, wait.topic}], unfetched);
     keep(std::move(wait), out_.unreadable);
   }
 
@@ -431,6 +446,7 @@ class ImpactFinder {
   std::map<Uuid, std::string> topics_;
   Instant now_;
   Impact out_;
+  std::map<std::pair<history::ReaderId, std::string>, Duration> unfetched_;  // by topic
 };
 
 }  // namespace

@@ -60,6 +60,12 @@ struct Impact {
     Duration p50, p99, max;
     [[nodiscard]] static Latency of(const history::Latencies& latencies);
   };
+  // For how long a real consumer may have waited. It is in no count.
+  struct UnseenRead {
+    std::uint32_t client = 0;
+    std::string group, topic;  // an empty group: any
+    Duration time;
+  };
 
   // Each list has the longest first.
   std::vector<Wait> unwritable;      // by partition
@@ -73,6 +79,7 @@ struct Impact {
   // reader.
   std::map<std::pair<std::string, std::uint32_t>, Duration> unread;
   Duration longest_unread;
+  std::vector<UnseenRead> unfetched;  // consumers without a group that stopped fetching
 };
 
 [[nodiscard]] Impact impact_of(const Run& run, const Evidence& evidence);

@@ -165,6 +165,12 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_slow_replication(outcome);
   if (evidence.real_clients && evidence.clients.empty())
     add_unseen_sends(outcome, run.plan().model.expect);
+  for (const Impact::UnseenRead& one : outcome.impact.unfetched) {
+    outcome.remarks.push_back(
+        printable(fmt::format("{} stopped fetching {} while records waited for {} s; it may have "
+                              "paused, or given the partition up",
+                              client_name(run, one.client), one.topic, in_seconds(one.time, 1))));
+  }
   add_notices(outcome, run);
 }
 

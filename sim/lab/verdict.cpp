@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
 #include "engine/config/definition.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/judge/silence.hpp"
@@ -68,6 +69,14 @@ void add_timestamps(const Lab& lab, run::Evidence& evidence) {
         fmt::format("{} passes on the timestamps of its input, so its waits and produce latency "
                     "leave out the age of that input",
                     printable(client)));
+  }
+  for (const auto& [id, time] : lab.feed().held_back()) {
+    const history::Writer& writer = lab.run().history().writers()[id];
+    if (!evidence.covers(writer.topic)) continue;
+    evidence.remarks.push_back(printable(fmt::format(
+        "{} sent records to {} up to {} s after their timestamps although nothing hindered it, as "
+        "with linger.ms; the time without writes leaves that out",
+        run::client_name(lab.run(), writer.client), writer.topic, in_seconds(time, 1))));
   }
   evidence.doubtful_latencies = lab.feed().doubtful_latencies();
   for (const auto& [id, time] : evidence.doubtful_latencies) {

@@ -67,7 +67,8 @@ ErrorCode first_commit_error(const Topics& topics) {
   return ErrorCode::kNone;
 }
 
-// REQUIRES: its request commits().
+}  // namespace
+
 ErrorCode commit_error(const Message& response) {
   using namespace protocol;
   if (is<OffsetCommitResponse>(response))
@@ -86,8 +87,6 @@ ErrorCode commit_error(const Message& response) {
   }
   return added.error_code;
 }
-
-}  // namespace
 
 Duration WireCommits::Committing::all_doubt() const {
   return is_cut_off() ? doubt + cut_off->length() : doubt;

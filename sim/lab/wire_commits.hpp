@@ -10,6 +10,9 @@
 
 namespace logarium::lab {
 
+// REQUIRES: it answers OffsetCommit or a request of a transaction other than Produce.
+[[nodiscard]] protocol::ErrorCode commit_error(const Message& response);
+
 class WireCommits {
  public:
   // REQUIRES: the run outlives it.

@@ -44,16 +44,16 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
 
 void WireFeed::requested(Ledger::Line line, Ledger::Entry entry, const Message& request) {
   const Client& client = *clients_.at(line);
-  reads_.requested(line, client, request);
-  commits_.requested(line, client.node, peers_[client.node].lines.at(line).broker, request);
+  const NodeIndex broker = peers_[client.node].lines.at(line).broker;
+  reads_.requested(line, client, broker, request);
+  commits_.requested(line, client.node, broker, request);
   for (std::size_t i = entry.first; i < entry.first + entry.count; ++i)
     timestamps_.sent(ledger_.attempts()[i], commits_.transaction_began(line));
   if (!world::has_response(request)) return end_attempts(entry);
   const bool fetch = protocol::is<protocol::FetchRequest>(request);
   const Duration held = milliseconds(
       fetch ? std::max(protocol::as<protocol::FetchRequest>(request).max_wait_ms, 0) : 0);
-  peers_[client.node].lines.at(line).asked.push_back(
-      {entry, run_.world().now() + held + history::kStall, fetch});
+  peers_[client.node].lines.at(line).asked.push_back({entry, run_.world().now() + held, fetch});
 }
 
 void WireFeed::answered(Ledger::Line line, const Message& request, const Message& response) {
@@ -68,10 +68,12 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
     refusing.erase(own.broker);
   }
   end_attempts(own.asked.front().entry);
+  const Instant due = own.asked.front().due;
   own.asked.pop_front();
   reads_.answered(line, client, request, response);
   commits_.answered(line, client.node, request, response);
-  timestamps_.answered(client.node, response);
+  timestamps_.answered(client.node, response,
+                       run_.world().now() - due > kLate ? std::optional(due) : std::nullopt);
 }
 
 void WireFeed::closed(Ledger::Line line, bool by_client) {
@@ -79,10 +81,16 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   Peer& peer = peers_[client.node];
   const Line own = std::move(peer.lines.extract(line).mapped());
   for (const Asked& asked : own.asked) end_attempts(asked.entry);
-  reads_.closed(line, client);
+  const Instant now = run_.world().now();
+  const Instant due = own.asked.empty() ? now : std::min(own.asked.front().due, now);
+  // A client that closes while a response is overdue has probably timed out.
+  const bool finished =
+      by_client && now - due <= history::kStall && !peer.refusing.contains(own.broker);
+  if (!finished && !own.asked.empty()) timestamps_.broke(client.node, due);
+  reads_.closed(line, client,
+                [&](PartitionRef ref) { return finished && !cannot_connect(client.node, ref); });
   commits_.closed(line);
-  const bool timed_out = !own.asked.empty() && own.asked.front().overdue < run_.world().now();
-  if (!by_client || timed_out || !peer.lines.empty() || peer.refusing.contains(own.broker)) return;
+  if (!finished || !peer.lines.empty()) return;
   for (const auto& [ref, writing] : std::exchange(peer.writing, {})) {
     Duration& doubt = doubts_[{writing.writer, ref}];
     doubt = doubt + writing.in_doubt(kNever);
@@ -121,6 +129,10 @@ void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant 
   Duration& doubt = doubts_[{writer, attempt.partition}];
   const Duration unstamped = timestamps_.doubt(attempt);
   doubt = doubt + (writing.unreachable_since ? writing.in_doubt(since) : unstamped);
+  if (const Duration held = timestamps_.held_back(attempt); held.ns > 0) {
+    doubt = doubt + held;
+    held_back_[writer] = std::max(held_back_[writer], held);
+  }
   if (unstamped.ns > 0) {
     Duration& longest = doubtful_latencies_[writer];
     longest = std::max(longest, unstamped);
@@ -145,7 +157,7 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
     if (!history().partitions().contains(attempt.partition)) continue;
     const NodeIndex client = attempt.client->node;
     const history::WriterId writer = history().add_writer(client.value(), *attempt.topic);
-    const Instant since = timestamps_.waits_since(attempt);
+    const Instant since = timestamps_.tries_since(attempt);
     follow(attempt, writer, since);
     if (attempt.batch.is_transactional()) commits_.wrote(attempt, writer);
     if (attempt.outcome == Attempt::Outcome::kUnanswered) {
@@ -239,6 +251,7 @@ void WireFeed::look(history::History& history) {
   };
   commits_.look(history, unreachable);
   timestamps_.look(unreachable);
+  reads_.look(unreachable);
   look_at_servers(history);
   for (auto& [client, peer] : peers_) {
     for (auto& [ref, writing] : peer.writing) look_at_leader(history, client, ref, writing);
@@ -248,7 +261,7 @@ void WireFeed::look(history::History& history) {
           const Attempt& attempt = ledger_.attempts()[asked.entry.first + i];
           if (!history.partitions().contains(attempt.partition)) continue;
           history.waiter(history.add_writer(client.value(), *attempt.topic), attempt.partition)
-              .waits(timestamps_.waits_since(attempt), run_.world().now());
+              .waits(timestamps_.tries_since(attempt), run_.world().now());
         }
       }
     }
@@ -296,6 +309,12 @@ client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const
   }
   if (cannot_connect(client, ref)) return connecting(ref);
   return {.error = reads_.last_error(client, ref)};
+}
+
+bool WireFeed::could_fetch(NodeIndex client, PartitionRef ref) const {
+  return std::ranges::any_of(peers_.at(client).lines, [&](const auto& line) {
+    return line.second.broker == leader_of(ref) && reads_.has_fetched(line.first, ref);
+  });
 }
 
 bool WireFeed::connected(NodeIndex client) const {

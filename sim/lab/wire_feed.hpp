@@ -36,6 +36,10 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] const std::map<history::WriterId, Duration>& doubtful_latencies() const {
     return doubtful_latencies_;
   }
+  // The longest time for which each held records back although nothing hindered it.
+  [[nodiscard]] const std::map<history::WriterId, Duration>& held_back() const {
+    return held_back_;
+  }
 
   void look(history::History& history) override;
   [[nodiscard]] client::Blocker write_blocker(NodeIndex client, PartitionRef ref) const override;
@@ -44,6 +48,7 @@ class WireFeed final : public run::RealClients {
     return commits_.blocker(who);
   }
   [[nodiscard]] bool connected(NodeIndex client) const override;
+  [[nodiscard]] bool could_fetch(NodeIndex client, PartitionRef ref) const override;
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const override {
     return reads_.joining(client, group);
   }
@@ -51,7 +56,7 @@ class WireFeed final : public run::RealClients {
  private:
   struct Asked {
     Ledger::Entry entry;
-    Instant overdue;  // from then on a client that closes has probably timed out
+    Instant due;  // the response, from a broker that takes no time
     bool fetch = false;
   };
   struct Line {
@@ -98,7 +103,7 @@ class WireFeed final : public run::RealClients {
   WireCommits commits_{run_};
   std::map<NodeIndex, Peer> peers_;
   std::map<std::pair<history::WriterId, PartitionRef>, Duration> doubts_;  // that are over
-  std::map<history::WriterId, Duration> doubtful_latencies_;
+  std::map<history::WriterId, Duration> doubtful_latencies_, held_back_;
   std::map<Ledger::Line, const Client*> clients_;  // of open lines
 };
 

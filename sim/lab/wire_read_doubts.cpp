@@ -6,105 +6,227 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
+#include "engine/protocol/touched.hpp"
 #include "sim/judge/impact.hpp"
+#include "sim/lab/standing.hpp"
 
 namespace logarium::lab {
 
+void ReadDoubts::raise(ByTopic& longest, const Start& of, Duration time) const {
+  if (time <= history::kStall) return;
+  Duration& known = longest[{of.first, run_.history().partitions().at(of.second).topic}];
+  known = std::max(known, time);
+}
+
+void ReadDoubts::line_closed(Ledger::Line line) {
+  const Instant now = run_.world().now();
+  if (const auto leave = leaves_.extract(line);
+      leave && now - leave.mapped().second <= history::kStall)
+    --polling_.at(leave.mapped().first).hangs;
+  for (auto& [source, lines] : positions_) {
+    if (const auto own = lines.extract(line))
+      raise(overtaken_, {source.client, source.partition}, own.mapped().behind_at(now));
+  }
+}
+
 void ReadDoubts::disconnected(NodeIndex client) {
-  connected_.erase(client);
-  std::erase_if(refused_, [client](const auto& one) { return one.first.first == client; });
-  for (const auto& [member, periods] : may_hang_) {
+  contacts_.erase(client);
+  for (auto* since : {&refused_, &leaderless_})
+    std::erase_if(*since, [client](const auto& one) { return one.first.first == client; });
+  for (const auto& [member, polling] : polling_) {
     if (member.first == client) closed(client, member.second);
   }
 }
 
-void ReadDoubts::joins(NodeIndex client, history::ReaderId group, Duration poll_interval) {
-  std::vector<history::Period>& periods = may_hang_[{client, group}];
-  if (!periods.empty() && periods.back().to == kNever) return;
+// ---- members that may hang ----------------------------------------------------------------------
+
+void ReadDoubts::joins(Ledger::Line line, NodeIndex client, history::ReaderId group,
+                       Duration poll_interval) {
+  leaves_.erase(line);
+  Polling& own = polling_[{client, group}];
+  own.interval = poll_interval;
+  if (!own.may_hang.empty() && own.may_hang.back().to == kNever) return;
   // Its last poll may have come a little before its request.
-  periods.push_back({run_.world().now() + poll_interval - history::kStall, kNever});
+  own.may_hang.push_back({run_.world().now() + poll_interval - history::kStall, kNever});
 }
 
 // A client sends the same request when its application unsubscribes and when it hangs.
-void ReadDoubts::leaves(NodeIndex client, history::ReaderId group) {
-  std::vector<history::Period>& periods = may_hang_[{client, group}];
-  if (!periods.empty() && periods.back().from > run_.world().now()) periods.pop_back();
+void ReadDoubts::leaves(Ledger::Line line, NodeIndex client, history::ReaderId group) {
+  Polling& own = polling_[{client, group}];
+  if (own.may_hang.empty()) return;
+  if (own.may_hang.back().from > run_.world().now()) return own.may_hang.pop_back();
+  if (lag_of(run_, run_.history().readers()[group].group, {}).value_or(0) == 0) return;
+  if (leaves_.try_emplace(line, Member{client, group}, run_.world().now()).second) ++own.hangs;
 }
 
 void ReadDoubts::closed(NodeIndex client, history::ReaderId group) {
-  leaves(client, group);
-  std::vector<history::Period>& periods = may_hang_[{client, group}];
+  std::vector<history::Period>& periods = polling_[{client, group}].may_hang;
+  if (!periods.empty() && periods.back().from > run_.world().now()) periods.pop_back();
   if (!periods.empty()) periods.back().to = std::min(periods.back().to, run_.world().now());
 }
 
-Duration ReadDoubts::unread_in(history::ReaderId group,
+Duration ReadDoubts::unread_in(history::ReaderId group, PartitionRef ref,
                                const std::vector<history::Period>& periods) const {
-  Duration longest;
-  for (const auto& [ref, partition] : run_.history().partitions()) {
-    const history::Reading* reading = run_.history().reading(group, ref);
-    if (reading == nullptr) continue;
-    std::vector<history::Reading::Stall> stalls = reading->stalls;
-    if (reading->waiting) stalls.push_back({{*reading->waiting, run_.world().now()}});
-    const run::CauseLog::Party party{run::CauseLog::Party::Kind::kReader, group, ref};
-    Duration sum;
-    for (const auto& stall : stalls) {
-      for (const run::CauseLog::Phase& phase : run_.causes().phases(party, stall.period)) {
-        if (phase.cause.why != run::Why::kNotRunning) continue;
-        for (const history::Period& period : periods) {
-          const Duration both = std::min(phase.to, period.to) - std::max(phase.from, period.from);
-          if (both > history::kStall) sum = sum + both;
-        }
+  const history::Reading& reading = *run_.history().reading(group, ref);
+  std::vector<history::Reading::Stall> stalls = reading.stalls;
+  if (reading.waiting) stalls.push_back({{*reading.waiting, run_.world().now()}});
+  const run::CauseLog::Party party{run::CauseLog::Party::Kind::kReader, group, ref};
+  Duration sum;
+  for (const auto& stall : stalls) {
+    for (const run::CauseLog::Phase& phase : run_.causes().phases(party, stall.period)) {
+      if (phase.cause.why != run::Why::kNotRunning) continue;
+      for (const history::Period& period : periods) {
+        const Duration both = std::min(phase.to, period.to) - std::max(phase.from, period.from);
+        if (both > history::kStall) sum = sum + both;
       }
     }
-    longest = std::max(longest, sum);
   }
-  return longest;
+  return sum;
 }
 
-void ReadDoubts::start_delayed(const Start& start, Instant since) {
-  const Duration time = run_.world().now() - since;
-  if (time <= history::kStall) return;
-  Duration& longest =
-      late_starts_[{start.first, run_.history().partitions().at(start.second).topic}];
-  longest = std::max(longest, time);
+// Until it left, its client may have prefetched records that the application did not take.
+void ReadDoubts::add_hang(const Member& member, const Polling& polling,
+                          run::Evidence& evidence) const {
+  const auto& [client, reader] = member;
+  ByTopic times;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    if (!partition.readings.contains(reader) || !evidence.covers(partition.topic)) continue;
+    const Duration unread = unread_in(reader, ref, polling.may_hang);
+    // A static member sends no request when it leaves.
+    const std::int64_t hangs = std::max<std::int64_t>(polling.hangs, unread.ns > 0 ? 1 : 0);
+    raise(times, {client, ref}, unread + polling.interval * hangs);
+  }
+  const std::string& group = run_.history().readers()[reader].group;
+  for (const auto& [of, time] : times) {
+    evidence.unseen_reads.push_back({client.value(), group, of.second, time});
+    evidence.remarks.push_back(printable(fmt::format(
+        "{} left group {} and stayed connected, and records of {} waited for up to {} s; it may "
+        "have exceeded max.poll.interval.ms",
+        run::client_name(run_, client.value()), group, of.second, in_seconds(time, 1))));
+  }
+}
+
+// ---- consumers that start during an outage ------------------------------------------------------
+
+void ReadDoubts::requested(NodeIndex client, const Message& request) {
+  using enum protocol::ApiKey;
+  Contact& own = contacts_.try_emplace(client, Contact{run_.world().now()}).first->second;
+  if (own.known) return;
+  const auto api = static_cast<protocol::ApiKey>(request.api_key());
+  // A producer or a tool looks for a coordinator, too, and then shows what it is.
+  own.known = api == kFetch || api == kJoinGroup || api == kConsumerGroupHeartbeat ||
+              api == kTxnOffsetCommit || api == kDescribeGroups;
+  if (own.known)
+    std::erase_if(never_started_, [client](const auto& one) { return one.first.first == client; });
+  if (api != kMetadata && api != kFindCoordinator) return;
+  const protocol::TouchedResources touched = protocol::touched_by(request);
+  own.consumer = own.consumer || !touched.groups.empty();
+  for (const protocol::TouchedTopic& one : touched.topics) own.topics.insert(one.topic);
+}
+
+void ReadDoubts::look(const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {
+  if (run_.driver().faults_applied() == 0) return;
+  const Instant now = run_.world().now();
+  const auto listens = [this](NodeIndex broker) {
+    const Node* node = run_.world().node(broker);
+    return node != nullptr && node->listens(0) && !run_.world().certificate_expired(broker);
+  };
+  if (std::ranges::none_of(run_.driver().roster().brokers, listens))
+    blackout_ = history::Period{
+        blackout_ && now - blackout_->to <= history::kStall ? blackout_->from : now, now};
+  std::map<Start, Instant> before = std::exchange(leaderless_, {});
+  for (const auto& [client, own] : contacts_) {
+    if (own.known || !own.consumer) continue;
+    for (const std::string& topic : own.topics) {
+      for (const PartitionRef ref : run_.history().partitions_of(topic)) {
+        if (run_.history().partitions().at(ref).end == Offset(0) || !cannot_connect(client, ref))
+          continue;
+        const Instant since = leaderless_[{client, ref}] =
+            before.try_emplace({client, ref}, now).first->second;
+        raise(never_started_, {client, ref}, now - since);
+      }
+    }
+  }
+}
+
+void ReadDoubts::started(const Start& start, std::optional<history::Period> outage) {
+  const Instant now = run_.world().now();
+  if (outage)
+    raise(late_starts_, start, now - std::max(contacts_.at(start.first).since, outage->from));
+  // No connection shows since when it had tried.
+  if (blackout_ && now - blackout_->to <= kLongestReconnect)
+    raise(late_starts_, start, now - blackout_->from);
+}
+
+void ReadDoubts::subscribed(history::ReaderId group, const std::set<std::string>& topics) {
+  const auto first = topics.empty() ? first_members_.end() : first_members_.find(group);
+  if (first == first_members_.end()) return;
+  const NodeIndex client = first_members_.extract(first).mapped();
+  if (!contacts_.contains(client)) return;
+  // It needs no partition's leader to join.
+  const auto outage = timestamps_.recent_outage(client, {}, contacts_.at(client).since);
+  for (const std::string& topic : topics) {
+    for (const PartitionRef ref : run_.history().partitions_of(topic)) {
+      const history::Reading* reading = run_.history().reading(group, ref);
+      if (reading != nullptr && reading->waiting) started({client, ref}, outage);
+    }
+  }
 }
 
 void ReadDoubts::offset_listed(NodeIndex client, PartitionRef ref, protocol::ErrorCode error) {
   const auto first = refused_.try_emplace({client, ref}, run_.world().now()).first;
   if (run_.history().partitions().at(ref).end > Offset(0))
-    start_delayed(first->first, first->second);
+    raise(late_starts_, first->first, run_.world().now() - first->second);
   if (error == protocol::ErrorCode::kNone) refused_.erase(first);
 }
 
 void ReadDoubts::first_fetch(NodeIndex client, PartitionRef ref, Offset offset) {
   if (offset >= run_.history().partitions().at(ref).end) return;
-  // A producer with the same client.id hides when the consumer connected.
-  if (std::ranges::count(run_.history().writers(), client.value(), &history::Writer::client) > 0)
-    return;
-  const Instant since = connected_.at(client);
-  if (const auto outage = timestamps_.recent_outage(client, ref, since))
-    start_delayed({client, ref}, std::max(since, outage->from));
+  started({client, ref}, timestamps_.recent_outage(client, ref, contacts_.at(client).since));
+}
+
+// ---- consumers that share a client.id -----------------------------------------------------------
+
+Duration ReadDoubts::Position::behind_at(Instant now) const {
+  return overtaken && now - *overtaken > history::kStall ? behind + (now - *overtaken) : behind;
+}
+
+void ReadDoubts::fetches(Ledger::Line line, const Source& source, Offset offset,
+                         std::optional<std::uint32_t> rebalances) {
+  const Instant now = run_.world().now();
+  std::map<Ledger::Line, Position>& lines = positions_[source];
+  Position& own = lines[line];
+  if (own.offset != offset) own = {offset, {}, {}, own.behind_at(now)};
+  own.rebalances = rebalances;
+  for (auto& [id, other] : lines) {
+    const bool together = !rebalances || other.rebalances == rebalances;
+    if (together && other.offset < offset && !other.overtaken) other.overtaken = now;
+  }
 }
 
 void ReadDoubts::add_to(run::Evidence& evidence) const {
-  for (const auto& [member, periods] : may_hang_) {
-    const Duration time = unread_in(member.second, periods);
-    if (time == Duration{}) continue;
-    const std::string& group = run_.history().readers()[member.second].group;
-    evidence.unseen_reads.push_back({member.first.value(), group, "", time});
-    evidence.remarks.push_back(printable(fmt::format(
-        "{} left group {} and stayed connected while records waited for {} s; it may have exceeded "
-        "max.poll.interval.ms",
-        run::client_name(run_, member.first.value()), group, in_seconds(time, 1))));
+  for (const auto& [member, polling] : polling_) add_hang(member, polling, evidence);
+  ByTopic late = late_starts_, overtaken = overtaken_;
+  for (const auto& [of, time] : never_started_) late[of] = std::max(late[of], time);
+  for (const auto& [source, lines] : positions_) {
+    for (const auto& [line, own] : lines)
+      raise(overtaken, {source.client, source.partition}, own.behind_at(run_.world().now()));
   }
-  for (const auto& [of, time] : late_starts_) {
-    if (!evidence.covers(of.second)) continue;
-    evidence.unseen_reads.push_back({of.first.value(), "", of.second, time});
-    evidence.remarks.push_back(printable(fmt::format(
-        "{} could not begin to read {} for up to {} s; the time without reads leaves that out, "
-        "because it had not fetched yet",
-        run::client_name(run_, of.first.value()), of.second, in_seconds(time, 1))));
-  }
+  const auto add = [&](const ByTopic& times, std::string_view remark) {
+    for (const auto& [of, time] : times) {
+      if (!evidence.covers(of.second)) continue;
+      evidence.unseen_reads.push_back({of.first.value(), "", of.second, time});
+      evidence.remarks.push_back(
+          printable(fmt::format(fmt::runtime(remark), run::client_name(run_, of.first.value()),
+                                of.second, in_seconds(time, 1))));
+    }
+  };
+  add(late,
+      "{} could not begin to read {} for up to {} s; the time without reads leaves that out, "
+      "because the wire does not show when it started");
+  add(overtaken,
+      "several consumers have the client.id \"{}\", and one did not read {} for {} s while another "
+      "did; give each consumer its own client.id");
 }
 
 }  // namespace logarium::lab

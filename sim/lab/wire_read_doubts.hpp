@@ -2,7 +2,10 @@
 // ReadDoubts: the times in which a real consumer may have waited for records, although no fetch and
 // no membership shows it. They are in no count, and a limit that depends on them is not decided.
 
+#include <functional>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,38 +21,83 @@ class ReadDoubts {
   ReadDoubts(const run::Run& run, const WireTimestamps& timestamps)
       : run_(run), timestamps_(timestamps) {}
 
-  void connected(NodeIndex client) { connected_.try_emplace(client, run_.world().now()); }
+  void requested(NodeIndex client, const Message& request);
+  void look(const std::function<bool(NodeIndex client, PartitionRef leader_of)>& cannot_connect);
+  void line_closed(Ledger::Line line);
   void disconnected(NodeIndex client);
 
   // `poll_interval` is the member's rebalance timeout, which clients take from
   // max.poll.interval.ms.
-  void joins(NodeIndex client, history::ReaderId group, Duration poll_interval);
-  void leaves(NodeIndex client, history::ReaderId group);
+  void joins(Ledger::Line line, NodeIndex client, history::ReaderId group, Duration poll_interval);
+  void leaves(Ledger::Line line, NodeIndex client, history::ReaderId group);
   // It has left, and closed its connection to the coordinator.
   void closed(NodeIndex client, history::ReaderId group);
+  // The group had no member before it. Its topics follow.
+  void first_member(NodeIndex client, history::ReaderId group) { first_members_[group] = client; }
+  void subscribed(history::ReaderId group, const std::set<std::string>& topics);
 
   // Of a client that has not read the partition yet, and is in no group.
   void offset_listed(NodeIndex client, PartitionRef ref, protocol::ErrorCode error);
   void first_fetch(NodeIndex client, PartitionRef ref, Offset offset);
+
+  // Consumers that share a client.id differ only in their connections, and the one that reads hides
+  // the other's wait. `rebalances` tells them from members that had the partition in turn; empty:
+  // they may be of different groups.
+  struct Source {
+    NodeIndex client, broker;
+    history::ReaderId reader = 0;
+    PartitionRef partition;
+    auto operator<=>(const Source&) const = default;
+  };
+  void fetches(Ledger::Line line, const Source& source, Offset offset,
+               std::optional<std::uint32_t> rebalances);
 
   void add_to(run::Evidence& evidence) const;
 
  private:
   using Member = std::pair<NodeIndex, history::ReaderId>;
   using Start = std::pair<NodeIndex, PartitionRef>;
+  using ByTopic = std::map<std::pair<NodeIndex, std::string>, Duration>;
+  struct Contact {
+    Instant since;
+    bool consumer = false;              // it has looked for a group's coordinator
+    bool known = false;                 // it has joined or fetched, or is no consumer after all
+    std::set<std::string> topics = {};  // whose metadata it asked for before that
+  };
+  struct Polling {
+    Duration interval;
+    // When it was connected and may have been out of its group for not polling. The last may be
+    // open.
+    std::vector<history::Period> may_hang;
+    std::int64_t hangs = 0;  // it left with a lag, and did not close
+  };
+  struct Position {
+    Offset offset;
+    std::optional<std::uint32_t> rebalances;
+    std::optional<Instant> overtaken;  // by another connection
+    Duration behind;                   // before that
+    [[nodiscard]] Duration behind_at(Instant now) const;
+  };
 
-  // For how long within the periods a partition's records waited for a group without members.
-  [[nodiscard]] Duration unread_in(history::ReaderId group,
+  // For how long within the periods the partition's records waited for a group without members.
+  [[nodiscard]] Duration unread_in(history::ReaderId group, PartitionRef ref,
                                    const std::vector<history::Period>& periods) const;
-  void start_delayed(const Start& start, Instant since);
+  void add_hang(const Member& member, const Polling& polling, run::Evidence& evidence) const;
+  void raise(ByTopic& longest, const Start& of, Duration time) const;
+  // The client shows only now that it wants the partition. `outage` has just kept it away.
+  void started(const Start& start, std::optional<history::Period> outage);
 
   const run::Run& run_;
   const WireTimestamps& timestamps_;
-  std::map<NodeIndex, Instant> connected_;
-  // When it was connected and may have been out of its group for not polling. The last may be open.
-  std::map<Member, std::vector<history::Period>> may_hang_;
-  std::map<Start, Instant> refused_;  // since the first ListOffsets that failed
-  std::map<std::pair<NodeIndex, std::string>, Duration> late_starts_;  // by topic
+  std::map<NodeIndex, Contact> contacts_;
+  std::optional<history::Period> blackout_;  // the latest time in which no broker took connections
+  std::map<history::ReaderId, NodeIndex> first_members_;
+  std::map<Member, Polling> polling_;
+  std::map<Ledger::Line, std::pair<Member, Instant>> leaves_;  // the last of `hangs` on each line
+  // Since the first ListOffsets that failed, and since the leader is away.
+  std::map<Start, Instant> refused_, leaderless_;
+  std::map<Source, std::map<Ledger::Line, Position>> positions_;
+  ByTopic late_starts_, never_started_, overtaken_;
 };
 
 }  // namespace logarium::lab

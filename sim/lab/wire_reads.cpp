@@ -48,10 +48,11 @@ std::optional<PartitionRef> WireReads::known(const std::string& topic, Uuid id,
   return run_.history().partitions().contains(ref) ? std::optional(ref) : std::nullopt;
 }
 
-void WireReads::requested(Ledger::Line line, const Client& client, const Message& request) {
-  doubts_.connected(client.node);
+void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex broker,
+                          const Message& request) {
+  doubts_.requested(client.node, request);
   if (is<protocol::FetchRequest>(request))
-    return fetch(line, client, as<protocol::FetchRequest>(request));
+    return fetch(line, client, broker, as<protocol::FetchRequest>(request));
   hear_search(client, request);
   hear_membership(line, client, request);
 }
@@ -81,10 +82,24 @@ void WireReads::answered(Ledger::Line line, const Client& client, const Message&
   }
 }
 
-// Other processes with the same client.id may stay connected after one has died while it joined.
-void WireReads::closed(Ledger::Line line, const Client& client) {
+// Other clients with the same client.id may stay connected after this one has closed or died.
+void WireReads::closed(Ledger::Line line, const Client& client,
+                       const std::function<bool(PartitionRef)>& gives_up) {
   constexpr Duration kReconnect = seconds(5);
+  doubts_.line_closed(line);
+  const std::map<PartitionRef, Fetching> fetched = std::move(fetches_[line]);
   fetches_.erase(line);
+  for (const auto& [key, fetching] : fetched) {
+    const PartitionRef ref = key;
+    const history::ReaderId reader = fetching.readers.front();
+    if (history().readers()[reader].joins || fetching.error != protocol::ErrorCode::kNone) continue;
+    const auto goes_on = [&](const auto& other) {
+      return fetches(other.first, ref) == protocol::ErrorCode::kNone &&
+             other.second.at(ref).readers.front() == reader;
+    };
+    if (gives_up(ref) && std::ranges::none_of(fetches_, goes_on))
+      history().unassigned(reader, ref, run_.world().now());
+  }
   for (auto& [group, own] : memberships_[client.node]) {
     if (own.join_line != line) continue;
     own.joins_until = std::min(own.joins_until, run_.world().now() + kReconnect);
@@ -130,6 +145,14 @@ history::ReaderId WireReads::reader_of_group(const std::string& group) {
 WireReads::Membership& WireReads::join(const Client& client, const std::string& group) {
   const auto [membership, fresh] = memberships_[client.node].try_emplace(group);
   if (fresh) history().reader(reader_of_group(group)).clients.push_back(client.node.value());
+  const history::ReaderId reader = reader_of_group(group);
+  const auto is_member = [&](history::ClientId other) {
+    const auto& groups = memberships_[NodeIndex(other)];
+    return groups.contains(group) && groups.at(group).active;
+  };
+  if (!membership->second.active &&
+      std::ranges::none_of(history().readers()[reader].clients, is_member))
+    doubts_.first_member(client.node, reader);
   membership->second.active = true;
   return membership->second;
 }
@@ -143,6 +166,7 @@ void WireReads::subscribe(const std::string& group) {
     if (own.active) topics.insert(own.topics.begin(), own.topics.end());
   }
   history().subscribed(reader, topics, run_.world().now());
+  doubts_.subscribed(reader, topics);
 }
 
 // A search lasts while a client repeats FindCoordinator, until it is given a broker that runs.
@@ -163,11 +187,11 @@ void WireReads::hear_membership(Ledger::Line line, const Client& client, const M
     auto& own = memberships_[client.node];
     if (!own.contains(group)) return;
     own[group].active = false;
-    doubts_.leaves(client.node, reader_of_group(group));
+    doubts_.leaves(line, client.node, reader_of_group(group));
   };
   const auto polls_within = [&](const auto& asked) {
     if (asked.rebalance_timeout_ms <= 0) return;
-    doubts_.joins(client.node, reader_of_group(asked.group_id),
+    doubts_.joins(line, client.node, reader_of_group(asked.group_id),
                   milliseconds(asked.rebalance_timeout_ms));
   };
   if (is<protocol::JoinGroupRequest>(request)) {
@@ -228,7 +252,10 @@ void WireReads::hear_assignment(const Client& client, const Message& request,
 // ---- fetches ------------------------------------------------------------------------------------
 
 bool WireReads::is_new_to(const Client& client, PartitionRef ref) {
-  if (!memberships_[client.node].empty()) return false;
+  const std::string& topic = history().partitions().at(ref).topic;
+  for (const auto& [group, own] : memberships_[client.node]) {
+    if (own.active && (own.topics.empty() || own.topics.contains(topic))) return false;
+  }
   const auto alone = alone_.find(client.node);
   const history::Reading* reading =
       alone == alone_.end() ? nullptr : history().reading(alone->second, ref);
@@ -285,7 +312,7 @@ Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to
                                                   : Skip::kNoCommittedOffset;
 }
 
-void WireReads::fetch(Ledger::Line line, const Client& client,
+void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
                       const protocol::FetchRequest& request) {
   std::map<PartitionRef, Fetching>& own = fetches_[line];
   if (request.session_epoch <= 0) {
@@ -307,6 +334,14 @@ void WireReads::fetch(Ledger::Line line, const Client& client,
         doubts_.first_fetch(client.node, *ref, to);
       bind(client, *ref, fetching);
       fetching.current = true;
+      for (const history::ReaderId reader : fetching.readers) {
+        // Another of its connections may have given the partition up.
+        if (!history().readers()[reader].joins)
+          history().assigned(reader, *ref, run_.world().now());
+        const std::uint32_t rebalances = history().readers()[reader].rebalances;
+        doubts_.fetches(line, {client.node, broker, reader, *ref}, to,
+                        ambiguous_.contains(client.id) ? std::nullopt : std::optional(rebalances));
+      }
       const Offset before = std::exchange(fetching.asked, to);
       // An offset beyond the log is no position: the client will be told to reset it.
       const bool moved = to != before && to != fetching.next && to >= Offset(0);

@@ -4,6 +4,7 @@
 // A Fetch request names no group. It belongs to the groups that its client.id is a member of and
 // that read the topic, or else to the client as a consumer with its own assignment.
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -27,16 +28,24 @@ class WireReads {
   WireReads(run::Run& run, const WireTimestamps& timestamps)
       : run_(run), doubts_(run, timestamps) {}
 
-  void requested(Ledger::Line line, const Client& client, const Message& request);
+  void requested(Ledger::Line line, const Client& client, NodeIndex broker, const Message& request);
   void answered(Ledger::Line line, const Client& client, const Message& request,
                 const Message& response);
-  void closed(Ledger::Line line, const Client& client);
+  // `gives_up`: whether nothing forced it to stop fetching the partition.
+  void closed(Ledger::Line line, const Client& client,
+              const std::function<bool(PartitionRef)>& gives_up);
+  void look(const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {
+    doubts_.look(cannot_connect);
+  }
   // It has closed its last connection.
   void left(const Client& client);
 
   // The error of the last response; empty when the line does not fetch the partition.
   [[nodiscard]] std::optional<protocol::ErrorCode> fetches(Ledger::Line line,
                                                            PartitionRef ref) const;
+  [[nodiscard]] bool has_fetched(Ledger::Line line, PartitionRef ref) const {
+    return fetches_.contains(line) && fetches_.at(line).contains(ref);
+  }
   [[nodiscard]] protocol::ErrorCode last_error(NodeIndex client, PartitionRef ref) const;
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
@@ -85,7 +94,8 @@ class WireReads {
   [[nodiscard]] bool is_new_to(const Client& client, PartitionRef ref);
   void hear_listed(const Client& client, const protocol::ListOffsetsResponse& response);
   void bind(const Client& client, PartitionRef ref, Fetching& fetching);
-  void fetch(Ledger::Line line, const Client& client, const protocol::FetchRequest& request);
+  void fetch(Ledger::Line line, const Client& client, NodeIndex broker,
+             const protocol::FetchRequest& request);
   [[nodiscard]] history::Skip reason_for(history::ReaderId reader, PartitionRef ref, Offset to,
                                          const Hint& hint, bool new_line);
   void deliver(Ledger::Line line, const Client& client, const protocol::FetchResponse& response);

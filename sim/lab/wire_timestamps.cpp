@@ -3,17 +3,31 @@
 #include <algorithm>
 
 #include "engine/protocol/messages/fetch.hpp"
+#include "engine/protocol/messages/metadata.hpp"
 #include "engine/protocol/records.hpp"
+#include "sim/lab/wire_commits.hpp"
 
 namespace logarium::lab {
 namespace {
 
-// Half of the shortest wait that is reported.
-constexpr Duration kLate = milliseconds(500);
 constexpr Duration kClockError = milliseconds(100);
 constexpr std::size_t kLateInputsMax = 100'000;
 // Batches of different partitions overlap in time; so many are searched for a timestamp.
 constexpr int kOverlapMax = 256;
+
+// Whether it denies a producer something that it needs before it can send records.
+bool delays_records(const Message& response) {
+  using namespace protocol;
+  const auto api = static_cast<ApiKey>(response.api_key());
+  if (api == ApiKey::kInitProducerId || api == ApiKey::kAddPartitionsToTxn)
+    return commit_error(response) != ErrorCode::kNone;
+  if (api != ApiKey::kMetadata) return false;
+  const auto fails = [](const auto& one) { return one.error_code != ErrorCode::kNone; };
+  const auto& metadata = as<MetadataResponse>(response);
+  return fails(metadata) || std::ranges::any_of(metadata.topics, [&](const auto& topic) {
+           return fails(topic) || std::ranges::any_of(topic.partitions, fails);
+         });
+}
 
 }  // namespace
 
@@ -104,6 +118,44 @@ bool WireTimestamps::was_free(const Attempt& attempt, Instant made, Instant unti
   return !hindered && flow.unanswered == 0 && std::max(made, flow.ended) + kLate < until;
 }
 
+// When nothing kept the producer from sending records that it had from `made` on. That is
+// linger.ms, an old timestamp or a stuck client, and the wire does not show which.
+history::Period WireTimestamps::held(const Attempt& attempt, Flow& flow, Instant made) const {
+  made = std::max(made, flow.held_until);
+  history::Period free{std::max(made, flow.ended), attempt.sent};
+  if (flow.still_hindered()) free.to = std::min(free.to, flow.hindered->from);
+  const NodeIndex client = attempt.client->node;
+  if (const auto known = troubles_.find(client); known != troubles_.end()) {
+    const history::Period& trouble = known->second;
+    const bool matters =
+        trouble.length() > history::kStall || attempt.sent - trouble.to <= history::kStall;
+    if (matters && trouble.to >= free.from) free.to = std::min(free.to, trouble.from);
+  }
+  if (flow.unanswered > 0 || free.length() <= kLate || made + kLate < first_contacts_.at(client))
+    return {made, made};
+  flow.held_until = free.to;
+  return free;
+}
+
+Duration WireTimestamps::held_back(const Attempt& attempt) const {
+  const history::Period& held = waits_[attempt.number].held;
+  const Instant now = run_.world().now();
+  if (now - held.from <= history::kStall) return {};
+  return (now - held.to > history::kStall ? held.to : now) - held.from;
+}
+
+void WireTimestamps::troubled(NodeIndex client, history::Period period) {
+  history::Period& last = troubles_.try_emplace(client, period).first->second;
+  if (period.from - last.to > history::kStall) last = period;
+  last = {std::min(last.from, period.from), std::max(last.to, period.to)};
+}
+
+// That lasts until the handshake of its next connection.
+void WireTimestamps::broke(NodeIndex client, Instant since) {
+  troubled(client, {since, run_.world().now()});
+  refused_since_.try_emplace({client, protocol::ApiKey::kApiVersions}, since);
+}
+
 void WireTimestamps::sent(const Attempt& attempt, std::optional<Instant> transaction_began) {
   ENSURE(attempt.number == waits_.size());
   const std::optional<Instant> made =
@@ -130,6 +182,7 @@ void WireTimestamps::sent(const Attempt& attempt, std::optional<Instant> transac
     const Duration time = attempt.sent - std::max(flow.active, flow.hindered->from);
     if (time > history::kStall) wait.doubt = time;
   }
+  wait.held = held(attempt, flow, wait.since);
   ++flow.unanswered;
   flow.active = attempt.sent;
   waits_.push_back(wait);
@@ -159,10 +212,14 @@ void WireTimestamps::ended(const Attempt& attempt) {
   }
 }
 
-void WireTimestamps::answered(NodeIndex client, const Message& response) {
-  const Instant now = run_.world().now();
-  if (response.throttle_ms() > 0)
-    slowed_until_[client] = now + milliseconds(response.throttle_ms());
+void WireTimestamps::answered(NodeIndex client, const Message& response,
+                              std::optional<Instant> late) {
+  const Instant now = run_.world().now(), free = now + milliseconds(response.throttle_ms());
+  if (free > now) slowed_until_[client] = free;
+  if (late || free > now) troubled(client, {late.value_or(now), free});
+  const std::pair step{client, static_cast<protocol::ApiKey>(response.api_key())};
+  if (const auto refused = refused_since_.extract(step)) troubled(client, {refused.mapped(), now});
+  if (delays_records(response)) refused_since_[step] = now;
   if (!protocol::is<protocol::FetchResponse>(response)) return;
   for (const auto& topic : protocol::as<protocol::FetchResponse>(response).responses) {
     const Uuid id = run_.driver().watch().topic_id(topic.topic).value_or(topic.topic_id);

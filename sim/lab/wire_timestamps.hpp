@@ -13,10 +13,13 @@
 #include <string>
 #include <utility>
 
+#include "engine/protocol/api_key.hpp"
 #include "sim/lab/ledger.hpp"
 
 namespace logarium::lab {
 
+// Half of the shortest wait that is reported.
+constexpr Duration kLate = milliseconds(500);
 // librdkafka backs off for up to 10 s, plus jitter.
 constexpr Duration kLongestReconnect = seconds(15);
 
@@ -30,7 +33,10 @@ class WireTimestamps {
   void sent(const Attempt& attempt, std::optional<Instant> transaction_began);
   void ended(const Attempt& attempt);
   void opened(NodeIndex client) { first_contacts_.try_emplace(client, run_.world().now()); }
-  void answered(NodeIndex client, const Message& response);
+  // `late`: since when the response was due, if it took long.
+  void answered(NodeIndex client, const Message& response, std::optional<Instant> late);
+  // A connection has ended with a request that was due since then.
+  void broke(NodeIndex client, Instant since);
   void look(const std::function<bool(NodeIndex client, PartitionRef leader_of)>& cannot_connect);
   // What holds back a client's first write to a partition. Call them at each look while it lasts.
   void lacks_leader(PartitionRef partition) { extend(leaderless_[partition]); }
@@ -40,6 +46,12 @@ class WireTimestamps {
   [[nodiscard]] Instant waits_since(const Attempt& attempt) const {
     return waits_[attempt.number].since;
   }
+  // The same without the time in which its producer held them back although nothing hindered it.
+  [[nodiscard]] Instant tries_since(const Attempt& attempt) const {
+    return waits_[attempt.number].held.to;
+  }
+  // What that leaves out of the reported wait of an attempt that ends now.
+  [[nodiscard]] Duration held_back(const Attempt& attempt) const;
   // For how long the records may have waited before that, if they have no timestamp to show it.
   [[nodiscard]] Duration doubt(const Attempt& attempt) const {
     return waits_[attempt.number].doubt;
@@ -56,8 +68,9 @@ class WireTimestamps {
   // One client's writes to one partition.
   struct Flow {
     std::int64_t unanswered = 0;
-    Instant ended{0};   // its last successful attempt
-    Instant active{0};  // its last attempt began or ended
+    Instant ended{0};       // its last successful attempt
+    Instant held_until{0};  // the producer last held records back
+    Instant active{0};      // its last attempt began or ended
     // The latest time in which its attempts failed, or it could not reach the leader.
     std::optional<history::Period> hindered = {};
 
@@ -67,6 +80,7 @@ class WireTimestamps {
   struct Wait {
     Instant since;
     Duration doubt;
+    history::Period held = {};
   };
   // A batch that a consumer was sent long after its first timestamp.
   struct LateInput {
@@ -81,6 +95,8 @@ class WireTimestamps {
   [[nodiscard]] std::optional<Instant> time_of(std::int64_t timestamp_ms) const;
   [[nodiscard]] std::optional<Instant> late_input_of(const Attempt& attempt) const;
   [[nodiscard]] bool was_free(const Attempt& attempt, Instant made, Instant until) const;
+  [[nodiscard]] history::Period held(const Attempt& attempt, Flow& flow, Instant made) const;
+  void troubled(NodeIndex client, history::Period period);
 
   const run::Run& run_;
   std::deque<Wait> waits_;  // by attempt
@@ -92,6 +108,9 @@ class WireTimestamps {
   std::map<std::pair<NodeIndex, PartitionRef>, Flow> flows_;
   std::map<NodeIndex, Instant> slowed_until_;           // by a quota or a late response
   std::multimap<std::int64_t, LateInput> late_inputs_;  // by their highest timestamp
+  // The latest time in which a client's requests were late, throttled or refused.
+  std::map<NodeIndex, history::Period> troubles_;
+  std::map<std::pair<NodeIndex, protocol::ApiKey>, Instant> refused_since_;
   std::set<std::string> passing_on_;
 };
 

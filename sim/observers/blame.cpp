@@ -386,8 +386,11 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
   const auto denial = clues_.denials.find(client);
   const bool denied = denial != clues_.denials.end() && denial->second.at + kDenialHolds >= now;
   if (is_denial(cause.error)) {
-    const bool injected =
-        !denied && scene_.world.fault_counts().of(world::FaultKind::kErrorCode) > 0;
+    const auto fault = clues_.injected_denials.find({client, cause.error});
+    // While a fault and the ACLs give the same error, only the error is certain.
+    const bool injected = fault != clues_.injected_denials.end() &&
+                          (denial == clues_.denials.end() || denial->second.error != cause.error ||
+                           denial->second.at <= fault->second + kDenialHolds);
     return instead(injected ? Why::kRefused : Why::kDenied, {}, cause.error);
   }
   constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,

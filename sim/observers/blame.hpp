@@ -35,6 +35,8 @@ class RealClients {
   [[nodiscard]] virtual client::Blocker read_blocker(NodeIndex client, PartitionRef ref) const = 0;
   [[nodiscard]] virtual client::Blocker commit_blocker(const history::Committer& who) const = 0;
   [[nodiscard]] virtual bool connected(NodeIndex client) const = 0;
+  // Whether it has fetched the partition over a connection to its leader that is still open.
+  [[nodiscard]] virtual bool could_fetch(NodeIndex client, PartitionRef ref) const = 0;
   // It has asked to join the group, and has no assignment yet.
   [[nodiscard]] virtual bool joining(NodeIndex client, const std::string& group) const = 0;
 };
@@ -76,7 +78,9 @@ struct Clues {
     Instant at;
     protocol::ErrorCode error;
   };
-  std::map<NodeIndex, Denial> denials;  // each client's last
+  std::map<NodeIndex, Denial> denials;  // each client's last by the ACLs
+  // When a client last got an authorization error from a fault.
+  std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_denials;
   std::map<ProducerId, Producer> producers;
   std::map<TransactionRef, note::TransactionCause> aborted_by;
   std::map<std::pair<NodeIndex, NodeIndex>, Instant>

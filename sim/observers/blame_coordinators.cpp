@@ -317,7 +317,9 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
         commit->second.waited_after(scene_.world.now() - history::kStall)) {
       return in_step(of_offset_commit(client, reader.group), Cause::Step::kCommit);
     }
-    return reader.joins ? of_rebalance(reader, partition) : refused(client).value_or(cause);
+    if (reader.joins) return of_rebalance(reader, partition);
+    const bool could = real_->could_fetch(client, partition.ref);
+    return refused(client).value_or(could ? Cause{Why::kNoFetch, leader_of(partition)} : cause);
   }
   const Cause down{reader.joins ? Why::kMemberDied : Why::kClientDown, client};
   if (!scene_.state.node(client).up) {

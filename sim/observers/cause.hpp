@@ -45,7 +45,7 @@ enum class Why : std::uint8_t {
   kNoProducerId,
   kLinger,
   kFetchWait,
-  kNoFetch,
+  kNoFetch,  // with a node: although it has its connection to that leader
   kNoPosition,
   kPausedClient,
   kClientDown,

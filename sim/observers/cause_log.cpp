@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/note_client.hpp"
+#include "engine/base/note_cluster.hpp"
 #include "engine/base/note_group.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/base/note_security.hpp"
@@ -11,6 +12,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/find_coordinator.hpp"
+#include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
@@ -24,6 +26,7 @@ namespace {
 constexpr Duration kLookInterval = milliseconds(100);
 constexpr Duration kIdleLookInterval = milliseconds(250);  // while nobody waits
 constexpr Duration kWorthBlaming = milliseconds(200);
+constexpr Duration kRefusalHolds = seconds(3);  // longer than the retry backoff of real clients
 
 constexpr NoteSet kWithClues =
     NoteSet::of<note::ProcessEnded, note::MemberJoined, note::RebalanceStarted,
@@ -91,6 +94,24 @@ void CauseLog::on_response(NodeIndex client, const Message& response, Instant no
   }
 }
 
+void CauseLog::on_producer_id(NodeIndex client, protocol::ErrorCode error, Instant now) {
+  const bool known = producer_ids_.contains(client);
+  if (!known && error == protocol::ErrorCode::kNone) return;
+  if (!known) add({Party::Kind::kProducerId, client.value()}, {}, now);
+  producer_ids_[client] = {now, error};
+}
+
+void CauseLog::on_injected(const world::EventView& event, const Note& note) {
+  constexpr std::size_t kOnTheirWayMax = 10'000;
+  const note::ErrorInjected& injected = *note.get_if<note::ErrorInjected>();
+  const auto error = static_cast<protocol::ErrorCode>(injected.error);
+  if (!is_denial(error)) return;
+  // When the host has amended a response, it notes that in an event of its own, right afterwards.
+  const bool sends = !event.effects->actions.empty();
+  injected_[{sends ? event.number : event.number - 1, injected.api_key}] = error;
+  if (injected_.size() > kOnTheirWayMax) injected_.erase(injected_.begin());
+}
+
 bool refuses_login(const Message& response) {
   using namespace protocol;
   if (is<SaslHandshakeResponse>(response)) {
@@ -132,6 +153,17 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
     const auto api = static_cast<protocol::ApiKey>(message->api_key());
     if (api != protocol::ApiKey::kFetch && api != protocol::ApiKey::kProduce)
       on_response(event.node, *message, event.time);
+    if (api == protocol::ApiKey::kInitProducerId &&
+        protocol::is<protocol::InitProducerIdResponse>(*message) &&
+        scene.world.application(event.node) == nullptr) {
+      on_producer_id(event.node,
+                     protocol::as<protocol::InitProducerIdResponse>(*message).error_code,
+                     event.time);
+    }
+    if (const auto fault = injected_.find({event.origin.event, static_cast<std::int16_t>(api)});
+        fault != injected_.end()) {
+      clues_.injected_denials[{event.node, fault->second}] = event.time;
+    }
     if (!scene.world.options().security.super_user.empty()) on_secured(event, *received);
   }
   if (event.lost != nullptr) {
@@ -139,6 +171,7 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
   }
   for (const Note& note : event.effects->notes) {
     if (kWithClues.has(note.index())) on_note(scene, event.node, note);
+    if (note.is<note::ErrorInjected>()) on_injected(event, note);
   }
 }
 
@@ -220,6 +253,14 @@ void CauseLog::add(const Party& party, const Cause& cause, Instant now) {
 void CauseLog::look_at_all_writers(const Scene& scene, const history::History& history,
                                    const Blame& blame) {
   const Instant now = scene.world.now();
+  std::erase_if(producer_ids_, [&](const auto& one) {
+    const auto& [client, last] = one;
+    const bool over = last.error == protocol::ErrorCode::kNone || now - last.at > kRefusalHolds;
+    const Cause cause{Why::kRefused, {}, {}, last.error, {}, Cause::Step::kTransaction};
+    add({Party::Kind::kProducerId, client.value()},
+        over ? Cause{} : blame.or_setback(client, cause), now);
+    return over;
+  });
   for (const auto& [ref, partition] : history.partitions()) {
     for (const auto& [writer, waiter] : partition.waiters) {
       const Party party{Party::Kind::kWriter, writer, ref};

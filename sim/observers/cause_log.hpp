@@ -18,7 +18,14 @@ namespace logarium::run {
 class CauseLog {
  public:
   struct Party {
-    enum class Kind : std::uint8_t { kWriter, kReader, kOffsetCommit, kTransaction, kLeader };
+    enum class Kind : std::uint8_t {
+      kWriter,
+      kReader,
+      kOffsetCommit,
+      kTransaction,
+      kLeader,
+      kProducerId
+    };
     Kind kind = Kind::kWriter;
     std::uint32_t id = 0;  // a WriterId, a ReaderId, or the client's node
     PartitionRef partition = {};
@@ -45,6 +52,8 @@ class CauseLog {
 
  private:
   void on_response(NodeIndex client, const Message& response, Instant now);
+  void on_producer_id(NodeIndex client, protocol::ErrorCode error, Instant now);
+  void on_injected(const world::EventView& event, const Note& note);
   void on_secured(const world::EventView& event, const Received& received);
   void on_lost(const Scene& scene, const world::LostMessage& lost);
   void on_note(const Scene& scene, NodeIndex node, const Note& note);
@@ -61,6 +70,10 @@ class CauseLog {
   Clues clues_;
   std::map<NodeIndex, Member> members_;      // simulated ones that run
   FlatMap<Party, std::vector<Phase>> seen_;  // from the first to the last look with that cause
+  // Authorization errors that faults have put into responses, by the sending event and the API.
+  std::map<std::pair<std::uint64_t, std::int16_t>, protocol::ErrorCode> injected_;
+  std::map<NodeIndex, Clues::Denial>
+      producer_ids_;  // a real client's last response, after an error
   Instant last_look_{0}, next_look_{0};
 };
 

@@ -29,7 +29,6 @@ void let_go(Costs::Group& group, NodeIndex node, PartitionRef ref, Instant now) 
   if (group.held.erase({node, ref}) == 0) return;
   Costs::Partition& partition = group.partitions.at(ref);
   if (--partition.owners > 0) return;
-  partition.alone = now;
   add_up(group, now);
   ++group.without_owner;
 }
@@ -128,8 +127,6 @@ struct GroupCosts::Folder {
     if (partition.counts && partition.owners == 0) {
       add_up(of, event.time);
       --of.without_owner;
-      if (partition.gaps.size() == kGapsMax) partition.gaps.erase(partition.gaps.begin());
-      partition.gaps.emplace_back(partition.alone, event.time);
     }
     if (!partition.counts && of.rebalances.all().size() == 1) {
       // The group's first: nobody has read the partition since its first member came.
@@ -157,7 +154,6 @@ struct GroupCosts::Folder {
       add_up(of, event.time);
       ++of.without_owner;
       added->second.counts = true;
-      added->second.alone = event.time;
     }
   }
   void operator()(const note::ProcessEnded&) const { self.let_go_all(event.node, event.time); }
@@ -218,53 +214,32 @@ void GroupCosts::let_go_all(NodeIndex node, Instant now) {
   }
 }
 
-Duration GroupCosts::alone(GroupRef ref, PartitionRef of, Instant from, Instant to) const {
-  const auto group = groups_.find(ref);
-  if (group == groups_.end()) return {};
-  const auto found = group->second.partitions.find(of);
-  if (found == group->second.partitions.end()) return {};
-  const Partition& partition = found->second;
-  Duration sum;
-  const auto add = [&](Instant begin, Instant end) {
-    const Duration common = std::min(end, to) - std::max(begin, from);
-    if (common.ns > 0) sum = sum + common;
-  };
-  for (const auto& [begin, end] : partition.gaps) add(begin, end);
-  if (partition.counts && partition.owners == 0) add(partition.alone, to);
-  return sum;
-}
-
 std::optional<NodeIndex> GroupCosts::node_of(MemberRef member) const {
   const auto found = nodes_.find(member);
   return found == nodes_.end() ? std::nullopt : std::optional(found->second);
 }
 
-GroupCosts::Lag GroupCosts::greatest_lag(GroupRef of, const checkers::ClusterState& state,
-                                         const history::History& history) const {
-  static const Group kUnseen;
-  const auto found = groups_.find(of);
-  const Group& group = found == groups_.end() ? kUnseen : found->second;
-  Lag greatest = group.lag;
-  const auto add = [&](PartitionRef ref, Offset from) {
+std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(
+    const checkers::ClusterState& state, const history::History& history) const {
+  std::map<GroupRef, Lag> greatest;
+  const auto add = [&](GroupRef of, PartitionRef ref, Offset from) {
     const std::int64_t lag = records_from(state, ref, from);
-    if (lag > greatest.records) greatest = {lag, ref};
+    if (lag > greatest[of].records) greatest[of] = {lag, ref};
   };
-  for (const auto& [ref, partition] : group.partitions) {
-    if (partition.committed) add(ref, *partition.committed);
+  for (const auto& [of, group] : groups_) {
+    greatest[of] = group.lag;
+    for (const auto& [ref, partition] : group.partitions) {
+      if (partition.committed) add(of, ref, *partition.committed);
+    }
   }
-  const auto is_known = [&group](PartitionRef ref) {
-    const auto own = group.partitions.find(ref);
-    return own != group.partitions.end() && own->second.committed;
-  };
-  for (history::ReaderId id = 0; id < history.readers().size(); ++id) {
-    const history::Reader& reader = history.readers()[id];
-    if (!reader.joins || group_ref(reader.group) != of) continue;
-    for (const auto& [ref, partition] : history.partitions()) {
-      const auto own = partition.readings.find(id);
-      if (own == partition.readings.end()) continue;
-      const history::Reading& reading = own->second;
-      if (reading.wanted && !reading.committed && !is_known(ref))
-        add(ref, reading.start.value_or(state.find(ref)->ghost_start));
+  for (const auto& [ref, partition] : history.partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      const history::Reader& reader = history.readers()[id];
+      if (!reader.joins || !reading.wanted || reading.committed) continue;
+      const GroupRef of = group_ref(reader.group);
+      const auto* known = groups_.contains(of) ? &groups_.at(of).partitions : nullptr;
+      if (known == nullptr || !known->contains(ref) || !known->at(ref).committed)
+        add(of, ref, reading.start.value_or(state.find(ref)->ghost_start));
     }
   }
   return greatest;

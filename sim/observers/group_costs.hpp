@@ -15,7 +15,6 @@
 #include <optional>
 #include <set>
 #include <utility>
-#include <vector>
 
 #include "engine/base/note.hpp"
 #include "sim/checkers/cluster_state.hpp"
@@ -30,14 +29,11 @@ using world::NodeIndex;
 class GroupCosts {
  public:
   struct Partition {
-    bool counts = false;                            // somebody has had it, or it was added
-    std::uint32_t owners = 0;                       // members that have it
-    std::optional<NodeIndex> last;                  // who got it last
-    std::optional<Offset> committed;                // or where the group began to read
-    Instant alone;                                  // since when nobody has it, where that is so
-    std::vector<std::pair<Instant, Instant>> gaps;  // the last few without an owner
+    bool counts = false;              // somebody has had it, or it was added
+    std::uint32_t owners = 0;         // members that have it
+    std::optional<NodeIndex> last;    // who got it last
+    std::optional<Offset> committed;  // or where the group began to read
   };
-  static constexpr std::size_t kGapsMax = 16;  // of one partition
   struct Lag {
     std::int64_t records = 0;
     PartitionRef partition;
@@ -67,15 +63,12 @@ class GroupCosts {
                 const Reads& reads);
 
   [[nodiscard]] const std::map<GroupRef, Group>& groups() const { return groups_; }
-  // For how long of that time nobody had the partition; of long ago only as far as it is kept.
-  [[nodiscard]] Duration alone(GroupRef group, PartitionRef partition, Instant from,
-                               Instant to) const;
   // Whose id in a group that was; empty for one that never became a member.
   [[nodiscard]] std::optional<NodeIndex> node_of(MemberRef member) const;
-  // The greatest lag so far, with what is uncommitted now, also where the group has not begun to
-  // read.
-  [[nodiscard]] Lag greatest_lag(GroupRef group, const checkers::ClusterState& state,
-                                 const history::History& history) const;
+  // Each group's greatest lag so far, with what is uncommitted now, also where the group has not
+  // begun to read.
+  [[nodiscard]] std::map<GroupRef, Lag> greatest_lags(const checkers::ClusterState& state,
+                                                      const history::History& history) const;
 
  private:
   struct Folder;

@@ -1,5 +1,6 @@
 """Waits that the wire shows only in part: a limit on them must not pass."""
 
+import itertools
 import sys
 import time
 
@@ -10,12 +11,38 @@ from labs import Lab, same, says, with_each
 from serving import PATIENCE_S, check, eventually
 
 READS = 'seconds without reads'
+WAIT_S = 4
 
 
 def judged(lab, more):
     """With a limit of so many seconds more than the lab has counted."""
     counted = lab.judge()['counts'][READS]
     return lab.judge(expect={'at most': {READS: counted + more}})
+
+
+def in_doubt(lab, seconds, *notes):
+    verdict = judged(lab, seconds)
+    says(verdict['report'], 'are in doubt', *notes)
+    same(verdict['verdict'], 'inconclusive')
+    same(judged(lab, 300)['verdict'], 'pass')
+
+
+def at(offset):
+    return [confluent_kafka.TopicPartition('orders', 0, offset)]
+
+
+def assigned(lab, name='reader'):
+    reader = confluent_kafka.Consumer(config(
+        lab, name, group_id='none', enable_auto_commit=False, reconnect_backoff_max_ms=200))
+    reader.assign(at(confluent_kafka.OFFSET_BEGINNING))
+    return reader
+
+
+def leave_records_waiting(lab):
+    """A fetch that is still under way may take the first three."""
+    for pause in 1, WAIT_S:
+        place(lab, range(3))
+        time.sleep(pause)
 
 
 @with_each('hangs', 'static', 'replaced', 'unsubscribes')
@@ -45,20 +72,108 @@ def test_member_that_leaves_may_hang(how):
         billing.close()
 
 
-@with_each({'crash': 'leader(orders-0)'},
+def test_member_may_have_hung_while_its_client_prefetched():
+    with Lab('--topic', 'orders') as lab:
+        place(lab, range(3))
+        billing = member(lab, auto_offset_reset='earliest', session_timeout_ms=6000,
+                         max_poll_interval_ms=6000)
+        read(billing, 3)
+        place(lab, range(3))
+        eventually(lambda: not lab.group()['members'], 'an empty group')
+        eventually(lambda: (one := billing.poll(0.05)) is not None and not one.error(), 'a record')
+        in_doubt(lab, 5, 'it may have exceeded max.poll.interval.ms')
+        billing.close()
+
+
+@with_each({'crash': 'leader(orders-0)'}, {'crash': 'brokers', 'for': '4s'},
            {'error code': {'api': 'ListOffsets', 'error': 'NOT_LEADER_OR_FOLLOWER'}, 'for': '6s'})
 def test_consumer_that_starts_during_an_outage_may_wait(fault):
+    """One has the client.id of the producer."""
     with Lab('--topic', 'orders') as lab:
         place(lab, range(3))
         lab.fault(fault)
-        reader = confluent_kafka.Consumer(config(lab, 'reader', group_id='billing'))
-        reader.assign([confluent_kafka.TopicPartition('orders', 0, -2)])
-        read(reader, 3)
-        verdict = judged(lab, 1)
-        same(verdict['verdict'], 'inconclusive')
-        says(verdict['report'], 'reader could not begin to read orders')
-        same(judged(lab, 300)['verdict'], 'pass')
+        readers = {name: assigned(lab, name) for name in ('reader', 'shop')}
+        if fault.get('crash') == 'brokers':
+            readers['billing'] = member(lab, auto_offset_reset='earliest',
+                                        reconnect_backoff_max_ms=200)
+        for reader in readers.values():
+            read(reader, 3)
+            reader.close()
+        in_doubt(lab, 1, *(f'{name} could not begin to read orders' for name in readers))
+
+
+def test_consumer_that_never_reaches_the_leader_may_wait():
+    with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=60000') as lab:
+        place(lab, range(3))
+        lab.fault({'crash': 'leader(orders-0)'})
+        reader = assigned(lab)
+        eventually(lambda: 'reader could not begin' in lab.judge(heal='none')['report'], 'a doubt')
         reader.close()
+
+
+@with_each(*itertools.product(('pause', 'unassign'), ('returns', 'stays away')))
+def test_consumer_that_stops_fetching_may_have_finished(case):
+    how, then = case
+    with Lab('--topic', 'orders') as lab:
+        place(lab, range(3))
+        reader = assigned(lab)
+        read(reader, 3)
+        if how == 'pause':
+            reader.pause(at(3))
+        else:
+            reader.unassign()
+        leave_records_waiting(lab)
+        if then == 'returns':
+            (reader.resume if how == 'pause' else reader.assign)(at(3))
+            read(reader, 6)
+        check(lab.judge()['counts'][READS] < WAIT_S, 'a stall is counted')
+        in_doubt(lab, 2, 'reader stopped fetching orders')
+        reader.close()
+
+
+def test_consumer_that_has_closed_does_not_wait_although_its_client_id_stays():
+    with Lab('--topic', 'orders') as lab:
+        lab.client('app').produce([('0', 'goods')])
+        first = assigned(lab, 'app')
+        read(first, 1)
+        first.close()
+        leave_records_waiting(lab)
+        second = assigned(lab, 'app')
+        read(second, 7)
+        second.close()
+        lab.verdict({'at most': {READS: WAIT_S - 1}})
+
+
+@with_each('no group', 'one group', 'two groups')
+def test_consumer_with_the_same_client_id_does_not_hide_a_wait(groups):
+    with Lab('--topic', 'orders') as lab:
+        place(lab, range(3))
+        pair = []
+        for group, joins in ('a', groups != 'no group'), ('b', groups == 'two groups'):
+            pair.append(member(lab, 'app', group, auto_offset_reset='earliest') if joins
+                        else assigned(lab, 'app'))
+            read(pair[-1], 3)
+        pair[0].pause(at(3))
+        leave_records_waiting(lab)
+        in_doubt(lab, 2, 'several consumers have the client.id "app"')
+        for one in pair:
+            one.close()
+
+
+@with_each('InitProducerId', 'Metadata')
+def test_producer_that_is_refused_before_its_first_record_waits(api):
+    error = 'LEADER_NOT_AVAILABLE' if api == 'Metadata' else 'COORDINATOR_LOAD_IN_PROGRESS'
+    with Lab('--topic', 'orders') as lab:
+        lab.fault({'error code': {'api': api, 'error': error}})
+        shop = confluent_kafka.Producer(config(lab, 'shop', enable_idempotence=True))
+        shop.produce('orders', 'goods', partition=0)
+        time.sleep(WAIT_S + 2)
+        lab.heal()
+        same(shop.flush(PATIENCE_S), 0)
+        wait = lab.judge()['availability']['without_writes'][0]
+        check(wait['total_s'] > 2, wait)
+        if api == 'InitProducerId':
+            says([one['why'] for one in wait['causes'] if one['lasted_s'] > 2], error)
 
 
 def test_each_record_of_a_batch_has_its_own_latency():
@@ -72,7 +187,7 @@ def test_each_record_of_a_batch_has_its_own_latency():
         verdict = lab.judge()
         counts = verdict['counts']
         check(counts['longest write latency'] - counts['median write latency'] > 2500, counts)
-        says(verdict['report'], 'they include linger.ms')
+        says(verdict['report'], 'linger.ms')
 
 
 def test_a_pause_after_a_record_that_is_too_large_is_no_wait():

@@ -71,7 +71,7 @@ def test_age_of_an_input_is_no_wait(has_written_before):
 
 
 @with_each(False, True)
-def test_linger_is_a_wait(order_has_its_timestamp):
+def test_linger_is_in_doubt(order_has_its_timestamp):
     with two_topics() as lab:
         worker = producer(lab, 'worker', 'invoices', linger_ms=AGE_S * 1000)
         stamp = new_order(lab) if order_has_its_timestamp else int(time.time() * 1000)
@@ -80,8 +80,11 @@ def test_linger_is_a_wait(order_has_its_timestamp):
             time.sleep(1)
             read_orders(lab).close()
         eventually(lambda: worker.poll(0.05) >= 0 and lab.records('invoices'), 'the invoice')
+        same(worker.flush(PATIENCE_S), 0)
         wait, report = wait_and_report(lab)
-        check(wait >= AGE_S - 1 and PASSES_ON not in report, report)
+        check(wait < AGE_S and PASSES_ON not in report, report)
+        says(report, 'as with linger.ms')
+        same(lab.judge(expect={'at most': {WRITES: AGE_S - 1}})['verdict'], 'inconclusive')
 
 
 @with_each(False, True)

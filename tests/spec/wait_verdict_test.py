@@ -113,6 +113,21 @@ class RefusedRecords(Case):
             seen = [('ACLs' in one['text'], round(one['lasted_s'])) for one in causes[:2]]
             self.assertEqual(seen, [(False, 10), (True, 4)], causes)
 
+    def test_an_injected_denial_is_traced_while_the_acls_deny_something_else(self):
+        acls = [{'user': 'c', 'allow': 'read', 'group': 'g'},
+                {'user': 'c', 'allow': 'read', 'topic': 't'},
+                {'user': 'shop', 'allow': 'write', 'topic': 't'}]
+        denial = {'api': 'Fetch', 'error': 'TOPIC_AUTHORIZATION_FAILED', 'from': 'clients'}
+        clients = [producer(name='shop'), member(name='c', config={'auto.commit.interval.ms': 500})]
+        for how in {}, {'handled': True}, {'partition': 't-0'}:
+            waits = str(run(cluster={'security': {'protocol': 'sasl-ssl', 'acls': acls}},
+                            clients=clients, **phases(30, 30),
+                            faults=[{'at': '10s', 'remove acl': acls[0]},
+                                    {'at': '10s', 'error code': denial | how}])['availability'])
+            self.assertIn('requests fail with TOPIC_AUTHORIZATION_FAILED', waits)
+            self.assertIn("deny the client's requests with GROUP", waits)
+            self.assertNotIn("deny the client's requests with TOPIC", waits)
+
     def test_a_producer_that_refuses_all_of_its_records_is_stuck(self):
         large = producer(name='large', config={'max.request.size': 1000}, **{'value size': '2KiB'})
         result = run(clients=[large, producer()], **phases(20, 20),
