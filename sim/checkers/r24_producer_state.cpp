@@ -55,17 +55,20 @@ ImpliedState implied_state(const world::World& world, const PartitionState& part
                            const ReplicaState& replica) {
   constexpr std::size_t kBatches = 32, kBatchesWithTransactions = 128;
   const Offset floor = std::max(replica.log_start, partition.compacted_below);
+  ImpliedState out;
+  out.from = replica.log_end;
   std::vector<protocol::Batch> newest;
   std::size_t limit = kBatches;
   for (std::size_t at = replica.entries.size(); at-- > 0 && newest.size() < limit;) {
     const LogEntry entry = replica.entries[at];
-    auto batch = entry.base < floor ? std::nullopt : stored_batch(world, partition, entry);
+    // No note shows the batches that return when a power loss undoes a truncation.
+    if (entry.base < floor || entry.next != out.from) break;
+    auto batch = stored_batch(world, partition, entry);
     if (!batch) break;
     if (batch->is_transactional()) limit = kBatchesWithTransactions;
+    out.from = entry.base;
     newest.push_back(*std::move(batch));
   }
-  ImpliedState out;
-  out.from = newest.empty() ? replica.log_end : newest.back().base_offset;
   std::for_each(newest.rbegin(), newest.rend(), [&out](const auto& batch) { out.add(batch); });
   return out;
 }
