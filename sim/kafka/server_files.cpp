@@ -8,7 +8,9 @@
 #include <filesystem>
 
 #include "engine/config/broker_config.hpp"
+#include "engine/coordinator/state_topic.hpp"
 #include "engine/live/system.hpp"
+#include "engine/txn/records.hpp"
 #include "sim/kafka/child.hpp"
 #include "sim/kafka/workspace.hpp"
 
@@ -166,6 +168,12 @@ Properties scenario_properties(const run::Run& run, NodeIndex server) {
   Properties out = {{"auto.create.topics.enable", "false"}};
   for (const auto& [name, value] : cluster.config) out[name] = value.text;
   if (std::ranges::count(roster.brokers, server) == 0) return out;
+  // A broker that starts before an internal topic exists maps ids to partitions by these configs.
+  for (const scenario::Topic& topic : run.plan().model.topics) {
+    const std::string partitions = std::to_string(topic.partitions.value());
+    if (topic.name == coordinator::kOffsetsTopic) out["offsets.topic.num.partitions"] = partitions;
+    if (topic.name == txn::kStateTopic) out["transaction.state.log.num.partitions"] = partitions;
+  }
   for (const scenario::BrokerOverride& own : cluster.per_broker) {
     if (own.broker != run.world().node_id(server).value()) continue;
     for (const auto& [name, value] : own.config) out[name] = value.text;

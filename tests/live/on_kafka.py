@@ -98,6 +98,15 @@ def test_transactions_survive_other_faults():
     has(outcome['counts'], lost=0)
 
 
+def test_internal_topics_have_the_scenarios_partitions():
+    internal = [{'name': name, 'partitions': 2, 'replication.factor': 1}
+                for name in ('orders', '__consumer_offsets', '__transaction_state')]
+    outcome = run(*on_kafka(), cluster={'brokers': 1, 'controllers': 1}, topics=internal, faults=[],
+                  clients=[{'transfers': {'topic': 'orders', 'rate': '5/s'}}, GROUP],
+                  expect={'at least': {'committed transfers': 5, 'consumed': 10}})
+    has(outcome, verdict='pass')
+
+
 def test_java_clients_beside_simulated_ones():
     table = run('--clients', 'simulated,java', '--kafka-home', home(), verb='compare')
     same([column['clients'] for column in table['columns']], ['simulated', 'java'])
