@@ -68,8 +68,14 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     } else {
       const auto& reset = note.get<note::PositionReset>();
       const GroupState* group = state.groups().group_of(at.node);
-      if (group != nullptr && reset.to < reset.from)
-        went_back_[{group->ref, reset.partition}] = {reset.from, reset.to, at.event};
+      if (group == nullptr) return;
+      // Stale metadata can lead a member back to a deleted topic, where it starts without a
+      // position.
+      const PartitionState* records = state.find(reset.partition);
+      const Offset from = records != nullptr && records->deleted
+                              ? std::max(reset.from, records->ghost_end)
+                              : reset.from;
+      if (reset.to < from) went_back_[{group->ref, reset.partition}] = {from, reset.to, at.event};
     }
   }
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
