@@ -299,7 +299,8 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   // The rebalances, and the work on the same records once more, follow from the late polls.
   const history::Reader::LatePolls& late = reader.late_polls;
   const bool follows = cause.why == Why::kBusy || cause.why == Why::kRebalance ||
-                       cause.why == Why::kInitialDelay || cause.why == Why::kSlowMember;
+                       cause.why == Why::kNoOwner || cause.why == Why::kInitialDelay ||
+                       cause.why == Why::kSlowMember;
   return late.lately && follows ? of_late_polls(late) : cause;
 }
 
@@ -569,7 +570,10 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     if (group->state == note::GroupState::kEmpty) return {Why::kNotRunning};
     return real_->connected(owner) ? Cause{Why::kNoFetch} : Cause{Why::kMemberDied, owner};
   }
-  return {Why::kRebalance};
+  // Members learn their assignment a little after the group has become stable.
+  const bool ownerless = group->state == note::GroupState::kStable && shared->owners.empty() &&
+                         scene_.world.now() - group->changed > history::kStall;
+  return {ownerless ? Why::kNoOwner : Why::kRebalance};
 }
 
 }  // namespace logarium::run

@@ -70,6 +70,8 @@ constexpr WhyRow kWhyRows[] = {
      kHides},
     {Why::kUnassigned, "partition not assigned", "the group has not noticed the partition yet",
      kHides},
+    {Why::kNoOwner, "partition not assigned",
+     "the group is stable, but no member owns the partition", kAdds},
     {Why::kOpenTransaction, "behind an open transaction",
      "an open transaction of {node} holds the last stable offset", kHides},
     {Why::kPendingOffsets, "pending offsets",

@@ -56,6 +56,7 @@ enum class Why : std::uint8_t {
   kMemberHangs,
   kMemberStopped,
   kUnassigned,
+  kNoOwner,
   kOpenTransaction,
   kPendingOffsets,
   kTransactionTimeout,

@@ -2,7 +2,9 @@
 """Counts of consumer groups when something has not ended, or has ended without being resolved. Each
 expected figure follows from the scenario's own numbers. Finds the program in $LOGARIUM."""
 
+import json
 import unittest
+from pathlib import Path
 
 from verdict_test import Case, call, member, producer, run
 from wait_verdict_test import phases
@@ -15,6 +17,15 @@ COMMITS = {'commit': 'after processing'}
 class Counts(Case):
     def between(self, result, name, least, most):
         self.assertTrue(least <= result['counts'][name] <= most, (name, result['counts'][name]))
+
+
+class NoOwner(Case):
+    def test_a_stable_group_is_not_said_to_rebalance(self):
+        path = Path(__file__).resolve().parents[2] / 'scenarios/groups/downgrade-and-failover.json'
+        scenario = json.loads(path.read_text(encoding='utf-8'))
+        waits = run(**scenario)['availability']['without_reads']
+        self.assertEqual([wait['why'] for wait in waits if wait['total_s'] > 100],
+                         ['partition not assigned'] * 3)
 
 
 class LongestRebalance(Counts):
