@@ -33,7 +33,8 @@ std::vector<SourceDocument> documents_in(std::string_view text) {
       out.emplace_back();
       continue;
     }
-    out.back().text.append(line) += '\n';
+    const bool variable = bare.starts_with("export SPRING_") || bare.starts_with("- SPRING_");
+    out.back().text.append(variable ? bare.substr(bare.find(' ')) : line) += '\n';
     const std::size_t indent = line.find_first_not_of(" \t");
     if (!bare.empty() && bare.front() != '#' && bare.front() != '!')
       out.back().lines.push_back({number, indent, bare, line.find('\t') < indent});
@@ -65,12 +66,19 @@ Result<Entries> yaml_entries(const std::vector<SourceLine>& lines) {
   for (const auto& [number, indent, text, tabbed] : lines) {
     if (indent > value_indent) continue;
     if (tabbed) return Error{fmt::format("{}: YAML is indented with spaces, not tabs", number)};
-    value_indent = indent;
+    // The key of the line before may have its value on this line.
+    const bool follows_key = std::exchange(value_indent, indent) == SIZE_MAX && !parents.empty() &&
+                             parents.back().first < indent;
     if (text.starts_with('-')) {
       if (!parents.empty()) out.push_back({parents.back().second, "(a list)", number});
       continue;
     }
     while (!parents.empty() && parents.back().first >= indent) parents.pop_back();
+    if (follows_key && text.substr(0, text.find('=')).find(':') == std::string_view::npos) {
+      out.push_back({parents.back().second, std::string(text), number});
+      value_indent = parents.back().first;
+      continue;
+    }
     const std::size_t colon = std::min(text.find(':'), text.size());
     const std::string name =
         (parents.empty() ? "" : parents.back().second + '.') + unquoted(text.substr(0, colon));
@@ -90,6 +98,15 @@ Result<Entries> yaml_entries(const std::vector<SourceLine>& lines) {
   return out;
 }
 
+// librdkafka's files have neither escapes nor continuation lines.
+Entries flat_entries(const std::string& text) {
+  Entries entries = live::parse_properties(text);
+  if (Notes unused; !from_librdkafka(entries, unused)) return entries;
+  std::string literal;
+  for (const char c : text) literal.append(c == '\\' ? 2 : 1, c);
+  return live::parse_properties(literal);
+}
+
 bool selects_profile(const live::PropertyLine& entry) {
   return entry.name == "spring.profiles" || entry.name.starts_with("spring.config.activate.");
 }
@@ -101,8 +118,8 @@ Result<Entries> client_entries(std::string_view text, Notes& notes) {
   const bool yaml = std::ranges::any_of(documents, is_nested);
   Entries out;
   for (const SourceDocument& document : documents) {
-    const Result<Entries> read = yaml ? yaml_entries(document.lines)
-                                      : Result<Entries>(live::parse_properties(document.text));
+    const Result<Entries> read =
+        yaml ? yaml_entries(document.lines) : Result<Entries>(flat_entries(document.text));
     if (!read) return read.error();
     if (!out.empty() && std::ranges::any_of(read.value(), selects_profile)) {
       notes.add(Notes::Kind::kLeftOut,

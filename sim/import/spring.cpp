@@ -59,6 +59,10 @@ std::string java_value_of(std::string_view java, const std::string& value) {
     std::ranges::replace(text, '-', '_');
     return text;
   }
+  if (java == "enable.auto.commit") {
+    if (text == "yes" || text == "on" || text == "1") return "true";
+    if (text == "no" || text == "off" || text == "0") return "false";
+  }
   if (java == "group.id") return value;
   using Units = std::map<std::string, std::int64_t>;
   const Units units =

@@ -414,6 +414,20 @@ class Import(unittest.TestCase):
         self.refused('0:3: expected NAME', CLEAN, clients=['spring:\n kafka:\n  producer: {a: 1}'])
         self.refused('no config of a Kafka client', CLEAN, clients=['app:\n  acks: 1\n'])
 
+    def test_acks_is_read_however_it_is_typed(self):
+        group = 'group.id=billing'
+        for text in (
+            'export SPRING_KAFKA_PRODUCER_ACKS=1\n',
+            '- SPRING_KAFKA_PRODUCER_ACKS=1\n',
+            'sasl.password=hush\\\nrequest.required.acks=1\n',
+            'spring.kafka:\n jaas:\n  x\n  password="hush"\n producer:\n  acks:\n   1\n',
+        ):
+            self.assertEqual(self.clients_of(text, group)[0]['acks'], 1, text)
+
+    def test_spring_takes_yes_for_true(self):
+        text = 'spring.kafka.consumer.group-id=g\nspring.kafka.consumer.enable-auto-commit='
+        self.assertEqual(self.clients_of(text + 'yes'), self.clients_of(text + 'true'))
+
     def test_librdkafka_has_its_own_names_and_defaults(self):
         producer, consumer = self.clients_of((CLIENTS / 'librdkafka.properties').read_text())
         shared = {
