@@ -17,6 +17,7 @@ struct SourceLine {
   bool tabbed = false;
 };
 struct SourceDocument {
+  int first_line = 1;
   std::string text;
   std::vector<SourceLine> lines;  // that are neither empty nor comments
 };
@@ -30,7 +31,7 @@ std::vector<SourceDocument> documents_in(std::string_view text) {
     const std::string_view bare =
         without_blanks(line.substr(0, std::min(line.find(" #"), line.find("\t#"))));
     if (bare == "---" || bare == "#---" || bare == "!---") {
-      out.emplace_back();
+      out.emplace_back().first_line = number + 1;
       continue;
     }
     const bool variable = bare.starts_with("export SPRING_") || bare.starts_with("- SPRING_");
@@ -47,7 +48,11 @@ bool is_nested(const SourceDocument& document) {
     return line.text.ends_with(':') && line.text.find('=') == std::string_view::npos &&
            next.indent > line.indent;
   };
-  return std::ranges::adjacent_find(document.lines, opens) != document.lines.end();
+  const auto has_map = [](const SourceLine& line) {
+    return std::min(line.text.find(": {"), line.text.find(": &")) < line.text.find('=');
+  };
+  return std::ranges::adjacent_find(document.lines, opens) != document.lines.end() ||
+         std::ranges::any_of(document.lines, has_map);
 }
 
 std::string unquoted(std::string_view text) {
@@ -57,45 +62,12 @@ std::string unquoted(std::string_view text) {
   return std::string(quoted ? text.substr(1, text.size() - 2) : text);
 }
 
-// Lists and the further lines of a value are skipped: they hold addresses, keys and JAAS entries.
-Result<Entries> yaml_entries(const std::vector<SourceLine>& lines) {
-  constexpr std::size_t kNameMax = 1000;
-  Entries out;
-  std::vector<std::pair<std::size_t, std::string>> parents;  // indent and name
-  std::size_t value_indent = SIZE_MAX;
-  for (const auto& [number, indent, text, tabbed] : lines) {
-    if (indent > value_indent) continue;
-    if (tabbed) return Error{fmt::format("{}: YAML is indented with spaces, not tabs", number)};
-    // The key of the line before may have its value on this line.
-    const bool follows_key = std::exchange(value_indent, indent) == SIZE_MAX && !parents.empty() &&
-                             parents.back().first < indent;
-    if (text.starts_with('-')) {
-      if (!parents.empty()) out.push_back({parents.back().second, "(a list)", number});
-      continue;
-    }
-    while (!parents.empty() && parents.back().first >= indent) parents.pop_back();
-    if (follows_key && text.substr(0, text.find('=')).find(':') == std::string_view::npos) {
-      out.push_back({parents.back().second, std::string(text), number});
-      value_indent = parents.back().first;
-      continue;
-    }
-    const std::size_t colon = std::min(text.find(':'), text.size());
-    const std::string name =
-        (parents.empty() ? "" : parents.back().second + '.') + unquoted(text.substr(0, colon));
-    const std::string_view value = without_blanks(text.substr(std::min(colon + 1, text.size())));
-    const bool unread = colon == text.size() || (value.find_first_of("{*&") == 0 && value != "{}");
-    if (name.size() > kNameMax || (unread && name.starts_with("spring.kafka"))) {
-      return Error{
-          fmt::format("{}: expected NAME: VALUE, without YAML's anchors or braces", number)};
-    }
-    if (value.empty()) {
-      parents.emplace_back(indent, name);
-      value_indent = SIZE_MAX;
-    } else {
-      out.push_back({name, std::string(value), number});
-    }
+Result<Entries> nested_entries(const SourceDocument& document) {
+  for (const SourceLine& line : document.lines) {
+    if (line.tabbed && line.text.find(':') < line.text.find('='))
+      return Error{fmt::format("{}: YAML is indented with spaces, not tabs", line.number)};
   }
-  return out;
+  return yaml_entries(document.text, document.first_line);
 }
 
 // librdkafka's files have neither escapes nor continuation lines.
@@ -119,7 +91,7 @@ Result<Entries> client_entries(std::string_view text, Notes& notes) {
   Entries out;
   for (const SourceDocument& document : documents) {
     const Result<Entries> read =
-        yaml ? yaml_entries(document.lines) : Result<Entries>(flat_entries(document.text));
+        yaml ? nested_entries(document) : Result<Entries>(flat_entries(document.text));
     if (!read) return read.error();
     if (!out.empty() && std::ranges::any_of(read.value(), selects_profile)) {
       notes.add(Notes::Kind::kLeftOut,

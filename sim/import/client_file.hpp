@@ -26,6 +26,7 @@ struct ClientFile {
 // The entries of a properties file, or of nested YAML with its keys joined by dots. Documents for a
 // Spring profile are left out. Error: "LINE: ...", for YAML that is not read.
 [[nodiscard]] Result<Entries> client_entries(std::string_view text, Notes& notes);
+[[nodiscard]] Result<Entries> yaml_entries(std::string text, int first_line);
 
 // Empty unless an entry begins with spring.kafka.
 [[nodiscard]] std::optional<ClientFile> from_spring(const Entries& entries, Notes& notes);

@@ -73,6 +73,8 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
       const bool no_start = name == "auto.offset.reset" && lower == "none";
       if (plain && !no_start && scenario::config_problem(kind, name, value).empty()) {
         out[name] = value;
+      } else if (value.find("${") != std::string::npos) {
+        notes.add(kLeftOut, "configs with a placeholder that has no value in the file", name);
       } else {
         notes.add(kLeftOut, "configs whose value a scenario does not accept", name);
       }

@@ -49,6 +49,11 @@ std::string translated_value(const std::string& java, const std::string& value) 
   const bool timer = java == "delivery.timeout.ms" || java == "auto.commit.interval.ms" ||
                      java == "metadata.max.age.ms";
   if (timer && (value == "0" || value == "-1")) return std::to_string(INT32_MAX);
+  // The Java client lingers whole milliseconds.
+  if (const auto parts = split(value, "."); java == "linger.ms" && parts.size() == 2) {
+    const auto whole = to_index(parts[0]), fraction = to_index(parts[1]);
+    if (whole && fraction) return std::to_string(std::int64_t{*whole} + (*fraction > 0 ? 1 : 0));
+  }
   const std::string word = lower_case(value);
   if (java == "enable.idempotence" || java == "enable.auto.commit")
     return word == "1" ? "true" : word == "0" ? "false" : word;

@@ -411,7 +411,10 @@ class Import(unittest.TestCase):
                 self.assertIn('spring.kafka.consumer.session', self.notes)
         self.runs()
         self.refused('0:2: YAML is indented', CLEAN, clients=['spring:\n\tkafka:\n'])
-        self.refused('0:3: expected NAME', CLEAN, clients=['spring:\n kafka:\n  producer: {a: 1}'])
+        self.refused('0:4: invalid YAML', CLEAN, clients=['---\nspring.kafka:\n producer:\n  a:1'])
+        self.refused('100 levels', CLEAN, clients=['spring:\n kafka: &a\n  <<: *a\n'])
+        doubling = ''.join(f'a{i + 1}: &a{i + 1} {{x: *a{i}, y: *a{i}}}\n' for i in range(60))
+        self.refused('16 MiB', CLEAN, clients=['a0: &a0 1\n' + doubling])
         self.refused('no config of a Kafka client', CLEAN, clients=['app:\n  acks: 1\n'])
 
     def test_acks_is_read_however_it_is_typed(self):
@@ -419,10 +422,19 @@ class Import(unittest.TestCase):
         for text in (
             'export SPRING_KAFKA_PRODUCER_ACKS=1\n',
             '- SPRING_KAFKA_PRODUCER_ACKS=1\n',
+            'spring: {kafka: {producer: {acks: "1"}}}',
+            'version: @project.version@\nspring.kafka:\n producer.acks: 1\n',
+            'a: &a {acks: 1}\nb: &b {acks: 0}\nspring.kafka.producer:\n <<: [*a, *b]\n',
+            'a: &a {acks: 0}\nspring.kafka.producer:\n acks: 1\n <<: *a\n',
             'sasl.password=hush\\\nrequest.required.acks=1\n',
             'spring.kafka:\n jaas:\n  x\n  password="hush"\n producer:\n  acks:\n   1\n',
         ):
             self.assertEqual(self.clients_of(text, group)[0]['acks'], 1, text)
+
+    def test_a_fractional_linger_and_a_placeholder_without_value(self):
+        producer, _ = self.clients_of('queue.buffering.max.ms=0.5\nacks=${ACKS}', 'group.id=g')
+        self.assertEqual(producer['linger.ms'], 1)
+        self.assertIn('no value in the file: acks', self.notes)
 
     def test_spring_takes_yes_for_true(self):
         text = 'spring.kafka.consumer.group-id=g\nspring.kafka.consumer.enable-auto-commit='

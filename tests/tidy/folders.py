@@ -55,7 +55,7 @@ FOLDERS = {
     'sim/drill': (['sim/explore'], {'json'}),
     'sim/admin': (['engine/live'], set()),
     'sim/attach': (['sim/playback', 'sim/admin'], {'system'}),
-    'sim/import': (['sim/scenario', 'sim/admin'], set()),
+    'sim/import': (['sim/scenario', 'sim/admin'], {'yaml'}),
     'sim/tools': (['sim/command', 'sim/admin'], {'json', 'system'}),
     'sim/lab': (['sim/replay', 'engine/live'], {'json', 'system'}),
     'sim/sites_lab': (['sim/lab', 'sim/sites'], {'json', 'system'}),
@@ -72,7 +72,8 @@ FOLDERS = {
 }
 
 # Libraries that stay in the folder that names them; the others are seen by all who include it.
-_CONFINED = {'boost', 'openssl', 'sqlite', 'json', 'imgui', 'glfw', 'stb', 'system', 'cli11', 're2'}
+_CONFINED = {'boost', 'openssl', 'sqlite', 'json', 'imgui', 'glfw', 'stb', 'system', 'cli11', 're2',
+             'yaml'}
 
 # Kinds of tests (tests/KIND) may use every folder of engine and sim, and these libraries too.
 _TEST_LIBRARIES = {
@@ -92,6 +93,7 @@ _LIBRARY_HEADERS = [
     ('fmt', r'fmt/.*'),
     ('isa-l', r'isa-l\.h|isa-l/.*|crc\.h'),
     ('xxhash', r'xxhash\.h|xxh3\.h'),
+    ('yaml', r'yaml-cpp/.*'),
     ('re2', r're2/.*'),
     ('zlib', r'zlib\.h|zconf\.h'),
     ('lz4', r'lz4\w*\.h'),

@@ -1,0 +1,102 @@
+// One YAML document as properties, as Spring Boot flattens it.
+#include <fmt/format.h>
+
+#include <set>
+#include <utility>
+
+#include "sim/import/client_file.hpp"
+
+#ifdef LOGARIUM_YAML
+#include <yaml-cpp/yaml.h>
+
+namespace logarium::importer {
+namespace {
+
+class YamlFlattener {
+ public:
+  void add(const std::string& name, const YAML::Node& value, int depth) {
+    spend(value, name.size() + value.Scalar().size(), depth);
+    if (value.IsMap()) {
+      std::set<std::string> keys;
+      add_members(name, value, keys, depth);
+    } else if (value.IsSequence()) {
+      entries.push_back({name, "(a list)"});
+    } else if (value.IsScalar()) {
+      // "acks:1" is text in YAML.
+      if (is_section(name))
+        throw YAML::Exception(value.Mark(), "expected a name, a colon, a space and a value");
+      entries.push_back({name, value.Scalar()});
+    }
+  }
+
+  Entries entries;
+
+ private:
+  static bool is_section(const std::string& name) {
+    return name.starts_with("spring.kafka") &&
+           (name.ends_with(".kafka") || name.ends_with(".producer") ||
+            name.ends_with(".consumer") || name.ends_with(".properties"));
+  }
+
+  // Aliases can make a small document huge or endless.
+  void spend(const YAML::Node& at, std::size_t bytes, int depth) {
+    constexpr std::size_t kBytesMax = std::size_t{16} << 20, kBytesPerNode = 64;
+    constexpr int kDepthMax = 100;
+    spent_ += kBytesPerNode + bytes;
+    if (spent_ > kBytesMax || depth > kDepthMax)
+      throw YAML::Exception(at.Mark(), "it expands to more than 16 MiB or 100 levels");
+  }
+
+  // A map's own keys override those that "<<" merges into it, and earlier merges override later
+  // ones.
+  void add_members(const std::string& name, const YAML::Node& map, std::set<std::string>& keys,
+                   int depth) {
+    std::vector<YAML::Node> merged;
+    std::set<std::string> own;
+    for (const auto& member : map) {
+      const std::string& key = member.first.Scalar();
+      spend(map, name.size() + key.size(), depth);
+      if (!member.first.IsScalar()) {
+        entries.push_back({name, "(a template)"});  // {{ .Values.acks }}
+      } else if (key == "<<" && member.second.IsSequence()) {
+        for (const YAML::Node& one : member.second) merged.push_back(one);
+      } else if (key == "<<") {
+        merged.push_back(member.second);
+      } else if (!keys.contains(key)) {
+        own.insert(key);
+        add(name.empty() ? key : fmt::format("{}.{}", name, key), member.second, depth + 1);
+      }
+    }
+    keys.merge(own);
+    for (const YAML::Node& one : merged) {
+      spend(one, 0, depth);
+      if (!one.IsMap()) throw YAML::Exception(one.Mark(), "<< needs a map");
+      add_members(name, one, keys, depth + 1);
+    }
+  }
+
+  std::size_t spent_ = 0;
+};
+
+}  // namespace
+
+Result<Entries> yaml_entries(std::string text, int first_line) {
+  // Maven replaces @project.version@ before Spring reads it. YAML reserves that first character.
+  for (std::size_t at = 0; (at = text.find(" @", at)) != std::string::npos;) text[++at] = '$';
+  try {
+    YamlFlattener flattener;
+    for (const YAML::Node& document : YAML::LoadAll(text)) flattener.add("", document, 0);
+    return std::move(flattener.entries);
+  } catch (const YAML::Exception& error) {
+    // After a colon the library quotes the input, which may be a secret.
+    return Error{fmt::format("{}: invalid YAML: {}", first_line + error.mark.line,
+                             error.msg.substr(0, error.msg.find(':')))};
+  }
+}
+
+}  // namespace logarium::importer
+#else
+auto logarium::importer::yaml_entries(std::string, int first_line) -> Result<Entries> {
+  return Error{fmt::format("{}: reading YAML needs a build with libyaml-cpp-dev", first_line)};
+}
+#endif
