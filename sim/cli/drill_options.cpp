@@ -14,7 +14,7 @@ void add_drill(CLI::App& app, ChosenVerb& chosen) {
   add_scenarios(command, "SCENARIO", verb->scenario, "Scenario file; its own faults are left out")
       .required();
   const std::vector<std::string> kinds(drill::kFailureKinds.begin(), drill::kFailureKinds.end());
-  command.add_option("--only", verb->only, "Run only these kinds of failures")
+  command.add_option("--only", verb->only, "Run only these kinds of failures, separated by commas")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::IsMember(kinds));

@@ -46,7 +46,11 @@ std::map<std::size_t, Measured> run_round(const Drill& drill, const std::vector<
 
 // Loss comes first, and a run that says nothing is not ranked as harmless.
 auto severity(const Measured& one) {
-  return std::tuple(one.all.lost, one.verdict == run::Verdict::kFail,
+  std::int64_t missed = 0;  // the counts overlap
+  for (const char* name : kMissed) {
+    if (one.records.contains(name)) missed = std::max(missed, one.records.at(name));
+  }
+  return std::tuple(one.all.lost, one.verdict == run::Verdict::kFail, missed,
                     one.verdict == run::Verdict::kInconclusive, one.all.partition_ms, one.failed,
                     one.all.commits_ms, one.p99_write_ms);
 }

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 
 #include "engine/base/printable.hpp"
@@ -28,6 +29,15 @@ std::string some_of(std::vector<std::string> names) {
                      more > 0 ? fmt::format(" and {} more", more) : "");
 }
 
+// ", 3 skipped, 4 inputs lost"
+std::string records_text(const Measured& one, std::span<const char* const> names) {
+  std::string out;
+  for (const char* name : names) {
+    if (one.records.contains(name)) out += fmt::format(", {} {}", one.records.at(name), name);
+  }
+  return out;
+}
+
 std::string table_text(const Drill& drill, const Findings& findings) {
   std::vector<std::vector<std::string>> rows = {{"failure", "lost", "failed", "partitions",
                                                  "writes", "reads", "commits", "produce p99",
@@ -39,7 +49,7 @@ std::string table_text(const Drill& drill, const Findings& findings) {
                     wait_text(one.all.commits_ms),
                     one.p99_write_ms < 1000 ? fmt::format("{} ms", one.p99_write_ms)
                                             : wait_text(one.p99_write_ms),
-                    std::string(to_string(one.verdict))});
+                    std::string(to_string(one.verdict)) + records_text(one, kMissed)});
   }
   std::vector<std::size_t> widths(rows.front().size());
   for (const auto& row : rows) {
@@ -54,13 +64,14 @@ std::string table_text(const Drill& drill, const Findings& findings) {
   }
   return out +
          "  lost: acknowledged records; failed: sends with an error; partitions: those that "
-         "waited;\n  writes, reads, commits: the longest wait, if above a second\n";
+         "waited;\n  writes, reads, commits: the total wait of the partition or client that waited "
+         "most\n";
 }
 
 std::string details_text(const Drill& drill, const Findings& findings) {
   std::string out;
   for (const auto& [index, one] : findings.rows) {
-    if (one.topics.empty() && one.reason.empty()) continue;
+    if (one.topics.empty() && one.reason.empty() && one.records.empty()) continue;
     const Failure& failure = drill.failures[index];
     out += "  " + printable(failure.title) + (failure.detail.empty() ? "" : ": ") + failure.detail +
            '\n';
@@ -76,6 +87,8 @@ std::string details_text(const Drill& drill, const Findings& findings) {
     }
     if (!names.empty()) out += "    topics   " + some_of(std::move(names)) + '\n';
     for (const std::string& cause : one.causes) out += "    cause    " + printable(cause) + '\n';
+    const std::string records = records_text(one, kMissed) + records_text(one, kDisordered);
+    if (!records.empty()) out += "    records  " + records.substr(2) + '\n';
     if (!one.reason.empty()) out += "    verdict  " + printable(one.reason) + '\n';
   }
   return out.empty() ? "" : "\nImpact, and the causes of each longest wait\n" + out;

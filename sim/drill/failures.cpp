@@ -189,9 +189,11 @@ class FailureList {
   // A restarted broker registers when its old session has timed out, and then catches up.
   void add_restart() {
     constexpr Duration kCatchUp = seconds(11), kPerController = seconds(5);
+    const Duration start_time = model_.cluster.start_time.duration();
     const Duration step =
-        kCatchUp + milliseconds(config_number(model_.cluster.config, "broker.session.timeout.ms",
-                                              BrokerConfig{}.broker_session_timeout_ms));
+        start_time + kCatchUp +
+        milliseconds(config_number(model_.cluster.config, "broker.session.timeout.ms",
+                                   BrokerConfig{}.broker_session_timeout_ms));
     Failure failure{"restart",
                     "restart",
                     "rolling restart",
@@ -202,7 +204,7 @@ class FailureList {
                     at_};
     for (const auto& [id, controller] : layout_.controllers) {
       failure.faults.push_back(fault_at<faults::Restart>(failure.chaos, {controller_target(id)}));
-      failure.chaos = failure.chaos + kPerController;
+      failure.chaos = failure.chaos + start_time + kPerController;
     }
     for (const auto& [id, broker] : layout_.brokers) {
       failure.faults.push_back(fault_at<faults::Restart>(failure.chaos, {broker_target(id)}));

@@ -21,7 +21,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
                                    partition_ms, lost)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed, records,
                                    p99_write_ms, causes, settings, owners, trials, plots)
 
 namespace {
@@ -187,6 +187,11 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   if (outcome.verdict != run::Verdict::kPass) out.reason = run::reason_of(outcome).text();
   out.digest = outcome.digest;
   out.failed = outcome.counts["failed"];
+  for (const auto& names : {kMissed, kDisordered}) {
+    for (const char* name : names) {
+      if (outcome.counts[name] > 0) out.records[name] = outcome.counts[name];
+    }
+  }
   out.p99_write_ms = outcome.impact.writes.p99.whole_ms();
   add_waits(outcome.impact, out);
   add_settings(model, outcome.impact, out);

@@ -2,6 +2,7 @@
 // Measured: what a drill keeps of one run. Waits are those of the report's client impact
 // (sim/judge/impact.hpp), in ms; one of a second or less counts as none.
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -35,6 +36,12 @@ struct Trial {
   std::string problem;  // why it could not be tried
 };
 
+// Counts of stored records that an application missed, and of those that it gets twice or late.
+inline constexpr std::array kMissed = {"skipped", "never processed", "inputs lost",
+                                       "missed deletions"};
+inline constexpr std::array kDisordered = {"stored twice", "reordered", "delivered twice",
+                                           "inputs doubled"};
+
 struct Measured {
   run::Verdict verdict = run::Verdict::kPass;
   std::string reason;  // why it is no pass
@@ -44,6 +51,8 @@ struct Measured {
   // __transaction_state.
   std::map<std::string, ClientImpact> topics;
   std::int64_t failed = 0;  // records
+  // The counts of kMissed and kDisordered that are not 0. They do not fail a run.
+  std::map<std::string, std::int64_t> records;
   std::int64_t p99_write_ms = 0;
   std::vector<std::string> causes;  // of the longest wait
   // The settings that waits name, and for how long at most.
