@@ -229,7 +229,9 @@ class FateFinder {
 
   // The column of the record at `offset`; `end` is lowered to where another may apply.
   std::int64_t& undelivered(Offset offset, Offset& end) {
-    if (below(offset, reading_.start.value_or(log_.start), end)) return out_.before_start;
+    const Offset first =
+        reading_.wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
+    if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
     if (!below(offset, reading_.reached, end)) {
       if (partition_.deleted) return out_.deleted;
       const bool overtaken = reading_.wanted && below(offset, log_.start, end);

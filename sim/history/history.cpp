@@ -217,6 +217,7 @@ void History::subscribed(ReaderId reader, const std::set<std::string>& topics, I
 void History::assigned(ReaderId reader, PartitionRef ref, Instant now) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];
+  if (!reading.wanted) reading.end_when_wanted = partition.end;
   reading.wanted = !partition.deleted;
   begin_wait(partition, reading, now);
 }
@@ -240,6 +241,12 @@ void History::unassigned(ReaderId reader, PartitionRef ref, Instant now) {
 void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];
+  if (why == Skip::kOutOfRange && reading.wanted) {
+    // Retention can overtake a reader that is still waiting for its first position.
+    if (!reading.start) move_to(reading, std::min(to, reading.end_when_wanted), why);
+    if (to > reading.reached)
+      reading.longest_wait = std::max(reading.longest_wait, reading.backlog.oldest(now));
+  }
   move_to(reading, to, why);
   const bool first = !std::exchange(reading.positioned, true);
   reading.next = std::max(reading.next, std::min(to, partition.end));
@@ -296,6 +303,12 @@ void History::offset_commit_failed(const Committer& who, protocol::ErrorCode err
   if (refusals.first < waiter.last_success()) refusals = {since, deliveries};
   if (std::exchange(refusals.deliveries, deliveries) == deliveries) return waiter.stop();
   waiter.failed(refusals.first, now);
+}
+
+void History::offset_commit_succeeded(const Committer& who, Instant since, Instant now) {
+  Waiter& waiter = commit_waiter(who);
+  if (waiter.failing()) waiter.failed(since, now);
+  waiter.succeeded(since, now);
 }
 
 void History::committer_stopped(const Committer& who) {

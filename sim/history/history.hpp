@@ -124,6 +124,7 @@ struct Reading {
   bool positioned = false, committed = false;
   bool appended = false;        // since it was wanted
   std::optional<Offset> start;  // records below are not the reader's
+  Offset end_when_wanted;       // while it has no start
   Offset reached;               // its position or committed offset
   std::vector<Jump> jumps;
   Deliveries deliveries;
@@ -240,6 +241,8 @@ class History {
   // getting records and commits none of them.
   void offset_commit_failed(const Committer& who, protocol::ErrorCode error, Instant since,
                             Instant now);
+  // Offsets whose commit had failed have waited until now.
+  void offset_commit_succeeded(const Committer& who, Instant since, Instant now);
   void committer_stopped(const Committer& who);
   [[nodiscard]] Latencies& end_to_end(PartitionRef ref) { return partition_at(ref).end_to_end; }
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/judge/evidence.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/settings.hpp"
 
 namespace logarium::run {
@@ -43,6 +44,19 @@ std::vector<std::string> settings_for(const Advice& advice, std::int64_t value) 
   return out;
 }
 
+// A `change config` would bring the blamed value back.
+scenario::Model with_changed_faults(scenario::Model model, const Experiment& experiment) {
+  for (scenario::Fault& fault : model.faults) {
+    auto* change = fault.action.as<scenario::faults::ChangeConfig>();
+    if (change == nullptr || !change->config.contains(experiment.setting)) continue;
+    scenario::ConfigValue& value = change->config[experiment.setting];
+    if (!value.text.empty() && value.text != experiment.from) continue;
+    value = {};
+    value.text = experiment.to;
+  }
+  return model;
+}
+
 Duration longest_stretch(const Impact::Wait& wait) {
   return wait.longest().to - wait.longest().from;
 }
@@ -62,8 +76,8 @@ std::optional<Experiment> experiment(const scenario::Model& model, std::uint64_t
       fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", wait.who),
                   fmt::arg("partition", fmt::format("{}-{}", wait.topic, wait.partition)));
   out.before = wait.total;
-  const Result<scenario::Model> changed =
-      scenario::with_settings(model, out.settings, scenario::SameValue::kFine);
+  const Result<scenario::Model> changed = scenario::with_settings(
+      with_changed_faults(model, out), out.settings, scenario::SameValue::kFine);
   if (!changed) {
     out.problem = changed.error().message;
     return out;

@@ -80,8 +80,10 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   }
   for (std::size_t i = 0; i < out.size(); ++i) {
     const bool is_hidden = hidden[i] > std::min(kStall, out[i].lasted / 2);
-    if (is_hidden || advised[i] * 2 < out[i].lasted ||
-        !setting_decides(out[i], phases.back().to - phases.front().from))
+    // A dead member's session runs from its death, but matters only once somebody could take over.
+    const bool applied = advised[i] * 2 >= out[i].lasted ||
+                         (out[i].cause.why == Why::kMemberDied && advised[i] > kStall * 4);
+    if (is_hidden || !applied || !setting_decides(out[i], phases.back().to - phases.front().from))
       out[i].cause.advice = {};
   }
   std::reverse(out.begin(), out.end());

@@ -21,12 +21,14 @@ namespace {
 // Where a leader refused batches as out of sequence. One that does not know a producer takes any of
 // its batches as the first; an earlier one, sent to a leader that died, then waits in vain.
 std::string out_of_sequence(const Run& run) {
+  constexpr int kNamed = 6;
   std::string found;
+  int count = 0;
   for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
-    if (!run.suite().state().sends().any_sent_anew(partition.ref)) continue;
+    if (!run.suite().state().sends().any_sent_anew(partition.ref) || ++count > kNamed) continue;
     found += (found.empty() ? "" : ", ") + checkers::name_of(partition.ref);
   }
-  return found;
+  return count > kNamed ? fmt::format("{} and {} more", found, count - kNamed) : found;
 }
 
 // "producers reported errors for 15 records: REQUEST_TIMED_OUT 15"
@@ -64,7 +66,10 @@ void add_failed_sends(Outcome& outcome, const Run& run) {
         "delivery.timeout.ms when a later batch came first (KAFKA-14359)",
         where);
     if (outcome.sample > 1) {
-      remark += "; sampling makes that more frequent, since leaders have heard of fewer producers";
+      remark += fmt::format(
+          "; each such batch counts as at least {} records here, so the exact run may fail far "
+          "fewer",
+          outcome.sample);
     }
   }
   outcome.remarks.push_back(with_topic_names(std::move(remark), outcome.topic_names));

@@ -153,8 +153,9 @@ void WireCommits::end_attempt(const Committer& who, Committing& state, Instant s
     state.pause = {};
   }
   if (error != ErrorCode::kNone || !state.failing) state.error = error;
-  if (state.error == ErrorCode::kNone) return waiter.succeeded(since, now);
-  if (of_transaction) return waiter.failed(since, now);
+  const bool succeeded = state.error == ErrorCode::kNone;
+  if (of_transaction) return succeeded ? waiter.succeeded(since, now) : waiter.failed(since, now);
+  if (succeeded) return run_.clients().history().offset_commit_succeeded(who, since, now);
   run_.clients().history().offset_commit_failed(who, error, since, now);
 }
 

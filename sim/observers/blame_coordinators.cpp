@@ -514,8 +514,12 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
     }
   }
   if (!any) return idle;
-  // A stable group waits for nobody but the member to which it gave the partition.
-  const bool stable = group != nullptr && group->state == note::GroupState::kStable;
+  // A stable group waits for nobody but the member to which it gave the partition. To notice a new
+  // partition it needs one that runs.
+  const bool stable = group != nullptr && group->state == note::GroupState::kStable &&
+                      std::ranges::any_of(reader.clients, [this](history::ClientId id) {
+                        return runs(NodeIndex(id));
+                      });
   if (auto cause = last ? of_member(reader, *last) : std::nullopt) return *cause;
   for (const history::ClientId id : reader.clients) {
     std::optional<Cause> cause = of_member(reader, NodeIndex(id));

@@ -374,8 +374,8 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
   } else if (const auto* acked = note.get_if<note::CommitAcked>()) {
     history_.committed(reader, acked->partition, acked->offset);
     const Instant now = scene.world.now();
-    commit_waiter(node).succeeded(std::exchange(client.commits_since, std::nullopt).value_or(now),
-                                  now);
+    history_.offset_commit_succeeded(
+        committer(node), std::exchange(client.commits_since, std::nullopt).value_or(now), now);
   } else if (note.is<note::MemberJoined>()) {
     ++history_.reader(reader).rebalances;
   } else if (note.is<note::ProcessEnded>()) {

@@ -13,6 +13,7 @@
 #include "engine/config/client_config.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/sample.hpp"
@@ -183,6 +184,27 @@ void add_unread_by_own_assignment(const Model& model, std::vector<std::string>& 
   }
 }
 
+void add_limits_on_members(const Model& model, std::vector<std::string>& out) {
+  for (const auto& limit : model.expect.at_most) {
+    const Result<CountName> name = parse_count_name(limit.first);
+    if (!name || !name.value().count->has(Count::kOfConsumers)) continue;
+    const std::string_view count = name.value().count->name;
+    if (count == "consumed" || count == "seconds without offset commits") continue;
+    const std::string& meant = name.value().client;
+    for (const Client& client : model.clients) {
+      const bool all = client_name(client) == meant;
+      if (client.group.empty() ||
+          !(all || client_name(client) == meant.substr(0, meant.rfind('-'))))
+        continue;
+      if (std::ranges::count(model.clients, client.group, &Client::group) > 1 ||
+          (!all && client.count.greatest() > 1)) {
+        out.push_back(printable(
+            fmt::format("\"{}\" counts for all members of group {}", limit.first, client.group)));
+      }
+    }
+  }
+}
+
 void add_small_buffers(const Model& model, std::vector<std::string>& out) {
   for (const Client& client : model.clients) {
     if (client.kind == ClientKind::kConsumer) continue;
@@ -227,6 +249,7 @@ std::vector<std::string> notices(const Model& model) {
   add_quotas_of_nobody(model, out);
   add_capped_backoffs(model, out);
   add_unread_by_own_assignment(model, out);
+  add_limits_on_members(model, out);
   add_small_buffers(model, out);
   if (model.cluster.config.contains("socket.request.max.bytes"))
     out.emplace_back(

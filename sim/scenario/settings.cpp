@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "engine/txn/records.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/scenario_file.hpp"
@@ -169,10 +171,18 @@ class Setter {
     shadow_ = fmt::format("has no effect: every topic sets {0} itself; use topic:{0}={1}",
                           of_topic->name, setting_.value);
   }
+  // With those that faults create.
+  [[nodiscard]] std::vector<std::reference_wrapper<Topic>> all_topics() const {
+    std::vector<std::reference_wrapper<Topic>> out(model_.topics.begin(), model_.topics.end());
+    for (Fault& fault : model_.faults) {
+      if (auto* created = fault.action.as<faults::CreateTopic>()) out.emplace_back(created->topic);
+    }
+    return out;
+  }
   [[nodiscard]] bool every_topic_sets(const std::string& name) const {
-    return !model_.topics.empty() &&
-           std::all_of(model_.topics.begin(), model_.topics.end(),
-                       [&name](const Topic& one) { return one.config.contains(name); });
+    return !model_.topics.empty() && std::ranges::all_of(all_topics(), [&name](const Topic& one) {
+      return one.config.contains(name);
+    });
   }
 
   // How many partitions and replicas topics have.
@@ -186,7 +196,7 @@ class Setter {
       return;
     }
     bool placed = true;  // all of them by the scenario itself
-    for (Topic& one : model_.topics) {
+    for (Topic& one : all_topics()) {
       const bool named = one.name == setting_.of;
       const bool internal = one.name == group::kOffsetsTopic || one.name == txn::kStateTopic;
       if (!named && (!setting_.of.empty() || internal)) continue;
@@ -206,7 +216,7 @@ class Setter {
     if (entry == nullptr) return;
     known_ = true;
     const bool all = setting_.scope == SettingScope::kTopic;
-    for (Topic& one : model_.topics) {
+    for (Topic& one : all_topics()) {
       if (!setting_.of.empty() && one.name != setting_.of) continue;
       // Without a scope the server's default holds wherever no topic has its own.
       if (!all && !one.config.contains(entry->name)) continue;
