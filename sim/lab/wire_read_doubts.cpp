@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/note_group.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/touched.hpp"
@@ -52,6 +53,8 @@ void ReadDoubts::joins(Ledger::Line line, NodeIndex client, history::ReaderId gr
 
 // A client sends the same request when its application unsubscribes and when it hangs.
 void ReadDoubts::leaves(Ledger::Line line, NodeIndex client, history::ReaderId group) {
+  Instant& until = attended_.at(group).back().to;
+  until = std::min(until, run_.world().now());
   Polling& own = polling_[{client, group}];
   if (own.may_hang.empty()) return;
   if (own.may_hang.back().from > run_.world().now()) return own.may_hang.pop_back();
@@ -106,6 +109,33 @@ void ReadDoubts::add_hang(const Member& member, const Polling& polling,
   }
 }
 
+// ---- members that may have died -----------------------------------------------------------------
+
+void ReadDoubts::has_member(history::ReaderId group) {
+  std::vector<history::Period>& periods = attended_[group];
+  if (periods.empty() || periods.back().to != kNever)
+    periods.push_back({run_.world().now(), kNever});
+}
+
+// The counted stall ends with the session. A static member that closes looks like one that died.
+void ReadDoubts::add_death(history::ReaderId group, run::Evidence& evidence) const {
+  const history::Reader& reader = run_.history().readers()[group];
+  ByTopic times;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    if (!partition.readings.contains(group) || !evidence.covers(partition.topic)) continue;
+    raise(times, {NodeIndex(reader.clients.front()), ref},
+          unread_in(group, ref, attended_.at(group)));
+  }
+  for (const auto& [of, time] : times) {
+    for (const history::ClientId client : reader.clients)
+      evidence.unseen_reads.push_back({client, reader.group, of.second, time});
+    evidence.remarks.push_back(
+        printable(fmt::format("the last member of group {} did not ask to leave, and records of {} "
+                              "waited for another {} s; it may have crashed",
+                              reader.group, of.second, in_seconds(time, 1))));
+  }
+}
+
 // ---- consumers that start during an outage ------------------------------------------------------
 
 void ReadDoubts::requested(NodeIndex client, const Message& request) {
@@ -125,6 +155,7 @@ void ReadDoubts::requested(NodeIndex client, const Message& request) {
 }
 
 void ReadDoubts::look(const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {
+  unread_.look(cannot_connect);
   if (run_.driver().faults_applied() == 0) return;
   const Instant now = run_.world().now();
   const auto listens = [this](NodeIndex broker) {
@@ -206,6 +237,16 @@ void ReadDoubts::fetches(Ledger::Line line, const Source& source, Offset offset,
 
 void ReadDoubts::add_to(run::Evidence& evidence) const {
   for (const auto& [member, polling] : polling_) add_hang(member, polling, evidence);
+  for (const auto& [group, periods] : attended_) add_death(group, evidence);
+  // A last fetch or commit may have come since the last look.
+  Unread unread = unread_;
+  unread.follow();
+  unread.add_to(evidence, [this](history::ReaderId reader) {
+    const note::GroupStateChanged* group =
+        run_.driver().watch().group(group_ref(run_.history().readers()[reader].group));
+    return attended_.contains(reader) && attended_.at(reader).back().to != kNever &&
+           (group == nullptr || group->members == 0);
+  });
   ByTopic late = late_starts_, overtaken = overtaken_;
   for (const auto& [of, time] : never_started_) late[of] = std::max(late[of], time);
   for (const auto& [source, lines] : positions_) {

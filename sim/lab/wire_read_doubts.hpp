@@ -12,6 +12,7 @@
 
 #include "sim/judge/evidence.hpp"
 #include "sim/lab/wire_timestamps.hpp"
+#include "sim/lab/wire_unread.hpp"
 
 namespace logarium::lab {
 
@@ -30,6 +31,8 @@ class ReadDoubts {
   // max.poll.interval.ms.
   void joins(Ledger::Line line, NodeIndex client, history::ReaderId group, Duration poll_interval);
   void leaves(Ledger::Line line, NodeIndex client, history::ReaderId group);
+  // A request shows that the group has a member.
+  void has_member(history::ReaderId group);
   // It has left, and closed its connection to the coordinator.
   void closed(NodeIndex client, history::ReaderId group);
   // The group had no member before it. Its topics follow.
@@ -51,6 +54,7 @@ class ReadDoubts {
   };
   void fetches(Ledger::Line line, const Source& source, Offset offset,
                std::optional<std::uint32_t> rebalances);
+  [[nodiscard]] Unread& unread() { return unread_; }
 
   void add_to(run::Evidence& evidence) const;
 
@@ -83,6 +87,7 @@ class ReadDoubts {
   [[nodiscard]] Duration unread_in(history::ReaderId group, PartitionRef ref,
                                    const std::vector<history::Period>& periods) const;
   void add_hang(const Member& member, const Polling& polling, run::Evidence& evidence) const;
+  void add_death(history::ReaderId group, run::Evidence& evidence) const;
   void raise(ByTopic& longest, const Start& of, Duration time) const;
   // The client shows only now that it wants the partition. `outage` has just kept it away.
   void started(const Start& start, std::optional<history::Period> outage);
@@ -93,6 +98,9 @@ class ReadDoubts {
   std::optional<history::Period> blackout_;  // the latest time in which no broker took connections
   std::map<history::ReaderId, NodeIndex> first_members_;
   std::map<Member, Polling> polling_;
+  // By group: from a member's request until one asks to leave. The last may be open.
+  std::map<history::ReaderId, std::vector<history::Period>> attended_;
+  Unread unread_{run_};
   std::map<Ledger::Line, std::pair<Member, Instant>> leaves_;  // the last of `hangs` on each line
   // Since the first ListOffsets that failed, and since the leader is away.
   std::map<Start, Instant> refused_, leaderless_;

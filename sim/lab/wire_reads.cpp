@@ -154,6 +154,7 @@ WireReads::Membership& WireReads::join(const Client& client, const std::string& 
       std::ranges::none_of(history().readers()[reader].clients, is_member))
     doubts_.first_member(client.node, reader);
   membership->second.active = true;
+  doubts_.has_member(reader);
   return membership->second;
 }
 
@@ -338,6 +339,9 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
         // Another of its connections may have given the partition up.
         if (!history().readers()[reader].joins)
           history().assigned(reader, *ref, run_.world().now());
+        // The Java client fetches a partition again only when poll() has returned all of it.
+        if (client.software.starts_with("apache-kafka-java"))
+          doubts_.unread().taken(reader, *ref, to);
         const std::uint32_t rebalances = history().readers()[reader].rebalances;
         doubts_.fetches(line, {client.node, broker, reader, *ref}, to,
                         ambiguous_.contains(client.id) ? std::nullopt : std::optional(rebalances));
