@@ -184,7 +184,7 @@ void Counter::add_values(const Filter& filter, Counts& out) const {
   }
 }
 
-void Counter::add_waits(const Filter& filter, Counts& out) const {
+std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const {
   const Impact& impact = outcome_.impact;
   WaitSum writes, acks, reads, commits, offsets, replication;
   for (const Impact::Wait& wait : impact.unwritable) {
@@ -209,14 +209,26 @@ void Counter::add_waits(const Filter& filter, Counts& out) const {
     const bool in_group = filter.group.empty() || wait.group == filter.group;
     if (in_group && has_client(filter, wait.id)) offsets.add(wait.total);
   }
-  out["seconds without writes"] = whole_seconds(writes.worst);
-  out["partition-seconds without writes"] = whole_seconds(writes.all);
-  out["seconds without acks"] = whole_seconds(acks.worst);
-  out["seconds without reads"] = whole_seconds(reads.worst);
-  out["partition-seconds without reads"] = whole_seconds(reads.all);
-  out["seconds without replication"] = whole_seconds(replication.worst);
-  out["seconds without commits"] = whole_seconds(commits.worst);
-  out["seconds without offset commits"] = whole_seconds(offsets.worst);
+  Duration ownerless;
+  for (const auto& [ref, group] : run_.group_costs().groups()) {
+    if (filter.group.empty() || group_ref(filter.group) == ref)
+      ownerless = ownerless + group.partition_time_at(run_.world().now());
+  }
+  return {{"seconds without writes", writes.worst},
+          {"partition-seconds without writes", writes.all},
+          {"seconds without acks", acks.worst},
+          {"seconds without reads", reads.worst},
+          {"partition-seconds without reads", reads.all},
+          {"seconds without replication", replication.worst},
+          {"seconds without commits", commits.worst},
+          {"seconds without offset commits", offsets.worst},
+          {"partition-seconds without owner", ownerless}};
+}
+
+Duration Counter::time_of(const Filter& name) const { return waits(name).at(name.count->name); }
+
+void Counter::add_waits(const Filter& filter, Counts& out) const {
+  for (const auto& [name, time] : waits(filter)) out[std::string(name)] = whole_seconds(time);
 }
 
 // Internal topics are left out: 50 partitions of one follow every broker.
@@ -255,10 +267,9 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
   const auto wanted = [&filter](GroupRef ref) {
     return filter.group.empty() || group_ref(filter.group) == ref;
   };
-  Duration partition_time, any_time, longest;
+  Duration any_time, longest;
   for (const auto& [ref, group] : run_.group_costs().groups()) {
     if (!wanted(ref)) continue;
-    partition_time = partition_time + group.partition_time_at(now);
     any_time = any_time + group.any_time_at(now);
     out["partitions moved"] += group.moved();
     for (const Rebalance& one : group.rebalances.all()) {
@@ -271,7 +282,6 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
     if (wanted(ref)) out["greatest lag"] = std::max(out["greatest lag"], lag.records);
   }
   out["longest rebalance"] = longest.whole_ms();
-  out["partition-seconds without owner"] = whole_seconds(partition_time);
   out["time without owner"] = any_time.whole_ms();
   // A group lags also where it has subscribed and never got as far as an assignment.
   for (const auto& [ref, partition] : run_.history().partitions()) {

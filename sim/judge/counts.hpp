@@ -24,6 +24,8 @@ class Counter {
   // Every count, some also for each topic, and each that the scenario's `expect` names. In wire
   // mode also "message bytes".
   [[nodiscard]] Counts all() const;
+  // The time that a count of whole seconds rounds up. REQUIRES: it is such a count.
+  [[nodiscard]] Duration time_of(const scenario::CountName& name) const;
   // By how much the count may be higher, because the wire leaves records in doubt.
   [[nodiscard]] std::int64_t margin_of(const scenario::CountName& name) const;
   // What the name narrows its count to that the run has never had, in a sentence; else empty.
@@ -34,6 +36,7 @@ class Counter {
  private:
   using Filter = scenario::CountName;
   [[nodiscard]] Counts within(const Filter& filter) const;
+  [[nodiscard]] std::map<std::string_view, Duration> waits(const Filter& filter) const;
   [[nodiscard]] bool has_topic(const Filter& filter, const std::string& topic) const;
   [[nodiscard]] bool has_client(const Filter& filter, history::ClientId client) const;
   [[nodiscard]] bool has_reader(const Filter& filter, const history::Reader& reader) const;

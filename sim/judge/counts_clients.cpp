@@ -21,7 +21,10 @@ bool Counter::any_consumer(const Filter& filter) const {
     if (!has_topic(filter, partition.topic)) continue;
     for (const auto& [id, reading] : partition.readings) {
       const history::Reader& reader = run_.history().readers()[id];
-      if (has_reader(filter, reader) && !(in_group && reader.group.empty())) return true;
+      // A tool may commit offsets for a group that has no consumer.
+      const bool fits =
+          in_group ? !reader.group.empty() : !evidence_.lab || !reader.clients.empty();
+      if (fits && has_reader(filter, reader)) return true;
     }
   }
   return false;

@@ -137,8 +137,21 @@ bool is_traffic(std::string_view count) {
   return count == "acked" || count == "sent with acks=0" || count == "consumed";
 }
 
-std::string seen_text(std::string_view name, std::int64_t seen) {
+std::string amount_text(std::string_view name, std::int64_t seen) {
   return scenario::counts_time(name) ? to_string(milliseconds(seen)) : std::to_string(seen);
+}
+
+// Whole seconds come with the time that the report shows, in more digits if it looks whole there.
+std::string seen_text(const Counter& counter, std::string_view name, std::int64_t seen) {
+  if (!scenario::counts_seconds(name) || seen == 0) return amount_text(name, seen);
+  const Duration time = counter.time_of(scenario::parse_count_name(name).value());
+  int digits = 1;
+  while (digits < 9 && in_seconds(time, digits) == in_seconds(seconds(seen - 1), digits)) ++digits;
+  return fmt::format("{} ({} s, rounded up)", seen, in_seconds(time, digits));
+}
+
+bool is_read_wait(std::string_view count) {
+  return count == "longest unread" || count.ends_with("without reads");
 }
 
 // What the scenario wants to have happened and did not, and the expectations that cannot be
@@ -152,13 +165,15 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
       out.push_back(*std::move(doubt));
     } else if (const std::int64_t seen = outcome.counts.at(name); seen < least) {
       out.push_back({fmt::format("expected at least {}, saw {}", scenario::count_text(name, least),
-                                 seen_text(name, seen))});
+                                 seen_text(counter, name, seen))});
     }
   }
   for (const auto& [name, most] : expect.at_most) {
     const scenario::CountName count = scenario::parse_count_name(name).value();
     const std::int64_t seen = outcome.counts.at(name), margin = counter.margin_of(count);
-    const std::string_view missing = seen + margin == 0 ? counter.missing_client(count) : "";
+    const bool of_reads = is_read_wait(count.count->name);
+    const std::string_view missing =
+        seen == 0 && (margin == 0 || of_reads) ? counter.missing_client(count) : "";
     // A limit on something that does not exist would always hold.
     if (const std::string unknown = outcome.lab ? counter.unknown_in(count) : "";
         !unknown.empty()) {
@@ -167,9 +182,10 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
       const Reason why{
           fmt::format("cannot decide \"at most {}\"", scenario::count_text(name, most)),
           fmt::format("there is no {} that it applies to", missing)};
-      // Tests share one `expect` against harm. A limit on a backlog says that a consumer has read.
+      // Tests share one `expect` against harm. A limit on a backlog or on read stalls says that a
+      // consumer has read.
       const bool shared =
-          outcome.lab && !count.narrowed() && name != "lag" && name != "undelivered";
+          outcome.lab && !count.narrowed() && !of_reads && name != "lag" && name != "undelivered";
       if (shared) {
         outcome.remarks.push_back(why.text());
       } else {
@@ -181,8 +197,8 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
     }
     if (seen > most || seen + margin <= most) continue;
     out.push_back({fmt::format("cannot decide \"at most {}\": saw {}, and {} more are in doubt",
-                               scenario::count_text(name, most), seen_text(name, seen),
-                               seen_text(name, margin))});
+                               scenario::count_text(name, most), seen_text(counter, name, seen),
+                               amount_text(name, margin))});
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     if (pipeline.undecided.empty()) continue;
@@ -203,7 +219,7 @@ struct Excess {
   std::vector<Reason> so_far;  // the run did not converge, and more time could still meet them
 };
 
-Excess too_much(const Outcome& outcome, const Run& run) {
+Excess too_much(const Outcome& outcome, const Run& run, const Counter& counter) {
   using scenario::Count;
   Excess out;
   const bool converged = run.unrest().empty();
@@ -217,7 +233,7 @@ Excess too_much(const Outcome& outcome, const Run& run) {
     const std::string_view where = outcome.lab && name == "duplicates" ? " in the log" : "";
     (converged || !may_fall ? out.definite : out.so_far)
         .push_back({fmt::format("expected at most {}{}, saw {}", scenario::count_text(name, most),
-                                where, seen_text(name, seen))});
+                                where, seen_text(counter, name, seen))});
   }
   for (const PipelineResult& pipeline : outcome.pipelines) {
     std::string problem = pipeline.problem();
@@ -253,6 +269,21 @@ void add_refusals(Outcome& outcome) {
   }
 }
 
+// They may be why a lab has no answer. The simulator has silence_of() for that.
+void add_refused_producers(Outcome& outcome) {
+  std::map<std::int16_t, std::vector<const Records::Producer*>> refused;
+  for (const Records::Producer& one : outcome.records.producers) {
+    if (one.sent.last_error != 0) refused[one.sent.last_error].push_back(&one);
+  }
+  for (const auto& [error, all] : refused) {
+    outcome.reasons.push_back(
+        {printable(fmt::format("the last write of {} to {} failed with {}", all[0]->client,
+                               all[0]->sent.topic,
+                               protocol::name_of(static_cast<protocol::ErrorCode>(error)))),
+         "", all.size() == 1 ? "" : fmt::format("the same for {} more", all.size() - 1)});
+  }
+}
+
 // "not judged: R1, R7: switched off for orders-0 (corrupt-header)", a line for each reason.
 std::vector<Reason> not_judged(const Outcome& outcome) {
   std::map<std::string, std::vector<std::string_view>> ids;
@@ -275,7 +306,7 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   for (const Reason& some : silence.of_some) outcome.remarks.push_back(some.text());
   std::vector<Reason> little = std::exchange(outcome.reasons, {});
   for (Reason& reason : too_little(outcome, run, counter)) little.push_back(std::move(reason));
-  const Excess much = too_much(outcome, run);
+  const Excess much = too_much(outcome, run, counter);
   const bool lost = fails_for_losses(outcome, run.plan().model) || !outcome.unavailable.empty();
   const std::optional<Reason> unread = not_read_back(outcome, run.plan().model, values);
   const std::vector<Reason> unjudged = not_judged(outcome);
@@ -306,6 +337,7 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   reasons.insert(inconclusive ? reasons.begin() : reasons.end(), much.definite.begin(),
                  much.definite.end());
   reasons.insert(reasons.end(), much.so_far.begin(), much.so_far.end());
+  if (inconclusive && outcome.lab) add_refused_producers(outcome);
   outcome.expectation_failed = !much.definite.empty();
 
   const std::string& expected = run.plan().model.expect.verdict;
@@ -327,11 +359,11 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
 }
 
 // Only what has happened counts; what is missing might still have come.
-void give_verdict_so_far(Outcome& outcome, const Run& run) {
+void give_verdict_so_far(Outcome& outcome, const Run& run, const Counter& counter) {
   const bool lost = fails_for_losses(outcome, run.plan().model) || !outcome.unavailable.empty();
   outcome.verdict = outcome.violation_count > 0 || lost ? Verdict::kFail : Verdict::kInconclusive;
   outcome.interrupted = true;
-  outcome.reasons = too_much(outcome, run).definite;
+  outcome.reasons = too_much(outcome, run, counter).definite;
   outcome.expectation_failed = !outcome.reasons.empty();
   outcome.reasons.insert(outcome.reasons.begin(), {"interrupted", run.unrest()});
   add_refusals(outcome);
@@ -363,6 +395,21 @@ void add_findings(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_ensure(outcome, run);
 }
 
+// Records wait for a real group that has no member left, as they do for a simulated one.
+void add_left_unread(Outcome& outcome, const Run& run, const Evidence& evidence) {
+  const Instant now = run.world().now();
+  for (const auto& [ref, partition] : run.history().partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      const bool stalled = now - reading.waiting.value_or(now) > history::kStall;
+      if (!stalled || !run.history().readers()[id].joins || !evidence.covers(partition.topic))
+        continue;
+      Duration& unread = outcome.impact.unread[{topic_name(outcome, ref.topic), id}];
+      unread = std::max(unread, reading.backlog.oldest(now));
+      outcome.impact.longest_unread = std::max(outcome.impact.longest_unread, unread);
+    }
+  }
+}
+
 }  // namespace
 
 Outcome judge(const Run& run) { return judge(run, Evidence{}); }
@@ -391,6 +438,7 @@ Outcome judge(const Run& run, const Evidence& evidence) {
   const ValuesRead values = values_read(run);
   outcome.copied = copied_in(run);
   outcome.impact = impact_of(run, evidence);
+  if (evidence.lab) add_left_unread(outcome, run, evidence);
   outcome.groups = group_reports(run, values);
   outcome.timeline = timeline_of(run, outcome);
   outcome.fault_effects = fault_effects_of(run);
@@ -408,7 +456,7 @@ Outcome judge(const Run& run, const Evidence& evidence) {
   outcome.refused = refusals_of(run);
   name_unobserved(outcome, run);
   if (evidence.interrupted) {
-    give_verdict_so_far(outcome, run);
+    give_verdict_so_far(outcome, run, counter);
   } else {
     give_verdict(outcome, run, values, counter);
   }

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <tuple>
 #include <utility>
 
 #include "engine/base/printable.hpp"
@@ -120,6 +122,21 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   return evidence;
 }
 
+// A writer is still refused if its last answer for one of its partitions was an error.
+void add_last_errors(const Ledger& ledger, history::History& history) {
+  std::map<std::tuple<NodeIndex, std::string_view, PartitionIndex>, std::int16_t> last;
+  for (const Attempt& one : ledger.attempts()) {
+    if (one.outcome == Attempt::Outcome::kAcked || one.outcome == Attempt::Outcome::kRefused)
+      last[{one.client->node, *one.topic, one.partition.partition}] =
+          one.outcome == Attempt::Outcome::kRefused ? one.error : std::int16_t{0};
+  }
+  for (const auto& [key, error] : last) {
+    const auto& [client, topic, partition] = key;
+    if (error != 0)
+      history.writer(history.add_writer(client.value(), std::string(topic))).last_error = error;
+  }
+}
+
 // A scenario may expect what only its own clients would tell.
 void leave_out_unknowable(scenario::Expect& expect, std::vector<std::string>& remarks) {
   const auto tell = [&remarks](std::string_view name) {
@@ -156,6 +173,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   }
   copy.driver().expect(expect);
   copy.conclude(std::move(unrest));
+  add_last_errors(lab.ledger(), copy.clients().history());
   run::Outcome outcome = run::judge(copy, evidence);
   outcome.wall = outcome.simulated;
   outcome.plots = lab.plots_text();

@@ -233,7 +233,7 @@ def test_consumer_without_a_coordinator_leaves_limits_on_reads_undecided():
             return 'in doubt' in with_limit('seconds without reads', 1)['report']
         eventually(undecided, 'a limit that cannot be decided')
         has(with_limit('lag', 0), verdict='inconclusive')
-        has(with_limit('seconds without reads', 600), as_expected=True)
+        says(with_limit('seconds without reads', 600)['reasons'], 'there is no consumer')
         says(lab.judge()['remarks'], 'looked for the coordinator of group billing')
         billing.close()
 

@@ -26,10 +26,25 @@ def test_report_tells_that_nothing_was_written():
         shop = lab.client()
         lab.fault(refusing('REQUEST_TIMED_OUT'))
         shop.produce(records(3), gets=TIMED_OUT)
-        has(lab.judge(), verdict='inconclusive', reasons=['no record was acknowledged'])
+        has(lab.judge(), verdict='inconclusive', reasons=[
+            'no record was acknowledged',
+            'the last write of shop to orders failed with REQUEST_TIMED_OUT'])
         lab.fault(refusing('REQUEST_TIMED_OUT'))
         same(shop.outcome(shop.write(records(2, 3), acks=0)), CLOSED)
         says(lab.judge()['report'], '2 records sent with acks=0 are not stored')
+
+
+def test_inconclusive_verdict_names_a_producer_that_is_still_refused():
+    list_too_large, wanted = 18, {'at least': {'acked': 9}}
+    with Lab('--topic', 'orders', '--set', 'log.segment.bytes=1048576',
+             '--set', 'message.max.bytes=5000000') as lab:
+        shop = lab.client()
+        shop.produce(records(1))
+        shop.produce([('large', 'x' * 1_100_000)], gets=list_too_large)
+        says(lab.judge(expect=wanted)['reasons'], 'to orders failed with RECORD_LIST_TOO_LARGE')
+        has(lab.judge(), verdict='pass', reasons=[])
+        shop.produce(records(1, 1))
+        has(lab.judge(expect=wanted), reasons=['expected at least 9 acked, saw 2'])
 
 
 def test_lag_is_told_expected_and_waited_for():

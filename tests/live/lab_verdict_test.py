@@ -466,7 +466,9 @@ def test_tests_that_share_a_lab_have_verdicts_of_their_own():
                    {'label': 't7-once', **refusing('REQUEST_TIMED_OUT', topic='t7-orders')}])
         seven.produce(records(1), topic='t7-orders', gets=TIMED_OUT)
         own = {'topics': ['t7-*'], 'labels': ['t7-*'], 'unique': 'key'}
-        same(lab.judge(**own)['reasons'], ['no record was acknowledged'])
+        same(lab.judge(**own)['reasons'], [
+            'no record was acknowledged',
+            'the last write of t7 to t7-orders failed with REQUEST_TIMED_OUT'])
         seven.produce(records(3, 1), topic='t7-orders')
         has(lab.verdict(**own)['counts'], acked=3, failed=1, lost=0, duplicates=0)
         has(lab.status('t8-never'), state='on')

@@ -201,11 +201,12 @@ class Hand:
             return not wire.errors_in(told) & RETRIABLE and told
         return eventually(final, f'an answer to {api}')
 
-    def join(self, group='billing'):
+    def join(self, group='billing', subscription=b''):
         """As the group's only member; returns what names it in requests."""
         told = self.ask_coordinator(
             group, 'JoinGroup', 3, SessionTimeoutMs=600_000, RebalanceTimeoutMs=600_000,
-            ProtocolType='by hand', Protocols=[{'Name': 'alone'}])
+            ProtocolType='consumer' if subscription else 'by hand',
+            Protocols=[{'Name': 'alone', 'Metadata': subscription}])
         member = {'MemberId': told['MemberId'], 'GenerationId': told['GenerationId'],
                   'GenerationIdOrMemberEpoch': told['GenerationId']}
         synced = self.ask_coordinator(group, 'SyncGroup', 2, Assignments=[member], **member)
