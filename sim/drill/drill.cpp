@@ -8,12 +8,15 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/config/client_config.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/explore/pool.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::drill {
 namespace {
+
+constexpr std::int64_t kNoiseMs = 1000;
 
 struct DrillJob {
   std::size_t failure = 0;
@@ -184,18 +187,43 @@ void note_weak_acks(Drill& drill) {
   }
 }
 
-void note_unwritten(Drill& drill) {
+void note_topics(Drill& drill, std::string_view note, std::vector<std::string> names) {
   constexpr std::size_t kNamed = 10;
-  std::vector<std::string> names;
-  for (const auto& [name, topic] : drill.layout.topics) {
-    if (!topic.written && !metadata::is_internal(name)) names.push_back(name);
-  }
   if (names.empty()) return;
   const std::size_t more = names.size() - std::min(names.size(), kNamed);
   names.resize(names.size() - more);
-  drill.notes.push_back(fmt::format("an outage of a topic without a producer does not show: {}{}",
-                                    fmt::join(names, ", "),
+  drill.notes.push_back(fmt::format("{}: {}{}", note, fmt::join(names, ", "),
                                     more > 0 ? fmt::format(" and {} more", more) : ""));
+}
+
+// Records without a key stay with one partition for batch.size bytes.
+void note_idle_topics(Drill& drill, Duration failure) {
+  std::map<std::string, double> choices;  // of a partition during a failure, by topic
+  for (const scenario::Client& client : drill.steady.clients) {
+    if (client.kind != scenario::ClientKind::kProducer) continue;
+    const bool sticky = !client.keys && drill.layout.topics.contains(client.topic) &&
+                        drill.layout.topics.at(client.topic).assignment.size() > 1;
+    const std::int64_t together =
+        sticky ? config_number(client.config, "batch.size", ProducerConfig{}.batch_size) /
+                     client.value_size.value()
+               : 1;
+    choices[client.topic] += static_cast<double>(client.rate.value()) *
+                             static_cast<double>(failure.whole_ms()) / 3'600'000 /
+                             static_cast<double>(std::max(together, drill.steady.sample));
+  }
+  constexpr double kChoicesPerPartition = 5;
+  std::vector<std::string> unwritten, idle;
+  for (const auto& [name, topic] : drill.layout.topics) {
+    if (!topic.written && !metadata::is_internal(name)) unwritten.push_back(name);
+    if (choices.contains(name) &&
+        choices[name] < kChoicesPerPartition * static_cast<double>(topic.assignment.size()))
+      idle.push_back(name);
+  }
+  note_topics(drill, "an outage of a topic without a producer does not show", std::move(unwritten));
+  note_topics(drill,
+              "a failure may hit idle partitions and show too little, since records are few or "
+              "have no keys in",
+              std::move(idle));
 }
 
 }  // namespace
@@ -220,15 +248,24 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
     if (!problem.empty()) return Error{failure.title + ": " + problem};
   }
   drill.risks = risks_of(drill.steady, drill.layout);
-  note_unwritten(drill);
+  note_idle_topics(drill, options.lasts);
   note_weak_acks(drill);
   return drill;
 }
 
+Findings::FixTest::Waits Findings::FixTest::waits() const {
+  const Waits longest{"", before.longest_ms(), after.longest_ms()};
+  if (std::abs(longest.before_ms - longest.after_ms) > kNoiseMs) return longest;
+  if (after.reads_ms + kNoiseMs < before.reads_ms && after.writes_ms <= before.writes_ms + kNoiseMs)
+    return {" for reads", before.reads_ms, after.reads_ms};
+  if (after.writes_ms + kNoiseMs < before.writes_ms && after.reads_ms <= before.reads_ms + kNoiseMs)
+    return {" for writes", before.writes_ms, after.writes_ms};
+  return longest;
+}
+
 bool Findings::FixTest::helps() const {
-  constexpr std::int64_t kNoiseMs = 1000;
   if (!problem.empty() || after.lost > before.lost) return false;
-  return after.lost < before.lost || after.longest_ms() + kNoiseMs < before.longest_ms();
+  return after.lost < before.lost || waits().after_ms + kNoiseMs < waits().before_ms;
 }
 
 Findings run_drill(const Drill& drill, const DrillOptions& options) {

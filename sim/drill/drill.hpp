@@ -38,6 +38,12 @@ struct Findings {
     std::size_t failure = 0;
     ClientImpact before, after;
     std::string problem;  // why the run with the fixes shows nothing; else empty
+    // The longest waits or, if those are alike, the kind of wait that got shorter.
+    struct Waits {
+      std::string_view kind;
+      std::int64_t before_ms = 0, after_ms = 0;
+    };
+    [[nodiscard]] Waits waits() const;
     [[nodiscard]] bool helps() const;
   };
   struct SettingTest {

@@ -30,7 +30,8 @@ Json failure_json(const Failure& failure, const Measured& one) {
               {"digest", to_hex(one.digest)},
               {"failed", one.failed},
               {"records", one.records},
-              {"p99_write_latency_s", to_seconds(one.p99_write_ms)}};
+              {"p99_write_latency_s", to_seconds(one.p99_write_ms)},
+              {"p99_end_to_end_latency_s", to_seconds(one.p99_end_to_end_ms)}};
   out.update(impact_json(one.all));
   out["causes"] = one.causes;
   Json& topics = out["topics"] = Json::object();

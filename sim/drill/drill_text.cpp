@@ -100,9 +100,9 @@ std::string fix_text(const Drill& drill, const std::string& topic, const Finding
     return fmt::format("not tested ({}): {}", title, printable(test.problem));
   const bool loss = test.before.lost > 0 || test.after.lost > 0;
   return fmt::format(
-      "{} ({}): {} waits {} instead of {}{}", test.helps() ? "tested" : "NO GAIN", title, topic,
-      wait_text(test.after.longest_ms(), "at most 1 s"),
-      wait_text(test.before.longest_ms(), "at most 1 s"),
+      "{} ({}): {} waits {} instead of {}{}{}", test.helps() ? "tested" : "NO GAIN", title, topic,
+      wait_text(test.waits().after_ms, "at most 1 s"),
+      wait_text(test.waits().before_ms, "at most 1 s"), test.waits().kind,
       loss ? fmt::format(", and loses {} records instead of {}", test.after.lost, test.before.lost)
            : "");
 }
@@ -201,6 +201,13 @@ std::string to_text(const Drill& drill, const Findings& findings) {
          settings_text(drill, findings);
   std::string notes = renumbering_text(drill.layout);
   for (const std::string& note : drill.notes) notes += "  note: " + printable(note) + '\n';
+  for (const auto& [failure, one] : findings.rows) {
+    // More than the start of a group takes.
+    constexpr std::int64_t kBehindMs = 10'000;
+    if (drill.failures[failure].kind != kNoFailure || one.p99_end_to_end_ms < kBehindMs) continue;
+    notes += fmt::format("  note: consumers lag even without a failure: end-to-end p99 {}\n",
+                         wait_text(one.p99_end_to_end_ms));
+  }
   if (!findings.complete) notes += "  note: the drill was stopped before all runs were done\n";
   return notes.empty() ? out : out + '\n' + notes;
 }

@@ -73,10 +73,14 @@ class FailureList {
            {},
            {busiest}},
           fault_at<faults::PowerLoss>(at_, {broker_target(busiest)}));
+      add_needed_voter(busiest);
       add_only_replicas();
     }
     if (wants("restart")) add_restart();
     if (wants("disk")) {
+      if (model_.sample > 1)
+        notes_.emplace_back(
+            "a sample only estimates the waits for a slow disk; run with --sample 1");
       faults::DiskSlow slow;
       slow.by = Number::of(kDiskDelay);
       add({"disk",
@@ -105,6 +109,29 @@ class FailureList {
     out_.push_back(std::move(failure));
   }
 
+  // A quorum of one or two needs each of them. REQUIRES: the last failure is that of `busiest`.
+  void add_needed_voter(std::int64_t busiest) {
+    if (layout_.quorum_racks.size() > 2) return;
+    notes_.push_back(
+        fmt::format("no leader is elected while any {} is down; three tolerate one failure",
+                    model_.cluster.has_zookeeper() ? "ZooKeeper server" : "controller"));
+    out_.back().loses_quorum = std::ranges::count(layout_.voting_brokers, busiest) > 0;
+    if (out_.back().loses_quorum || layout_.voting_brokers.empty()) return;
+    add_lost_broker(layout_.voting_brokers.front(), "a broker that the controller quorum needs");
+    out_.back().loses_quorum = true;
+  }
+
+  void add_lost_broker(std::int64_t id, const std::string& what) {
+    add({fmt::format("broker-{}", id),
+         "broker",
+         fmt::format("broker {} lost", layout_.brokers.at(id).real_id),
+         "power loss of " + what,
+         {},
+         {},
+         {id}},
+        fault_at<faults::PowerLoss>(at_, {broker_target(id)}));
+  }
+
   // Each topic with replication factor 1 loses a replica in some failure.
   void add_only_replicas() {
     for (const auto& entry : layout_.topics) {
@@ -112,15 +139,8 @@ class FailureList {
       const auto hits = [&](const Failure& one) { return topic.depends_on(one.without_power); };
       if (!topic.written || topic.assignment.front().size() > 1 || std::ranges::any_of(out_, hits))
         continue;
-      const std::int64_t id = topic.assignment.front().front();
-      add({fmt::format("broker-{}", id),
-           "broker",
-           fmt::format("broker {} lost", layout_.brokers.at(id).real_id),
-           fmt::format("power loss of the only replica of {}-0", entry.first),
-           {},
-           {},
-           {id}},
-          fault_at<faults::PowerLoss>(at_, {broker_target(id)}));
+      add_lost_broker(topic.assignment.front().front(),
+                      fmt::format("the only replica of {}-0", entry.first));
     }
   }
 

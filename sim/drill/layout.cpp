@@ -82,6 +82,7 @@ Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed) {
                                 real_id_in(model.story, id.value())};
     if (std::count(roster.brokers.begin(), roster.brokers.end(), node) > 0) {
       out.brokers[id.value()] = server;
+      if (std::ranges::count(roster.quorum(), node) > 0) out.voting_brokers.push_back(id.value());
     } else if (std::count(roster.controllers.begin(), roster.controllers.end(), node) > 0) {
       out.controllers[id.value()] = server;
     }

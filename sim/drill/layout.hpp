@@ -32,6 +32,7 @@ struct Layout {
   std::map<std::int64_t, Server> brokers;
   std::map<std::int64_t, Server> controllers;  // that are no brokers
   std::vector<std::string> quorum_racks;       // of each voter, or of each ZooKeeper server
+  std::vector<std::int64_t> voting_brokers;
   std::map<std::string, Topic> topics;
 
   // The one that leads the most bytes, and then the most partitions.

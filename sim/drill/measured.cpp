@@ -22,7 +22,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed, records,
-                                   p99_write_ms, causes, settings, owners, trials, plots)
+                                   p99_write_ms, p99_end_to_end_ms, causes, settings, owners,
+                                   trials, plots)
 
 namespace {
 
@@ -193,6 +194,7 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
     }
   }
   out.p99_write_ms = outcome.impact.writes.p99.whole_ms();
+  out.p99_end_to_end_ms = outcome.impact.end_to_end.p99.whole_ms();
   add_waits(outcome.impact, out);
   add_settings(model, outcome.impact, out);
   out.all.lost = outcome.counts["lost"];

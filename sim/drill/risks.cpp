@@ -46,7 +46,6 @@ class RiskFinder {
     const std::int64_t factor =
         tight ? std::max(before, std::min<std::int64_t>(3, std::ssize(layout_.brokers))) : before;
     std::vector<std::string> changes;
-    if (factor != before) changes.push_back(fmt::format("replication factor {}", factor));
     if (topic.min_insync_replicas >= factor && factor > 2) {
       topic.min_insync_replicas = factor - 1;
       changes.push_back(fmt::format("min.insync.replicas={}", factor - 1));
@@ -62,6 +61,14 @@ class RiskFinder {
       }
       replicas = filled(replicas, factor, {});
     }
+    // Two racks need four replicas for min.insync.replicas=2.
+    if (!kinds(topic).empty() && factor < std::ssize(layout_.brokers)) {
+      Layout::Topic more = topic;
+      for (ReplicaIds& replicas : more.assignment) replicas = filled(replicas, factor + 1, {});
+      if (kinds(more).empty()) topic = std::move(more);
+    }
+    if (const std::int64_t after = std::ssize(topic.assignment.front()); after != before)
+      changes.insert(changes.begin(), fmt::format("replication factor {}", after));
     if (moved) changes.emplace_back("replicas spread over the racks");
     return fmt::format("{}", fmt::join(changes, " and "));
   }

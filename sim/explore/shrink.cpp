@@ -137,8 +137,9 @@ class Shrinker {
     }
     starts.push_back(with_own_labels(plan.model));
     starts.push_back(bare());
-    // Without readers any scenario would fail like that.
-    all_read_ = wanted.not_read_back;
+    // Without its readers or copiers any scenario would fail like that.
+    keeps_clients_ = wanted.not_read_back ||
+ (kind_ == FailureKind::kAny && !original_.expect.outputs.empty());
     seed_ = options_.seed;
     for (std::uint64_t seed = 1; others_.size() < kOtherSeeds; ++seed) {
       if (seed != seed_) others_.push_back(seed);
@@ -197,7 +198,8 @@ class Shrinker {
         Tree tree = tree_;
         if (!kind.take(tree, next)) continue;
         std::optional<scenario::Model> model = model_of_rest(tree);
-        if (!model || !tried_.insert(scenario::write(*model)).second) continue;
+        if (!model || (keeps_clients_ && model->clients.size() < model_.clients.size())) continue;
+        if (!tried_.insert(scenario::write(*model)).second) continue;
         candidates.push_back(std::move(*model));
         steps.push_back(next);
       }
@@ -229,7 +231,7 @@ class Shrinker {
     while (any && !time_is_up()) {
       any = shorten_chaos();
       any = take(fewer_settings(1)) || any;
-      any = (!all_read_ && take_halves("clients")) || any;
+      any = take_halves("clients") || any;
       any = take_halves("faults") || any;
       any = take(fewer("topics", 1)) || any;
       any = take(fewer_settings(3)) || any;
@@ -368,7 +370,7 @@ class Shrinker {
   const ShrinkOptions& options_;
   ShrinkResult result_;
   FailureKind kind_ = FailureKind::kViolation;
-  bool all_read_ = false;  // it fails since not all was read back, so whoever reads has to stay
+  bool keeps_clients_ = false;
   std::string signature_;  // of the failure, when a property is violated
   std::optional<Trials> trials_;
   int percent_ = 100;  // of the time may be used now

@@ -108,6 +108,8 @@ void configure_members(const std::string& id, Facts& facts, scenario::Client& cl
     }
     return manual || (one.first == "group.protocol" && one.second == "classic");
   });
+  // That is Kafka's default, and not a scenario's.
+  if (!config.contains("auto.offset.reset")) client.from = scenario::ReadFrom::kLatest;
   client.config = config_map(config);
 }
 

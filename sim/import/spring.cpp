@@ -76,6 +76,8 @@ std::string java_value_of(std::string_view java, const std::string& value) {
   return number && unit != units.end() ? std::to_string(*number * unit->second) : value;
 }
 
+std::string relaxed(std::string_view name) { return without_any(lower_case(name), "-"); }
+
 // Replaces ${name} and ${name:default}, the innermost first, as far as the file decides them.
 std::string expanded(std::string value, const std::string& java, const Properties& all,
                      Notes& notes) {
@@ -86,7 +88,7 @@ std::string expanded(std::string value, const std::string& java, const Propertie
     if (to == std::string::npos) break;
     const std::string inner = value.substr(from + 2, to - from - 2);
     const std::size_t colon = inner.find(':');
-    const auto known = all.find(inner.substr(0, colon));
+    const auto known = all.find(relaxed(inner.substr(0, colon)));
     if (known == all.end()) {
       if (colon == std::string::npos) break;
       notes.add(Notes::Kind::kAssumed, "placeholders have their default value in", java);
@@ -114,7 +116,7 @@ struct SpringSection {
 
 std::optional<ClientFile> from_spring(const Entries& entries, Notes& notes) {
   Properties all;
-  for (const live::PropertyLine& entry : entries) all[entry.name] = entry.value;
+  for (const live::PropertyLine& entry : entries) all[relaxed(entry.name)] = entry.value;
   std::map<std::string, SpringSection> sections;
   bool others = false;
   for (const live::PropertyLine& entry : entries) {

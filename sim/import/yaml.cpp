@@ -25,7 +25,11 @@ class YamlFlattener {
       // "acks:1" is text in YAML.
       if (is_section(name))
         throw YAML::Exception(value.Mark(), "expected a name, a colon, a space and a value");
-      entries.push_back({name, value.Scalar()});
+      std::string text = value.Scalar();
+      const bool number =
+          value.Tag() == "?" && text.find_first_not_of("0123456789_") == std::string::npos;
+      if (number) std::erase(text, '_');
+      entries.push_back({name, std::move(text)});
     }
   }
 

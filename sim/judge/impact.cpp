@@ -71,10 +71,12 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     Duration& applied = advised[static_cast<std::size_t>(known - out.begin())];
     if (phase->cause.advice.setting == known->cause.advice.setting)
       applied = applied + (phase->to - phase->from);
-    // A short request timeout only rounds the wait up.
+    // A short request timeout or poll only rounds the wait up.
     const Advice& advice = phase->cause.advice;
-    const bool rounds = advice.setting == "request.timeout.ms" &&
-                        milliseconds(advice.value) * 2 <= phases.back().to - phases.front().from;
+    const Duration whole = phases.back().to - phases.front().from;
+    const bool rounds =
+        (advice.setting == "request.timeout.ms" && milliseconds(advice.value) * 2 <= whole) ||
+        (phase->cause.why == Why::kSlowMember && (phase->to - phase->from) * 10 <= whole);
     if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds)
       hiding = hiding + (phase->to - phase->from);
   }
@@ -375,14 +377,13 @@ class ImpactFinder {
       // The consumers of a scenario keep their partitions.
       if (!reader.joins && (never_read || evidence_.clients.empty()))
         unfetched = unfetched + drop_unfetched(phases, whole);
-      // A record that was never read has waited, too, also if its simulated group has no member
-      // left.
+      // A record that was never read has waited, too, also if its group has no member left.
       std::optional<Instant> waited_until;
       for (const std::vector<Phase>& stall : stalls_in(phases, is_no_wait)) {
         waited_until = stall.back().to;
         add_stretch(wait, stall, PartyKind::kReader, period.open && waited_until == period.to);
       }
-      if (reader.joins && !evidence_.lab) waited_until = period.to;
+      if (reader.joins && (period.open || !evidence_.lab)) waited_until = period.to;
       if (never_read && waited_until)
         unread = std::max(unread, *never_read - (period.to - *waited_until));
     }

@@ -395,21 +395,6 @@ void add_findings(Outcome& outcome, const Run& run, const Evidence& evidence) {
   add_ensure(outcome, run);
 }
 
-// Records wait for a real group that has no member left, as they do for a simulated one.
-void add_left_unread(Outcome& outcome, const Run& run, const Evidence& evidence) {
-  const Instant now = run.world().now();
-  for (const auto& [ref, partition] : run.history().partitions()) {
-    for (const auto& [id, reading] : partition.readings) {
-      const bool stalled = now - reading.waiting.value_or(now) > history::kStall;
-      if (!stalled || !run.history().readers()[id].joins || !evidence.covers(partition.topic))
-        continue;
-      Duration& unread = outcome.impact.unread[{topic_name(outcome, ref.topic), id}];
-      unread = std::max(unread, reading.backlog.oldest(now));
-      outcome.impact.longest_unread = std::max(outcome.impact.longest_unread, unread);
-    }
-  }
-}
-
 }  // namespace
 
 Outcome judge(const Run& run) { return judge(run, Evidence{}); }
@@ -438,7 +423,6 @@ Outcome judge(const Run& run, const Evidence& evidence) {
   const ValuesRead values = values_read(run);
   outcome.copied = copied_in(run);
   outcome.impact = impact_of(run, evidence);
-  if (evidence.lab) add_left_unread(outcome, run, evidence);
   outcome.groups = group_reports(run, values);
   outcome.timeline = timeline_of(run, outcome);
   outcome.fault_effects = fault_effects_of(run);

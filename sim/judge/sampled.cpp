@@ -61,6 +61,14 @@ bool raised_by_overtaken_batch(const Outcome& outcome, const scenario::Count& co
          std::ranges::any_of(outcome.impact.unacknowledged, overtaken);
 }
 
+bool had_slow_disk(const Outcome& outcome) {
+  const auto slow = [](const Impact::Wait& wait) {
+    return wait.reasons.front().cause.why == Why::kSlowDisk;
+  };
+  return outcome.counts.at("disk slow") > 0 ||
+         std::ranges::any_of(outcome.impact.unacknowledged, slow);
+}
+
 }  // namespace
 
 void weigh_records(Outcome& outcome) {
@@ -108,7 +116,9 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
   if (count.has(Count::kOfLatency)) {
     why = "sampling changes latencies";
   } else if (reached && raised_by_overtaken_batch(outcome, count)) {
-    why = "a batch stayed out of sequence, which sampling makes more frequent";
+    why = "a batch stayed out of sequence, which a sample overstates";
+  } else if (count.has(Count::kOfWaits) && had_slow_disk(outcome)) {
+    why = "a disk was slow, and sampling only estimates the number of writes";
   } else if (count.has(Count::kOfRequests) && !reached) {
     why = "a sampled run has fewer requests and batches";
   } else if (count.has(Count::kOfRecords | Count::kOfWaits) && !happened) {

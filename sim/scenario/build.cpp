@@ -523,7 +523,7 @@ class Builder {
   std::map<std::string, std::int64_t> named_;
   std::set<std::string> joined_;  // groups whose members to join are there
   std::uint16_t applications_ = 0;
-  std::int64_t write_weight_ = write_weight(model_);
+  world::DiskOptions::WriteWeight write_weight_ = write_weight(model_);
 };
 
 }  // namespace

@@ -243,24 +243,47 @@ Number weighed(Number per_record, const Model& model) {
   return per_record;
 }
 
-std::int64_t write_weight(const Model& model) {
-  if (model.sample == 1) return 1;
+world::DiskOptions::WriteWeight write_weight(const Model& model) {
+  if (model.sample == 1) return {};
   const auto factor = static_cast<double>(model.sample);
-  const std::map<std::string, std::int64_t> partitions = partitions_by_topic(model);
-  double exact = 0, sampled = 0;  // batches per hour
+  std::map<std::string, const Topic*> topics;
+  for (const Topic* topic : all_topics(model)) topics.emplace(topic->name, topic);
+  double exact = 0, full = 0, sampled = 0, per_disk = 0;  // batches per hour
+  double queued = 0;
   for (const Client& client : model.clients) {
-    const auto topic = partitions.find(client.topic);
-    if (client.kind != ClientKind::kProducer || topic == partitions.end()) continue;
+    if (client.kind != ClientKind::kProducer || !topics.contains(client.topic)) continue;
+    const Topic& topic = *topics.at(client.topic);
     const auto value_of = [&client](const char* name) {
       return values_of(client.config, ConfigKind::kProducer, name).at(0);
     };
-    const Batching batching = batching_of(client, topic->second, value_of("batch.size"));
+    const Batching batching =
+        batching_of(client, partition_count_of(topic), value_of("batch.size"));
     const double joining = batching.per_second * static_cast<double>(value_of("linger.ms")) / 1000;
     const auto rate = static_cast<double>(client.rate.value());
     exact += rate / std::min(1 + joining, batching.capacity);
-    sampled += rate / std::min(factor + joining, std::max(factor, batching.capacity));
+    full += rate / batching.capacity;
+    const double batches = rate / std::min(factor + joining, std::max(factor, batching.capacity));
+    sampled += batches;
+    const auto replicas =
+        static_cast<double>(topic.assignment.empty() ? topic.replication_factor.value()
+                                                     : std::ssize(topic.assignment.front()));
+    const auto partitions = static_cast<double>(partition_count_of(topic));
+    const double share =
+        std::max(replicas / static_cast<double>(model.cluster.brokers.value()), 1 / partitions);
+    per_disk += batches * share;
+    // A request has a batch for each partition with records, and waits for two rounds of writes.
+    const auto requests = static_cast<double>(client.count.value() *
+                                              value_of("max.in.flight.requests.per.connection"));
+    queued += 2 * requests * share * (client.keys ? partitions : 1);
   }
-  return sampled == 0 ? 1 : std::max<std::int64_t>(std::llround(exact / sampled), 1);
+  if (sampled == 0) return {};
+  const auto weight = [sampled](double batches) {
+    return std::max<std::int64_t>(std::llround(batches / sampled), 1);
+  };
+  constexpr double kBusyNsPerHour = 0.9 * 3600e9;
+  return {weight(exact), weight(full),
+          Duration{std::llround(std::min(kBusyNsPerHour / per_disk, kBusyNsPerHour))},
+          std::llround(queued)};
 }
 
 }  // namespace logarium::scenario

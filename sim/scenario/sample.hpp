@@ -10,6 +10,7 @@
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
 #include "sim/scenario/model.hpp"
+#include "sim/world/options.hpp"
 
 namespace logarium::scenario {
 
@@ -43,6 +44,6 @@ struct Resolution {
 // The time for one record as the time for all that it stands for.
 [[nodiscard]] Number weighed(Number per_record, const Model& model);
 // How many batches the exact run writes for each one that is simulated.
-[[nodiscard]] std::int64_t write_weight(const Model& model);
+[[nodiscard]] world::DiskOptions::WriteWeight write_weight(const Model& model);
 
 }  // namespace logarium::scenario

@@ -264,6 +264,8 @@ class Setter {
     }
     std::string before(entry->default_value);
     if (isolation && reads_committed(one)) before = "read_committed";
+    if (setting_.name == "enable.auto.commit" && one.commit != CommitKind::kAutomatic)
+      before = "false";
     const bool from_start =
         one.kind != ClientKind::kConsumer || (is_member(one) && one.from == ReadFrom::kEarliest);
     if (setting_.name == "auto.offset.reset" && from_start) before = "earliest";

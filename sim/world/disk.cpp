@@ -54,16 +54,27 @@ std::int64_t Disk::weight_of(FileId file) const {
   return slot < open_.size() ? files_.weight(open_[slot].inode) : 1;
 }
 
-std::int64_t Disk::count_of(const FileOp& op) const {
-  return op.kind == FileOpKind::kWrite && weight_of(op.file) > 1 ? options_.write_weight : 1;
+std::int64_t Disk::writes_for(Duration latency) {
+  for (const auto& [id, fault] : faults_) {
+    if (fault.kind == FaultKind::kDiskSlow) latency = latency * fault.factor + fault.extra;
+  }
+  const auto& [usual, full, time, queued] = options_.write_weight;
+  const std::int64_t writes =
+      std::clamp(queued + (time - behind_).ns / std::max<std::int64_t>(latency.ns, 1), full, usual);
+  behind_ = std::max(behind_ + latency * writes - time, Duration{});
+  return writes;
 }
 
 Duration Disk::duration_of(const FileOp& op) {
   const std::int64_t weight = weight_of(op.file);
+  stands_for_ = 1;
   switch (op.kind) {
-    case FileOpKind::kWrite:
-      return options_.write_latency.draw(random_) * count_of(op) +
+    case FileOpKind::kWrite: {
+      const Duration latency = options_.write_latency.draw(random_);
+      if (weight > 1) stands_for_ = writes_for(latency);
+      return latency * stands_for_ +
              transfer(op.bytes.size() * weight, options_.write_bytes_per_second);
+    }
     case FileOpKind::kRead:
       return options_.read_latency.draw(random_) +
              transfer(op.length * weight, options_.read_bytes_per_second);
@@ -104,7 +115,7 @@ Instant Disk::begin(Instant now, FaultCounts& counts) {
   slowed_by_.clear();
   for (const auto& [id, fault] : faults_) {
     if (fault.kind != FaultKind::kDiskSlow) continue;
-    took = took * fault.factor + fault.extra * count_of(queue_.front());
+    took = took * fault.factor + fault.extra * stands_for_;
     slowed_by_.push_back(id);
     counts.add(FaultKind::kDiskSlow);
   }
@@ -119,7 +130,7 @@ std::optional<Instant> Disk::end_fault(FaultId id, Instant now) {
   const Duration extra = fault->second.extra;
   faults_.erase(fault);
   if (idle() || std::erase(slowed_by_, id) == 0) return std::nullopt;
-  done_at_ = now + std::max(done_at_ - now - extra * count_of(queue_.front()), Duration{}) / factor;
+  done_at_ = now + std::max(done_at_ - now - extra * stands_for_, Duration{}) / factor;
   ++generation_;
   return done_at_;
 }

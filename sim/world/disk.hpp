@@ -91,8 +91,8 @@ class Disk {
   // Catches up with the kernel's periodic writeback. Only operations and a power loss can tell
   // whether it has happened, so it needs no events.
   void write_back(Instant now);
-  // How many operations this one stands for.
-  [[nodiscard]] std::int64_t count_of(const FileOp& op) const;
+  // How many writes of this latency a sampled one stands for.
+  [[nodiscard]] std::int64_t writes_for(Duration latency);
   // How long the operation takes on a healthy disk.
   [[nodiscard]] Duration duration_of(const FileOp& op);
   void perform(FileOp& op, IoDone& done, FaultCounts& counts);
@@ -117,7 +117,9 @@ class Disk {
   SearchHints open_hints_;
   std::set<FileId> spoiled_;  // an operation on them failed: no rename may name them
   std::map<FaultId, DiskFault> faults_;
-  Instant done_at_{0};              // of the oldest operation, once begun
+  Instant done_at_{0};           // of the oldest operation, once begun
+  std::int64_t stands_for_ = 1;  // so many operations, for the one in progress
+  Duration behind_;  // an estimate of the sampled writes that wait in producers and connections
   Instant busy_since_{0};           // of use while there are operations
   std::vector<FaultId> slowed_by_;  // that operation
   Instant next_writeback_{0};

@@ -55,6 +55,13 @@ struct NetworkOptions {
 };
 
 struct DiskOptions {
+  // Producers that a slow disk holds back send fewer and fuller batches.
+  struct WriteWeight {
+    std::int64_t usual = 1;
+    std::int64_t full = 1;    // if all batches are full
+    Duration time{};          // that a write may take before the disk falls behind
+    std::int64_t queued = 0;  // writes of the exact run that wait before producers are held back
+  };
   std::int64_t capacity_bytes = std::int64_t{1} << 40;
   Delay write_latency = Delay::constant(microseconds(10));
   Delay read_latency = Delay::constant(microseconds(20));
@@ -73,7 +80,7 @@ struct DiskOptions {
   // In a sampled run a byte in the segment of a client's topic counts as so many bytes, and a write
   // to such a segment as so many writes.
   std::int64_t record_weight = 1;
-  std::int64_t write_weight = 1;
+  WriteWeight write_weight;
   // Old bytes of files are compressed. That is of no use where others keep the same records.
   bool packs = true;
 };

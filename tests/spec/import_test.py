@@ -298,15 +298,18 @@ class Import(unittest.TestCase):
             [
                 {
                     'name': 'fixed-member',
+                    'from': 'latest',
                     'group': 'fixed',
                     'topics': ['extra', 'pay_in'],
                     'static': True,
                     'count': 4,
                     'config': {'partition.assignment.strategy': 'cooperative-sticky'},
                 },
-                {'name': 'my_app-member', 'group': 'my_app', 'topics': 'pay_in', 'count': 3},
+                {'name': 'my_app-member', 'group': 'my_app', 'topics': 'pay_in', 'count': 3,
+                 'from': 'latest'},
                 {
                     'name': 'newer-member',
+                    'from': 'latest',
                     'group': 'newer',
                     'topics': 'pay_in',
                     'config': {'group.protocol': 'consumer'},
@@ -379,6 +382,7 @@ class Import(unittest.TestCase):
             consumer['consumer'],
             {
                 'name': 'billing-member',
+                'from': 'latest',
                 'group': 'billing',
                 'topics': 'pay_in',
                 'commit': 'after processing',
@@ -405,7 +409,7 @@ class Import(unittest.TestCase):
                 self.assertEqual(
                     consumer['config'], {'heartbeat.interval.ms': 2000, 'request.timeout.ms': 9000}
                 )
-                self.assertEqual(consumer['group'], 'billing')
+                self.assertEqual((consumer['group'], consumer['from']), ('billing', 'latest'))
                 self.assertEqual(consumer['commit'], 'after processing')
                 self.assertEqual(self.notes.count('spring.kafka.bootstrap'), 1)
                 self.assertIn('spring.kafka.consumer.session', self.notes)
@@ -422,6 +426,7 @@ class Import(unittest.TestCase):
         for text in (
             'export SPRING_KAFKA_PRODUCER_ACKS=1\n',
             '- SPRING_KAFKA_PRODUCER_ACKS=1\n',
+            'myAcks: 1_\nspring.kafka:\n producer.acks: ${my-acks:0}\n',
             'spring: {kafka: {producer: {acks: "1"}}}',
             'version: @project.version@\nspring.kafka:\n producer.acks: 1\n',
             'a: &a {acks: 1}\nb: &b {acks: 0}\nspring.kafka.producer:\n <<: [*a, *b]\n',

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """Positions, commits, topics and configs that come late in a run. Runs $LOGARIUM."""
 
-import json
 import unittest
 
-from verdict_test import Case, call, member, producer, reader_in, run
+from verdict_test import Case, call, copier, member, producer, reader_in, run
 
 QUICK = {'config': {'log.retention.check.interval.ms': 500, 'log.initial.task.delay.ms': 0}}
 SHORT = {'name': 't', 'config': {'retention.ms': 5000, 'segment.ms': 500}}
@@ -68,24 +67,16 @@ class Advice(Case):
             self.assertEqual(result['experiments'][0]['after_s'], 0)
 
 
-class Drill(Case):
-    def worst(self, scenario, *options):
-        done = call(['drill'], scenario, '--json', '--no-advice', *options)
-        return json.loads(done.stdout)['failures'][0]
-
-    def test_skipped_records_are_shown_and_ranked(self):
-        scenario = {'cluster': QUICK, 'topics': [SHORT], 'clients': [WRITER, member()]}
-        worst = self.worst(scenario, '--only', 'consumer,restart')
-        # Away for 60 s and a rebalance of 3 s, less the retention.
-        self.assertAlmostEqual(worst['records']['skipped'], 58 * 20, delta=30)
-        text = call(['drill'], scenario, '--no-advice', '--only', 'consumer').stdout
-        self.assertIn(f'pass, {worst["records"]["skipped"]} skipped', text)
-
-    def test_a_rolling_restart_waits_for_slow_starts(self):
-        topic = {'name': 't', 'config': {'min.insync.replicas': 2}}
-        scenario = {'cluster': {'start time': '40s'}, 'topics': [topic], 'clients': [WRITER]}
-        worst = self.worst(scenario, '--only', 'restart')
-        self.assertEqual((worst['name'], worst['writes_s']), ('restart', 0))
+class Shrink(Case):
+    def test_a_pipeline_keeps_its_copier_and_the_crash(self):
+        clients = [producer('in', rate='5/s', keys={'uniform': [0, 999]}),
+                   copier(guarantee='at most once', processing={'per poll': '900ms'})]
+        scenario = {'topics': [{'name': 'in'}, {'name': 'out'}], 'clients': clients,
+                    'faults': [{'at': '10s', 'for': '2s', 'crash': 'client(copier-1)'}],
+                    'expect': {'outputs': [{'from': 'in', 'to': 'out'}]}}
+        small = call(['shrink'], scenario).stdout
+        self.assertIn('"at most once"', small)
+        self.assertIn('"crash"', small)
 
 
 if __name__ == '__main__':

@@ -87,6 +87,15 @@ class Sampling(unittest.TestCase):
         model = scenario({'config': {'batch.size': 0}}, faults=[slow])
         self.assert_alike(model, {'longest write latency': 10_000})
 
+    def test_a_slow_disk_gets_fuller_batches(self):
+        slow = {'at': '1s', 'disk slow': {'target': 'leader(t-0)', 'by': '30ms'}}
+        model = scenario({'value size': '100B'}, faults=[slow],
+                         expect={'at most': {'longest write latency': '4s'}})
+        self.outcome(model, 1, code=0)
+        sampled = self.outcome(model, 100, code=INCONCLUSIVE)
+        self.assertLess(sampled['counts']['longest write latency'], 4000)
+        self.assertIn('a disk was slow', str(sampled['reasons']))
+
     def test_the_buffer_holds_as_many_records(self):
         config = {'buffer.memory': '1MB', 'max.block.ms': 100}
         self.assert_alike(scenario({'config': config}, faults=CRASH), {'failed': 2000})

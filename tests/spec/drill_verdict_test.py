@@ -1,0 +1,67 @@
+#!/usr/bin/env python3
+"""Clusters whose weakness a drill must show. Runs $LOGARIUM."""
+
+import json
+import unittest
+
+from late_verdict_test import QUICK, SHORT, WRITER
+from verdict_test import Case, call, member, producer
+
+KEYED = producer(rate='10/s', keys={'uniform': [0, 999]})
+TWO = {'name': 't', 'partitions': 2, 'config': {'min.insync.replicas': 2}}
+
+
+def report(only, *options, **scenario):
+    scenario = {'topics': [TWO], 'clients': [KEYED], **scenario}
+    return call(['drill'], scenario, '--only', only, *options).stdout
+
+
+class Drill(Case):
+    def worst(self, scenario, *options):
+        done = call(['drill'], scenario, '--json', '--no-advice', *options)
+        return json.loads(done.stdout)['failures'][0]
+
+    def test_skipped_records_are_shown_and_ranked(self):
+        scenario = {'cluster': QUICK, 'topics': [SHORT], 'clients': [WRITER, member()]}
+        worst = self.worst(scenario, '--only', 'consumer,restart')
+        # Away for 60 s and a rebalance of 3 s, less the retention.
+        self.assertAlmostEqual(worst['records']['skipped'], 58 * 20, delta=30)
+        text = call(['drill'], scenario, '--no-advice', '--only', 'consumer').stdout
+        self.assertIn(f'pass, {worst["records"]["skipped"]} skipped', text)
+
+    def test_a_rolling_restart_waits_for_slow_starts(self):
+        topic = {'name': 't', 'config': {'min.insync.replicas': 2}}
+        scenario = {'cluster': {'start time': '40s'}, 'topics': [topic], 'clients': [WRITER]}
+        worst = self.worst(scenario, '--only', 'restart')
+        self.assertEqual((worst['name'], worst['writes_s']), ('restart', 0))
+
+    def test_the_only_controller_is_lost_with_its_broker(self):
+        scenario = {'cluster': {'roles': 'combined', 'controller ids': [3]}, 'clients': [WRITER],
+                    'topics': [{'name': 't', 'assignment': [[1, 2, 3]]}]}
+        worst = self.worst(scenario, '--only', 'broker')
+        self.assertEqual(worst['name'], 'broker-3')
+        self.assertGreater(worst['writes_s'], 59)
+
+    def test_two_racks_need_four_replicas(self):
+        result = json.loads(report('rack', '--json', cluster={'brokers': 4, 'racks': ['a', 'b']}))
+        (risk,) = result['topics_at_risk']
+        self.assertEqual((risk['advice'], risk['test']['helps']), ('replication factor 4', True))
+
+    def test_a_fix_that_helps_only_readers_helps(self):
+        topic = {'name': 't', 'config': {'min.insync.replicas': 3}}
+        clients = [producer(rate='10/s', config={'acks': 1}), member()]
+        self.assertRegex(report('broker', topics=[topic], clients=clients), 'tested .* for reads')
+
+    def test_idle_partitions_and_slow_consumers_are_noted(self):
+        slow = [producer(rate='10/s'), member(processing={'per record': '200ms'})]
+        for clients, noted in (slow, True), ([KEYED, member()], False):
+            text = report('consumer', '--no-advice', clients=clients)
+            self.assertEqual(['idle partitions' in text, 'consumers lag' in text], [noted] * 2)
+
+    def test_a_poll_at_the_end_does_not_hide_the_session_timeout(self):
+        clients = [KEYED, member(count=2, processing={'per poll': '2s'})]
+        self.assertIn('  session.timeout.ms=', report('consumer', clients=clients))
+
+
+if __name__ == '__main__':
+    unittest.main()
