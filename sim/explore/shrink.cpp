@@ -138,8 +138,8 @@ class Shrinker {
     starts.push_back(with_own_labels(plan.model));
     starts.push_back(bare());
     // Without its readers or copiers any scenario would fail like that.
-    keeps_clients_ = wanted.not_read_back ||
- (kind_ == FailureKind::kAny && !original_.expect.outputs.empty());
+    keeps_clients_ =
+        wanted.not_read_back || (kind_ == FailureKind::kAny && !original_.expect.outputs.empty());
     seed_ = options_.seed;
     for (std::uint64_t seed = 1; others_.size() < kOtherSeeds; ++seed) {
       if (seed != seed_) others_.push_back(seed);

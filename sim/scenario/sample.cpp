@@ -271,16 +271,17 @@ world::DiskOptions::WriteWeight write_weight(const Model& model) {
     const double share =
         std::max(replicas / static_cast<double>(model.cluster.brokers.value()), 1 / partitions);
     per_disk += batches * share;
-    // A request has a batch for each partition with records, and waits for two rounds of writes.
+    // A request has a batch for each partition with records.
     const auto requests = static_cast<double>(client.count.value() *
                                               value_of("max.in.flight.requests.per.connection"));
-    queued += 2 * requests * share * (client.keys ? partitions : 1);
+    queued += requests * share * (client.keys ? partitions : 1);
   }
   if (sampled == 0) return {};
   const auto weight = [sampled](double batches) {
     return std::max<std::int64_t>(std::llround(batches / sampled), 1);
   };
-  constexpr double kBusyNsPerHour = 0.9 * 3600e9;
+  // Disks also idle while others replicate. This share fits exact runs with a slow disk.
+  constexpr double kBusyNsPerHour = 0.7 * 3600e9;
   return {weight(exact), weight(full),
           Duration{std::llround(std::min(kBusyNsPerHour / per_disk, kBusyNsPerHour))},
           std::llround(queued)};
