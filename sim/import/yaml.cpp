@@ -16,6 +16,7 @@ class YamlFlattener {
  public:
   void add(const std::string& name, const YAML::Node& value, int depth) {
     spend(value, name.size() + value.Scalar().size(), depth);
+    if (problem) return;
     if (value.IsMap()) {
       std::set<std::string> keys;
       add_members(name, value, keys, depth);
@@ -23,8 +24,7 @@ class YamlFlattener {
       entries.push_back({name, "(a list)"});
     } else if (value.IsScalar()) {
       // "acks:1" is text in YAML.
-      if (is_section(name))
-        throw YAML::Exception(value.Mark(), "expected a name, a colon, a space and a value");
+      if (is_section(name)) return refuse(value, "expected a name, a colon, a space and a value");
       std::string text = value.Scalar();
       const bool number =
           value.Tag() == "?" && text.find_first_not_of("0123456789_") == std::string::npos;
@@ -34,8 +34,13 @@ class YamlFlattener {
   }
 
   Entries entries;
+  std::optional<std::pair<int, std::string>> problem;  // the first one, with its line
 
  private:
+  void refuse(const YAML::Node& at, const char* why) {
+    if (!problem) problem.emplace(at.Mark().line, why);
+  }
+
   static bool is_section(const std::string& name) {
     return name.starts_with("spring.kafka") &&
            (name.ends_with(".kafka") || name.ends_with(".producer") ||
@@ -48,7 +53,7 @@ class YamlFlattener {
     constexpr int kDepthMax = 100;
     spent_ += kBytesPerNode + bytes;
     if (spent_ > kBytesMax || depth > kDepthMax)
-      throw YAML::Exception(at.Mark(), "it expands to more than 16 MiB or 100 levels");
+      return refuse(at, "it expands to more than 16 MiB or 100 levels");
   }
 
   // A map's own keys override those that "<<" merges into it, and earlier merges override later
@@ -60,6 +65,7 @@ class YamlFlattener {
     for (const auto& member : map) {
       const std::string& key = member.first.Scalar();
       spend(map, name.size() + key.size(), depth);
+      if (problem) return;
       if (!member.first.IsScalar()) {
         entries.push_back({name, "(a template)"});  // {{ .Values.acks }}
       } else if (key == "<<" && member.second.IsSequence()) {
@@ -74,7 +80,8 @@ class YamlFlattener {
     keys.merge(own);
     for (const YAML::Node& one : merged) {
       spend(one, 0, depth);
-      if (!one.IsMap()) throw YAML::Exception(one.Mark(), "<< needs a map");
+      if (problem) return;
+      if (!one.IsMap()) return refuse(one, "<< needs a map");
       add_members(name, one, keys, depth + 1);
     }
   }
@@ -90,6 +97,9 @@ Result<Entries> yaml_entries(std::string text, int first_line) {
   try {
     YamlFlattener flattener;
     for (const YAML::Node& document : YAML::LoadAll(text)) flattener.add("", document, 0);
+    if (const auto& problem = flattener.problem)
+      return Error{
+          fmt::format("{}: invalid YAML: {}", first_line + problem->first, problem->second)};
     return std::move(flattener.entries);
   } catch (const YAML::Exception& error) {
     // After a colon the library quotes the input, which may be a secret.
