@@ -61,12 +61,17 @@ bool raised_by_overtaken_batch(const Outcome& outcome, const scenario::Count& co
          std::ranges::any_of(outcome.impact.unacknowledged, overtaken);
 }
 
-bool had_slow_disk(const Outcome& outcome) {
+// What may have bounded the throughput, which then depends on the number of batches; else empty.
+std::string_view bottleneck_of(const Outcome& outcome) {
+  const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
   const auto slow = [](const Impact::Wait& wait) {
     return wait.reasons.front().cause.why == Why::kSlowDisk;
   };
-  return outcome.counts.at("disk slow") > 0 ||
-         std::ranges::any_of(outcome.impact.unacknowledged, slow);
+  if (had("disk slow") || std::ranges::any_of(outcome.impact.unacknowledged, slow))
+    return "a disk was slow";
+  if (had("disk full")) return "a disk was full";
+  if (had("delay") || had("bandwidth")) return "a link was slow";
+  return had("throttled responses") ? "a client was throttled" : "";
 }
 
 }  // namespace
@@ -117,8 +122,9 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
     why = "sampling changes latencies";
   } else if (reached && raised_by_overtaken_batch(outcome, count)) {
     why = "a batch stayed out of sequence, which a sample overstates";
-  } else if (count.has(Count::kOfWaits) && had_slow_disk(outcome)) {
-    why = "a disk was slow, and sampling only estimates the number of writes";
+  } else if (const std::string_view bottleneck = bottleneck_of(outcome);
+             !bottleneck.empty() && (count.has(Count::kOfWaits) || (count.has(Count::kOfRecords) && !happened))) {
+    why = fmt::format("{}, and a sample has other batches than the exact run", bottleneck);
   } else if (count.has(Count::kOfRequests) && !reached) {
     why = "a sampled run has fewer requests and batches";
   } else if (count.has(Count::kOfRecords | Count::kOfWaits) && !happened) {

@@ -260,8 +260,11 @@ world::DiskOptions::WriteWeight write_weight(const Model& model) {
         batching_of(client, partition_count_of(topic), value_of("batch.size"));
     const double joining = batching.per_second * static_cast<double>(value_of("linger.ms")) / 1000;
     const auto rate = static_cast<double>(client.rate.value());
-    exact += rate / std::min(1 + joining, batching.capacity);
-    full += rate / batching.capacity;
+    const double usual = rate / std::min(1 + joining, batching.capacity);
+    exact += usual;
+    // Only acks=all lets every replica's disk hold a producer back.
+    const auto acks = values_of(client.config, ConfigKind::kProducer, "acks");
+    full += acks.empty() || acks.front() < 0 ? rate / batching.capacity : usual;
     const double batches = rate / std::min(factor + joining, std::max(factor, batching.capacity));
     sampled += batches;
     const auto replicas =

@@ -96,6 +96,20 @@ class Sampling(unittest.TestCase):
         self.assertLess(sampled['counts']['longest write latency'], 4000)
         self.assertIn('a disk was slow', str(sampled['reasons']))
 
+    def test_slow_followers_hold_no_producer_with_acks_1_back(self):
+        slow = {'at': '1s', 'disk slow': {'target': 'follower(t-0)', 'by': '30ms'}}
+        model = scenario({'value size': '100B', 'config': {'acks': 1}}, faults=[slow])
+        self.assert_alike(model, {'longest unreplicated': 10_000})
+
+    def test_no_limit_passes_behind_a_bottleneck(self):
+        for fault in ({'disk slow': {'target': 'brokers', 'by': '20ms'}},
+                      {'disk full': 'leader(t-0)', 'for': '2s'},
+                      {'latency': {'from': 'clients', 'by': '50ms'}},
+                      {'set quota': {'client.id': '<default>', 'producer_byte_rate': '200KB/s'}}):
+            for limit in {'lost': 5000}, {'longest unread': '10m'}:
+                model = scenario(faults=[{'at': '1s', **fault}], expect={'at most': limit})
+                self.assertIn('other batches', str(self.outcome(model, 50, INCONCLUSIVE)))
+
     def test_the_buffer_holds_as_many_records(self):
         config = {'buffer.memory': '1MB', 'max.block.ms': 100}
         self.assert_alike(scenario({'config': config}, faults=CRASH), {'failed': 2000})
