@@ -58,6 +58,8 @@ bool is_simulated(ConfigKind kind, const std::string& name) {
 
 }  // namespace
 
+bool is_placeholder(const std::string& value) { return value.find("${") != std::string::npos; }
+
 Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes) {
   constexpr Notes::Kind kLeftOut = Notes::Kind::kLeftOut;
   Properties out;
@@ -73,7 +75,7 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
       const bool no_start = name == "auto.offset.reset" && lower == "none";
       if (plain && !no_start && scenario::config_problem(kind, name, value).empty()) {
         out[name] = value;
-      } else if (value.find("${") != std::string::npos) {
+      } else if (is_placeholder(value)) {
         notes.add(kLeftOut, "configs with a placeholder that has no value in the file", name);
       } else {
         notes.add(kLeftOut, "configs whose value a scenario does not accept", name);

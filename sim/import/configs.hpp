@@ -10,6 +10,9 @@
 
 namespace logarium::importer {
 
+// Whether the value has a ${NAME} in it.
+[[nodiscard]] bool is_placeholder(const std::string& value);
+
 [[nodiscard]] Properties usable_configs(scenario::ConfigKind kind, const Properties& given,
                                         Notes& notes);
 

@@ -65,8 +65,6 @@ std::set<BrokerId> voters_in(std::string_view text) {
   return out;
 }
 
-bool is_placeholder(const std::string& value) { return value.find("${") != std::string::npos; }
-
 // In "a:2181,b:2181/chroot" or "CONTROLLER://a:9093"; 0 when a placeholder may stand for several.
 std::size_t count_addresses(const std::string& list) {
   const std::vector<std::string_view> addresses = split(list, ", \t");

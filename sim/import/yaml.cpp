@@ -2,11 +2,13 @@
 #include <fmt/format.h>
 
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "sim/import/client_file.hpp"
 
 #ifdef LOGARIUM_YAML
+#include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
 
 namespace logarium::importer {
@@ -89,12 +91,38 @@ class YamlFlattener {
   std::size_t spent_ = 0;
 };
 
+// yaml-cpp 0.7 reads a stray token, such as a comma, as an endless series of empty documents.
+std::optional<int> line_of_stray_token(const std::string& text) {
+  using YAML::anchor_t, YAML::Mark;
+  using Style = YAML::EmitterStyle::value;
+  struct Starts final : YAML::EventHandler {
+    Mark last;
+    void OnDocumentStart(const Mark& mark) override { last = mark; }
+    void OnDocumentEnd() override {}
+    void OnNull(const Mark&, anchor_t) override {}
+    void OnAlias(const Mark&, anchor_t) override {}
+    void OnScalar(const Mark&, const std::string&, anchor_t, const std::string&) override {}
+    void OnSequenceStart(const Mark&, const std::string&, anchor_t, Style) override {}
+    void OnSequenceEnd() override {}
+    void OnMapStart(const Mark&, const std::string&, anchor_t, Style) override {}
+    void OnMapEnd() override {}
+  } starts;
+  std::istringstream stream(text);
+  YAML::Parser parser(stream);
+  for (int before = -1; parser.HandleNextDocument(starts); before = starts.last.pos) {
+    if (starts.last.pos == before) return starts.last.line;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Result<Entries> yaml_entries(std::string text, int first_line) {
   // Maven replaces @project.version@ before Spring reads it. YAML reserves that first character.
   for (std::size_t at = 0; (at = text.find(" @", at)) != std::string::npos;) text[++at] = '$';
   try {
+    if (const auto line = line_of_stray_token(text))
+      return Error{fmt::format("{}: invalid YAML: unexpected character", first_line + *line)};
     YamlFlattener flattener;
     for (const YAML::Node& document : YAML::LoadAll(text)) flattener.add("", document, 0);
     if (const auto& problem = flattener.problem)

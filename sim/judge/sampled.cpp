@@ -123,7 +123,8 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
   } else if (reached && raised_by_overtaken_batch(outcome, count)) {
     why = "a batch stayed out of sequence, which a sample overstates";
   } else if (const std::string_view bottleneck = bottleneck_of(outcome);
-             !bottleneck.empty() && (count.has(Count::kOfWaits) || (count.has(Count::kOfRecords) && !happened))) {
+             !bottleneck.empty() &&
+             (count.has(Count::kOfWaits) || (count.has(Count::kOfRecords) && !happened))) {
     why = fmt::format("{}, and a sample has other batches than the exact run", bottleneck);
   } else if (count.has(Count::kOfRequests) && !reached) {
     why = "a sampled run has fewer requests and batches";

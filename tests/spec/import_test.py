@@ -416,6 +416,7 @@ class Import(unittest.TestCase):
         self.runs()
         self.refused('0:2: YAML is indented', CLEAN, clients=['spring:\n\tkafka:\n'])
         self.refused('0:4: invalid YAML', CLEAN, clients=['---\nspring.kafka:\n producer:\n  a:1'])
+        self.refused('0:1: invalid YAML', CLEAN, clients=['{spring: {kafka: {a: 1}}},'])
         self.refused('100 levels', CLEAN, clients=['spring:\n kafka: &a\n  <<: *a\n'])
         doubling = ''.join(f'a{i + 1}: &a{i + 1} {{x: *a{i}, y: *a{i}}}\n' for i in range(60))
         self.refused('16 MiB', CLEAN, clients=['a0: &a0 1\n' + doubling])
