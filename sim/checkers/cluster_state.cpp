@@ -26,14 +26,15 @@ struct ClusterState::Folder {
     return {at.event, at.time, at.node, std::move(text)};
   }
   // A loss that concerns every replica on this node.
-  void loss_on_node(LossEvent::Kind kind, const std::string& text) const {
+  void loss_on(NodeId id, LossEvent::Kind kind, std::string_view text) const {
+    const Cause why = cause(fmt::format(fmt::runtime(text), name_of(id)));
     for (PartitionState& partition : self.partitions_) {
-      const ReplicaState* replica = partition.replica(node().id);
+      const ReplicaState* replica = partition.replica(id);
       // A disk may be emptied before the replica that was placed on it has been made there.
-      const bool placed = metadata::contains(partition.replicas, node().id);
+      const bool placed = metadata::contains(partition.replicas, id);
       if (replica == nullptr && !(placed && kind == LossEvent::Kind::kWipe)) continue;
       const Offset synced = replica == nullptr ? Offset(0) : replica->synced_end;
-      partition.losses.push_back({kind, cause(text), node().id, synced});
+      partition.losses.push_back({kind, why, id, synced});
     }
   }
 
@@ -281,6 +282,7 @@ struct ClusterState::Folder {
   void operator()(const note::BrokerStateChanged& n) const {
     node().broker_state = n.state;
     node().broker_state_since = at.time;
+    if (n.state == note::BrokerState::kRecovery) node().knows_epoch = true;
   }
   void operator()(const note::MetadataApplied& n) const {
     node().metadata_applied = n.next;
@@ -381,7 +383,7 @@ struct ClusterState::Folder {
         partition.placed_now(partition.isr, partition.partition_epoch).value_or(partition.isr);
     for (ReplicaState& replica : partition.states) {
       const bool joins = partition.in(n.isr, replica.id) && !partition.in(before, replica.id);
-      if (joins) joined_isr(partition, replica);
+      if (joins) joined_isr(partition, replica, leader == replica.id);
     }
     const PartitionEpoch expected(partition.partition_epoch.value() + 1);
     if (n.partition_epoch > expected) {
@@ -403,12 +405,15 @@ struct ClusterState::Folder {
     self.take_office(at, partition, *replica);
   }
   // A misread ends here, not with the wipe: the replica's last fetch may outlive its disk.
-  void joined_isr(PartitionState& partition, ReplicaState& replica) const {
+  void joined_isr(PartitionState& partition, ReplicaState& replica, bool elected) const {
     replica.joined_isr = at.event;
-    if (!partition.misled()) return;
-    for (const LossEvent& loss : partition.losses) {
-      const bool wiped = loss.kind == LossEvent::Kind::kWipe && loss.replica == replica.id;
-      if (wiped && loss.cause.event > partition.misread->cause.event)
+    const bool whole = replica.log_end >= partition.ghost_end && !partition.misled() &&
+                       self.node(replica.node).broker_state == note::BrokerState::kRunning;
+    for (LossEvent& loss : partition.losses) {
+      if (loss.replica != replica.id) continue;
+      if (whole && !elected && !loss.recovered) loss.recovered = at.event;
+      if (partition.misled() && loss.kind == LossEvent::Kind::kWipe &&
+          loss.cause.event > partition.misread->cause.event)
         return partition.replica_removed(replica.id, at.event);
     }
   }
@@ -444,7 +449,13 @@ struct ClusterState::Folder {
   void operator()(const note::BrokerRegistered& n) const {
     NodeState* state = broker(n.broker);
     if (state == nullptr) return;
-    if (state->broker_epoch != n.epoch) state->emptied.reset();
+    if (state->broker_epoch != n.epoch) {
+      state->emptied.reset();
+      // Its clean-shutdown file has an older epoch, which the controller takes for a crash.
+      if (!std::exchange(state->knows_epoch, self.has_zookeeper_) && state->fenced &&
+          state->orderly)
+        loss_on(n.broker, LossEvent::Kind::kUncleanStop, "{} had stopped while it registered");
+    }
     state->silent = false;
     change_registration(n);
   }
@@ -532,13 +543,12 @@ struct ClusterState::Folder {
       }
     }
     if (n.cause == note::EndCause::kPowerLoss) {
-      loss_on_node(LossEvent::Kind::kPowerLoss, name_of(state.id) + " lost power");
+      loss_on(state.id, LossEvent::Kind::kPowerLoss, "{} lost power");
     } else if (n.cause != note::EndCause::kClean) {
-      loss_on_node(LossEvent::Kind::kUncleanStop, name_of(state.id) + " stopped uncleanly");
+      loss_on(state.id, LossEvent::Kind::kUncleanStop, "{} stopped uncleanly");
     } else if (loading) {
       // It leaves no clean-shutdown file (KAFKA-13773).
-      loss_on_node(LossEvent::Kind::kUncleanStop,
-                   name_of(state.id) + " stopped before it had loaded its logs");
+      loss_on(state.id, LossEvent::Kind::kUncleanStop, "{} stopped before it had loaded its logs");
     }
   }
   void operator()(const note::BytesLost& n) const { self.counts_.bytes_lost += n.bytes; }
@@ -546,7 +556,7 @@ struct ClusterState::Folder {
     node().rotten = false;
     node().emptied = cause(fmt::format("the disk of {} was wiped", name_of(node().id)));
     self.counts_.bytes_lost += n.bytes;
-    loss_on_node(LossEvent::Kind::kWipe, node().emptied->text);
+    loss_on(node().id, LossEvent::Kind::kWipe, "the disk of {} was wiped");
     for (PartitionState& partition : self.partitions_) {
       ReplicaState* replica = partition.replica(node().id);
       if (replica == nullptr) continue;

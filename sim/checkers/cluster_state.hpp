@@ -125,6 +125,8 @@ struct LossEvent {
   Cause cause;
   std::optional<NodeId> replica;
   Offset from;  // offsets at and above were touched, where that is known
+  // The event at which the replica was back in the ISR with all committed records.
+  std::optional<std::uint64_t> recovered = {};
 };
 
 // Where the ghost ended early, because a legitimate leader took office without committed records or
@@ -322,6 +324,7 @@ struct NodeState : cluster::Broker {
   std::optional<Cause> emptied;       // its disk, since it last registered
   note::BrokerState broker_state = note::BrokerState::kNotRunning;
   Instant broker_state_since;
+  bool knows_epoch = true;  // that of its last registration
   // In ZooKeeper mode these three describe the controller that the broker knows.
   note::QuorumRole quorum_role = note::QuorumRole::kUnattached;
   QuorumEpoch quorum_epoch{-1};

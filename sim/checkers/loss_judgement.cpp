@@ -48,6 +48,8 @@ LossJudgement judge(const PartitionState& partition, const GhostCut& cut) {
   bool last_known = false;
   for (const LossEvent& loss : partition.losses) {
     if (loss.cause.event < cut.oldest_write || loss.cause.event > cut.event) continue;
+    const bool failure = takes_bytes(loss.kind) || loss.kind == LossEvent::Kind::kUncleanStop;
+    if (failure && loss.recovered && *loss.recovered < cut.event) continue;
     judgement.causes.push_back(loss.cause);
     if (takes_bytes(loss.kind) && loss.replica) hit.insert(*loss.replica);
     if (loss.kind == LossEvent::Kind::kUncleanStop && loss.replica) stopped.insert(*loss.replica);

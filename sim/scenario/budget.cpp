@@ -170,8 +170,9 @@ void Budget::harm(world::NodeIndex node, Copy how, const Roster& roster, const W
 
 NoteSet Budget::interests() const {
   if (!keeps_) return {};
-  return Voters::interests() | NoteSet::of<note::PartitionCommitted, note::BrokerRegistered,
-                                           note::ProcessStarted, note::ProcessEnded>();
+  return Voters::interests() |
+         NoteSet::of<note::PartitionCommitted, note::BrokerRegistered, note::BrokerStateChanged,
+                     note::ProcessStarted, note::ProcessEnded>();
 }
 
 void Budget::on_note(world::NodeIndex node, const Note& note, const Roster& roster,
@@ -184,6 +185,11 @@ void Budget::on_note(world::NodeIndex node, const Note& note, const Roster& rost
   }
   if (const auto* registered = note.get_if<note::BrokerRegistered>()) {
     on_registered(*registered, watch);
+    return;
+  }
+  if (const auto* changed = note.get_if<note::BrokerStateChanged>()) {
+    const auto id = id_of(node, roster);
+    if (id && changed->state == note::BrokerState::kRunning) brokers_[*id].loading = false;
     return;
   }
   const auto* ended = note.get_if<note::ProcessEnded>();
@@ -216,7 +222,6 @@ void Budget::on_registered(const note::BrokerRegistered& registered, const Watch
   Broker& broker = brokers_[registered.broker];
   if (registered.epoch <= broker.epoch) return;
   broker.epoch = registered.epoch;
-  broker.loading = false;
   if (broker.harmed && broker.harmed->started) broker.harmed.reset();
   for (auto& [key, copy] : copies_) {
     if (key.second != registered.broker || !copy.started) continue;

@@ -55,8 +55,8 @@ class Budget {
   // Whether partitions may be created: the controller gives some to a broker whose disk was emptied
   // and which has not registered since, and nobody leads what only such a one has.
   [[nodiscard]] bool allows_placement() const;
-  // Whether the broker may still be loading its logs. Then a graceful stop is unclean
-  // (KAFKA-13773).
+  // Whether the broker may still be loading its logs (KAFKA-13773), or not know its new epoch. Then
+  // a graceful stop is unclean.
   [[nodiscard]] bool loading(world::NodeIndex node, const Roster& roster) const;
   // Whether the action is limited at all.
   [[nodiscard]] static bool limits(const Descriptor& kind);
@@ -82,7 +82,7 @@ class Budget {
     // What befell its process since it registered: how copies begin that it is given now. A copy
     // from before is in copies_ all that time.
     std::optional<Copy> harmed;
-    bool loading = false;  // its process runs and has not registered
+    bool loading = false;  // its process runs and does not serve yet
   };
   [[nodiscard]] std::int64_t min_isr(PartitionRef partition, std::size_t replicas,
                                      const Watch& watch) const;

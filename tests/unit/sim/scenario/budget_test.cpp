@@ -120,6 +120,17 @@ TEST_CASE("what a broker is given after it crashed is distrusted, and nothing of
   CHECK(told.allows(faults::Wipe::kDescriptor, 2));
 }
 
+TEST_CASE("a graceful stop is unclean until the broker serves, also after its registration") {
+  for (const bool serves : {false, true}) {
+    Told told;
+    told.start(3);
+    told.registers(3, 4);
+    if (serves) told.tell(told.node(3), note::BrokerStateChanged{note::BrokerState::kRunning});
+    told.tell(told.node(3), note::ProcessEnded{Incarnation(2), note::EndCause::kClean});
+    CHECK(told.allows(faults::Wipe::kDescriptor, 2) == serves);
+  }
+}
+
 TEST_CASE("no partition is created while a broker may be given some whose disk was emptied") {
   Told told;
   told.crash(2);
