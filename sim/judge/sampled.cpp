@@ -126,6 +126,10 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
              !bottleneck.empty() &&
              (count.has(Count::kOfWaits) || (count.has(Count::kOfRecords) && !happened))) {
     why = fmt::format("{}, and a sample has other batches than the exact run", bottleneck);
+  } else if (const std::string_view tight = scenario::tight_setting(model);
+             !tight.empty() && count.has(Count::kOfWaits | Count::kOfRecords) &&
+             !(happened && (bound == Bound::kAtLeast || count.name == "lost"))) {
+    why = fmt::format("{}, and a sample has other batches than the exact run", tight);
   } else if (count.has(Count::kOfRequests) && !reached) {
     why = "a sampled run has fewer requests and batches";
   } else if (count.has(Count::kOfRecords | Count::kOfWaits) && !happened) {

@@ -12,6 +12,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/process.hpp"
 
 namespace logarium::scenario {
@@ -117,7 +118,84 @@ Batching batching_of(const Client& producer, std::int64_t partitions, std::int64
               std::max<std::int64_t>(batch_size / (producer.value_size.value() + kFraming), 1))};
 }
 
+// At most, with a batch for each record; of all topics if none is named.
+double bytes_per_second(const Model& model, std::string_view topic = {}) {
+  double out = 0;
+  for (const Client& client : model.clients) {
+    if (client.kind != ClientKind::kProducer || (!topic.empty() && client.topic != topic)) continue;
+    out += static_cast<double>(client.rate.value()) / 3600 *
+           static_cast<double>(client.value_size.greatest() + kBatchOverhead);
+  }
+  return out;
+}
+
+bool reaches_retention_bytes(const Model& model, double seconds) {
+  const auto reaches = [&](const ConfigMap& config, ConfigKind kind, const char* name,
+                           std::string_view topic) {
+    return std::ranges::any_of(values_of(config, kind, name), [&](std::int64_t limit) {
+      return limit >= 0 && static_cast<double>(limit) < bytes_per_second(model, topic) * seconds;
+    });
+  };
+  const auto of_topic = [&](const Topic* topic) {
+    return topic->config.contains("retention.bytes")
+               ? reaches(topic->config, ConfigKind::kTopic, "retention.bytes", topic->name)
+               : reaches(model.cluster.config, ConfigKind::kServer, "log.retention.bytes",
+                         topic->name);
+  };
+  const auto of_broker = [&](const BrokerOverride& one) {
+    return reaches(one.config, ConfigKind::kServer, "log.retention.bytes", {});
+  };
+  const auto of_fault = [&](const Fault& fault) {
+    const auto* change = fault.action.as<faults::ChangeConfig>();
+    return change != nullptr && reaches(change->config, ConfigKind::kTopic, "retention.bytes", {});
+  };
+  return std::ranges::any_of(all_topics(model), of_topic) ||
+         std::ranges::any_of(model.cluster.per_broker, of_broker) ||
+         std::ranges::any_of(model.faults, of_fault);
+}
+
+// A broker handles a connection's requests one at a time, each with one batch per partition. A
+// request takes up to two round trips: the client's and the followers'.
+bool bound_by_round_trips(const Model& model) {
+  std::int64_t latency = model.network.latency.greatest();
+  for (const Link& link : model.network.links) latency = std::max(latency, link.latency.greatest());
+  const std::map<std::string, std::int64_t> partitions = partitions_by_topic(model);
+  return std::ranges::any_of(model.clients, [&](const Client& client) {
+    if (client.kind != ClientKind::kProducer || !partitions.contains(client.topic)) return false;
+    const Batching batching =
+        batching_of(client, partitions.at(client.topic),
+                    values_of(client.config, ConfigKind::kProducer, "batch.size").at(0));
+    return batching.per_second / batching.capacity * 4 * static_cast<double>(latency) > 1e9;
+  });
+}
+
 }  // namespace
+
+std::string_view tight_setting(const Model& model) {
+  if (model.sample == 1) return {};
+  const bool unanswered = std::ranges::any_of(model.clients, [](const Client& client) {
+    return std::ranges::count(values_of(client.config, ConfigKind::kProducer, "acks"), 0) > 0;
+  });
+  for (const Fault& fault : model.faults) {
+    const auto* selection = fault.action.as<faults::MessageSelection>();
+    if (selection != nullptr &&
+        std::max(selection->count.greatest(), selection->nth.greatest()) > 1)
+      return "a fault counts messages";
+    if (unanswered && fault.action.as<faults::SetQuota>() != nullptr)
+      return "a quota may have throttled a producer with acks=0";
+  }
+  const double rate = bytes_per_second(model);
+  const double seconds = static_cast<double>(model.duration.greatest()) / 1e9;
+  if (static_cast<double>(model.disk.capacity.least()) < rate * seconds)
+    return "a disk may have filled";
+  if (reaches_retention_bytes(model, seconds)) return "a log may have reached retention.bytes";
+  const auto narrow = [rate](const auto& link) {
+    return link.bandwidth.least() > 0 && static_cast<double>(link.bandwidth.least()) < 2 * rate;
+  };
+  if (narrow(model.network) || std::ranges::any_of(model.network.links, narrow))
+    return "a link may have been saturated";
+  return bound_by_round_trips(model) ? "round trips may have limited a producer" : "";
+}
 
 SampleLimit sample_limit(const Model& model) {
   std::int64_t record = 0;

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
@@ -41,6 +42,9 @@ struct Resolution {
 [[nodiscard]] ConsumerConfig weighed(ConsumerConfig config, const Model& model);
 [[nodiscard]] ProducerConfig weighed(ProducerConfig config, const Model& model,
                                      const Client& producer);
+// What the scenario sets so tightly that the result may depend on the number of batches, or on the
+// bytes of their headers; else empty.
+[[nodiscard]] std::string_view tight_setting(const Model& model);
 // The time for one record as the time for all that it stands for.
 [[nodiscard]] Number weighed(Number per_record, const Model& model);
 // How many batches the exact run writes for each one that is simulated.

@@ -110,6 +110,27 @@ class Sampling(unittest.TestCase):
                 model = scenario(faults=[{'at': '1s', **fault}], expect={'at most': limit})
                 self.assertIn('other batches', str(self.outcome(model, 50, INCONCLUSIVE)))
 
+    def test_no_limit_is_judged_under_a_tight_setting(self):
+        quota = [{'at': '1s', 'set quota': {'client.id': '<default>', 'producer_byte_rate': '9MB/s'}}]
+
+        def error(count):
+            return [{'at': '1s', 'error code': {'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS',
+                                                'count': count}}]
+        for why, tight, loose in (
+                ('acks=0', {'producer': {'config': {'acks': 0}}, 'faults': quota}, {'faults': quota}),
+                ('counts messages', {'faults': error(20)}, {'faults': error(1)}),
+                ('filled', {'disk': {'capacity': '8900KB'}}, {'disk': {'capacity': '1GB'}}),
+                ('retention.bytes', {'topic': {'retention.bytes': 10**6}},
+                 {'topic': {'retention.bytes': 10**9}}),
+                ('saturated', {'network': {'bandwidth': '450KB/s'}},
+                 {'network': {'bandwidth': '9MB/s'}}),
+                ('round trips', {'network': {'latency': '30ms'}}, {'network': {'latency': '2ms'}})):
+            with self.subTest(why):
+                expect = {'at most': {'longest unread': '10m'}}
+                outcome = self.outcome(scenario(expect=expect, **tight), 50, INCONCLUSIVE)
+                self.assertIn(why, str(outcome['reasons']))
+                self.outcome(scenario(expect=expect, **loose), 50, 0)
+
     def test_the_buffer_holds_as_many_records(self):
         config = {'buffer.memory': '1MB', 'max.block.ms': 100}
         self.assert_alike(scenario({'config': config}, faults=CRASH), {'failed': 2000})
