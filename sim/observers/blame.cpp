@@ -237,6 +237,7 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
         first < leader->entries.size() && replica->log_end < leader->entries[first].next;
     const bool stands = scene_.world.now() - replica->written > kUnusual;
     if (stands && (behind || !found)) found = lagging(leader->node, *node);
+    if (!found && scene_.world.disk_busy_for(*node) > kUnusual) found = slow(*node);
   }
   return found;
 }

@@ -514,6 +514,12 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
     }
   }
   if (!any) return idle;
+  // The first rebalance writes nothing until its delay is over.
+  if (group != nullptr && group->state == note::GroupState::kPreparingRebalance &&
+      group->generation.value() <= 0) {
+    const std::optional<Cause> cause = unwritable(home(group::kOffsetsTopic, reader.group));
+    if (cause && cause->why == Why::kSlowDisk) return {Why::kFirstRebalance};
+  }
   // A stable group waits for nobody but the member to which it gave the partition. To notice a new
   // partition it needs one that runs.
   const bool stable = group != nullptr && group->state == note::GroupState::kStable &&
