@@ -179,7 +179,8 @@ void note_weak_acks(Drill& drill) {
   for (const scenario::Client& client : drill.steady.clients)
     acks.insert(config_number(client.config, "acks", -1));
   if (acks.contains(0))
-    drill.notes.emplace_back("records with acks=0 show neither in \"lost\" nor in \"writes\"");
+    drill.notes.emplace_back(
+        "records with acks=0 show as \"not stored\", neither in \"lost\" nor in \"writes\"");
   if (acks.contains(1)) {
     drill.notes.emplace_back(
         "with acks=1 any failure of a leader can lose acknowledged records, also where this seed "

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <span>
 #include <utility>
 
 #include "engine/base/time_text.hpp"
@@ -188,7 +189,10 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   if (outcome.verdict != run::Verdict::kPass) out.reason = run::reason_of(outcome).text();
   out.digest = outcome.digest;
   out.failed = outcome.counts["failed"];
-  for (const auto& names : {kMissed, kDisordered}) {
+  for (const auto& producer : outcome.records.producers)
+    outcome.counts[kNotStored] += producer.stored.unstored;
+  using Names = std::span<const char* const>;
+  for (const Names names : {Names(kMissed), Names(kDisordered)}) {
     for (const char* name : names) {
       if (outcome.counts[name] > 0) out.records[name] = outcome.counts[name];
     }

@@ -36,8 +36,10 @@ struct Trial {
   std::string problem;  // why it could not be tried
 };
 
-// Counts of stored records that an application missed, and of those that it gets twice or late.
-inline constexpr std::array kMissed = {"skipped", "never processed", "inputs lost",
+// Records with acks=0 that are in no log.
+inline constexpr const char* kNotStored = "not stored";
+// Counts of records that an application missed, and of those that it gets twice or late.
+inline constexpr std::array kMissed = {kNotStored, "skipped", "never processed", "inputs lost",
                                        "missed deletions"};
 inline constexpr std::array kDisordered = {"stored twice", "reordered", "delivered twice",
                                            "inputs doubled"};

@@ -149,7 +149,13 @@ class Shrinker {
     result_.written_out = found->candidate + 1 < starts.size();
     result_.before = size_of(plan.model, original);
     adopt(std::move(starts[found->candidate]), found->result);
+    needs_faults_ = kind_ == FailureKind::kAny && !fails_without_faults(model_);
     return true;
+  }
+
+  [[nodiscard]] bool fails_without_faults(scenario::Model model) {
+    model.faults.clear();
+    return trials_->first({std::move(model)}, {.seeds = {seed_}}).has_value();
   }
 
   // The first that has the failure with its signature, which smaller ones must keep from then on.
@@ -206,11 +212,13 @@ class Shrinker {
       if (candidates.empty()) return any;
       const std::optional<Found> found = trials_->first(candidates, trial_plan());
       if (!found) continue;
-      any = true;
       next = steps[found->candidate];
       for (std::size_t i = found->candidate + 1; i < candidates.size(); ++i) {
         tried_.erase(scenario::write(candidates[i]));
       }
+      // A limit may be exceeded for another cause once a setting is gone.
+      if (needs_faults_ && fails_without_faults(candidates[found->candidate])) continue;
+      any = true;
       adopt(std::move(candidates[found->candidate]), found->result);
     }
     return any;
@@ -371,7 +379,8 @@ class Shrinker {
   ShrinkResult result_;
   FailureKind kind_ = FailureKind::kViolation;
   bool keeps_clients_ = false;
-  std::string signature_;  // of the failure, when a property is violated
+  bool needs_faults_ = false;  // an expectation is met without them
+  std::string signature_;      // of the failure, when a property is violated
   std::optional<Trials> trials_;
   int percent_ = 100;  // of the time may be used now
   // The smallest one that fails, with which seed, and how its run ended.

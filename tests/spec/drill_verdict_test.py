@@ -29,6 +29,12 @@ class Drill(Case):
         text = call(['drill'], scenario, '--no-advice', '--only', 'consumer').stdout
         self.assertIn(f'pass, {worst["records"]["skipped"]} skipped', text)
 
+    def test_records_with_acks_0_that_are_not_stored_are_shown(self):
+        scenario = {'clients': [producer(rate='20/s', config={'acks': 0})]}
+        worst = self.worst(scenario, '--only', 'broker')
+        # At least until the leader is fenced.
+        self.assertGreater(worst['records']['not stored'], 7 * 20)
+
     def test_a_rolling_restart_waits_for_slow_starts(self):
         topic = {'name': 't', 'config': {'min.insync.replicas': 2}}
         scenario = {'cluster': {'start time': '40s'}, 'topics': [topic], 'clients': [WRITER]}

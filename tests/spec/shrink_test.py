@@ -145,10 +145,25 @@ def refuses(folder, outage):
         )
 
 
+def keeps_the_cause_of_an_exceeded_limit(folder):
+    """With the default delay the first rebalance would exceed the limit, too."""
+    late = {
+        "name": "late",
+        "cluster": {"config": {"group.initial.rebalance.delay.ms": 0}},
+        "topics": [{"name": "t"}],
+        "clients": [{"producer": {"topic": "t"}}, {"consumer": {"group": "g", "topics": "t"}}],
+        "faults": [{"at": "10s", "crash": "leader(t-0)", "for": "15s"}],
+        "expect": {"at most": {"longest end-to-end latency": "2s"}},
+    }
+    code, out, err = run("shrink", write(folder, "late.json", late))
+    must(code == 0 and "crash" in str(json.loads(out).get("faults")), out + err)
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder:
         outage = write(folder, "outage.json", OUTAGE)
         refuses(folder, outage)
+        keeps_the_cause_of_an_exceeded_limit(folder)
         seed, violated = failing_seed(outage)
         prints_json(outage, seed, violated)
         shrinks(folder, outage, seed, violated)
