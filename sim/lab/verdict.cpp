@@ -105,7 +105,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   };
   evidence.transactions = lab.ledger().totals().transactions;
   evidence.doubtful_waits = lab.feed().doubtful_waits();
-  evidence.doubtful_commits = lab.feed().commits().doubts();
+  lab.feed().commits().add_doubts_to(evidence);
   evidence.doubtful_reads = lab.feed().reads().coordinator_searches();
   lab.feed().reads().doubts().add_to(evidence);
   add_timestamps(lab, evidence);

@@ -1,5 +1,9 @@
 #include "sim/lab/wire_commits.hpp"
 
+#include <fmt/format.h>
+
+#include "engine/base/printable.hpp"
+#include "engine/base/time_text.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
@@ -67,6 +71,12 @@ ErrorCode first_commit_error(const Topics& topics) {
   return ErrorCode::kNone;
 }
 
+Duration time_covered(std::vector<history::Period> periods) {
+  Duration sum;
+  for (const history::Period& one : history::joined(std::move(periods))) sum = sum + one.length();
+  return sum;
+}
+
 }  // namespace
 
 ErrorCode commit_error(const Message& response) {
@@ -88,13 +98,11 @@ ErrorCode commit_error(const Message& response) {
   return added.error_code;
 }
 
-Duration WireCommits::Committing::all_doubt() const {
-  return is_cut_off() ? doubt + cut_off->length() : doubt;
-}
-
 void WireCommits::Committing::goes_on(Instant now) {
   const std::optional<Instant> since = std::exchange(idle_since, std::nullopt);
-  if (since && now - *since > history::kStall && !is_cut_off()) pause = pause + (now - *since);
+  if (!since || now - *since <= history::kStall || is_cut_off()) return;
+  doubts.push_back({*since, now});
+  paused = true;
 }
 
 void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broker,
@@ -114,7 +122,11 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
   if (!commits(request)) return;
   const Instant now = run_.world().now();
   state.goes_on(now);
-  const bool failed = state.error != ErrorCode::kNone && state.pause == Duration{};
+  if (who->kind == Committer::Kind::kTransactions) {
+    for (const std::string& group : protocol::touched_by(request).groups)
+      state.groups.insert(group);
+  }
+  const bool failed = state.error != ErrorCode::kNone && !state.paused;
   if (who->kind == Committer::Kind::kTransactions && stayed && failed) {
     // A producer does not go on without the step that failed, so it has waited since.
     run_.clients().history().commit_waiter(*who).failed(now, now);
@@ -122,7 +134,7 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
     state.cut_off.reset();
   }
   if (state.cut_off && now - state.cut_off->to < kCommitsSoon) state.cut_off->to = now;
-  state.doubt = state.all_doubt();
+  if (state.is_cut_off()) state.doubts.push_back(*state.cut_off);
   state.cut_off.reset();
   state.pending.emplace(line, Pending{now, broker});
 }
@@ -146,12 +158,9 @@ void WireCommits::end_attempt(const Committer& who, Committing& state, Instant s
   const bool of_transaction = who.kind == Committer::Kind::kTransactions;
   if (of_transaction && error != ErrorCode::kNone && !will_retry(error)) state.failing = true;
   state.idle_since = state.failing ? std::optional(now) : std::nullopt;
-  if (state.pause > Duration{}) {
-    if (error == ErrorCode::kNone && state.failing) return;
-    // Between two failures a pause is part of the wait.
-    if (error == ErrorCode::kNone) state.doubt = state.doubt + state.pause;
-    state.pause = {};
-  }
+  // A pause is part of the wait only if another failure follows.
+  if (state.paused && error == ErrorCode::kNone && state.failing) return;
+  state.paused = false;
   if (error != ErrorCode::kNone || !state.failing) state.error = error;
   const bool succeeded = state.error == ErrorCode::kNone;
   if (of_transaction) return succeeded ? waiter.succeeded(since, now) : waiter.failed(since, now);
@@ -232,10 +241,37 @@ client::Blocker WireCommits::blocker(const Committer& who) const {
   return out;
 }
 
-std::map<Committer, Duration> WireCommits::doubts() const {
-  std::map<Committer, Duration> out;
-  for (const auto& [who, state] : committers_) out[who] = state.all_doubt() + state.pause;
-  return out;
+void WireCommits::add_doubts_to(run::Evidence& evidence) const {
+  const auto& waiters = run_.history().commit_waiters();
+  std::map<Committer, std::vector<history::Period>> possible;
+  const auto counted = [&](const Committer& who) {
+    return waiters.contains(who) ? waiters.at(who).periods(run_.world().now())
+                                 : std::vector<history::Period>{};
+  };
+  for (const auto& [who, state] : committers_) {
+    std::vector<history::Period> all = counted(who);
+    all.insert(all.end(), state.doubts.begin(), state.doubts.end());
+    if (state.is_cut_off()) all.push_back(*state.cut_off);
+    if (all.empty()) continue;
+    std::set<Committer> affected{who};
+    // The count of offset commits leaves transactions out, so a limit on it must not just pass.
+    for (const std::string& group : state.groups) {
+      affected.insert({Committer::Kind::kOffsets, who.client, group});
+      for (const history::Reader& reader : run_.history().readers()) {
+        if (reader.group != group) continue;
+        for (const history::ClientId client : reader.clients)
+          affected.insert({Committer::Kind::kOffsets, client, group});
+      }
+      evidence.remarks.push_back(printable(fmt::format(
+          "transactions of {} commit the offsets of group {}, and waited for up to {} s; the count "
+          "for that is \"seconds without commits\"",
+          who.key, group, in_seconds(time_covered(all), 1))));
+    }
+    for (const Committer& one : affected)
+      possible[one].insert(possible[one].end(), all.begin(), all.end());
+  }
+  for (const auto& [who, periods] : possible)
+    evidence.doubtful_commits[who] = time_covered(periods) - time_covered(counted(who));
 }
 
 }  // namespace logarium::lab

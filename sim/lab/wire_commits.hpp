@@ -5,7 +5,11 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
+#include <vector>
 
+#include "sim/judge/evidence.hpp"
 #include "sim/lab/ledger.hpp"
 
 namespace logarium::lab {
@@ -32,8 +36,7 @@ class WireCommits {
   // The earliest start of the transaction that writes over this line, if one does.
   [[nodiscard]] std::optional<Instant> transaction_began(Ledger::Line line) const;
   [[nodiscard]] client::Blocker blocker(const history::Committer& who) const;
-  // See Evidence::doubtful_commits.
-  [[nodiscard]] std::map<history::Committer, Duration> doubts() const;
+  void add_doubts_to(run::Evidence& evidence) const;
 
  private:
   struct Pending {
@@ -47,14 +50,14 @@ class WireCommits {
     Instant began{0};      // its present transaction, at the earliest
     bool failing = false;  // a transaction has failed, and none has committed since
     std::optional<history::Period> cut_off;  // from its coordinator, since its last request
-    Duration doubt;                          // before that
+    std::vector<history::Period> doubts;     // earlier ones, and pauses; a wait may overlap them
+    std::set<std::string> groups;            // whose offsets its transactions commit
 
     // After a transaction has failed, the application may have no work.
     std::optional<Instant> idle_since;
-    Duration pause;  // such time since the last failure
+    bool paused = false;  // there was such a time since the last failure
 
     [[nodiscard]] bool is_cut_off() const { return cut_off && cut_off->length() > history::kStall; }
-    [[nodiscard]] Duration all_doubt() const;
     void goes_on(Instant now);
   };
 

@@ -167,6 +167,40 @@ def test_offset_commits_that_are_all_denied_are_a_wait():
         labs.eventually(exceeded, 'a wait')
 
 
+def test_wait_between_two_attempts_is_counted_and_not_in_doubt_as_well():
+    with Lab() as lab:
+        billing = lab.client('billing-1')
+        joined = billing.join()
+        home = billing.ask(1, 'FindCoordinator', 1, Key='billing')['NodeId']
+        lab.fault({'error code': {'api': 'OffsetCommit', 'error': 'NOT_COORDINATOR', 'count': 1}})
+        offsets = [{'Name': 'orders', 'Partitions': [{'CommittedOffset': 0}]}]
+        billing.ask(home, 'OffsetCommit', 5, GroupId='billing', Topics=offsets, **joined)
+        time.sleep(3)
+        billing.commit(joined, 0)
+        has(limited(lab, OFFSETS, 1), as_expected=False)
+        has(limited(lab, OFFSETS, lab.judge()['counts'][OFFSETS]), as_expected=True)
+
+
+@with_each('AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn')
+def test_offsets_that_wait_in_a_transaction_do_not_pass_a_limit(api):
+    with Lab() as lab:
+        place(lab, range(3))
+        billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False)
+        read(billing, 3)
+        bank = teller(lab)
+        bank.begin_transaction()
+        lab.fault({'latency': {'api': api, 'messages': 'response', 'by': '3s', 'count': 1}})
+        bank.send_offsets_to_transaction(billing.position(billing.assignment()),
+                                         billing.consumer_group_metadata(), PATIENCE_S)
+        bank.commit_transaction(PATIENCE_S)
+        for part in '', ' of group billing', ' of client billing':
+            verdict = limited(lab, OFFSETS + part, 1)
+            has(verdict, verdict='inconclusive')
+            says(verdict['report'], 'saw 0', 'are in doubt', TRANSACTIONS)
+        has(limited(lab, OFFSETS, 600), as_expected=True)
+        billing.close()
+
+
 @with_each({'pause': 'leader(orders-0)'}, {'crash': 'leader(orders-0)'},
            {'filter': {'api': 'Produce', 'messages': 'request', 'silent': True}})
 def test_outage_without_acks_does_not_pass_a_limit(fault):
