@@ -155,7 +155,7 @@ void ReadDoubts::requested(NodeIndex client, const Message& request) {
 }
 
 void ReadDoubts::look(const std::function<bool(NodeIndex, PartitionRef)>& cannot_connect) {
-  unread_.look(cannot_connect);
+  unread_.look();
   if (run_.driver().faults_applied() == 0) return;
   const Instant now = run_.world().now();
   const auto listens = [this](NodeIndex broker) {
@@ -240,7 +240,7 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
   for (const auto& [group, periods] : attended_) add_death(group, evidence);
   // A last fetch or commit may have come since the last look.
   Unread unread = unread_;
-  unread.follow();
+  unread.look();
   unread.add_to(evidence, [this](history::ReaderId reader) {
     const note::GroupStateChanged* group =
         run_.driver().watch().group(group_ref(run_.history().readers()[reader].group));

@@ -1,6 +1,7 @@
 #include "sim/lab/wire_reads.hpp"
 
 #include <algorithm>
+#include <type_traits>
 
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
@@ -53,6 +54,10 @@ void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex bro
   doubts_.requested(client.node, request);
   if (is<protocol::FetchRequest>(request))
     return fetch(line, client, broker, as<protocol::FetchRequest>(request));
+  if (is<protocol::OffsetCommitRequest>(request))
+    return hear_progress(client, as<protocol::OffsetCommitRequest>(request));
+  if (is<protocol::TxnOffsetCommitRequest>(request))
+    return hear_progress(client, as<protocol::TxnOffsetCommitRequest>(request));
   hear_search(client, request);
   hear_membership(line, client, request);
 }
@@ -448,6 +453,24 @@ history::ReaderId WireReads::committer(const Client& client, const std::string& 
   }
   if (found) history().reader(*found).group = group;
   return found.value_or(of_group);
+}
+
+template <class Request>
+void WireReads::hear_progress(const Client& client, const Request& request) {
+  // A tool that sets a group's offsets has no generation, and has read nothing.
+  bool may_be_tool = false;
+  if constexpr (std::is_same_v<Request, protocol::OffsetCommitRequest>)
+    may_be_tool = request.generation_id_or_member_epoch < 0;
+  if (may_be_tool && !alone_.contains(client.node)) return;
+  for (const auto& topic : request.topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (!ref || one.committed_offset < 0) continue;
+      const history::ReaderId reader = committer(client, request.group_id, *ref);
+      if (!may_be_tool || reader == alone_.at(client.node))
+        doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
+    }
+  }
 }
 
 template <class Request, class Response>

@@ -103,6 +103,8 @@ class WireReads {
                const protocol::Batch& batch);
   template <class Topics>
   void hear_offsets(const Client& client, const Topics& topics);
+  template <class Request>
+  void hear_progress(const Client& client, const Request& request);
   template <class Request, class Response>
   void hear_commit(const Client& client, const Request& request, const Response& response);
   [[nodiscard]] history::ReaderId committer(const Client& client, const std::string& group,

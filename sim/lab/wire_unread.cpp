@@ -6,14 +6,27 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
-#include "engine/group/coordinator.hpp"
-#include "sim/scenario/roles.hpp"
 
 namespace logarium::lab {
 namespace {
 
 // The default auto.commit.interval.ms, and time for the application's next poll.
 constexpr Duration kCommitDue = seconds(7);
+
+// The age of the oldest prefetched record, less the stall that the history has in that time. Only
+// the longest stall is subtracted, because `longest unread` does not add stalls up.
+Duration uncounted_age(const history::Backlog& prefetched, const history::Reading& reading,
+                       Instant now) {
+  const Duration age = prefetched.oldest(now);
+  Duration counted;
+  const auto consider = [&](const history::Period& stall) {
+    if (stall.length() > history::kStall)
+      counted = std::max(counted, stall.to - std::max(stall.from, now - age));
+  };
+  for (const history::Reading::Stall& stall : reading.stalls) consider(stall.period);
+  consider({reading.waiting.value_or(now), now});
+  return age - counted;
+}
 
 }  // namespace
 
@@ -22,24 +35,9 @@ void Unread::taken(history::ReaderId reader, PartitionRef ref, Offset offset) {
   known = std::max(known, offset);
 }
 
-bool Unread::cannot_commit(const history::Reader& reader,
-                           const CannotConnect& cannot_connect) const {
-  const checkers::GroupState* group = run_.suite().state().groups().find(group_ref(reader.group));
-  if (group == nullptr) return false;
-  const auto home = scenario::home_of(group::kOffsetsTopic, reader.group, run_.driver().watch());
-  const auto waits = [&](const auto& one) {
-    const auto& [who, waiter] = one;
-    const Instant now = run_.world().now();
-    if (std::ranges::count(reader.clients, who.client) == 0 ||
-        !waiter.waited_after(now - history::kStall))
-      return false;
-    return waiter.failing() || std::ranges::any_of(waiter.gaps(now), &history::Period::open);
-  };
-  const auto is_cut_off = [&](history::ClientId client) {
-    return home && cannot_connect(NodeIndex(client), *home);
-  };
-  return std::ranges::any_of(run_.history().commit_waiters(), waits) ||
-         std::ranges::any_of(reader.clients, is_cut_off);
+void Unread::commits(history::ReaderId reader, PartitionRef ref, Offset offset) {
+  taken(reader, ref, offset);
+  first_commits_.try_emplace(reader, run_.world().now());
 }
 
 Offset Unread::next_record(PartitionRef ref, Offset from) const {
@@ -51,15 +49,11 @@ Offset Unread::next_record(PartitionRef ref, Offset from) const {
 void Unread::follow_commits(const Key& key, const history::Reading& reading) {
   const Instant now = run_.world().now();
   const auto& [id, ref] = key;
-  Consumer& consumer = consumers_.at(id);
   Progress& own = progress_[key];
   const checkers::GroupState* group =
       run_.suite().state().groups().find(group_ref(run_.history().readers()[id].group));
   const checkers::GroupPartition* stored = group == nullptr ? nullptr : group->find(ref);
-  if (stored != nullptr && stored->last_written) {
-    taken(id, ref, stored->last_written->offset);
-    consumer.first_commit = consumer.first_commit.value_or(now);
-  }
+  if (stored != nullptr && stored->last_written) commits(id, ref, stored->last_written->offset);
   taken(id, ref,
         reading.jumps.empty() ? reading.start.value_or(reading.next) : reading.jumps.back().to);
   // Its group has changed its subscription, or the topic is deleted.
@@ -68,47 +62,59 @@ void Unread::follow_commits(const Key& key, const history::Reading& reading) {
                            : run_.history().partitions().at(ref).deleted;
   own.taken = gave_up ? reading.next : std::min(next_record(ref, own.taken), reading.next);
 
-  if (!reading.waiting || now - *reading.waiting <= history::kStall)
-    own.clock = own.clock + (now - last_look_);
-  own.prefetched.grow(reading.next, own.clock);
+  own.prefetched.grow(reading.next, now);
   own.prefetched.keep(own.taken, reading.next);
-  const Duration age = own.prefetched.oldest(own.clock);
-  if (age <= kCommitDue) {
-    // An application may read everything and then commit once.
-    if (now - consumer.first_commit.value_or(now) > history::kStall)
-      own.earlier = own.earlier + own.overdue;
-    own.overdue = {};
-  } else if (own.overdue.ns > 0 || now - consumer.hindered > kCommitDue) {
-    own.overdue = std::max(own.overdue, age);
+  if (own.prefetched.oldest(now) > kCommitDue) {
+    own.overdue = std::max(own.overdue, uncounted_age(own.prefetched, reading, now));
+    return;
   }
+  // An application may read everything and then commit once.
+  if (first_commits_.contains(id) && now - first_commits_.at(id) > history::kStall)
+    own.earlier = own.earlier + own.overdue;
+  own.overdue = {};
 }
 
-void Unread::look(const CannotConnect& cannot_connect) {
-  const Instant now = run_.world().now();
+std::optional<Instant> Unread::taken_over(const Key& key, const history::Reading& reading) const {
+  const auto& [id, ref] = key;
   const std::vector<history::Reader>& readers = run_.history().readers();
+  if (readers[id].group.empty()) return std::nullopt;
+  for (const auto& [other, theirs] : run_.history().partitions().at(ref).readings) {
+    if (readers[other].group != readers[id].group) continue;
+    if (!theirs.wanted && theirs.next <= reading.next) continue;
+    const auto known = progress_.find({other, ref});
+    return known == progress_.end() ? last_look_ : known->second.arrived.value_or(last_look_);
+  }
+  return std::nullopt;
+}
+
+void Unread::follow_absence(const Key& key, const history::Reading& reading) {
+  const auto& [id, ref] = key;
+  const history::Reader& reader = run_.history().readers()[id];
+  const history::Partition& partition = run_.history().partitions().at(ref);
+  Progress& own = progress_[key];
+  own.arrived = reading.wanted ? std::optional(own.arrived.value_or(last_look_)) : std::nullopt;
+  const bool left_records = !reader.joins && !reading.wanted && !partition.deleted &&
+                            next_record(ref, reading.next) < partition.end;
+  const std::optional<Instant> until = left_records ? taken_over(key, reading) : run_.world().now();
+  if (!until) {
+    own.abandoned = own.abandoned.value_or(last_look_);
+    return;
+  }
+  const Duration gap = *until - std::exchange(own.abandoned, std::nullopt).value_or(*until);
+  // Without a group id, the next consumer with this client.id may be a new reader.
+  if (!reader.group.empty() && gap > history::kStall) own.handovers = own.handovers + gap;
+}
+
+void Unread::look() {
   const auto is_real = [this](history::ClientId client) {
     return run_.world().application(NodeIndex(client)) == nullptr;
   };
-  for (history::ReaderId id = 0; id < readers.size(); ++id) {
-    const history::Reader& reader = readers[id];
-    if (reader.clients.empty() || !std::ranges::all_of(reader.clients, is_real)) continue;
-    Consumer& own = consumers_[id];
-    const bool rebalanced = std::exchange(own.rebalances, reader.rebalances) != reader.rebalances;
-    if (rebalanced || cannot_commit(reader, cannot_connect)) own.hindered = now;
-  }
-  follow();
-}
-
-void Unread::follow() {
-  const std::vector<history::Reader>& readers = run_.history().readers();
   for (const auto& [ref, partition] : run_.history().partitions()) {
     for (const auto& [id, reading] : partition.readings) {
-      if (!consumers_.contains(id)) continue;
-      if (!readers[id].group.empty()) follow_commits({id, ref}, reading);
-      const bool waits = !readers[id].joins && !reading.wanted && !partition.deleted &&
-                         next_record(ref, reading.next) < partition.end;
-      std::optional<Instant>& since = progress_[{id, ref}].abandoned;
-      since = waits ? std::optional(since.value_or(last_look_)) : std::nullopt;
+      const history::Reader& reader = run_.history().readers()[id];
+      if (reader.clients.empty() || !std::ranges::all_of(reader.clients, is_real)) continue;
+      if (!reader.group.empty()) follow_commits({id, ref}, reading);
+      follow_absence({id, ref}, reading);
     }
   }
   last_look_ = run_.world().now();
@@ -117,18 +123,21 @@ void Unread::follow() {
 void Unread::add_to(run::Evidence& evidence,
                     const std::function<bool(history::ReaderId)>& has_left) const {
   const Instant now = run_.world().now();
-  std::map<std::pair<history::ReaderId, std::string>, Duration> prefetched, abandoned;
+  std::map<std::pair<history::ReaderId, std::string>, Duration> prefetched, abandoned, handovers;
   for (const auto& [key, own] : progress_) {
     const auto& [id, ref] = key;
     const std::pair of(id, run_.history().partitions().at(ref).topic);
-    if (!consumers_.contains(id) || !evidence.covers(of.second)) continue;
+    const history::Reading* reading = run_.history().reading(id, ref);
+    if (reading == nullptr || !evidence.covers(of.second)) continue;
     Duration last = own.overdue;
     // No commit will follow. A group that never commits is taken to have read all that it fetched.
     if (has_left(id))
-      last = consumers_.at(id).first_commit ? std::max(last, own.prefetched.oldest(own.clock))
-                                            : Duration{};
+      last = first_commits_.contains(id)
+                 ? std::max(last, uncounted_age(own.prefetched, *reading, now))
+                 : Duration{};
     prefetched[of] = std::max(prefetched[of], own.earlier + last);
     abandoned[of] = std::max(abandoned[of], now - own.abandoned.value_or(now));
+    handovers[of] = std::max(handovers[of], own.handovers);
   }
   const auto add = [&](const auto& times, std::string_view remark) {
     for (const auto& [of, time] : times) {
@@ -149,6 +158,7 @@ void Unread::add_to(run::Evidence& evidence,
       "them while the application did not poll");
   add(abandoned,
       "{} is gone, and records of {} have waited for {} s; it may have crashed, or finished");
+  add(handovers, "{} was gone, and records of {} waited for {} s for a consumer with its group id");
 }
 
 }  // namespace logarium::lab

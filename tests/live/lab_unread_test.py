@@ -14,6 +14,8 @@ from serving import PATIENCE_S, check, eventually
 UNREAD = 'longest unread'
 PREFETCHED = 'fetched records of orders and did not commit them'
 COMMIT_DUE_S = 7
+NO_MEMBER = {'GenerationIdOrMemberEpoch': -1}
+DENIED = {'error code': {'api': 'OffsetCommit', 'error': 'GROUP_AUTHORIZATION_FAILED'}}
 TO_ORDERS = b'\0\0' b'\0\0\0\1' b'\0\6orders' b'\0\0\0\0'  # a subscription in version 0
 
 
@@ -94,6 +96,87 @@ def test_automatic_commits_of_the_same_offset_are_no_progress():
                    'a doubt')
 
 
+def ask_to_commit(hand, joined, offset):
+    """Whatever the response is."""
+    offsets = [{'Name': 'orders', 'Partitions': [{'CommittedOffset': offset}]}]
+    hand.ask_coordinator('billing', 'OffsetCommit', 5, Topics=offsets, **joined)
+
+
+@with_each('member', 'no member')
+def test_refused_commits_show_how_far_the_application_is(how):
+    """Those of a tool do not."""
+    with Lab() as lab:
+        lab.client().produce(records(6))
+        billing, tool = lab.client('billing'), lab.client('tool')
+        joined = billing.join(subscription=TO_ORDERS) if how == 'member' else NO_MEMBER
+        lab.fault(DENIED)
+        billing.fetch(0)
+
+        def doubted():
+            ask_to_commit(billing, joined, 3)
+            ask_to_commit(tool, NO_MEMBER, 6)
+            return PREFETCHED in lab.judge(heal='none')['report']
+        eventually(doubted, 'a doubt')
+
+
+def test_refused_commit_of_all_records_leaves_no_doubt():
+    with Lab() as lab:
+        lab.client().produce(records(6))
+        billing = lab.client('billing')
+        joined = billing.join(subscription=TO_ORDERS)
+        billing.fetch(0)
+        await_note(lab, PREFETCHED)
+        lab.fault(DENIED)
+        ask_to_commit(billing, joined, 6)
+        check(PREFETCHED not in lab.judge()['report'], 'a doubt')
+
+
+def test_application_may_be_blocked_in_a_late_commit():
+    with Lab() as lab:
+        place(lab, range(6))
+        billing = by_hand(lab)
+        read(billing, 3)
+        lab.fault({'latency': {'api': 'OffsetCommit', 'messages': 'response', 'count': 1,
+                               'by': f'{COMMIT_DUE_S + 2}s'}})
+        billing.commit(asynchronous=False)
+        in_doubt(lab, 1, PREFETCHED)
+        billing.close()
+
+
+def test_hang_before_a_counted_stall_stays_in_doubt():
+    """Each of the two is shorter than the time in which a commit is due."""
+    with Lab() as lab:
+        shop, billing = lab.client(), lab.client('billing')
+        shop.produce(records(6))
+        joined = billing.join(subscription=TO_ORDERS)
+        billing.fetch(0)
+        billing.commit(joined, 3)
+        time.sleep(4)
+        shop.produce(records(1))
+        time.sleep(5)
+        billing.fetch(6)
+        billing.commit(joined, 7)
+        in_doubt(lab, 1, PREFETCHED)
+
+
+@with_each('first', 'second')
+def test_records_wait_until_the_next_consumer_with_the_group_id(successor):
+    with Lab() as lab:
+        shop, first, second = lab.client(), lab.client('first'), lab.client(successor)
+        shop.produce(records(3))
+        first.fetch(0)
+        first.commit(NO_MEMBER, 3)
+        first.close()
+        shop.produce(records(3))
+        await_note(lab, 'first is gone')
+        time.sleep(1)
+        second.fetch(3)
+        second.commit(NO_MEMBER, 6)
+        second.close()
+        in_doubt(lab, 1, 'first was gone')
+        check('is gone' not in lab.judge()['report'], 'the wait goes on')
+
+
 def test_fetch_of_the_java_client_shows_that_its_application_has_polled():
     with Lab() as lab:
         lab.client().produce(records(3))
@@ -143,7 +226,7 @@ def test_limit_on_reads_needs_a_consumer(count):
     with Lab() as lab:
         place(lab, range(3))
         has(lab.judge(expect={'at most': {count: '60s'}}), verdict='inconclusive')
-        lab.client('tool').commit({'GenerationIdOrMemberEpoch': -1}, 0)
+        lab.client('tool').commit(NO_MEMBER, 0)
         says(lab.judge(expect={'at most': {count: '60s'}})['reasons'], 'there is no consumer')
         lab.verdict({'at most': {'skipped': 0}})
 
