@@ -68,6 +68,7 @@ void Fetchers::follow(Env& env, Slot slot) {
   if (stopped_ || partition == nullptr || partition->offline()) return;
   const Follower* follower = partition->follower();
   if (follower == nullptr || !follower->leader || *follower->leader == env.setup.self) return;
+  if (follower->fetching == Fetching::kFenced) return;
   const auto key = std::pair(*follower->leader, fetcher_number(env, partition->ref()));
   const auto [at, fresh] =
       by_leader_.try_emplace(key, static_cast<std::uint32_t>(fetchers_.size()));

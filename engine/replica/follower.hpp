@@ -11,6 +11,7 @@
 //   kResolving  answered                                           kFetching (or kBackingOff)
 //   kBackingOff replica.fetch.backoff.ms passed                    kFetching
 //   any         FENCED_LEADER_EPOCH in the present epoch           kFenced
+//   any         out of the ISR during a controlled shutdown        kFenced
 //   any         a new leader epoch                                 kWaiting
 
 #include <optional>
