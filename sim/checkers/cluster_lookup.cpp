@@ -73,13 +73,4 @@ ReplicaState& ClusterState::replica(const At& at, PartitionState& state) {
   return state.states.back();
 }
 
-void ClusterState::set_promise(Uuid topic, const TopicPromise& promise) {
-  for (PartitionState& state : partitions_) {
-    if (state.ref.topic != topic) continue;
-    const std::int64_t least = state.promise.least_min_insync_replicas;
-    state.promise = promise;
-    state.promise.least_min_insync_replicas = std::min(least, promise.min_insync_replicas);
-  }
-}
-
 }  // namespace logarium::checkers

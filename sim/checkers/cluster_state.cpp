@@ -25,18 +25,6 @@ struct ClusterState::Folder {
   [[nodiscard]] Cause cause(std::string text) const {
     return {at.event, at.time, at.node, std::move(text)};
   }
-  // A loss that concerns every replica on this node.
-  void loss_on(NodeId id, LossEvent::Kind kind, std::string_view text) const {
-    const Cause why = cause(fmt::format(fmt::runtime(text), name_of(id)));
-    for (PartitionState& partition : self.partitions_) {
-      const ReplicaState* replica = partition.replica(id);
-      // A disk may be emptied before the replica that was placed on it has been made there.
-      const bool placed = metadata::contains(partition.replicas, id);
-      if (replica == nullptr && !(placed && kind == LossEvent::Kind::kWipe)) continue;
-      const Offset synced = replica == nullptr ? Offset(0) : replica->synced_end;
-      partition.losses.push_back({kind, why, id, synced});
-    }
-  }
 
   // ---- replicas -------------------------------------------------------------------------------
   void operator()(const note::ReplicaOpened& n) const {
@@ -376,6 +364,8 @@ struct ClusterState::Folder {
            std::nullopt, Offset(0)});
     }
     auto& assignments = partition.assignments;
+    const bool had_too_few = !assignments.empty() && std::ssize(assignments.rbegin()->second) <
+                                                         partition.effective_min_isr();
     if (assignments.empty() || assignments.rbegin()->second != partition.replicas) {
       assignments[n.partition_epoch] = partition.replicas;
     }
@@ -388,16 +378,23 @@ struct ClusterState::Folder {
     const PartitionEpoch expected(partition.partition_epoch.value() + 1);
     if (n.partition_epoch > expected) {
       partition.untold[expected] = PartitionEpoch(n.partition_epoch.value() - 1);
+      for (const NodeId id : partition.replicas) partition.protection.add(id);
     }
     const bool new_epoch = n.leader_epoch > partition.leader_epoch;
     partition.apply(n);
     partition.changed = at.time;
-    if (!leader) return;
-    partition.leaders.try_emplace(n.leader_epoch, *leader);
+    if (had_too_few) partition.weaken("the replication factor was raised");
+    partition.follow_isr();
+    if (leader) led_by(partition, n, new_epoch);
+  }
+  void led_by(PartitionState& partition, const note::PartitionCommitted& n, bool new_epoch) const {
+    partition.leaders.try_emplace(n.leader_epoch, n.leader);
     const bool allowed = partition.promise.unclean_leader_election || partition.unclean_asked;
-    if (last_known || (unclean && allowed)) partition.outsider = n.leader_epoch;
+    if (n.election == note::ElectionKind::kLastKnown ||
+        (n.election == note::ElectionKind::kUnclean && allowed))
+      partition.outsiders[n.leader_epoch] = partition.protection.since;
     // A broker may act by what was committed before the controller tells of it.
-    const ReplicaState* replica = partition.replica(*leader);
+    const ReplicaState* replica = partition.replica(n.leader);
     const bool leads = replica != nullptr && partition.legitimate(*replica);
     if (!new_epoch || !leads) return;
     partition.office = n.leader_epoch;
@@ -411,7 +408,7 @@ struct ClusterState::Folder {
                        self.node(replica.node).broker_state == note::BrokerState::kRunning;
     for (LossEvent& loss : partition.losses) {
       if (loss.replica != replica.id) continue;
-      if (whole && !elected && !loss.recovered) loss.recovered = at.event;
+      loss.over = loss.over || (whole && !elected);
       if (partition.misled() && loss.kind == LossEvent::Kind::kWipe &&
           loss.cause.event > partition.misread->cause.event)
         return partition.replica_removed(replica.id, at.event);
@@ -454,7 +451,8 @@ struct ClusterState::Folder {
       // Its clean-shutdown file has an older epoch, which the controller takes for a crash.
       if (!std::exchange(state->knows_epoch, self.has_zookeeper_) && state->fenced &&
           state->orderly)
-        loss_on(n.broker, LossEvent::Kind::kUncleanStop, "{} had stopped while it registered");
+        self.loss_on(at, n.broker, LossEvent::Kind::kUncleanStop,
+                     "{} had stopped while it registered");
     }
     state->silent = false;
     change_registration(n);
@@ -543,12 +541,13 @@ struct ClusterState::Folder {
       }
     }
     if (n.cause == note::EndCause::kPowerLoss) {
-      loss_on(state.id, LossEvent::Kind::kPowerLoss, "{} lost power");
+      self.loss_on(at, state.id, LossEvent::Kind::kPowerLoss, "{} lost power");
     } else if (n.cause != note::EndCause::kClean) {
-      loss_on(state.id, LossEvent::Kind::kUncleanStop, "{} stopped uncleanly");
+      self.loss_on(at, state.id, LossEvent::Kind::kUncleanStop, "{} stopped uncleanly");
     } else if (loading) {
       // It leaves no clean-shutdown file (KAFKA-13773).
-      loss_on(state.id, LossEvent::Kind::kUncleanStop, "{} stopped before it had loaded its logs");
+      self.loss_on(at, state.id, LossEvent::Kind::kUncleanStop,
+                   "{} stopped before it had loaded its logs");
     }
   }
   void operator()(const note::BytesLost& n) const { self.counts_.bytes_lost += n.bytes; }
@@ -556,7 +555,7 @@ struct ClusterState::Folder {
     node().rotten = false;
     node().emptied = cause(fmt::format("the disk of {} was wiped", name_of(node().id)));
     self.counts_.bytes_lost += n.bytes;
-    loss_on(node().id, LossEvent::Kind::kWipe, "the disk of {} was wiped");
+    self.loss_on(at, node().id, LossEvent::Kind::kWipe, "the disk of {} was wiped");
     for (PartitionState& partition : self.partitions_) {
       ReplicaState* replica = partition.replica(node().id);
       if (replica == nullptr) continue;

@@ -8,8 +8,8 @@
 // Logs are compared by hash chains: a chain folds (base, leader epoch, content) over all batches
 // from the log's start, so two logs agree below a batch boundary when their chains there are equal.
 
+#include <algorithm>
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -125,8 +125,37 @@ struct LossEvent {
   Cause cause;
   std::optional<NodeId> replica;
   Offset from;  // offsets at and above were touched, where that is known
-  // The event at which the replica was back in the ISR with all committed records.
-  std::optional<std::uint64_t> recovered = {};
+  // It explains no further loss: the replica is back in the ISR with all committed records, or a
+  // leader has taken office after the election.
+  bool over = false;
+};
+
+struct LossJudgement {
+  bool explained = false;
+  std::string reason;
+  std::vector<Cause> causes;
+};
+
+// What keeps the committed records safe.
+struct Protection {
+  // The last ISR that had min.insync.replicas members, and those that have joined it since. The
+  // failure of another replica explains no loss.
+  std::vector<NodeId> replicas;
+  // Fewer replicas than min.insync.replicas are eligible, although none of them has failed.
+  struct Weakened {
+    std::int64_t copies;
+    std::string_view when;  // a literal: "min.insync.replicas changed"
+  };
+  std::optional<Weakened> weakened;
+  // The last leader whose log was compared with the ghost, at which event, and its log end then.
+  NodeId leader{-1};
+  std::uint64_t since = 0;
+  Offset log_end;
+
+  [[nodiscard]] bool has(NodeId id) const { return std::ranges::count(replicas, id) > 0; }
+  void add(NodeId id) {
+    if (!has(id)) replicas.push_back(id);
+  }
 };
 
 // Where the ghost ended early, because a legitimate leader took office without committed records or
@@ -148,8 +177,10 @@ struct GhostCut {
   // The last event in which a leader from before the cut stepped down; it may have written till
   // then.
   std::uint64_t deposed_until = 0;
-  // In ZooKeeper mode the leader was the ISR's only member, which stays one whatever it loses.
-  bool last_standing = false;
+  // When the leader before took office, and its log end then.
+  std::uint64_t previous_since = 0;
+  Offset previous_end = {};
+  LossJudgement judgement = {};  // by the configuration of that time
 
   // Whether an acknowledgement before the cut was for records that had been removed already.
   [[nodiscard]] bool concerns_removed(Offset next, std::uint64_t acked) const {
@@ -182,9 +213,6 @@ struct TopicPromise {
   std::int64_t min_insync_replicas = 1;
   bool unclean_leader_election = false;
   std::string name = {};  // empty while it is not known
-  // The smallest min.insync.replicas that the topic has had: what was committed under it is as safe
-  // as that, whatever was promised later.
-  std::int64_t least_min_insync_replicas = std::numeric_limits<std::int64_t>::max();
 };
 
 // How far a client has handed a partition's records to its application.
@@ -214,9 +242,10 @@ struct PartitionState : cluster::Partition {
       false;  // an operator has asked for an unclean election, which needs no config
   // Who led in each committed leader epoch.
   std::map<LeaderEpoch, NodeId> leaders;
-  LeaderEpoch outsider{-1};  // the newest of them that an election from outside the ISR began
-  LeaderEpoch office{-1};    // the newest of them whose leader has taken office
-  Offset office_end;         // where that leader's log ended then
+  // Those that an election from outside the ISR began, with Protection::since of that time.
+  std::map<LeaderEpoch, std::uint64_t> outsiders;
+  LeaderEpoch office{-1};  // the newest of them whose leader has taken office
+  Offset office_end;       // where that leader's log ended then
   // Committed records.
   LogEntries ghost;
   Offset ghost_start;  // raised by retention and DeleteRecords
@@ -227,6 +256,7 @@ struct PartitionState : cluster::Partition {
   std::shared_ptr<const ReplicaState> kept_leader;  // see keep_last_leader()
   LeaderEpoch kept_office{-1};
   std::vector<LossEvent> losses;
+  Protection protection;
   std::optional<Misread> misread;  // until it ends, what the logs hold is not judged
   std::vector<Reader> readers;     // in the order in which they showed up
   // Each log start that removed more than any replica had before, with its event.
@@ -260,7 +290,7 @@ struct PartitionState : cluster::Partition {
   // Whether what a leader wrote in that epoch may be gone because an election from outside the ISR
   // replaced it: until it hears of that, it may still acknowledge and serve what it alone has.
   [[nodiscard]] bool replaced_from_outside(LeaderEpoch written_in) const {
-    return written_in < outsider;
+    return outsiders.upper_bound(written_in) != outsiders.end();
   }
   // Whether the replica acts by the newest committed leader epoch, in this incarnation.
   [[nodiscard]] bool current(const ReplicaState& replica) const {
@@ -290,8 +320,11 @@ struct PartitionState : cluster::Partition {
   // back.
   [[nodiscard]] bool same_up_to(const LogEntries& one, const LogEntry& last,
                                 const LogEntries& other, const LogEntry& other_last) const;
-  // The smallest that any of its records may have been committed with.
-  [[nodiscard]] std::int64_t least_min_isr() const;
+  // These keep `protection`: after a committed change, after one that may leave too few replicas
+  // eligible, and after a new leader was judged.
+  void follow_isr();
+  void weaken(std::string_view when);
+  void protect_from(std::uint64_t event, const ReplicaState& new_leader);
   // Offset up to which the log agrees with the ghost: the end of the last common batch, at most
   // min(limit, ghost's end). Equals the ghost's boundary below `limit` when they agree.
   [[nodiscard]] bool agrees(const ReplicaState& replica, Offset limit) const;
@@ -395,6 +428,9 @@ class ClusterState {
   void set_rot(NodeIndex node, const std::vector<world::Disk::Rot>& rot) {
     nodes_[node.value()].rot = rot;
   }
+  void set_elr(bool enabled) { has_elr_ = enabled; }
+  // A failure of every replica on the broker, whose name replaces "{}" in the text.
+  void loss_on(const At& at, NodeId broker, LossEvent::Kind kind, std::string_view text);
   void member_stopped(NodeIndex node) { groups_.process_ended(node); }
   void ask_unclean(std::size_t partition) { partitions_.at(partition).unclean_asked = true; }
 
@@ -409,6 +445,8 @@ class ClusterState {
   [[nodiscard]] const NodeState* server(NodeId id) const;
   [[nodiscard]] std::optional<NodeIndex> server_index(NodeId id) const;
   [[nodiscard]] bool has_zookeeper() const { return has_zookeeper_; }
+  // The ISR has one member, which without an ELR stays in it whatever it loses.
+  [[nodiscard]] bool last_standing(const PartitionState& partition) const;
   [[nodiscard]] const cluster::Controllers& controllers() const { return controllers_; }
   [[nodiscard]] const Counts& counts() const { return counts_; }
   [[nodiscard]] const Sends& sends() const { return sends_; }
@@ -448,6 +486,7 @@ class ClusterState {
   std::vector<NodeState> nodes_;
   std::map<NodeId, NodeIndex> servers_;
   cluster::Controllers controllers_;
+  bool has_elr_ = true;  // as the cluster is configured, even if the rule is off
   bool has_zookeeper_ = false;
   Counts counts_;
   Sends sends_;

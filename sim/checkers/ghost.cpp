@@ -1,8 +1,8 @@
 // How the ghost of a partition grows and is cut: the reference log of what was ever committed.
 #include <algorithm>
-#include <bit>
 
 #include "sim/checkers/cluster_state.hpp"
+#include "sim/checkers/loss_judgement.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -53,6 +53,7 @@ void ClusterState::share_chunk(PartitionState& state) const {
 void ClusterState::take_office(const At& at, PartitionState& state, const ReplicaState& leader) {
   // Retention is each replica's own affair. What it removed before it led is gone from now on.
   const Offset removed = std::min(leader.removed_below, leader.log_start);
+  const std::size_t cuts = state.cuts.size();
   if (state.begins_beyond(leader)) {
     cut_ghost(at, state, leader);
     state.ghost_start = removed;
@@ -60,6 +61,13 @@ void ClusterState::take_office(const At& at, PartitionState& state, const Replic
     state.ghost_start = std::max(state.ghost_start, removed);
     cut_ghost(at, state, leader);
   }
+  if (state.cuts.size() > cuts) {
+    GhostCut& made = state.cuts.back();
+    made.previous_since = state.protection.since;
+    made.previous_end = state.protection.log_end;
+    made.judgement = judge(*this, state, made);
+  }
+  state.protect_from(at.event, leader);
   // What its predecessor committed and told it, before either heard of the election, it holds
   // committed from the first instant on.
   commit(state, leader, std::min(leader.high_watermark, leader.log_end));
@@ -74,7 +82,7 @@ void ClusterState::cut_ghost(const At& at, PartitionState& state, const ReplicaS
     // what nobody else has. Truncations will tell how far that went.
     const LeaderEpoch last_cut =
         state.cuts.empty() ? LeaderEpoch(-1) : state.cuts.back().leader_epoch;
-    if (last_cut < state.outsider) {
+    if (state.replaced_from_outside(last_cut)) {
       const Offset at_end = state.ghost_end;
       Offset reach = at_end;
       for (const ReplicaState& replica : state.states) {
@@ -104,7 +112,6 @@ void ClusterState::cut_ghost(const At& at, PartitionState& state, const ReplicaS
                     leader.id, leader.leader_epoch,
                     0,         state.ghost_end,
                     {},        anew};
-  cut_made.last_standing = has_zookeeper_ && std::has_single_bit(state.isr.value());
   const std::size_t first = entries_below(state.ghost, from);
   if (first < state.ghost.size()) cut_made.oldest_write = state.ghost[first].event;
   for (std::size_t i = entries_below(state.ghost, anew); i < state.ghost.size(); ++i) {

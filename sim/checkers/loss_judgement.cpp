@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "sim/checkers/names.hpp"
@@ -28,83 +29,117 @@ bool takes_bytes(LossEvent::Kind kind) {
   return false;
 }
 
+// What has happened since the oldest lost record was written, and is not over.
+struct Failures {
+  std::set<NodeId> damaged;  // lost stored bytes
+  std::set<NodeId> hit;      // those of them that protected the records
+  std::set<NodeId> stopped;  // protecting replicas that stopped uncleanly, or were hit
+  bool unclean = false, last_known = false;  // elections
+  std::vector<Cause> causes;
+};
+
+Failures failures_before(const PartitionState& partition, const GhostCut& cut) {
+  using Kind = LossEvent::Kind;
+  Failures out;
+  for (const LossEvent& loss : partition.losses) {
+    const bool failure =
+        loss.replica && (takes_bytes(loss.kind) || loss.kind == Kind::kUncleanStop);
+    if (loss.cause.event < cut.oldest_write || (failure && loss.over)) continue;
+    out.causes.push_back(loss.cause);
+    if (loss.over) continue;
+    if (failure && takes_bytes(loss.kind)) out.damaged.insert(*loss.replica);
+    if (failure && partition.protection.has(*loss.replica)) {
+      out.stopped.insert(*loss.replica);
+      if (takes_bytes(loss.kind)) out.hit.insert(*loss.replica);
+    }
+    out.unclean = out.unclean || loss.kind == Kind::kUncleanElection;
+    out.last_known = out.last_known || loss.kind == Kind::kLastKnownElection;
+  }
+  // The controller may have elected and deposed others before it told of one.
+  out.unclean = out.unclean || (out.last_known && partition.promise.unclean_leader_election &&
+                                !partition.untold.empty());
+  return out;
+}
+
+std::string lost_data_text(std::size_t replicas) {
+  return fmt::format("{} lost data that {} had stored", replicas_text(replicas),
+                     replicas == 1 ? "it" : "they");
+}
+
+// Empty if there is none.
+std::string explanation_of(const ClusterState& state, const PartitionState& partition,
+                           NodeId leader, const Failures& failures) {
+  if (partition.misled()) return partition.misread->what();
+  const std::int64_t copies = protected_copies(partition);
+  const bool too_many = std::ssize(failures.hit) >= copies;
+  // Then a clean election would have lost records, too.
+  const bool all_hit = too_many && failures.damaged.contains(leader) &&
+                       failures.hit.size() == partition.protection.replicas.size();
+  if (failures.unclean && !all_hit &&
+      (partition.promise.unclean_leader_election || partition.unclean_asked)) {
+    return fmt::format("{} allowed a replica that lacked records to become leader",
+                       partition.promise.unclean_leader_election
+                           ? "unclean.leader.election.enable=true"
+                           : "an operator's unclean election");
+  }
+  if (too_many) return lost_data_text(failures.damaged.size()) + "; " + protection_text(partition);
+  if (state.last_standing(partition) && failures.hit.contains(leader)) {
+    return fmt::format(
+        "{} lost data that it had stored, and led as the last member of the ISR; {} "
+        "has no ELR (KIP-966), so min.insync.replicas does not prevent that",
+        name_of(leader), state.has_zookeeper() ? "ZooKeeper mode" : "the cluster");
+  }
+  if (!failures.last_known || std::ssize(failures.stopped) < copies) return {};
+  return fmt::format(
+      "{} stopped uncleanly, so none of them was eligible (KIP-966) and the last known leader "
+      "was elected; {}",
+      replicas_text(failures.stopped.size()), protection_text(partition));
+}
+
 }  // namespace
 
 std::string replicas_text(std::size_t count) {
   return count == 1 ? "1 replica" : fmt::format("{} replicas", count);
 }
 
-std::string protection_text(std::int64_t min_isr) {
-  return min_isr <= 1
-             ? "min.insync.replicas=1 tolerates no such loss"
-             : fmt::format("min.insync.replicas={} tolerates the loss of {}", min_isr, min_isr - 1);
+std::int64_t protected_copies(const PartitionState& partition) {
+  const auto& weakened = partition.protection.weakened;
+  const std::int64_t min_isr = partition.effective_min_isr();
+  return weakened ? std::min(weakened->copies, min_isr) : min_isr;
 }
 
-LossJudgement judge(const PartitionState& partition, const GhostCut& cut) {
-  LossJudgement judgement;
-  std::set<NodeId> hit;
-  std::set<NodeId> stopped;
-  bool unclean = false;
-  bool last_known = false;
-  for (const LossEvent& loss : partition.losses) {
-    if (loss.cause.event < cut.oldest_write || loss.cause.event > cut.event) continue;
-    const bool failure = takes_bytes(loss.kind) || loss.kind == LossEvent::Kind::kUncleanStop;
-    if (failure && loss.recovered && *loss.recovered < cut.event) continue;
-    judgement.causes.push_back(loss.cause);
-    if (takes_bytes(loss.kind) && loss.replica) hit.insert(*loss.replica);
-    if (loss.kind == LossEvent::Kind::kUncleanStop && loss.replica) stopped.insert(*loss.replica);
-    unclean = unclean || loss.kind == LossEvent::Kind::kUncleanElection;
-    // The controller may have elected and deposed others before it told of one.
-    unclean = unclean || (loss.kind == LossEvent::Kind::kLastKnownElection &&
-                          partition.promise.unclean_leader_election && !partition.untold.empty());
-    last_known = last_known || loss.kind == LossEvent::Kind::kLastKnownElection;
+std::string protection_text(const PartitionState& partition) {
+  const std::int64_t copies = protected_copies(partition);
+  if (const auto& weakened = partition.protection.weakened;
+      weakened && copies < partition.effective_min_isr()) {
+    return fmt::format("the ISR had only {} when {}",
+                       replicas_text(static_cast<std::size_t>(copies)), weakened->when);
   }
+  return fmt::format("{}{} tolerates {}",
+                     copies < partition.promise.min_insync_replicas ? "replication factor "
+                                                                    : "min.insync.replicas=",
+                     copies,
+                     copies <= 1 ? "no such loss" : fmt::format("the loss of {}", copies - 1));
+}
+
+LossJudgement judge(const ClusterState& state, const PartitionState& partition,
+                    const GhostCut& cut) {
+  Failures failures = failures_before(partition, cut);
   const ReplicaState* leader = partition.replica(cut.leader);
-  judgement.causes.push_back(
+  failures.causes.push_back(
       {cut.event, cut.time, leader == nullptr ? world::NodeIndex() : leader->node,
        fmt::format("{} became leader in leader epoch {} without the committed records {} to {}",
                    name_of(cut.leader), cut.leader_epoch.value(), cut.from.value(),
                    cut.to.value() - 1)});
-  const std::int64_t promised = partition.least_min_isr();
-  stopped.insert(hit.begin(), hit.end());
-  if (partition.misled() && partition.misread->cause.event <= cut.event) {
-    judgement.explained = true;
-    judgement.reason = partition.misread->what();
-  } else if (unclean && partition.promise.unclean_leader_election) {
-    judgement.explained = true;
-    judgement.reason =
-        "unclean.leader.election.enable=true allowed a replica that lacked records to become "
-        "leader";
-  } else if (unclean && partition.unclean_asked) {
-    judgement.explained = true;
-    judgement.reason =
-        "an operator's unclean election allowed a replica that lacked records to become leader";
-  } else if (static_cast<std::int64_t>(hit.size()) >= promised) {
-    judgement.explained = true;
-    judgement.reason = fmt::format("{} lost data that {} had stored; {}", replicas_text(hit.size()),
-                                   hit.size() == 1 ? "it" : "they", protection_text(promised));
-  } else if (cut.last_standing && hit.contains(cut.leader)) {
-    judgement.explained = true;
-    judgement.reason = fmt::format(
-        "{} lost data that it had stored, and led as the last member of the ISR; ZooKeeper mode "
-        "has no ELR (KIP-966), so min.insync.replicas does not prevent that",
-        name_of(cut.leader));
-  } else if (last_known && static_cast<std::int64_t>(stopped.size()) >= promised) {
-    judgement.explained = true;
-    judgement.reason = fmt::format(
-        "{} stopped uncleanly, so none of them was eligible (KIP-966) and the last known leader "
-        "was elected; {}",
-        replicas_text(stopped.size()), protection_text(promised));
-  } else {
-    judgement.reason = "no fault explains it: ";
-    judgement.reason +=
-        hit.empty()
-            ? "no replica lost stored data"
-            : fmt::format("only {} lost data that {} had stored, and {}", replicas_text(hit.size()),
-                          hit.size() == 1 ? "it" : "they", protection_text(promised));
-    if (unclean) judgement.reason += "; the topic does not allow unclean elections";
-  }
-  return judgement;
+  std::string reason = explanation_of(state, partition, cut.leader, failures);
+  if (!reason.empty()) return {true, std::move(reason), std::move(failures.causes)};
+  reason = "no fault explains it: ";
+  reason += failures.hit.empty()
+                ? "no in-sync replica lost stored data"
+                : fmt::format("only {}, and {}", lost_data_text(failures.hit.size()),
+                              protection_text(partition));
+  if (failures.unclean) reason += "; the topic does not allow unclean elections";
+  return {false, std::move(reason), std::move(failures.causes)};
 }
 
 }  // namespace logarium::checkers

@@ -124,10 +124,6 @@ std::int64_t PartitionState::effective_min_isr() const {
   return std::min(promise.min_insync_replicas, count);
 }
 
-std::int64_t PartitionState::least_min_isr() const {
-  return std::min(promise.least_min_insync_replicas, effective_min_isr());
-}
-
 bool PartitionState::agrees(const ReplicaState& replica, Offset limit) const {
   const std::size_t count = entries_below(ghost, std::min(limit, replica.log_end));
   if (count == 0) return true;

@@ -5,7 +5,6 @@
 
 #include "engine/base/note_client.hpp"
 #include "sim/checkers/base_checker.hpp"
-#include "sim/checkers/loss_judgement.hpp"
 #include "sim/checkers/properties.hpp"
 
 namespace logarium::checkers {
@@ -92,10 +91,25 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     const std::size_t at = entry_at(log, batch.base);
     return at < log.size() && log[at].content == batch.content;
   }
-  static bool never_committed(const PartitionState& partition, const Acked& batch) {
+  // The leader before the cut's own lacked it already.
+  static bool gone_before(const GhostCut& cut, const Acked& batch) {
+    return batch.event < cut.previous_since && !holds(cut.lost, batch) &&
+           (batch.base < cut.to || batch.base >= cut.previous_end);
+  }
+  // It was acknowledged by a leader that had not heard of an election from outside the ISR.
+  static bool by_deposed_leader(const ClusterState& state, const PartitionState& partition,
+                                const Acked& batch) {
+    const auto sent = state.sends().find(partition.ref, batch.content);
+    if (!sent || committed(partition, batch)) return false;
+    const auto next = partition.outsiders.upper_bound(sent->written_in);
+    return next != partition.outsiders.end() && next->second <= batch.event;
+  }
+  static bool committed(const PartitionState& partition, const Acked& batch) {
     const auto took = [&batch](const GhostCut& cut) { return holds(cut.lost, batch); };
-    return batch.acks == 1 && !holds(partition.ghost, batch) &&
-           std::ranges::none_of(partition.cuts, took);
+    return holds(partition.ghost, batch) || std::ranges::any_of(partition.cuts, took);
+  }
+  static bool never_committed(const PartitionState& partition, const Acked& batch) {
+    return batch.acks == 1 && !committed(partition, batch);
   }
   // Retention has removed what stood at its offset, but that was another batch.
   static bool replaced_before_commit(const PartitionState& partition, const Acked& batch) {
@@ -132,11 +146,11 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
       // A cut after the acknowledgement took all from there on, known to be committed or not.
       const bool beyond = batch.base >= cut.to && cut.event <= batch.event;
       if (beyond || next <= cut.from || written_after(state, partition.ref, batch, cut)) continue;
-      judgement = judge(partition, cut);
+      if (gone_before(cut, batch)) continue;
+      judgement = cut.judgement;
       if (judgement.explained) break;
     }
-    const auto sent = state.sends().find(partition.ref, batch.content);
-    if (!judgement.explained && sent && partition.replaced_from_outside(sent->written_in)) {
+    if (!judgement.explained && by_deposed_leader(state, partition, batch)) {
       judgement = {
           true,
           "an election from outside the ISR had replaced the leader that acknowledged the records",

@@ -4,7 +4,6 @@
 #include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/fork.hpp"
-#include "sim/checkers/loss_judgement.hpp"
 #include "sim/checkers/properties.hpp"
 
 namespace logarium::checkers {
@@ -27,7 +26,7 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
     if (partition.cuts.empty() || partition.cuts.back().event != at.event) return;
     const GhostCut& cut = partition.cuts.back();
     if (cut.from == cut.to) return;
-    LossJudgement judgement = judge(partition, cut);
+    LossJudgement judgement = cut.judgement;
     if (judgement.explained) {
       findings.explained({partition.ref, cut.from, cut.to, at.event, at.time,
                           std::move(judgement.reason), std::move(judgement.causes), false});

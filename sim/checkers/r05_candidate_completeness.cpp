@@ -48,7 +48,7 @@ class CandidateCompleteness final : public CheckerOf<CandidateCompleteness> {
       if (replica.leader_epoch.value() < 0 || replica.log_end >= partition.ghost_end) continue;
       if (replica.leading) continue;
       if ((outsider != outsiders_.end() && outsider->second == replica.id) ||
-          judge(partition, cut_by(partition, replica, at)).explained) {
+          judge(state, partition, cut_by(partition, replica, at)).explained) {
         findings.excuse(kCandidateCompleteness, Excuse::kLostRecords,
                         {at.event, partition.ref, replica.log_end, name_of(replica.id)});
         continue;

@@ -65,11 +65,6 @@ class Sends {
   //    in partitions without records only: once another producer's are there, it may begin so after
   //    it was refused).
   [[nodiscard]] bool sent_anew(PartitionRef partition, const SentBatch& batch) const;
-  // Whether that may be so of any batch.
-  [[nodiscard]] bool any_sent_anew(PartitionRef partition) const {
-    const auto at = refused_.find(partition);
-    return at != refused_.end() && !at->second.empty();
-  }
 
  private:
   struct Refusal {

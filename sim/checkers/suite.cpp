@@ -10,6 +10,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/client/command.hpp"
 #include "engine/protocol/messages/elect_leaders.hpp"
+#include "engine/protocol/messages/unregister_broker.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/catalogue.hpp"
 #include "sim/checkers/foreign_server.hpp"
@@ -166,6 +167,14 @@ void Suite::hear_of_input(const world::World& world, const world::EventView& eve
       case protocol::ApiKey::kElectLeaders:
         if (protocol::is<protocol::ElectLeadersRequest>(message))
           hear_of_election(world, event.node, message);
+        return;
+      case protocol::ApiKey::kUnregisterBroker:
+        if (protocol::is<protocol::UnregisterBrokerRequest>(message)) {
+          state_.loss_on({event.number, event.time, event.node},
+                         NodeId(protocol::as<protocol::UnregisterBrokerRequest>(message).broker_id),
+                         LossEvent::Kind::kUncleanStop,
+                         "{} was unregistered, which counts as an unclean stop");
+        }
         return;
       case protocol::ApiKey::kDeleteRecords:
       case protocol::ApiKey::kOffsetCommit:

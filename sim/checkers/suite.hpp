@@ -29,6 +29,7 @@ class Suite {
 
   // Learns the world's nodes. REQUIRES: called before the first event of each.
   void start(const world::World& world);
+  void set_elr(bool enabled) { state_.set_elr(enabled); }
   // A node that stands for a real client belongs to the group.
   void hear_of_member(world::NodeIndex node, const std::string& group) {
     state_.introduce_member(node, group, "", false);

@@ -79,7 +79,7 @@ std::optional<Unavailability> explained_unavailability(const ClusterState& state
     failed.insert(*loss.replica);
     if (!first) first = loss.cause.event;
   }
-  const std::int64_t promised = partition.effective_min_isr();
+  const std::int64_t promised = protected_copies(partition);
   if (!wiped || static_cast<std::int64_t>(failed.size()) < promised) return std::nullopt;
   Unavailability found;
   found.partition = partition.ref;
@@ -87,7 +87,7 @@ std::optional<Unavailability> explained_unavailability(const ClusterState& state
   found.explanation = fmt::format(
       "{} stopped uncleanly or lost stored data, so none of them is eligible (KIP-966), and the "
       "disk of {}, the last known leader, was wiped; {}",
-      replicas_text(failed.size()), name_of(*last), protection_text(promised));
+      replicas_text(failed.size()), name_of(*last), protection_text(partition));
   for (const LossEvent& loss : partition.losses) {
     if (loss.cause.event < *first || part_of(loss.kind) == Part::kNone) continue;
     found.causes.push_back(loss.cause);

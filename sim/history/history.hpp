@@ -109,10 +109,11 @@ enum class Skip : std::uint8_t {
   kCommittedEarly,
   kSeek,
   kTruncation,  // the log was truncated below the position, and the reader did not notice
+  kOffsetsLost,
   kUnknown,
   kNewStart,  // no skip: another consumer with the same client.id began there
 };
-inline constexpr std::size_t kSkipReasons = 7;
+inline constexpr std::size_t kSkipReasons = 8;
 
 // One reader in one partition.
 struct Reading {

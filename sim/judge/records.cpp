@@ -143,6 +143,8 @@ std::string_view to_string(history::Skip reason) {
       return "offset out of range";
     case Skip::kOffsetsExpired:
       return "offsets expired";
+    case Skip::kOffsetsLost:
+      return "offsets lost";
     case Skip::kCommittedEarly:
       return "committed before processing";
     case Skip::kSeek:

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "engine/base/printable.hpp"
@@ -20,19 +21,25 @@ namespace {
 
 // Where a leader refused batches as out of sequence. One that does not know a producer takes any of
 // its batches as the first; an earlier one, sent to a leader that died, then waits in vain.
-std::string out_of_sequence(const Run& run) {
+std::string out_of_sequence(const Outcome& outcome) {
   constexpr int kNamed = 6;
+  std::set<std::pair<std::string, std::int32_t>> partitions;
+  for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
+    for (const Impact::Reason& reason : wait.reasons) {
+      if (reason.cause.why == Why::kOutOfSequence && reason.lasted > history::kStall)
+        partitions.emplace(wait.topic, wait.partition);
+    }
+  }
   std::string found;
   int count = 0;
-  for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
-    if (!run.suite().state().sends().any_sent_anew(partition.ref) || ++count > kNamed) continue;
-    found += (found.empty() ? "" : ", ") + checkers::name_of(partition.ref);
+  for (const auto& [topic, partition] : partitions) {
+    if (++count <= kNamed) found += fmt::format("{}{}-{}", count > 1 ? ", " : "", topic, partition);
   }
   return count > kNamed ? fmt::format("{} and {} more", found, count - kNamed) : found;
 }
 
 // "producers reported errors for 15 records: REQUEST_TIMED_OUT 15"
-void add_failed_sends(Outcome& outcome, const Run& run) {
+void add_failed_sends(Outcome& outcome) {
   std::map<std::int16_t, std::int64_t> failed;
   std::int64_t blocked = 0;
   for (const Records::Producer& one : outcome.records.producers) {
@@ -60,7 +67,7 @@ void add_failed_sends(Outcome& outcome, const Run& run) {
   }
   const bool timed_out =
       failed.contains(static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut));
-  if (const std::string where = out_of_sequence(run); timed_out && !where.empty()) {
+  if (const std::string where = out_of_sequence(outcome); timed_out && !where.empty()) {
     remark += fmt::format(
         "; leaders of {} refused batches as out of sequence, which they do until "
         "delivery.timeout.ms when a later batch came first (KAFKA-14359)",
@@ -165,7 +172,7 @@ void add_notices(Outcome& outcome, const Run& run) {
 
 void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   outcome.remarks = evidence.remarks;
-  add_failed_sends(outcome, run);
+  add_failed_sends(outcome);
   add_unstored_sends(outcome);
   add_slow_replication(outcome);
   if (evidence.real_clients && evidence.clients.empty())

@@ -313,9 +313,7 @@ Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to
   if (to <= run_.suite().state().find(ref)->ghost_start) return Skip::kOutOfRange;
   if (hint.committed == to) return Skip::kCommittedEarly;
   if (!hint.committed || *hint.committed >= Offset(0)) return Skip::kSeek;
-  const history::Reading* reading = history().reading(reader, ref);
-  return reading != nullptr && reading->committed ? Skip::kOffsetsExpired
-                                                  : Skip::kNoCommittedOffset;
+  return run::missing_offset(run_.suite().state(), history(), reader, ref);
 }
 
 void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,

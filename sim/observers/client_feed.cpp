@@ -12,6 +12,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/client/command.hpp"
 #include "engine/metadata/partition.hpp"
+#include "sim/checkers/group_judgement.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 
@@ -40,7 +41,7 @@ std::uint64_t next_ended_batch(const std::vector<Note>& notes, std::size_t& at) 
 }
 
 history::Skip reason_for(const note::PositionReset& reset, const checkers::ClusterState& state,
-                         const history::Reading* reading, bool without_offset) {
+                         history::Skip missing, bool without_offset) {
   using history::Skip;
   const checkers::PartitionState* partition = state.find(reset.partition);
   if (reset.cause == note::ResetCause::kOutOfRange) return Skip::kOutOfRange;
@@ -49,11 +50,22 @@ history::Skip reason_for(const note::PositionReset& reset, const checkers::Clust
   if (!without_offset) {
     return reset.cause == note::ResetCause::kSeek ? Skip::kSeek : Skip::kCommittedEarly;
   }
-  return reading != nullptr && reading->committed ? Skip::kOffsetsExpired
-                                                  : Skip::kNoCommittedOffset;
+  return missing;
 }
 
 }  // namespace
+
+history::Skip missing_offset(const checkers::ClusterState& state, const history::History& history,
+                             history::ReaderId reader, PartitionRef ref) {
+  const history::Reading* reading = history.reading(reader, ref);
+  if (reading == nullptr || !reading->committed) return history::Skip::kNoCommittedOffset;
+  const checkers::GroupState* group =
+      state.groups().find(group_ref(history.readers()[reader].group));
+  const checkers::GroupPartition* stored = group == nullptr ? nullptr : group->find(ref);
+  const bool lost = stored != nullptr && stored->last_written &&
+                    checkers::forgotten(state, *group, stored->last_written->event);
+  return lost ? history::Skip::kOffsetsLost : history::Skip::kOffsetsExpired;
+}
 
 ClientFeed::ClientFeed(const world::World& world, const scenario::Driver& driver)
     : clients_(world.size()) {
@@ -358,9 +370,9 @@ void ClientFeed::on_reader_note(const Scene& scene, NodeIndex node, const Note& 
   if (const auto* reset = note.get_if<note::PositionReset>()) {
     const bool without_offset =
         client.without_offset.erase(reset->partition) > 0 || !history_.readers()[reader].joins;
-    const history::Skip why =
-        reason_for(*reset, scene.state, history_.reading(reader, reset->partition),
-                   without_offset && reset->cause != note::ResetCause::kSeek);
+    const history::Skip why = reason_for(
+        *reset, scene.state, missing_offset(scene.state, history_, reader, reset->partition),
+        without_offset && reset->cause != note::ResetCause::kSeek);
     history_.positioned(reader, reset->partition, reset->to, why, scene.world.now());
     skip_invisible(scene.state, reset->partition);
   } else if (const auto* found = note.get_if<note::TruncationDetected>()) {

@@ -35,6 +35,7 @@ Run::State::State(scenario::Built built, const scenario::PlanRef& plan, scenario
       feed(world, driver),
       patient(openness == scenario::Openness::kClosed && !has_deadline(plan->model)) {
   suite.start(world);
+  suite.set_elr(plan->model.cluster.elr);
   // The clients of a run that is open may set quotas themselves.
   if (openness != scenario::Openness::kClosed) hindrances.watch_quotas();
   for (const scenario::Fault& fault : plan->model.faults) {

@@ -41,7 +41,9 @@ bool votes(world::NodeIndex node, const Roster& roster) {
 
 }  // namespace
 
-Budget::Budget(const Plan& plan) : keeps_(plan.model.budget == BudgetKind::kKeep) {
+Budget::Budget(const Plan& plan)
+    : keeps_(plan.model.budget == BudgetKind::kKeep),
+      has_elr_(plan.model.cluster.elr && !plan.model.cluster.has_zookeeper()) {
   const std::int64_t otherwise = min_isr_of(plan.model.cluster.config, 1);
   for (const Topic& topic : plan.model.topics) {
     min_isr_[topic.name] = min_isr_of(topic.config, otherwise);
@@ -128,7 +130,7 @@ bool Budget::allows(const Descriptor& kind, world::NodeIndex node, const Roster&
   for (const auto& [ref, partition] : watch.partitions()) {
     if (!holds(partition.replicas, *id)) continue;
     // Without ELR any member of the ISR may become its last, and then leads with what it has.
-    if (!roster.zookeepers.empty() && kind.loses_state() && partition.in(partition.isr, *id)) {
+    if (!has_elr_ && kind.loses_state() && partition.in(partition.isr, *id)) {
       return false;
     }
     std::int64_t harmed = 0;

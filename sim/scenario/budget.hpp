@@ -91,7 +91,7 @@ class Budget {
   void on_registered(const note::BrokerRegistered& registered, const Watch& watch);
   void on_committed(PartitionRef partition, const Watch& watch);
 
-  bool keeps_;
+  bool keeps_, has_elr_;
   std::map<std::string, std::int64_t> min_isr_;
   Copies copies_;  // that are lost or distrusted
   std::map<NodeId, Broker> brokers_;

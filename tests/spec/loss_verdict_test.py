@@ -3,9 +3,12 @@
 
 import unittest
 
-from verdict_test import Case, producer, run
+from verdict_test import Case, member, producer, reader_in, run
 
-TOPIC = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}
+MIN_ISR, UNCLEAN = 'min.insync.replicas', 'unclean.leader.election.enable'
+TOPIC = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {MIN_ISR: 2}}
+UNREPLICATED = [{'at': '2s', 'for': '3s', 'cut': {'from': 'broker(1)', 'to': 'brokers'}},
+                {'at': '4s', 'for': '15s', 'crash': 'broker(1)'}]
 # It is back in the ISR long before the other faults.
 EARLIER = {'at': '1s', 'for': '1s', 'power loss': 'broker(3)'}
 # Broker 1 is left in the ISR and broker 2 in the ELR; broker 1 returns without its records.
@@ -13,20 +16,97 @@ LAST_IN_SYNC = [{'at': '20s', 'stop': 'broker(3)'}, {'at': '23s', 'for': '17s', 
                 {'at': '26s', 'for': '1s', 'power loss': 'broker(1)'}]
 
 
-def outcome(faults, **more):
-    return run(topics=[TOPIC], clients=[producer(rate='10/s')], faults=faults,
-               disk={'torn': False}, duration='80s', **more)
+def outcome(faults, topic=None, sends=None, **more):
+    return run(topics=[{**TOPIC, **(topic or {})}], faults=faults, disk={'torn': False},
+               clients=[producer(rate='10/s', config=sends or {})], duration='100s', **more)
+
+
+def change(at, name, value):
+    return {'at': at, 'change config': {'topic': 't', 'config': {name: value}}}
+
+
+class Bugs(Case):
+    """Only the rule that is off loses records, whatever else has happened."""
+
+    def violates(self, rule, faults, **more):
+        self.assertEqual(outcome(faults, **more)['counts']['lost'], 0)
+        result = outcome(faults, rules={'off': rule}, **more)
+        self.assertGreater(result['counts']['lost'], 0)
+        self.assertEqual(result['explained_losses'], [])
+        self.assertIn('no fault explains it', str(result['violations']))
+
+    def test_a_replica_that_has_recovered(self):
+        self.violates('eligible-leader-replicas', [EARLIER, *LAST_IN_SYNC])
+
+    def test_an_earlier_min_isr(self):
+        self.violates('eligible-leader-replicas', [change('5s', MIN_ISR, 2), *LAST_IN_SYNC],
+                      topic={'config': {MIN_ISR: 1}})
+
+    def test_the_wipe_of_a_replica_that_has_left_the_isr(self):
+        self.violates('elect-from-isr-only', [{'at': '1s', 'for': '24s', 'wipe': 'broker(2)'},
+                                              {'at': '20s', 'for': '25s', 'crash': 'broker(1)'}],
+                      topic={'assignment': [[1, 2]], 'config': {MIN_ISR: 1}})
+
+    def test_a_later_election_of_the_last_known_leader(self):
+        self.violates('answer-after-high-watermark',
+                      [*UNREPLICATED, {'at': '40s', 'for': '3s', 'crash': 'brokers'}],
+                      sends={'enable.idempotence': False})
+
+    def test_a_later_loss_of_everything(self):
+        result = outcome([*UNREPLICATED, {'at': '25s', 'for': '3s', 'power loss': 'brokers'}],
+                         sends={'enable.idempotence': False},
+                         rules={'off': 'answer-after-high-watermark'})
+        self.assertEqual(result['explained_losses'][0]['first'], 0)
+        self.assertIn('no fault explains it', str(result['violations']))
 
 
 class Losses(Case):
-    def test_the_elr_keeps_the_records(self):
-        self.assertEqual(outcome([EARLIER, *LAST_IN_SYNC])['verdict'], 'pass')
+    """Apache Kafka would lose these records, too."""
 
-    def test_a_replica_that_has_recovered_explains_no_later_loss(self):
-        result = outcome([EARLIER, *LAST_IN_SYNC], rules={'off': 'eligible-leader-replicas'})
-        self.assertGreater(result['counts']['lost'], 200)
-        self.assertEqual(result['explained_losses'], [])
-        self.assertIn('only 1 replica lost data', str(result['violations']))
+    def explains(self, result, words, seconds):
+        self.assertEqual(result['violations'], [])
+        loss, = result['explained_losses']
+        self.assertIn(words, loss['explanation'])
+        self.assertAlmostEqual(result['counts']['lost'], 10 * seconds, delta=3)
+
+    def test_without_an_elr(self):
+        self.explains(outcome(LAST_IN_SYNC, cluster={'elr': False}), 'the cluster has no ELR', 23)
+
+    def test_a_change_of_min_isr_empties_the_elr(self):
+        self.explains(outcome([*LAST_IN_SYNC, change('25s', MIN_ISR, 3)]),
+                      'only 1 replica when min.insync.replicas changed', 23)
+
+    def test_an_unregistered_broker_leaves_the_elr(self):
+        result = outcome([*LAST_IN_SYNC, {'at': '28s', 'remove broker': 'broker(2)'}])
+        self.explains(result, '2 replicas stopped uncleanly', 23)
+
+    def test_new_replicas_have_not_caught_up(self):
+        faults = [{'at': '3s', 'for': '30s', 'stop': ['broker(2)', 'broker(3)']},
+                  {'at': '10s', 'reassign': {'partition': 't-0', 'replicas': [1, 2, 3]}},
+                  {'at': '15s', 'for': '3s', 'power loss': 'broker(1)'}]
+        self.explains(outcome(faults, {'assignment': [[1]]}), 'replication factor was raised', 10)
+        self.explains(outcome(faults[2:], {'assignment': [[1]]}), 'replication factor 1', 15)
+
+    def test_no_election_could_have_kept_the_records(self):
+        result = outcome([{'at': '20s', 'for': '3s', 'power loss': 'brokers'}],
+                         {'config': {MIN_ISR: 2, UNCLEAN: True}})
+        self.explains(result, '3 replicas lost data', 20)
+
+    def test_an_unclean_election_that_was_allowed_at_its_time(self):
+        """The follower stops fetching as soon as its controlled shutdown takes it out of the ISR."""
+        faults = [{'at': '5s', 'for': '15s', 'stop': 'broker(2)'},
+                  {'at': '15s', 'for': '20s', 'crash': 'broker(1)'}, change('50s', UNCLEAN, False)]
+        self.explains(outcome(faults, {'assignment': [[1, 2]], 'config': {UNCLEAN: True}}),
+                      UNCLEAN, 10)
+
+    def test_lost_offsets_have_not_expired(self):
+        result = run(cluster={'brokers': 4}, disk={'torn': False}, duration='80s',
+                     topics=[TOPIC, {'name': '__consumer_offsets', 'assignment': [[4]]}],
+                     clients=[producer(rate='10/s', start='5s'),
+                              member(name='w', config={'auto.offset.reset': 'latest'})],
+                     faults=[{'at': '20s', 'for': '3s', 'power loss': 'broker(4)'},
+                             {'at': '20s', 'for': '20s', 'crash': 'client(w-1)'}])
+        self.assertIn('offsets lost', str(reader_in(result)))
 
     def test_a_graceful_stop_before_the_registration_is_answered_is_unclean(self):
         unanswered = {'api': 'BrokerRegistration', 'messages': 'response', 'target': 'broker(2)'}

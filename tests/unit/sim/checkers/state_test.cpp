@@ -182,7 +182,7 @@ TEST_CASE("a loss without cause is a violation") {
   Stream s;
   two_lost_on_broker_2(s);
   elect_broker_2(s, note::ElectionKind::kClean);
-  CHECK_FALSE(judge(orders(s), orders(s).cuts.at(0)).explained);
+  CHECK_FALSE(orders(s).cuts.at(0).judgement.explained);
   CHECK(s.count("R4") == 1);
   CHECK(s.findings().explained_records() == 0);
 }
@@ -196,7 +196,7 @@ TEST_CASE("an unclean election explains a loss only where the topic allows it") 
     promise.unclean_leader_election = allowed;
     s.state().set_promise(kOrders.topic, promise);
     elect_broker_2(s, note::ElectionKind::kUnclean);
-    const LossJudgement judgement = judge(orders(s), orders(s).cuts.at(0));
+    const LossJudgement judgement = orders(s).cuts.at(0).judgement;
     CHECK(judgement.explained == allowed);
     CHECK_FALSE(judgement.causes.empty());
     CHECK((s.count("R4") == 0) == allowed);
@@ -211,23 +211,24 @@ TEST_CASE("power losses explain a loss from as many replicas on as min.insync.re
     s.tell(1, note::ProcessStarted{Incarnation(2)});
     s.open(1, 1, 0);
     elect_broker_2(s, note::ElectionKind::kClean);
-    CHECK(judge(orders(s), orders(s).cuts.at(0)).explained == (hit == 2));
+    CHECK(orders(s).cuts.at(0).judgement.explained == (hit == 2));
   }
 }
 
-TEST_CASE(
-    "what was committed with fewer in-sync replicas is as safe as that, whatever is asked now") {
-  for (const std::int64_t earlier : {1, 2}) {
+TEST_CASE("a higher min.insync.replicas protects older records once the ISR is large enough") {
+  for (const bool alone : {true, false}) {
     Stream s;
     s.lead_orders();
-    s.state().set_promise(kOrders.topic, {earlier});
+    s.state().set_promise(kOrders.topic, {1});
     s.replicate(11);
     s.raise(0, 1);
+    s.commit(1, 0, 1, alone ? 1 : 3);
     s.state().set_promise(kOrders.topic, {2});
-    s.stop(1, note::EndCause::kPowerLoss);
-    s.open(1, 0, 0);
-    elect_broker_2(s, note::ElectionKind::kClean);
-    CHECK(judge(orders(s), orders(s).cuts.at(0)).explained == (earlier == 1));
+    s.stop(0, note::EndCause::kPowerLoss);
+    s.open(0, 0, 0);
+    s.commit(1, 1, 2, 1, note::ElectionKind::kLastKnown);
+    s.become_one(0, 0, 1, 2);
+    CHECK(orders(s).cuts.at(0).judgement.explained == alone);
   }
 }
 
@@ -238,7 +239,7 @@ TEST_CASE("an election that nobody told of may have been an unclean one") {
     s.state().set_promise(kOrders.topic, {2, allowed});
     s.commit(2, 3, 4, 2, note::ElectionKind::kLastKnown);
     s.become_one(1, 1, 3, 4);
-    CHECK(judge(orders(s), orders(s).cuts.at(0)).explained == allowed);
+    CHECK(orders(s).cuts.at(0).judgement.explained == allowed);
   }
 }
 
