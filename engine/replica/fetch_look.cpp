@@ -121,13 +121,10 @@ const Partition* look(Env& env, Session& session, Finding& finding) {
   const Partition* partition = interest.slot ? env.replicas.at(*interest.slot) : nullptr;
   if (partition == nullptr) {
     const Located found = locate(env, interest.topic, interest.ref.topic, interest.ref.partition);
-    interest.slot = found.slot;
-    if (!found.slot) {
-      finding.error = found.error;
-      finding.answer_now = true;
-      return nullptr;
-    }
-    partition = &env.replicas.get(*found.slot);
+    // It was removed and placed again while the fetch waited. The next fetch finds it.
+    finding.error = found.slot ? ErrorCode::kNotLeaderOrFollower : found.error;
+    finding.answer_now = true;
+    return nullptr;
   }
   finding.error = judge(env, *partition, session, interest, finding);
   if (finding.error == ErrorCode::kNone && !finding.diverging && !session.reader.replica &&

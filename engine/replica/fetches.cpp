@@ -63,7 +63,7 @@ void Fetches::handle(Env& env, const rpc::Request& request) {
   Session& session = sessions_.get(*at);
   session.last_used = env.now();
   forget(env, *at, asked);
-  take_interests(env, *at, asked);
+  take_interests(*at, asked);
   if (session.id != 0 && session.used == 0) {
     // A session ends with its last partition; the id 0 of the answer says so (KIP-227).
     close_session(env, *at);
@@ -147,7 +147,7 @@ void Fetches::admit(Env& env, SessionAt at, const Request& asked) {
   sessions_.get(at).epoch = 1;
 }
 
-void Fetches::take_interests(Env& env, SessionAt at, const Request& asked) {
+void Fetches::take_interests(SessionAt at, const Request& asked) {
   Session& session = sessions_.get(at);
   const bool kept = session.id != 0;
   for (const auto& topic : asked.topics) {
@@ -175,14 +175,6 @@ void Fetches::take_interests(Env& env, SessionAt at, const Request& asked) {
                                ? std::nullopt
                                : std::optional(Offset(wanted.log_start_offset));
       session.mark_dirty(*place);
-      if (!interest.slot) {
-        const Located found =
-            locate(env, interest.topic, interest.ref.topic, interest.ref.partition);
-        if (found.slot) {
-          interest.slot = found.slot;
-          if (kept) watch(at, *place, *found.slot);
-        }
-      }
     }
   }
 }
@@ -235,6 +227,13 @@ void Fetches::forget(Env& env, SessionAt at, const Request& asked) {
 
 void Fetches::serve(Env& env, SessionAt at, std::int64_t max_wait_ms) {
   Session& session = sessions_.get(at);
+  // A replica may have arrived since an earlier request of the session named its partition.
+  for (const std::uint32_t place : session.dirty) {
+    Interest& interest = session.interests[place];
+    if (interest.slot) continue;
+    interest.slot = locate(env, interest.topic, interest.ref.topic, interest.ref.partition).slot;
+    if (interest.slot && session.id != 0) watch(at, place, *interest.slot);
+  }
   const bool ready = gather(env, session, Arrival::kFetch);
   if (ready || max_wait_ms <= 0 || session.used == 0) {
     collect(env, at);

@@ -75,7 +75,7 @@ class Fetches {
   std::optional<SessionAt> resume(Env& env, const rpc::Request& request, const Request& asked,
                                   protocol::ErrorCode& error);
   void admit(Env& env, SessionAt at, const Request& asked);
-  void take_interests(Env& env, SessionAt at, const Request& asked);
+  void take_interests(SessionAt at, const Request& asked);
   static void mark_denied(const Env& env, Session& session, const security::TopicFilter& filter);
   void forget(Env& env, SessionAt at, const Request& asked);
   void serve(Env& env, SessionAt at, std::int64_t max_wait_ms);

@@ -286,6 +286,30 @@ TEST_CASE("a session that is forgotten in part no longer hears of that part") {
   CHECK(protocol::as<protocol::FetchResponse>(c.answer(second)).responses.empty());
 }
 
+TEST_CASE("a session hears of a partition that came to the broker after it was named") {
+  Cluster c;
+  auto request = std::make_shared<protocol::FetchRequest>();
+  request->session_epoch = 0;
+  request->topics.emplace_back().topic_id = kOrders;
+  request->topics[0].partitions.emplace_back().partition_max_bytes = 1000;
+  const auto first = c.ask(1, request, 17);
+  c.run_ms(5);
+  c.create_many(1, {1, 2});
+  const auto fetch = [&](std::int32_t epoch) {
+    auto next = std::make_shared<protocol::FetchRequest>();
+    next->session_id = protocol::as<protocol::FetchResponse>(c.answer(first)).session_id;
+    next->session_epoch = epoch;
+    const auto token = c.ask(1, next, 17);
+    c.run_ms(50);
+    return protocol::as<protocol::FetchResponse>(c.answer(token)).responses;
+  };
+  CHECK(fetch(1).size() == 1);
+  CHECK(fetch(2).empty());
+  c.produce(1, "abc", -1);
+  c.run_ms(50);
+  CHECK(text_of(*fetch(3).at(0).partitions.at(0).records) == "abc");
+}
+
 std::int64_t listed(Cluster& c, std::int64_t timestamp, ErrorCode& error) {
   auto request = std::make_shared<protocol::ListOffsetsRequest>();
   request->replica_id = -1;
