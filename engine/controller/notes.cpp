@@ -31,7 +31,8 @@ bool completed(const Partition& before, const Partition& after) {
 }
 
 void note_partition(const Image& image, PartitionRef ref, const Partition* before,
-                    const Partition& after, std::vector<Note>& out) {
+                    const Partition& after, const std::vector<NodeId>& restarted,
+                    std::vector<Note>& out) {
   if (before == nullptr || before->replicas != after.replicas) note_assignment(ref, after, out);
   note::PartitionCommitted committed;
   committed.partition = ref;
@@ -41,6 +42,13 @@ void note_partition(const Image& image, PartitionRef ref, const Partition* befor
   committed.isr = replica_set(after, after.isr);
   committed.elr = replica_set(after, after.elr);
   committed.election = election_kind(image, before, after);
+  // The last known leader has no claim while another replica is eligible.
+  const auto stays_eligible = [&](NodeId id) {
+    return image.broker(id) != nullptr && !contains(restarted, id);
+  };
+  if (before != nullptr && committed.election == ElectionKind::kLastKnown &&
+      std::ranges::any_of(before->elr, stays_eligible))
+    committed.election = ElectionKind::kUnclean;
   out.emplace_back(committed);
   if (before != nullptr && completed(*before, after)) {
     out.emplace_back(note::ReassignmentCompleted{ref});
@@ -104,8 +112,12 @@ ElectionKind election_kind(const Image& image, const Partition* before, const Pa
 
 std::vector<Note> notes_of(const Image& image, const metadata::Delta& delta) {
   std::vector<Note> out;
+  std::vector<NodeId> restarted;
   for (const auto& change : delta.brokers) {
-    if (change.after) note_arrival(change.before.get(), *change.after, out);
+    if (!change.after) continue;
+    note_arrival(change.before.get(), *change.after, out);
+    if (!change.before || change.before->epoch != change.after->epoch)
+      restarted.push_back(change.key);
   }
   for (const auto& change : delta.topics) {
     if (change.created()) {
@@ -115,7 +127,7 @@ std::vector<Note> notes_of(const Image& image, const metadata::Delta& delta) {
   }
   for (const auto& change : delta.partitions) {
     if (change.after) {
-      note_partition(image, change.key, change.before.get(), *change.after, out);
+      note_partition(image, change.key, change.before.get(), *change.after, restarted, out);
     }
   }
   for (const auto& change : delta.topics) {
