@@ -238,8 +238,10 @@ struct ClusterState::Folder {
          cause(fmt::format("the log now starts at {}", n.start.value())), replica.id, n.start});
   }
   void operator()(const note::SegmentCompacted& n) const {
-    Offset& below = self.partition(n.partition).compacted_below;
-    below = std::max(below, n.next);
+    PartitionState& partition = self.partition(n.partition);
+    if (n.next <= partition.compacted_below) return;
+    partition.compacted_below = n.next;
+    partition.compactions[n.next] = at.event;
   }
   void operator()(const note::HighWatermarkMoved& n) const {
     PartitionState& partition = self.partition(n.partition);

@@ -261,6 +261,7 @@ struct PartitionState : cluster::Partition {
   std::vector<Reader> readers;     // in the order in which they showed up
   // Each log start that removed more than any replica had before, with its event.
   std::map<Offset, std::uint64_t> removals;
+  std::map<Offset, std::uint64_t> compactions;  // the same for compacted_below
 
   // Null when the node has none, or told nothing of it.
   [[nodiscard]] const ReplicaState* replica(NodeId id) const {
@@ -335,6 +336,8 @@ struct PartitionState : cluster::Partition {
   [[nodiscard]] bool misled() const { return misread && misread->ended == 0; }
   // Why the record at the offset may be gone: it was removed or compacted, or its topic deleted.
   [[nodiscard]] std::optional<Excuse> gone(Offset offset) const;
+  // From here on no replica had removed or compacted a record by that event.
+  [[nodiscard]] Offset whole_from(std::uint64_t event) const;
   // The replica leads no more in the epoch that it had, if it did.
   void steps_down(const ReplicaState& replica, std::uint64_t event);
   void replica_removed(NodeId id, std::uint64_t event) {

@@ -39,7 +39,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
   // to read had been removed.
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    if (const auto* commit = note.get_if<note::OffsetCommitted>()) return moved_.hear(*commit);
+    if (const auto* commit = note.get_if<note::OffsetCommitted>()) return hear(state, at, *commit);
     const GroupState* group = state.groups().group_of(at.node);
     if (group == nullptr) return;
     const auto& reset = note.get<note::PositionReset>();
@@ -68,6 +68,20 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     const GroupPartition& partition;
     const Work& worked_on;
   };
+
+  void hear(const ClusterState& state, const ClusterState::At& at,
+            const note::OffsetCommitted& commit) {
+    moved_.hear(commit);
+    const PartitionState* records = state.find(commit.partition);
+    if (records == nullptr || records->deleted) return;
+    const Span span{records->whole_from(at.event), commit.offset};
+    Spans& spans = present_[{commit.group, commit.partition}];
+    if (!spans.empty() && span.from <= spans.back().to) {
+      spans.back().to = std::max(spans.back().to, span.to);
+    } else if (span.from < span.to) {
+      spans.push_back(span);
+    }
+  }
 
   // What the applications of all members have dealt with, by group and partition.
   static std::map<Key, Work> work_of(const ClusterState& state, const world::World& world) {
@@ -121,9 +135,11 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     std::sort(dealt_with.begin(), dealt_with.end());
     // What lies below the first record that the group read is not its business.
     Offset reached = dealt_with.front().from;
+    const auto found = present_.find({c.group.ref, c.partition.ref});
+    const Spans present = found == present_.end() ? Spans{} : found->second;
     const auto missed = [&](const Span& span) {
-      return any_missed(state, *records, span, {moment.event, records->ref, {}, c.group.text()},
-                        findings);
+      return any_missed(state, *records, span, present,
+                        {moment.event, records->ref, {}, c.group.text()}, findings);
     };
     for (const Span& span : dealt_with) {
       const Offset missed_to = std::min(span.from, committed);
@@ -139,12 +155,14 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
   }
   // Whether committed records stand there that nothing excuses.
   static bool any_missed(const ClusterState& state, const PartitionState& records, const Span& span,
-                         Scope scope, Findings& findings) {
+                         const Spans& present, Scope scope, Findings& findings) {
     for (Offset at = span.from; at < std::min(span.to, records.ghost_end); at += 1) {
       at = state.transactions().next_visible(records, at);
       if (at >= span.to || entry_at(records.ghost, at) == records.ghost.size()) continue;
       scope.offset = at;
-      if (findings.excuse(kAtLeastOnce, records.gone(at), scope)) continue;
+      const auto around = std::ranges::upper_bound(present, at, {}, &Span::to);
+      const bool was_there = around != present.end() && around->from <= at;
+      if (!was_there && findings.excuse(kAtLeastOnce, records.gone(at), scope)) continue;
       if (!findings.excuse(kAtLeastOnce, state.transactions().damage(records, at), scope))
         return true;
     }
@@ -162,6 +180,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
   }
 
   std::map<Key, Spans> passed_over_;
+  std::map<Key, Spans> present_;  // in the log when the group committed past them; ascending
   OperatorCommits moved_;
 };
 

@@ -23,12 +23,13 @@ const PartitionState* home_of(const ClusterState& state, const GroupState& group
 }
 
 std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& group,
-                                std::uint64_t event) {
+                                std::uint64_t event, std::uint64_t by) {
   const PartitionState* home = home_of(state, group);
   if (home == nullptr) return std::nullopt;
   if (home->misled()) return Excuse::kCorruptHeader;
   bool lost = home->deleted;
   for (const GhostCut& cut : home->cuts) {
+    if (cut.event > by) break;
     lost = lost || (!cut.took_nothing() && cut.event >= event) || cut.deposed_until >= event;
     // A deposed coordinator goes on until it hears of its successor.
     for (const ReplicaState& replica : home->states) {

@@ -24,10 +24,11 @@ namespace logarium::checkers {
 // The partition of the offsets topic that keeps the group. Null while that is not known.
 [[nodiscard]] const PartitionState* home_of(const ClusterState& state, const GroupState& group);
 
-// Why what the group stored at `event` or later may be gone since: a leader of its partition took
-// office without committed records, or bits of them flipped. Whether that may be, R3 and R4 judge.
+// Why what the group stored at `event` or later may be gone at the event `by`: a leader of its
+// partition took office without committed records, or bits of them flipped. Whether that may be, R3
+// and R4 judge.
 [[nodiscard]] std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& group,
-                                              std::uint64_t event);
+                                              std::uint64_t event, std::uint64_t by = UINT64_MAX);
 // The scope of such an excuse.
 [[nodiscard]] Scope scope_of(const ClusterState& state, const GroupState& group,
                              std::uint64_t event);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/note_client.hpp"
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/client_view.hpp"
 #include "sim/checkers/properties.hpp"
@@ -21,11 +22,28 @@ namespace {
 class ClientOrder final : public CheckerOf<ClientOrder> {
  public:
   [[nodiscard]] Property property() const override { return kNoPollSkip; }
-  [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::PositionReset>(); }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::PositionReset, note::SegmentCompacted>();
+  }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
+    if (const auto* compacted = note.get_if<note::SegmentCompacted>())
+      return compacted_.push_back(compacted->partition);
     const auto& reset = note.get<note::PositionReset>();
     jumps_[{at.node, reset.partition}].push_back(reset.to);
+  }
+  void look(const ClusterState& state, const world::World& world, const ClusterState::At&,
+            Findings&) override {
+    for (const PartitionRef ref : std::exchange(compacted_, {})) {
+      const PartitionState& partition = *state.find(ref);
+      const Offset before = std::exchange(compacted_below_[ref], partition.compacted_below);
+      if (before == partition.compacted_below) continue;
+      for (const Reader& reader : partition.readers) {
+        const workload::Application* application = world.application(reader.node);
+        if (const workload::History* history = application ? application->history() : nullptr)
+          compacted_for_[{reader.node, ref}].try_emplace(history->polls().size(), before);
+      }
+    }
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -51,6 +69,7 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     const ClusterState& state;
     NodeIndex node;
     PartitionRef ref;
+    std::size_t poll;  // its place in the history
     std::uint64_t event;
     Findings& findings;
   };
@@ -60,10 +79,11 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     findings.checked(kNoPollSkip, history.polls().size());
     findings.checked(kMonotonicPoll, history.polls().size());
     std::vector<Place> places(history.partitions().size());
+    std::size_t number = 0;
     for (const workload::PollOp& poll : history.polls()) {
       Place& place = places[poll.partition];
       const PartitionRef ref = history.partitions()[poll.partition];
-      const Reading reading{state, node, ref, moment.event, findings};
+      const Reading reading{state, node, ref, number++, moment.event, findings};
       if (place.begun && !poll.anew && poll.from != place.next &&
           !nothing_between(reading, place.next, poll.from) && !jumped(reading, poll.from, place)) {
         tell_jump(ref, place, poll, moment, node, findings);
@@ -73,14 +93,20 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
       place.poll = poll.poll;
     }
   }
+  [[nodiscard]] Offset compacted_then(const Reading& r, const PartitionState& partition) const {
+    const auto steps = compacted_for_.find({r.node, r.ref});
+    if (steps == compacted_for_.end()) return partition.compacted_below;
+    const auto later = steps->second.upper_bound(r.poll);
+    return later == steps->second.end() ? partition.compacted_below : later->second;
+  }
   // Whether nothing between was for this consumer: it is markers and aborted records, or excused.
-  [[nodiscard]] static bool nothing_between(const Reading& r, Offset from, Offset to) {
+  [[nodiscard]] bool nothing_between(const Reading& r, Offset from, Offset to) const {
     const PartitionState* partition = r.state.find(r.ref);
     if (partition == nullptr || to <= from) return false;
     const TransactionLedger& ledger = r.state.transactions();
     if (to <= ledger.next_visible(*partition, from, r.node)) return true;
     const Offset skipped =
-        ledger.next_visible(*partition, std::max(from, partition->compacted_below), r.node);
+        ledger.next_visible(*partition, std::max(from, compacted_then(r, *partition)), r.node);
     if (to <= skipped)
       return r.findings.excuse(kNoPollSkip, Excuse::kCompacted, {r.event, r.ref, from});
     return ledger.active() && r.findings.excuse(kNoPollSkip, ledger.damage(*partition, skipped),
@@ -179,6 +205,10 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
   }
 
   std::map<std::pair<NodeIndex, PartitionRef>, Jumps> jumps_;
+  std::vector<PartitionRef> compacted_;  // in this event
+  std::map<PartitionRef, Offset> compacted_below_;
+  // How far a partition was compacted while a consumer's history had up to so many polls.
+  std::map<std::pair<NodeIndex, PartitionRef>, std::map<std::size_t, Offset>> compacted_for_;
 };
 
 }  // namespace

@@ -153,6 +153,8 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const PartitionState* records = c.state.find(partition.ref);
       if (records == nullptr || records->deleted || is_given_up(c, records->promise.name)) continue;
       const Offset next = read_to(c, partition, *records);
+      if ((next < records->ghost_start || records->rewritten(next)) && never_resets(c, partition))
+        continue;
       const TransactionLedger& ledger = c.state.transactions();
       if (ledger.next_visible(*records, next) >= ledger.stable_end(*records)) continue;
       const auto last = delivered_.find({c.group.ref, partition.ref});
@@ -174,6 +176,13 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
             causes_in(c.group, partition)});
       return;
     }
+  }
+  // Without a valid position its owner reports an error instead. The run does not converge then.
+  static bool never_resets(const Case& c, const GroupPartition& partition) {
+    return std::ranges::any_of(partition.owners, [&c](const Owner& owner) {
+      const ConsumerConfig* config = config_of(c.world, owner.node);
+      return config != nullptr && config->auto_offset_reset == "none";
+    });
   }
   // Whether every running member is known to subscribe to other topics only.
   static bool is_given_up(const Case& c, const std::string& topic) {

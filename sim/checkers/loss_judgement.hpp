@@ -9,8 +9,8 @@
 
 namespace logarium::checkers {
 
-// Judges a cut at the time when it is made. docs/explanation/data-loss.md lists the explanations; anything else is a
-// violation.
+// Judges a cut at the time when it is made. docs/explanation/data-loss.md lists the explanations;
+// anything else is a violation.
 [[nodiscard]] LossJudgement judge(const ClusterState& state, const PartitionState& partition,
                                   const GhostCut& cut);
 

@@ -182,6 +182,16 @@ std::optional<Excuse> PartitionState::gone(Offset offset) const {
   return std::nullopt;
 }
 
+Offset PartitionState::whole_from(std::uint64_t event) const {
+  Offset from(0);
+  for (const auto* steps : {&removals, &compactions}) {
+    const auto last = std::find_if(steps->rbegin(), steps->rend(),
+                                   [event](const auto& step) { return step.second <= event; });
+    if (last != steps->rend()) from = std::max(from, last->first);
+  }
+  return from;
+}
+
 void PartitionState::steps_down(const ReplicaState& replica, std::uint64_t event) {
   for (GhostCut& cut : cuts) {
     if (replica.leading && replica.leader_epoch < cut.leader_epoch) cut.deposed_until = event;

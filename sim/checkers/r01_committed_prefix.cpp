@@ -48,6 +48,8 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
   void check(const ClusterState& state, const PartitionState& partition,
              const ReplicaState& replica, const ClusterState::At& at, Findings& findings) const {
     if (!partition.current(replica) || !partition.in(partition.isr, replica.id)) return;
+    // R4 judges it when it is elected.
+    if (!partition.leader && state.last_standing(partition)) return;
     findings.checked(kCommittedPrefix);
     if (partition.agrees(replica, partition.ghost_end)) return;
     report(findings, at,

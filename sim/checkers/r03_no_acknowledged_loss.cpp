@@ -144,7 +144,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     LossJudgement judgement{false, "no fault explains it", {}};
     for (const GhostCut& cut : partition.cuts) {
       // A cut after the acknowledgement took all from there on, known to be committed or not.
-      const bool beyond = batch.base >= cut.to && cut.event <= batch.event;
+      const bool beyond = batch.base >= std::max(cut.to, cut.reach) && cut.event <= batch.event;
       if (beyond || next <= cut.from || written_after(state, partition.ref, batch, cut)) continue;
       if (gone_before(cut, batch)) continue;
       judgement = cut.judgement;

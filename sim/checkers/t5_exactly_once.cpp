@@ -112,7 +112,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     }
     const GroupState* group = c.state.groups().find(c.group);
     if (group == nullptr) return false;
-    if (const auto lost = forgotten(c.state, *group, since); lost && !excuse) {
+    if (const auto lost = forgotten(c.state, *group, since, event); lost && !excuse) {
       return c.findings.excuse(kExactlyOnce, lost, scope_of(c.state, *group, event));
     }
     return c.findings.excuse(kExactlyOnce, excuse, {event, c.partition->ref, from, group->text()});
@@ -131,8 +131,9 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
       const SeenTransaction::Piece* piece = one->piece(TransactionOutcome::kCommitted);
       if (piece == nullptr) continue;
       const EventAt& ended = piece->bracket->ended;
-      // What retention or compaction took, nobody had to process.
-      const Offset kept_from = std::max(partition.ghost_start, partition.compacted_below);
+      // What retention or compaction had taken, nobody had to process.
+      Offset kept_from = std::max(partition.ghost_start, partition.compacted_below);
+      if (missed < from) kept_from = std::min(kept_from, partition.whole_from(ended.event));
       if (missed < std::min(from, kept_from)) {
         c.findings.excuse(kExactlyOnce, partition.gone(missed),
                           {ended.event, partition.ref, missed});

@@ -221,6 +221,15 @@ class FateFinder {
     return offset < limit;
   }
 
+  // Whether compaction may have removed it before the reader came by.
+  bool compacted(Offset offset, Offset& end) const {
+    const auto whole = std::ranges::upper_bound(reading_.passed_whole, offset, {}, &Range::next);
+    if (whole != reading_.passed_whole.end() && !below(offset, whole->from, end) &&
+        below(offset, whole->next, end))
+      return false;
+    return below(offset, log_.compacted_below, end);
+  }
+
   std::int64_t& skipped(Skip why, Offset offset) {
     if (why == Skip::kNewStart) return out_.before_start;
     if (!out_.first_skip) out_.first_skip = {ref_, offset};
@@ -241,12 +250,11 @@ class FateFinder {
     for (auto jump = reading_.jumps.rbegin(); jump != reading_.jumps.rend(); ++jump) {
       if (!below(offset, jump->from, end) && below(offset, jump->to, end)) {
         // A commit passes what compaction removed before it was read.
-        const bool gap =
-            jump->why == Skip::kCommittedEarly && below(offset, log_.compacted_below, end);
+        const bool gap = jump->why == Skip::kCommittedEarly && compacted(offset, end);
         return gap ? out_.compacted : skipped(jump->why, offset);
       }
     }
-    if (below(offset, log_.compacted_below, end)) return out_.compacted;
+    if (compacted(offset, end)) return out_.compacted;
     return skipped(partition_.truncated ? Skip::kTruncation : Skip::kUnknown, offset);
   }
 

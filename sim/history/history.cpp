@@ -275,6 +275,20 @@ void History::delivered(const Delivery& delivery, PartitionRef ref, const Range&
   begin_wait(partition, reading, now);
 }
 
+void History::compacted(PartitionRef ref, Offset below) {
+  Partition& partition = partition_at(ref);
+  if (below <= partition.compacted_below) return;
+  const Offset from = std::exchange(partition.compacted_below, below);
+  for (auto& [reader, reading] : partition.readings) {
+    const Range range{
+        {}, std::max(from, reading.start.value_or(below)), std::min(below, reading.reached)};
+    if (range.from >= range.next) continue;
+    std::vector<Range>& passed = reading.passed_whole;
+    if (passed.empty() || passed.back().next != range.from) passed.push_back(range);
+    passed.back().next = range.next;
+  }
+}
+
 void History::abandoned(ReaderId reader, PartitionRef ref, const Range& range) {
   partition_at(ref).readings[reader].deliveries.abandon(range);
 }

@@ -128,6 +128,7 @@ struct Reading {
   Offset end_when_wanted;       // while it has no start
   Offset reached;               // its position or committed offset
   std::vector<Jump> jumps;
+  std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;
   std::map<ClientId, std::int64_t> consumed;
 
@@ -161,6 +162,7 @@ struct Partition {
   std::vector<Period> unreplicated;  // that are over, longer than kStall
   Backlog uncommitted;               // the same records, also while `end` moves
   Duration longest_replication;      // of one that has left `uncommitted`
+  Offset compacted_below;
   std::map<ReaderId, Reading> readings;
   Latencies end_to_end;  // from sending to the first delivery to each reader
 
@@ -184,6 +186,7 @@ class History {
   // A reader that had subscribed before the partition existed should get all of its records.
   void created(PartitionRef ref, const std::string& topic, Instant now);
   void deleted(PartitionRef ref, Instant now);
+  void compacted(PartitionRef ref, Offset below);
   void leader_changed(PartitionRef ref) { ++partition_at(ref).leader_changes; }
   void leader_has(PartitionRef ref, Offset log_end, Instant now);
   void log_grew(PartitionRef ref, Instant now);

@@ -58,13 +58,16 @@ history::Skip reason_for(const note::PositionReset& reset, const checkers::Clust
 history::Skip missing_offset(const checkers::ClusterState& state, const history::History& history,
                              history::ReaderId reader, PartitionRef ref) {
   const history::Reading* reading = history.reading(reader, ref);
-  if (reading == nullptr || !reading->committed) return history::Skip::kNoCommittedOffset;
   const checkers::GroupState* group =
       state.groups().find(group_ref(history.readers()[reader].group));
   const checkers::GroupPartition* stored = group == nullptr ? nullptr : group->find(ref);
   const bool lost = stored != nullptr && stored->last_written &&
                     checkers::forgotten(state, *group, stored->last_written->event);
-  return lost ? history::Skip::kOffsetsLost : history::Skip::kOffsetsExpired;
+  if (lost) return history::Skip::kOffsetsLost;
+  // The history has no commits of transactions.
+  const bool removed = stored != nullptr && stored->stamp && !stored->last_written;
+  return removed || (reading != nullptr && reading->committed) ? history::Skip::kOffsetsExpired
+                                                               : history::Skip::kNoCommittedOffset;
 }
 
 ClientFeed::ClientFeed(const world::World& world, const scenario::Driver& driver)
@@ -164,6 +167,9 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
   } else if (const auto* leads = note.get_if<note::BecameLeader>()) {
     moved = leads->partition;
     follow_leader(scene, leads->partition);
+  } else if (const auto* compacted = note.get_if<note::SegmentCompacted>()) {
+    if (history_.has(compacted->partition))
+      history_.compacted(compacted->partition, compacted->next);
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     const auto& all = history_.partitions();
     auto at = all.lower_bound({deleted->topic, PartitionIndex(0)});

@@ -99,6 +99,11 @@ class Losses(Case):
         self.explains(outcome(faults, {'assignment': [[1, 2]], 'config': {UNCLEAN: True}}),
                       UNCLEAN, 10)
 
+    def test_the_last_known_leader_is_elected_uncleanly_while_another_is_eligible(self):
+        result = outcome(LAST_IN_SYNC, {'config': {MIN_ISR: 2, UNCLEAN: True}})
+        self.explains(result, UNCLEAN, 23)
+        self.assertEqual(result['counts']['unclean elections'], 1)
+
     def test_lost_offsets_have_not_expired(self):
         result = run(cluster={'brokers': 4}, disk={'torn': False}, duration='80s',
                      topics=[TOPIC, {'name': '__consumer_offsets', 'assignment': [[4]]}],
