@@ -137,6 +137,8 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     Offset reached = dealt_with.front().from;
     const auto found = present_.find({c.group.ref, c.partition.ref});
     const Spans present = found == present_.end() ? Spans{} : found->second;
+    // Its offset has expired, or went with the topic.
+    if (!c.partition.last_written && !present.empty()) committed = present.back().to;
     const auto missed = [&](const Span& span) {
       return any_missed(state, *records, span, present,
                         {moment.event, records->ref, {}, c.group.text()}, findings);
@@ -171,7 +173,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
   void tell_missed(const Case& c, const Moment& moment, const Span& span,
                    const PartitionState& records, Findings& findings) const {
     const auto& by = c.partition.last_written ? c.partition.last_written : c.partition.acked;
-    report(findings, moment_of(moment, by->node),
+    report(findings, moment_of(moment, by ? by->node : c.group.coordinator.value_or(NodeIndex(0))),
            {fmt::format("{} committed past records of {} that none of its members processed",
                         c.group.text(), name_of(c.partition.ref)),
             "every record is processed before the group commits past it",

@@ -82,7 +82,9 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     if (next <= leader.log_start && leader.log_start <= partition.ghost_start) return true;
     // Removed once, and back in a log whose older files lost their removal: nobody told of them.
     const bool untold = leader.entries.empty() || next <= leader.entries.front().base;
-    if (untold && next <= partition.ghost_start) return true;
+    // After a loss, a leader may hold other records where committed ones had been removed.
+    const bool superseded = !partition.cuts.empty() && holds(partition.ghost, batch);
+    if ((untold || superseded) && next <= partition.ghost_start) return true;
     return std::any_of(partition.cuts.begin(), partition.cuts.end(), [&](const GhostCut& cut) {
       return cut.concerns_removed(next, batch.event);
     });

@@ -124,6 +124,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     c.findings.checked(kExactlyOnce, c.inputs.kept.size());
     Offset covered = c.inputs.first;
     Offset committed(0);
+    std::uint64_t committed_at = 0;  // transactions do not end in the order of their inputs
     for (const auto& [from, rest] : c.inputs.kept) {
       const auto& [next, one] = rest;
       Offset missed = ledger.next_visible(partition, covered);
@@ -142,7 +143,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
       const bool twice = from < committed;
       if ((twice || missed < from) &&
           !excused(c, twice ? from : missed, twice ? std::min(next, committed) : from,
-                   ended.event)) {
+                   twice ? std::max(ended.event, committed_at) : ended.event)) {
         report(c.findings, ended,
                {fmt::format("{} {} of {}", one->text(),
                             twice ? "committed a second output for records"
@@ -155,6 +156,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
                 one->origin()});
         return;
       }
+      if (next > committed) committed_at = ended.event;
       committed = std::max(committed, next);
     }
   }
