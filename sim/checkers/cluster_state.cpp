@@ -426,8 +426,8 @@ struct ClusterState::Folder {
   }
   void operator()(const note::TopicDeleted& n) const {
     for (PartitionState& partition : self.partitions_) {
-      if (partition.ref.topic != n.topic) continue;
-      partition.deleted = true;
+      // A new controller reports it again.
+      if (partition.ref.topic != n.topic || std::exchange(partition.deleted, true)) continue;
       for (const ReplicaState& replica : partition.states) {
         if (!replica.open) partition.keep_last_leader(replica.id);
       }

@@ -34,8 +34,9 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
       for (const auto& [producer, index] : ledger.of(partition).open) {
         const auto owner = owners.find(producer);
         const Bracket& bracket = ledger.of(partition).brackets[index];
-        if (partition.deleted) break;
-        if (owner == owners.end()) {
+        if (partition.deleted) {
+          if (owner != owners.end()) check_deleted(scene, partition, bracket, *owner->second);
+        } else if (owner == owners.end()) {
           check_unknown(scene, partition, bracket);
         } else {
           check(scene, partition, bracket, *owner->second);
@@ -80,6 +81,8 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
                       const PartitionState* holder, Offset first) {
     std::optional<Excuse> excuse = forgotten(scene.state, id.first, scene.moment.event);
     if (!excuse && holder != nullptr) excuse = scene.state.transactions().damage(*holder, first);
+    // check_deleted() has allowed for that.
+    if (excuse == Excuse::kDeletedTopic && holder != nullptr && holder->deleted) excuse.reset();
     if (!excuse && waits_for_leader(scene, id.second.back(), holder)) excuse = Excuse::kNoLeader;
     if (holder == nullptr)
       return scene.findings.excuse(property, excuse, {scene.moment.event, {}, {}, id.first});
@@ -100,16 +103,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
         topic == nullptr ||
         (last.transaction.producer.id == bracket.producer &&
          last.transaction.partitions.contains({topic->name, partition.ref.partition}));
-    if (!known && !excused(scene, kWithinTransaction, id, &partition, bracket.first)) {
-      tell(kWithinTransaction, bracket.began, scene.findings,
-           {fmt::format("a transaction of \"{}\" hangs in {} from offset {}: read_committed "
-                        "consumers are blocked",
-                        id.first, name_of(partition.ref), bracket.first.value()),
-            "a coordinator that knows the transaction and ends it",
-            fmt::format("the coordinator has the state {}, without this partition",
-                        txn::state_name(last.transaction.state)),
-            steps_before(id, bracket.began)});
-    }
+    if (!known) hangs(scene, partition, bracket, id, last);
     const Duration bound = bound_of(scene, last);
     if (!overdue(scene.moment, bracket.began.time, bound)) return;
     if (excused(scene, kTransactionsEnd, id, &partition, bracket.first)) return;
@@ -118,6 +112,32 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
                         name_of(partition.ref), bracket.first.value(), id.first),
             fmt::format("{}, the high watermark", partition.ghost_end.value()),
             lasted_text(scene.moment, bracket.began.time, bound), steps_before(id, last.at)});
+  }
+  // A coordinator completes a transaction without the markers of a deleted topic, so only its
+  // state from well before the deletion counts.
+  static void check_deleted(const Scene& scene, const PartitionState& partition,
+                            const Bracket& bracket, const Id& id) {
+    constexpr Duration kWellBefore = seconds(5);
+    const StoredTransaction* last = nullptr;
+    for (const StoredTransaction& record : id.second) {
+      if (record.at.time <= partition.changed) last = &record;
+    }
+    if (last == nullptr || last->transaction.open() || partition.ghost_end < partition.office_end)
+      return;
+    if (std::max(last->at.time, bracket.began.time) + kWellBefore < partition.changed)
+      hangs(scene, partition, bracket, id, *last);
+  }
+  static void hangs(const Scene& scene, const PartitionState& partition, const Bracket& bracket,
+                    const Id& id, const StoredTransaction& last) {
+    if (excused(scene, kWithinTransaction, id, &partition, bracket.first)) return;
+    tell(kWithinTransaction, bracket.began, scene.findings,
+         {fmt::format("a transaction of \"{}\" hangs in {} from offset {}: read_committed "
+                      "consumers are blocked",
+                      id.first, name_of(partition.ref), bracket.first.value()),
+          "a coordinator that knows the transaction and ends it",
+          fmt::format("the coordinator has the state {}, without this partition",
+                      txn::state_name(last.transaction.state)),
+          steps_before(id, bracket.began)});
   }
   // No coordinator has stored the producer id.
   static void check_unknown(const Scene& scene, const PartitionState& partition,

@@ -35,6 +35,8 @@ struct Failures {
   std::set<NodeId> hit;      // those of them that protected the records
   std::set<NodeId> stopped;  // protecting replicas that stopped uncleanly, or were hit
   bool unclean = false, last_known = false;  // elections
+  std::int64_t outsiders = 0;                // how many of both
+  bool leader_shortened = false;             // it protected the records, and lost or truncated some
   std::vector<Cause> causes;
 };
 
@@ -52,6 +54,10 @@ Failures failures_before(const PartitionState& partition, const GhostCut& cut) {
       out.stopped.insert(*loss.replica);
       if (takes_bytes(loss.kind)) out.hit.insert(*loss.replica);
     }
+    if (loss.replica == cut.leader && (takes_bytes(loss.kind) || loss.kind == Kind::kTruncation))
+      out.leader_shortened = partition.protection.has(cut.leader);
+    if (loss.kind == Kind::kUncleanElection || loss.kind == Kind::kLastKnownElection)
+      ++out.outsiders;
     out.unclean = out.unclean || loss.kind == Kind::kUncleanElection;
     out.last_known = out.last_known || loss.kind == Kind::kLastKnownElection;
   }
@@ -71,16 +77,23 @@ std::string explanation_of(const ClusterState& state, const PartitionState& part
                            NodeId leader, const Failures& failures) {
   if (partition.misled()) return partition.misread->what();
   const std::int64_t copies = protected_copies(partition);
-  const bool too_many = std::ssize(failures.hit) >= copies;
+  // The failures of others do not say why a cleanly elected leader lacks records.
+  const bool too_many =
+      std::ssize(failures.hit) >= copies && (failures.leader_shortened || failures.unclean ||
+                                             failures.last_known || !partition.untold.empty());
   // Then a clean election would have lost records, too.
   const bool all_hit = too_many && failures.damaged.contains(leader) &&
                        failures.hit.size() == partition.protection.replicas.size();
-  if (failures.unclean && !all_hit &&
-      (partition.promise.unclean_leader_election || partition.unclean_asked)) {
+  // The config may have changed between the election and the leader's start.
+  const bool were_allowed =
+      failures.outsiders <= std::ranges::count_if(partition.outsiders, [&](const auto& one) {
+        return one.second == partition.protection.since;
+      });
+  const bool enabled = partition.promise.unclean_leader_election;
+  if (failures.unclean && !all_hit && (enabled || partition.unclean_asked || were_allowed)) {
     return fmt::format("{} allowed a replica that lacked records to become leader",
-                       partition.promise.unclean_leader_election
-                           ? "unclean.leader.election.enable=true"
-                           : "an operator's unclean election");
+                       enabled || !partition.unclean_asked ? "unclean.leader.election.enable=true"
+                                                           : "an operator's unclean election");
   }
   if (too_many) return lost_data_text(failures.damaged.size()) + "; " + protection_text(partition);
   if (state.last_standing(partition) && failures.hit.contains(leader)) {
@@ -134,10 +147,14 @@ LossJudgement judge(const ClusterState& state, const PartitionState& partition,
   std::string reason = explanation_of(state, partition, cut.leader, failures);
   if (!reason.empty()) return {true, std::move(reason), std::move(failures.causes)};
   reason = "no fault explains it: ";
-  reason += failures.hit.empty()
-                ? "no in-sync replica lost stored data"
-                : fmt::format("only {}, and {}", lost_data_text(failures.hit.size()),
-                              protection_text(partition));
+  if (failures.hit.empty()) {
+    reason += "no in-sync replica lost stored data";
+  } else if (std::ssize(failures.hit) < protected_copies(partition)) {
+    reason += fmt::format("only {}, and {}", lost_data_text(failures.hit.size()),
+                          protection_text(partition));
+  } else {
+    reason += "the new leader was not in sync";
+  }
   if (failures.unclean) reason += "; the topic does not allow unclean elections";
   return {false, std::move(reason), std::move(failures.causes)};
 }

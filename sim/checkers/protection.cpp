@@ -17,8 +17,10 @@ void PartitionState::follow_isr() {
     protection.replicas.clear();
     protection.weakened.reset();
   }
+  // The change that completes a reassignment may elect the replica that joins with it.
+  const bool reassigned = assignments.contains(partition_epoch);
   for (const NodeId id : replicas) {
-    if (in(isr, id) && (judged || leader != id)) protection.add(id);
+    if (in(isr, id) && (judged || reassigned || leader != id)) protection.add(id);
   }
 }
 

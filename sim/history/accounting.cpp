@@ -255,7 +255,12 @@ class FateFinder {
       }
     }
     if (compacted(offset, end)) return out_.compacted;
-    return skipped(partition_.truncated ? Skip::kTruncation : Skip::kUnknown, offset);
+    // It can only have missed what stands in the place of dropped records.
+    Offset dropped = end;
+    for (const Stored& one : log_.dropped) dropped = std::min(dropped, one.range.from);
+    const bool rewritten =
+        partition_.truncated && (log_.dropped.empty() || !below(offset, dropped, end));
+    return skipped(rewritten ? Skip::kTruncation : Skip::kUnknown, offset);
   }
 
   PartitionRef ref_;

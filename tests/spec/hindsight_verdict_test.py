@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """What happens after a violation does not excuse it. Finds the program in $LOGARIUM."""
 
+import json
 import unittest
 
-from verdict_test import Case, copier, member, producer, reader_in, run
+from verdict_test import SCENARIOS, Case, copier, member, producer, reader_in, run
 
 KEYS = {'uniform': [0, 999_999]}
 WRITER = producer('in', rate='10/s', keys=KEYS)
@@ -55,6 +56,16 @@ class Hindsight(Case):
                          rules={'off': 'position-follows-delivery'})
         self.assertIsNotNone(first_event(result, 'K7'))
         self.assertEqual(result['counts']['skipped'], 80 - 40)
+        result = outcome([WRITER, burst, reader], {'power loss': 'broker(1)', 'for': '1s'},
+                         rules={'off': 'position-follows-delivery'})
+        self.assertIn("'unknown': 40", str(reader_in(result, 'c-1')))
+
+    def test_a_transaction_that_hung_in_a_deleted_topic(self):
+        case = json.loads(next(SCENARIOS.rglob('t3-batch-behind-its-marker.json')).read_text())
+        case['faults'].append({'at': '25s', 'delete topic': 'accounts'})
+        case.update(duration='90s', phases=[{'chaos': '30s'}])
+        self.assertIsNotNone(first_event(run(**case), 'T3'))
+        self.assertEqual(run('--rules-on', **case)['violations'], [])
 
 
 class Resets(Case):

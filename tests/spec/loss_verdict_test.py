@@ -12,7 +12,8 @@ UNREPLICATED = [{'at': '2s', 'for': '3s', 'cut': {'from': 'broker(1)', 'to': 'br
 # It is back in the ISR long before the other faults.
 EARLIER = {'at': '1s', 'for': '1s', 'power loss': 'broker(3)'}
 # Broker 1 is left in the ISR and broker 2 in the ELR; broker 1 returns without its records.
-LAST_IN_SYNC = [{'at': '20s', 'stop': 'broker(3)'}, {'at': '23s', 'for': '17s', 'stop': 'broker(2)'},
+LAST_IN_SYNC = [{'at': '20s', 'stop': 'broker(3)'},
+                {'at': '23s', 'for': '17s', 'stop': 'broker(2)'},
                 {'at': '26s', 'for': '1s', 'power loss': 'broker(1)'}]
 
 
@@ -46,6 +47,13 @@ class Bugs(Case):
         self.violates('elect-from-isr-only', [{'at': '1s', 'for': '24s', 'wipe': 'broker(2)'},
                                               {'at': '20s', 'for': '25s', 'crash': 'broker(1)'}],
                       topic={'assignment': [[1, 2]], 'config': {MIN_ISR: 1}})
+
+    def test_the_power_loss_of_the_leader_while_another_replica_is_in_sync(self):
+        behind = {'at': '1s', 'for': '40s', 'cut': {'from': 'broker(2)', 'to': 'broker(1)'}}
+        self.violates('elect-from-isr-only',
+                      [behind, {'at': '15s', 'for': '25s', 'power loss': 'broker(1)'}],
+                      topic={'config': {MIN_ISR: 1}},
+                      cluster={'config': {'replica.lag.time.max.ms': 2000}})
 
     def test_a_later_election_of_the_last_known_leader(self):
         self.violates('answer-after-high-watermark',
@@ -93,7 +101,7 @@ class Losses(Case):
         self.explains(result, '3 replicas lost data', 20)
 
     def test_an_unclean_election_that_was_allowed_at_its_time(self):
-        """The follower stops fetching as soon as its controlled shutdown takes it out of the ISR."""
+        """The follower stops fetching when its controlled shutdown takes it out of the ISR."""
         faults = [{'at': '5s', 'for': '15s', 'stop': 'broker(2)'},
                   {'at': '15s', 'for': '20s', 'crash': 'broker(1)'}, change('50s', UNCLEAN, False)]
         self.explains(outcome(faults, {'assignment': [[1, 2]], 'config': {UNCLEAN: True}}),

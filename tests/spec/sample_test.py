@@ -111,13 +111,15 @@ class Sampling(unittest.TestCase):
                 self.assertIn('other batches', str(self.outcome(model, 50, INCONCLUSIVE)))
 
     def test_no_limit_is_judged_under_a_tight_setting(self):
-        quota = [{'at': '1s', 'set quota': {'client.id': '<default>', 'producer_byte_rate': '9MB/s'}}]
+        quota = [{'at': '1s',
+                  'set quota': {'client.id': '<default>', 'producer_byte_rate': '9MB/s'}}]
 
         def error(count):
             return [{'at': '1s', 'error code': {'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS',
                                                 'count': count}}]
         for why, tight, loose in (
-                ('acks=0', {'producer': {'config': {'acks': 0}}, 'faults': quota}, {'faults': quota}),
+                ('acks=0', {'producer': {'config': {'acks': 0}}, 'faults': quota},
+                 {'faults': quota}),
                 ('counts messages', {'faults': error(20)}, {'faults': error(1)}),
                 ('filled', {'disk': {'capacity': '8900KB'}}, {'disk': {'capacity': '1GB'}}),
                 ('retention.bytes', {'topic': {'retention.bytes': 10**6}},
