@@ -499,7 +499,7 @@ Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
     if (who.kind == kind && in_group && has_client(name, who.client))
       longest = std::max(longest, wait);
   }
-  if (kind == Kind::kOffsets) return longest;
+  if (kind == Kind::kOffsets) return std::max(longest, longest_copier_wait(name));
   for (const auto& [of, who] : run_.history().transactional()) {
     const auto doubt = evidence_.doubtful_waits.find(run_.history().writers()[of.first].topic);
     if (doubt != evidence_.doubtful_waits.end() && has_client(name, who.client))
@@ -513,8 +513,8 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     return whole_seconds(doubt_of_writes(name));
   if (name.count->name == "inputs lost" || name.count->name == "inputs doubled")
     return unread_outputs(name);
-  if (!evidence_.real_clients) return 0;
   if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
+  if (!evidence_.real_clients) return 0;
   if (name.count->name.ends_with("write latency")) {
     Duration longest;
     for (const auto& [id, wait] : evidence_.doubtful_latencies) {

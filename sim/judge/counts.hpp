@@ -44,6 +44,9 @@ class Counter {
   [[nodiscard]] std::string topic_of(Uuid id) const;
   [[nodiscard]] Duration doubt_of_writes(const scenario::CountName& name) const;
   [[nodiscard]] Duration doubt_of_reads(const scenario::CountName& name) const;
+  // Whether it is a simulated client that commits offsets of the filter's readers in transactions.
+  [[nodiscard]] bool is_copier_of(const Filter& filter, history::ClientId client) const;
+  [[nodiscard]] Duration longest_copier_wait(const Filter& filter) const;
   [[nodiscard]] Duration doubt_of_commits(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t unclaimed_records(const Filter& filter) const;
   [[nodiscard]] bool any_producer(const Filter& filter) const;

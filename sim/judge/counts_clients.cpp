@@ -61,6 +61,23 @@ std::int64_t Counter::unread_outputs(const Filter& filter) const {
   return sum;
 }
 
+bool Counter::is_copier_of(const Filter& filter, history::ClientId client) const {
+  const workload::Application* application = run_.world().application(NodeIndex(client));
+  if (application == nullptr || application->transaction_history() == nullptr) return false;
+  return std::ranges::any_of(run_.history().readers(), [&](const history::Reader& one) {
+    return has_reader(filter, one) && std::ranges::count(one.clients, client) > 0;
+  });
+}
+
+// The count of offset commits leaves transactions out, so a limit on it must not just pass.
+Duration Counter::longest_copier_wait(const Filter& filter) const {
+  Duration longest;
+  for (const Impact::Wait& wait : outcome_.impact.uncommitted) {
+    if (is_copier_of(filter, wait.id)) longest = std::max(longest, wait.total);
+  }
+  return longest;
+}
+
 // What a time is measured of, if there was none.
 std::string_view Counter::missing_measure(const Filter& filter) const {
   const std::string_view name = filter.count->name;
@@ -71,6 +88,12 @@ std::string_view Counter::missing_measure(const Filter& filter) const {
   for (const auto& [ref, partition] : run_.history().partitions()) {
     for (const auto& [id, reading] : partition.readings) {
       if (reading.committed && has_reader(filter, run_.history().readers()[id])) return "";
+    }
+  }
+  for (const NodeIndex client : run_.driver().roster().clients) {
+    if (!is_copier_of(filter, client.value())) continue;
+    for (const auto& op : run_.world().application(client)->transaction_history()->ended()) {
+      if (op.learned == note::TransactionOutcome::kCommitted) return "";
     }
   }
   return "offset commit";

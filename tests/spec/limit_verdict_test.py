@@ -56,6 +56,34 @@ class RefusedCommits(Limits):
         self.assertEqual(result['counts'][OFFSETS], 0)
 
 
+class OffsetsInTransactions(Limits):
+    """The member of g commits, so that a limit has something to apply to."""
+
+    def verdict(self, limit, *faults, version=2):
+        return run(topics=PIPELINE, clients=[KEYED, copier(), member(topics='in')], faults=faults,
+                   cluster={'config': {'logarium.transaction.version': version}},
+                   expect={'at most': limit}, **phases(30, 60))['verdict']
+
+    def refusal(self, api='TxnOffsetCommit', error='COORDINATOR_LOAD_IN_PROGRESS'):
+        return {'at': '10s', 'for': '15s', 'error code': {'api': api, 'error': error}}
+
+    def test_their_wait_does_not_pass_a_limit(self):
+        for fault, version in ((self.refusal(), 2), (self.refusal('AddOffsetsToTxn'), 1),
+                               (self.refusal('EndTxn'), 2),
+                               (self.refusal(error='ILLEGAL_GENERATION'), 2),
+                               (self.refusal(error='GROUP_AUTHORIZATION_FAILED'), 2)):
+            for part in '', ' of group app', ' of client copier-1':
+                self.assertEqual(self.verdict({OFFSETS + part: 13}, fault, version=version),
+                                 'inconclusive', (fault, part))
+
+    def test_it_passes_a_higher_limit_and_that_of_another_group(self):
+        limits = {OFFSETS: 17, f'{OFFSETS} of group g': 0}
+        self.assertEqual(self.verdict(limits, self.refusal()), 'pass')
+
+    def test_a_healthy_copier_passes(self):
+        self.assertEqual(self.verdict({f'{OFFSETS} of group app': 2}), 'pass')
+
+
 class DeletedTopics(Limits):
     def test_a_producer_waits_while_its_topic_does_not_exist(self):
         result = run(clients=[producer(rate='5/s')], faults=recreated('t', '10s', '200s'),
