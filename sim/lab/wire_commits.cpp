@@ -2,13 +2,18 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
+#include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/end_txn.hpp"
+#include "engine/protocol/messages/heartbeat.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
+#include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/produce.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
@@ -77,6 +82,30 @@ Duration time_covered(std::vector<history::Period> periods) {
   return sum;
 }
 
+// Whether its sender has no membership; empty unless it is a join or a heartbeat.
+std::optional<bool> joins_as_new_member(const Message& request) {
+  using namespace protocol;
+  if (is<JoinGroupRequest>(request)) return as<JoinGroupRequest>(request).member_id.empty();
+  if (is<ConsumerGroupHeartbeatRequest>(request))
+    return as<ConsumerGroupHeartbeatRequest>(request).member_epoch == 0;
+  return is<HeartbeatRequest>(request) ? std::optional(false) : std::nullopt;
+}
+
+std::int64_t consumed_by(const history::History& history, const Committer& who) {
+  std::int64_t records = 0;
+  for (const auto& [ref, partition] : history.partitions()) {
+    const auto of_group = [&](const auto& one) {
+      return history.readers()[one.first].group == who.key;
+    };
+    if (std::ranges::none_of(partition.readings, of_group)) continue;
+    // A client.id in several groups has its records counted for only one of them.
+    for (const auto& [id, reading] : partition.readings) {
+      if (reading.consumed.contains(who.client)) records += reading.consumed.at(who.client);
+    }
+  }
+  return records;
+}
+
 }  // namespace
 
 ErrorCode commit_error(const Message& response) {
@@ -105,6 +134,35 @@ void WireCommits::Committing::goes_on(Instant now) {
   paused = true;
 }
 
+void WireCommits::hear_membership(NodeIndex client, const Message& request) {
+  const std::optional<bool> is_new = joins_as_new_member(request);
+  if (!is_new) return;
+  for (const std::string& group : protocol::touched_by(request).groups) {
+    const Committer who{Committer::Kind::kOffsets, client.value(), group};
+    Committing& state = committers_[who];
+    const std::optional<Instant> before = std::exchange(state.member_at, run_.world().now());
+    const std::int64_t consumed = *is_new && before ? consumed_by(run_.history(), who) : 0;
+    if (consumed == 0) continue;
+    if (!state.rejoined) state.rejoined = Rejoined{*before, consumed};
+    state.rejoined->again = consumed > state.rejoined->consumed;
+  }
+}
+
+void WireCommits::offsets_accepted(Committing& state) {
+  if (state.rejoined && state.rejoined->again)
+    state.expelled.push_back({state.rejoined->since, run_.world().now()});
+  state.rejoined.reset();
+}
+
+std::vector<history::Period> WireCommits::times_expelled(const Committer& who) const {
+  const Committing& state = committers_.at(who);
+  std::vector<history::Period> all = state.expelled;
+  if (state.rejoined && consumed_by(run_.history(), who) > state.rejoined->consumed)
+    all.push_back({state.rejoined->since, run_.world().now()});
+  std::erase_if(all, [](const history::Period& one) { return one.length() <= history::kStall; });
+  return all;
+}
+
 void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broker,
                             const Message& request) {
   if (protocol::is<protocol::ProduceRequest>(request)) {
@@ -115,6 +173,7 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
       state->second.goes_on(run_.world().now());
     return;
   }
+  hear_membership(client, request);
   const std::optional<Committer> who = committer_of(client, request);
   if (!who) return;
   Committing& state = committers_[*who];
@@ -181,6 +240,14 @@ void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& r
       (ends_with_commit(request) || protocol::is<protocol::InitProducerIdRequest>(request))) {
     state.began = oldest.since;
   }
+  if (error == ErrorCode::kNone) offsets_accepted(state);
+  if (error == ErrorCode::kNone && protocol::is<protocol::TxnOffsetCommitRequest>(request)) {
+    // A producer sends its consumer's offsets even without a membership, so refusals are seen.
+    const std::string& group = protocol::as<protocol::TxnOffsetCommitRequest>(request).group_id;
+    for (auto& [member, theirs] : committers_) {
+      if (member.key == group) offsets_accepted(theirs);
+    }
+  }
   end_attempt(*who, state, oldest.since, error);
 }
 
@@ -198,6 +265,9 @@ void WireCommits::left(NodeIndex client) {
   for (auto& [who, state] : committers_) {
     if (who.client != client.value()) continue;
     state.present = false;
+    state.expelled = times_expelled(who);
+    state.rejoined.reset();
+    state.member_at.reset();
     // The next process with the transactional id takes over the wait of a failed transaction.
     if (state.failing) continue;
     state.error = ErrorCode::kNone;
@@ -252,6 +322,13 @@ void WireCommits::add_doubts_to(run::Evidence& evidence) const {
     std::vector<history::Period> all = counted(who);
     all.insert(all.end(), state.doubts.begin(), state.doubts.end());
     if (state.is_cut_off()) all.push_back(*state.cut_off);
+    if (const auto expelled = times_expelled(who); !expelled.empty()) {
+      all.insert(all.end(), expelled.begin(), expelled.end());
+      evidence.remarks.push_back(printable(fmt::format(
+          "{} joined group {} again as a new member, and committed nothing for {} s; its client "
+          "may have refused commits without sending them",
+          run::client_name(run_, who.client), who.key, in_seconds(time_covered(expelled), 1))));
+    }
     if (all.empty()) continue;
     std::set<Committer> affected{who};
     // The count of offset commits leaves transactions out, so a limit on it must not just pass.

@@ -1,6 +1,7 @@
 #pragma once
 // WireCommits: when real clients waited to commit offsets or transactions. A client without a
-// coordinator sends no commit, so that time is in doubt.
+// coordinator sends no commit, nor does one that has lost its membership, so those times are in
+// doubt.
 
 #include <functional>
 #include <map>
@@ -43,6 +44,13 @@ class WireCommits {
     Instant since;
     NodeIndex broker;
   };
+  // A member has joined as a new one, and has not committed since. Its client may have refused a
+  // commit itself, which is a wait if it gets more records and their commit is refused, too.
+  struct Rejoined {
+    Instant since;              // its last request as the old member
+    std::int64_t consumed = 0;  // records that it had received by then
+    bool again = false;         // it has lost its membership with later records, too
+  };
   struct Committing {
     std::multimap<Ledger::Line, Pending> pending;            // the oldest of a line first
     protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
@@ -53,6 +61,10 @@ class WireCommits {
     std::vector<history::Period> doubts;     // earlier ones, and pauses; a wait may overlap them
     std::set<std::string> groups;            // whose offsets its transactions commit
 
+    std::optional<Instant> member_at;  // its process's last join or heartbeat
+    std::optional<Rejoined> rejoined;
+    std::vector<history::Period> expelled;  // earlier times of `rejoined` that stay in doubt
+
     // After a transaction has failed, the application may have no work.
     std::optional<Instant> idle_since;
     bool paused = false;  // there was such a time since the last failure
@@ -61,6 +73,10 @@ class WireCommits {
     void goes_on(Instant now);
   };
 
+  void hear_membership(NodeIndex client, const Message& request);
+  void offsets_accepted(Committing& state);
+  // Committing::expelled, and the present such time.
+  [[nodiscard]] std::vector<history::Period> times_expelled(const history::Committer& who) const;
   void end_attempt(const history::Committer& who, Committing& state, Instant since,
                    protocol::ErrorCode error);
 

@@ -167,6 +167,57 @@ def test_offset_commits_that_are_all_denied_are_a_wait():
         labs.eventually(exceeded, 'a wait')
 
 
+def take_one(billing):
+    """A late poll returns an error first."""
+    labs.eventually(lambda: (one := billing.poll(0.1)) and not one.error(), 'a record')
+
+
+def commit_too_late(lab, billing):
+    """librdkafka refuses this commit without a request."""
+    take_one(billing)
+    labs.eventually(lambda: not lab.group()['members'], 'the end of the membership')
+    try:
+        billing.commit(asynchronous=False)
+    except confluent_kafka.KafkaException:
+        return
+    check(False, 'the commit succeeded')
+
+
+def impatient(lab, **more):
+    return member(lab, auto_offset_reset='earliest', enable_auto_commit=False,
+                  session_timeout_ms=6000, max_poll_interval_ms=6000, **more)
+
+
+@with_each({}, {'group_instance_id': 'one'})
+def test_commits_that_an_expelled_member_refuses_itself_are_in_doubt(more):
+    with Lab() as lab:
+        place(lab, range(3))
+        billing = impatient(lab, **more)
+        commit_too_late(lab, billing)
+        commit_too_late(lab, billing)
+        verdict = limited(lab, OFFSETS, 5)
+        has(verdict, verdict='inconclusive')
+        says(verdict['report'], 'billing joined group billing again', 'are in doubt')
+        take_one(billing)
+        billing.commit(asynchronous=False)
+        billing.close()
+        for part in '', ' of group billing', ' of client billing':
+            has(limited(lab, OFFSETS + part, 5), as_expected=False)
+        has(limited(lab, OFFSETS, 600), as_expected=True)
+
+
+def test_member_that_is_expelled_once_and_then_commits_has_no_doubt():
+    with Lab() as lab:
+        place(lab, range(3))
+        billing = impatient(lab)
+        commit_too_late(lab, billing)
+        take_one(billing)
+        time.sleep(2)
+        billing.commit(asynchronous=False)
+        has(limited(lab, OFFSETS, lab.judge()['counts'][OFFSETS]), as_expected=True)
+        billing.close()
+
+
 def test_wait_between_two_attempts_is_counted_and_not_in_doubt_as_well():
     with Lab() as lab:
         billing = lab.client('billing-1')
