@@ -131,6 +131,8 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   Blocker out{.kind = Blocker::Kind::kMetadata};
   if (p.state == State::kReset && p.reset.kind == SeekTarget::Kind::kCommitted) {
     out = group_ ? group_->link.blocker(view.outbound, view.now) : Blocker{};
+  } else if (p.asking && p.state != State::kFetching) {
+    out = Blocker::on(view.outbound, {p.asked}, view.now);
   } else if (p.session) {
     out = Blocker::on(view.outbound, {*p.session}, view.now);
   } else if (info != nullptr && info->leader) {

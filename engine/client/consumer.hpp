@@ -102,6 +102,7 @@ class Consumer {
     Instant retry_at{0};      // not asked or fetched before
     std::int32_t failures = 0;
     ErrorCode last_error = ErrorCode::kNone;  // for Blocker alone
+    NodeId asked;  // the same: the leader that was last asked for its position
     void describe(StateVisitor& v) const;
   };
   // What one fetch brought for one partition.

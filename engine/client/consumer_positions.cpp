@@ -201,6 +201,7 @@ void Consumer::ask_offsets(Context& c, NodeId leader, const std::vector<std::uin
   for (const std::uint32_t slot : slots) {
     Partition& p = partitions_[slot];
     p.asking = true;
+    p.asked = leader;
     question.about.push_back({slot, p.generation, std::nullopt});
     const PartitionInfo* info = c.metadata.find(p.name.topic, p.name.partition);
     ListOffsetsRequest::ListOffsetsPartition partition;
@@ -224,6 +225,7 @@ void Consumer::ask_epochs(Context& c, NodeId leader, const std::vector<std::uint
     Partition& p = partitions_[slot];
     ENSURE(p.offset_epoch.has_value());
     p.asking = true;
+    p.asked = leader;
     const PartitionInfo* info = c.metadata.find(p.name.topic, p.name.partition);
     question.about.push_back({slot, p.generation, info->leader_epoch});
     OffsetForLeaderEpochRequest::OffsetForLeaderPartition partition;
@@ -344,6 +346,13 @@ void Consumer::epoch_answered(Context& c, const Question::About& about, Offset e
     c.step().note(note::PositionReset{ref, *p.position, end, note::ResetCause::kTruncation});
     p.position = end;
     p.offset_epoch = epoch;
+  }
+  // Prefetched records may have been truncated, too. The Java client discards them in the poll that
+  // starts the validation.
+  for (std::size_t i = 0; i < fetched_.size(); ++i) {
+    const Fetched& one = fetched_[i];
+    if (one.slot != slot || one.generation != p.generation || one.batches.empty()) continue;
+    if (one.batches.back().next_offset() > end) p.generation = next_generation_++;
   }
   p.failures = 0;
   p.state = State::kFetching;

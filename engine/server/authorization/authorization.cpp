@@ -47,6 +47,13 @@ bool Authorization::admit(rpc::Port& port, const HandlerContext& context, protoc
   if (!context.setup.rules.on(Rule::kAuthorizeRequests)) return true;
   Permissions permissions(config, context.image, request.caller);
   if (permissions.is_super_user() && !resolves_regexes(*request.body)) return true;
+  // Kafka opens a broker's listener only when the ACLs are loaded. One that the controller shares
+  // is open earlier, and a denial there would be fatal for a client that is allowed.
+  if (context.image == nullptr && context.serves.broker && context.serves.controller &&
+      !permissions.is_super_user()) {
+    port.inbound.close(port.step, request.id);
+    return false;
+  }
 
   Check check(request, std::move(permissions), context.image);
   check.at_controller = owner == ApiOwner::kQuorum || !context.serves.broker;
