@@ -10,9 +10,10 @@ namespace {
 
 constexpr std::array kExcuses = {
     ExcuseRow{Excuse::kLostRecords, "lost-records",
-              "R5 R9 R13 R14 R15 R16 R19 G5 G6 T1 T2 T3 T4 T5 L8 K1 K3 K4 K7 K9",
+              "R5 R9 R13 R14 R15 R16 R18 R19 G5 G6 T1 T2 T3 T4 T5 L8 K1 K3 K4 K7 K9",
               "A new leader lacks records that its predecessor wrote. R3 and R4 judge that loss.",
-              "The offsets that the old leader wrote, and the transactions with records there.",
+              "The offsets that the old leader wrote, and the transactions and compacted keys with "
+              "records there.",
               "scenarios/loss/unclean-election.json"},
     ExcuseRow{Excuse::kAcksOne, "acks-one", "K1",
               "A record that was acknowledged with acks=1 was never committed. R3 reports it.",
@@ -87,7 +88,7 @@ constexpr std::array kExcuses = {
               "scenarios/excuses/corrupt-header.json", true},
     ExcuseRow{Excuse::kLostTransactionState, "lost-transaction-state", "T1 T2 T3 T4 T5 T6 L8",
               "A partition of __transaction_state lost records. R4 judges that loss.",
-              "Its transactional ids, from the first lost record on. It does not end.",
+              "Its transactional ids, from the loss on. It does not end.",
               "scenarios/excuses/lost-transaction-state.json", true},
     ExcuseRow{Excuse::kLostQuorum, "lost-quorum", "all",
               "The metadata quorum lost committed records with the disks of its voters.",

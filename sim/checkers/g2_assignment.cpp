@@ -107,7 +107,10 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
     const Duration bound = GroupBounds::of(world, readers.group).rebalance;
     const Instant since =
         std::max({told->completed.time, told->changed, last_placed(state, *image, readers)});
-    const bool settled = moment.quiescent || overdue(moment, since, bound);
+    // Static members that have stopped keep their places until their sessions expire.
+    const bool any_runs = std::ranges::any_of(
+        told->members, [&](const GroupMember& one) { return state.node(one.node).up; });
+    const bool settled = (moment.quiescent && any_runs) || overdue(moment, since, bound);
     check({readers, *image, moment_of(moment, node), settled}, readers.members, findings);
   }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string_view>
 
 #include "engine/base/note_client.hpp"
@@ -37,7 +38,7 @@ class QuietTail final : public CheckerOf<QuietTail> {
       const bool begins =
           reset->cause == note::ResetCause::kNoPosition || reset->cause == note::ResetCause::kSeek;
       if (!begins || state.groups().group_of(at.node) == nullptr) {
-        times_[kResets].push_back(at.time);
+        resets_[{at.node, reset->partition}].push_back(at.time);
       }
     } else if (note.is<note::RebalanceCompleted>()) {
       times_[kRebalances].push_back(at.time);
@@ -65,9 +66,7 @@ class QuietTail final : public CheckerOf<QuietTail> {
     const bool groups_settled = from >= *moment.healed_since + groups_settle(state, world);
     for (std::size_t kind = 0; kind < kKinds; ++kind) {
       if (kind == kRebalances && !groups_settled) continue;
-      const Times& times = times_[kind];
-      std::size_t count = 0;
-      while (count < times.size() && times[times.size() - 1 - count] >= from) ++count;
+      const std::size_t count = kind == kResets ? most_resets(from) : since(times_[kind], from);
       if (count <= kMost) continue;
       report(findings, moment_of(moment, {}),
              {fmt::format("the healed cluster does not converge: {} continue", kNames[kind]),
@@ -100,6 +99,18 @@ class QuietTail final : public CheckerOf<QuietTail> {
   static constexpr std::size_t kMost = 1;
   using Times = ChunkedVector<Instant, 64>;
 
+  static std::size_t since(const Times& times, Instant from) {
+    std::size_t count = 0;
+    while (count < times.size() && times[times.size() - 1 - count] >= from) ++count;
+    return count;
+  }
+  // A consumer that resumes late may reset each of its partitions once.
+  [[nodiscard]] std::size_t most_resets(Instant from) const {
+    std::size_t most = 0;
+    for (const auto& [reader, times] : resets_) most = std::max(most, since(times, from));
+    return most;
+  }
+
   // The controller moves leadership back to the preferred replicas in its own time.
   void take(const ClusterState::At& at, const note::PartitionCommitted& committed) {
     switch (committed.election) {
@@ -120,6 +131,7 @@ class QuietTail final : public CheckerOf<QuietTail> {
   }
 
   std::array<Times, kKinds> times_;
+  std::map<std::pair<NodeIndex, PartitionRef>, Times> resets_;
 };
 
 }  // namespace

@@ -156,7 +156,8 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       if ((next < records->ghost_start || records->rewritten(next)) && never_resets(c, partition))
         continue;
       const TransactionLedger& ledger = c.state.transactions();
-      if (ledger.next_visible(*records, next) >= ledger.stable_end(*records)) continue;
+      if (ledger.next_visible(*records, std::max(next, Offset(0))) >= ledger.stable_end(*records))
+        continue;
       const auto last = delivered_.find({c.group.ref, partition.ref});
       const Instant since =
           std::max({last == delivered_.end() ? Instant{0} : last->second, records->changed,

@@ -34,9 +34,8 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
       for (const auto& [producer, index] : ledger.of(partition).open) {
         const auto owner = owners.find(producer);
         const Bracket& bracket = ledger.of(partition).brackets[index];
-        if (partition.deleted) {
-          if (owner != owners.end()) check_deleted(scene, partition, bracket, *owner->second);
-        } else if (owner == owners.end()) {
+        if (partition.deleted) break;
+        if (owner == owners.end()) {
           check_unknown(scene, partition, bracket);
         } else {
           check(scene, partition, bracket, *owner->second);
@@ -56,12 +55,16 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     Findings& findings;
   };
 
-  // Null unless a leader is at work that has committed what it took over: the ghost is up to date.
+  // Whether the last leader has committed what it took over, so that the ghost lacks nothing.
+  static bool is_up_to_date(const PartitionState& partition) {
+    return partition.ghost_end >= partition.office_end;
+  }
+  // Null unless such a leader is at work.
   static const server::ServerNode* leader_of(const world::World& world,
                                              const PartitionState& partition) {
     const ReplicaState* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
-    const bool at_work = leader != nullptr && partition.legitimate(*leader) &&
-                         partition.ghost_end >= partition.office_end;
+    const bool at_work =
+        leader != nullptr && partition.legitimate(*leader) && is_up_to_date(partition);
     return at_work ? server_at(world, leader->node) : nullptr;
   }
   // Whoever waits for a partition without a leader is judged by L2.
@@ -81,9 +84,9 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
                       const PartitionState* holder, Offset first) {
     std::optional<Excuse> excuse = forgotten(scene.state, id.first, scene.moment.event);
     if (!excuse && holder != nullptr) excuse = scene.state.transactions().damage(*holder, first);
-    // check_deleted() has allowed for that.
-    if (excuse == Excuse::kDeletedTopic && holder != nullptr && holder->deleted) excuse.reset();
-    if (!excuse && waits_for_leader(scene, id.second.back(), holder)) excuse = Excuse::kNoLeader;
+    if (!excuse && property.id == kTransactionsEnd.id &&
+        waits_for_leader(scene, id.second.back(), holder))
+      excuse = Excuse::kNoLeader;
     if (holder == nullptr)
       return scene.findings.excuse(property, excuse, {scene.moment.event, {}, {}, id.first});
     return scene.findings.excuse(property, excuse,
@@ -96,14 +99,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
   void check(const Scene& scene, const PartitionState& partition, const Bracket& bracket,
              const Id& id) const {
     const StoredTransaction& last = id.second.back();
-    const server::ServerNode* leader = leader_of(scene.world, partition);
-    const metadata::Topic* topic =
-        leader == nullptr ? nullptr : leader->image()->topic(partition.ref.topic);
-    const bool known =
-        topic == nullptr ||
-        (last.transaction.producer.id == bracket.producer &&
-         last.transaction.partitions.contains({topic->name, partition.ref.partition}));
-    if (!known) hangs(scene, partition, bracket, id, last);
+    check_known(scene, partition, bracket, id);
     const Duration bound = bound_of(scene, last);
     if (!overdue(scene.moment, bracket.began.time, bound)) return;
     if (excused(scene, kTransactionsEnd, id, &partition, bracket.first)) return;
@@ -113,22 +109,24 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
             fmt::format("{}, the high watermark", partition.ghost_end.value()),
             lasted_text(scene.moment, bracket.began.time, bound), steps_before(id, last.at)});
   }
-  // A coordinator completes a transaction without the markers of a deleted topic, so only its
-  // state from well before the deletion counts.
-  static void check_deleted(const Scene& scene, const PartitionState& partition,
-                            const Bracket& bracket, const Id& id) {
-    constexpr Duration kWellBefore = seconds(5);
-    const StoredTransaction* last = nullptr;
-    for (const StoredTransaction& record : id.second) {
-      if (record.at.time <= partition.changed) last = &record;
-    }
-    if (last == nullptr || last->transaction.open() || partition.ghost_end < partition.office_end)
+  static void check_known(const Scene& scene, const PartitionState& partition,
+                          const Bracket& bracket, const Id& id) {
+    const StoredTransaction& last = id.second.back();
+    if (last.transaction.producer.id == bracket.producer &&
+        last.transaction.partitions.contains({partition.promise.name, partition.ref.partition}))
       return;
-    if (std::max(last->at.time, bracket.began.time) + kWellBefore < partition.changed)
-      hangs(scene, partition, bracket, id, *last);
-  }
-  static void hangs(const Scene& scene, const PartitionState& partition, const Bracket& bracket,
-                    const Id& id, const StoredTransaction& last) {
+    const Scope scope{scene.moment.event, partition.ref, bracket.first, id.first};
+    if (!is_up_to_date(partition) || !is_up_to_date(*last.home)) {
+      scene.findings.excuse(kWithinTransaction, Excuse::kNoLeader, scope);
+      return;
+    }
+    // A coordinator may learn of a topic's deletion before the controller reports it, and then
+    // completes the transaction without a marker there.
+    const server::ServerNode* coordinator = leader_of(scene.world, *last.home);
+    if (coordinator != nullptr && coordinator->image()->topic(partition.ref.topic) == nullptr) {
+      scene.findings.excuse(kWithinTransaction, Excuse::kDeletedTopic, scope);
+      return;
+    }
     if (excused(scene, kWithinTransaction, id, &partition, bracket.first)) return;
     tell(kWithinTransaction, bracket.began, scene.findings,
          {fmt::format("a transaction of \"{}\" hangs in {} from offset {}: read_committed "

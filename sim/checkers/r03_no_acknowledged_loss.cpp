@@ -115,7 +115,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
   }
   // Retention has removed what stood at its offset, but that was another batch.
   static bool replaced_before_commit(const PartitionState& partition, const Acked& batch) {
-    return never_committed(partition, batch) &&
+    return (batch.acks == 1 || partition.cuts.empty()) && !committed(partition, batch) &&
            entry_at(partition.ghost, batch.base) < partition.ghost.size();
   }
   // R4 has reported the loss of committed records when it happened.

@@ -306,6 +306,16 @@ class Compaction final : public CheckerOf<Compaction> {
     std::erase_if(values, [&](const auto& one) { return gone_.contains({ref, one.first}); });
     return values;
   }
+  // A replica may have removed a key's older values in favour of a record that was lost later.
+  Values without_lost(Values values, const PartitionState& partition) const {
+    std::erase_if(values, [&](const auto& one) {
+      const auto met = versions_.find({partition.ref, one.first});
+      return met != versions_.end() && std::ranges::any_of(met->second, [&](const auto& version) {
+               return partition.rewritten(version.first);
+             });
+    });
+    return without_deleted(std::move(values), partition.ref);
+  }
   void compare_replicas(const ClusterState& state, const world::World& world,
                         const PartitionState& partition, const Moment& moment,
                         Findings& findings) const {
@@ -327,6 +337,8 @@ class Compaction final : public CheckerOf<Compaction> {
       const bool missed =
           without_deleted(own, partition.ref) == without_deleted(of_leader, partition.ref);
       if (missed && findings.excuse(kCompaction, Excuse::kCompacted, scope)) continue;
+      const bool lost = without_lost(own, partition) == without_lost(of_leader, partition);
+      if (lost && findings.excuse(kCompaction, Excuse::kLostRecords, scope)) continue;
       report(findings, moment_of(moment, replica.node),
              {fmt::format("the compacted logs of {} differ between {} and {}",
                           name_of(partition.ref), name_of(leader->id), name_of(replica.id)),

@@ -44,6 +44,7 @@ Suite::Suite(const Suite& other)
       last_called_(other.last_called_),
       results_(other.results_),
       findings_(other.findings_),
+      review_(other.review_),
       quorum_memory_(other.quorum_memory_),
       promised_at_(other.promised_at_),
       promised_by_(other.promised_by_),
@@ -222,12 +223,15 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
   for (const Note& note : event.effects->notes) {
     if (state_.outdated(at, note)) continue;
     if (note.is<note::MemberJoined>()) hear_of_member(world, event.node);
+    if (!quorum_memory_.lost() && Review::is_due(state_, at, note))
+      review_.run(checkers_, state_, world, at);
     state_.apply(at, note);
     if (note.is<note::FaultBegan>()) state_.set_rot(event.node, world.rotten(event.node));
     state_.follow_transactions(world, at, note);
     state_.follow_producers(world, at, note);
     if (QuorumMemory::kInterests.has(note.index()) && world.options().foreign == nullptr) {
       if (auto loss = quorum_memory_.hear(state_, at, note)) {
+        review_.run(checkers_, state_, world, at);
         findings_.explained(std::move(*loss));
         for (const Property& property : all_properties()) {
           findings_.excuse(property, Excuse::kLostQuorum, {at.event});
@@ -264,6 +268,7 @@ void Suite::at_end(const world::World& world, const Moment& moment) {
     if (!quorum_memory_.lost()) checker->at_end(state_, world, moment, findings_);
     if (!is_of_servers(checker->property())) judged = Judged::kAll;
   }
+  review_.add_to(findings_);
   results_ = results_of(state_, world, findings_, judged);
 }
 

@@ -11,6 +11,7 @@
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/coverage.hpp"
 #include "sim/checkers/quorum_memory.hpp"
+#include "sim/checkers/review.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
@@ -67,6 +68,7 @@ class Suite {
   std::vector<std::uint64_t> last_called_;  // by checker: the event of its last note
   std::vector<PropertyResult> results_;
   Findings findings_;
+  Review review_;
   QuorumMemory quorum_memory_;  // once that is lost, no checker is asked any more
   // The newest configs that any server acts by, and up to where they go.
   metadata::Position promised_at_;

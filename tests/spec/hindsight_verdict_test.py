@@ -60,12 +60,21 @@ class Hindsight(Case):
                          rules={'off': 'position-follows-delivery'})
         self.assertIn("'unknown': 40", str(reader_in(result, 'c-1')))
 
-    def test_a_transaction_that_hung_in_a_deleted_topic(self):
-        case = json.loads(next(SCENARIOS.rglob('t3-batch-behind-its-marker.json')).read_text())
-        case['faults'].append({'at': '25s', 'delete topic': 'accounts'})
-        case.update(duration='90s', phases=[{'chaos': '30s'}])
-        self.assertIsNotNone(first_event(run(**case), 'T3'))
-        self.assertEqual(run('--rules-on', **case)['violations'], [])
+    def test_proofs_that_are_judged_at_the_end(self):
+        for pattern in 't[13-6]-*', 'k[349]-*':
+            for path in sorted(SCENARIOS.glob(f'properties/{pattern}.json')):
+                case = json.loads(path.read_text())
+                end = int(case['phases'][0]['chaos'].removesuffix('s')) + 10
+                case['phases'][0]['chaos'] = f'{end + 2}s'
+                case['duration'] = f"{int(case['duration'].removesuffix('s')) + 12}s"
+                deletion = [{'delete topic': topic['name']} for topic in case['topics']
+                            if not topic['name'].startswith('__')]
+                for later in [{'power loss': 'brokers'}], [{'wipe': 'controllers'}], deletion:
+                    faults = case.get('faults', []) + [{'at': f'{end}s', **one} for one in later]
+                    with self.subTest(path.stem, later=later):
+                        whole = case | {'faults': faults}
+                        self.assertIsNotNone(first_event(run(**whole), case['proves']))
+                        self.assertEqual(run('--rules-on', **whole)['violations'], [])
 
 
 class Resets(Case):
