@@ -344,6 +344,19 @@ const std::vector<PartitionRef>& History::destinations_of(const std::string& top
   return !present.empty() || former == former_topics_.end() ? present : former->second;
 }
 
+std::optional<PartitionRef> History::predecessor_of(PartitionRef ref) const {
+  const Partition& partition = partitions_.at(ref);
+  if (!former_topics_.contains(partition.topic)) return std::nullopt;
+  std::optional<PartitionRef> found;
+  for (const auto& [other, old] : partitions_) {
+    if (other.partition != ref.partition || old.topic != partition.topic ||
+        old.created >= partition.created)
+      continue;
+    if (!found || old.created > partitions_.at(*found).created) found = other;
+  }
+  return found;
+}
+
 const Reading* History::reading(ReaderId reader, PartitionRef ref) const {
   const auto partition = partitions_.find(ref);
   if (partition == partitions_.end()) return nullptr;

@@ -266,6 +266,8 @@ class History {
   [[nodiscard]] const std::vector<PartitionRef>& partitions_of(const std::string& topic) const;
   // The same, or while the topic does not exist those that it had last.
   [[nodiscard]] const std::vector<PartitionRef>& destinations_of(const std::string& topic) const;
+  // The same partition of the topic that had its name before. O(partitions) if there was one.
+  [[nodiscard]] std::optional<PartitionRef> predecessor_of(PartitionRef ref) const;
   // Null when the reader has had nothing to do with the partition.
   [[nodiscard]] const Reading* reading(ReaderId reader, PartitionRef ref) const;
 

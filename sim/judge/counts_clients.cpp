@@ -63,7 +63,8 @@ std::int64_t Counter::unread_outputs(const Filter& filter) const {
 
 bool Counter::is_copier_of(const Filter& filter, history::ClientId client) const {
   const workload::Application* application = run_.world().application(NodeIndex(client));
-  if (application == nullptr || application->transaction_history() == nullptr) return false;
+  if (application == nullptr || !application->transaction_history() || !application->copy_history())
+    return false;
   return std::ranges::any_of(run_.history().readers(), [&](const history::Reader& one) {
     return has_reader(filter, one) && std::ranges::count(one.clients, client) > 0;
   });

@@ -263,7 +263,8 @@ class ImpactFinder {
     return out;
   }
 
-  // Records may have waited before their partition existed, and after it was deleted.
+  // Records may have waited before their partition existed, also for an older one of its name, and
+  // after it was deleted.
   [[nodiscard]] std::vector<Phase> phases_of(const Party& party, const Period& period) const {
     if (party.kind != PartyKind::kWriter) return run_.causes().phases(party, period);
     const history::Partition& partition = run_.history().partitions().at(party.partition);
@@ -272,7 +273,12 @@ class ImpactFinder {
     const Instant to = std::min(period.to, partition.deleted_at);
     if (from >= to) return {{period.from, period.to, no_topic}};
     std::vector<Phase> phases = observed(party, {from, to});
-    if (from > period.from) phases.insert(phases.begin(), {period.from, from, no_topic});
+    if (from > period.from) {
+      std::vector<Phase> before{{period.from, from, no_topic}};
+      if (const auto old = run_.history().predecessor_of(party.partition))
+        before = phases_of({party.kind, party.id, *old}, {period.from, from});
+      phases.insert(phases.begin(), before.begin(), before.end());
+    }
     if (to < period.to) phases.push_back({to, period.to, no_topic});
     return phases;
   }

@@ -110,8 +110,10 @@ std::optional<Reason> not_read_back(const Outcome& outcome, const scenario::Mode
   const std::int64_t deleted = outcome.counts.at("acked in deleted topics");
   const std::int64_t read = outcome.counts.at("acked read back");
   const std::int64_t acked = outcome.counts.at("acked") - deleted - values.uncommitted;
-  if (read == acked) return {};
+  const std::int64_t lost = outcome.records.lost();
+  if (read == acked || (model.expect.verdict == kExplainedLoss && read + lost >= acked)) return {};
   std::vector<std::string> others;
+  if (lost > 0) others.push_back(fmt::format("{} were lost", lost));
   if (deleted > 0) others.push_back(fmt::format("{} more were deleted with their topics", deleted));
   if (values.removed > 0) {
     others.push_back(fmt::format("{} had been removed by retention, compaction or DeleteRecords",
@@ -316,6 +318,9 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
       outcome.reasons.push_back(
           {"data loss within the fault budget", outcome.explained[0].explanation});
     }
+    if (unread && outcome.violation_count == 0) little.push_back(*unread);
+    if (outcome.violation_count == 0 && outcome.unavailable.empty() && !run.unrest().empty())
+      outcome.remarks.push_back("not converged: " + run.unrest());
   } else if (!run.unrest().empty()) {
     outcome.verdict = Verdict::kInconclusive;
     outcome.reasons.push_back(why_not_converged(run));

@@ -28,6 +28,13 @@ struct Records {
   };
   std::vector<Producer> producers;  // by client and topic
   std::vector<Consumer> consumers;  // by reader and topic
+
+  // Of the producers' acknowledged records.
+  [[nodiscard]] std::int64_t lost() const {
+    std::int64_t sum = 0;
+    for (const Producer& one : producers) sum += one.stored.lost;
+    return sum;
+  }
 };
 
 // "offset out of range"

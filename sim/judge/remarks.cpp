@@ -152,8 +152,8 @@ void add_notices(Outcome& outcome, const Run& run) {
     if (const auto cut = whole ? std::nullopt : scenario::cut_short(model, model.faults[i])) {
       outcome.remarks.push_back(
           fmt::format("a fault was cut short: {} had {} before chaos ended; to run in full it "
-                      "needs a duration of {}",
-                      name_of(model.faults[i]), to_string(cut->left), to_string(cut->needed)));
+                      "needs {}",
+                      name_of(model.faults[i]), to_string(cut->left), cut->needed));
     }
   }
   if (spared > 0) {

@@ -267,6 +267,12 @@ Unread unread_by(const Run& run, const Group& group) {
     for (const PartitionState* partition : wanted_by(run, node)) {
       const auto reader = std::find_if(partition->readers.begin(), partition->readers.end(),
                                        [node](const auto& one) { return one.node == node; });
+      const auto is_peer = [&](const auto& one) {
+        return std::ranges::count(readers, one.node) > 0;
+      };
+      if (reader == partition->readers.end() && !shared.empty() &&
+          std::ranges::any_of(partition->readers, is_peer))
+        continue;
       const bool began = reader != partition->readers.end();
       const Offset from = began ? reader->next : partition->ghost_start;
       if (!out.heard && !no_position_text(run.world(), node, partition->ref).empty())

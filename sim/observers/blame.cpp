@@ -259,7 +259,11 @@ Cause Blame::of_high_watermark(PartitionRef ref) const {
     return *cause;
   }
   const std::optional<NodeIndex> follower = awaited_follower(partition);
-  return follower ? awaited(*follower) : Cause{};
+  if (follower) return awaited(*follower);
+  if (partition == nullptr || partition->deleted) return {};
+  const checkers::ReplicaState* leader = partition->replica(*partition->leader);
+  const bool ready = leader != nullptr && partition->legitimate(*leader);
+  return ready ? Cause{} : Cause{Why::kLeaderNotReady, leader_of(*partition)};
 }
 
 // The client's timer that ends its wait for a broker that says nothing.

@@ -23,6 +23,10 @@ namespace logarium::client {
 class ClientNode;
 }
 
+namespace logarium::workload {
+class GroupConsumerApplication;
+}
+
 namespace logarium::run {
 
 // What the wire shows of real clients.
@@ -82,6 +86,7 @@ struct Clues {
   // When a client last got an authorization error from a fault.
   std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_denials;
   std::map<ProducerId, Producer> producers;
+  std::vector<NodeIndex> stalled;  // clients whose transaction has waited for more than kStall
   std::map<TransactionRef, note::TransactionCause> aborted_by;
   std::map<std::pair<NodeIndex, NodeIndex>, Instant>
       lost;  // the last message from one to the other
@@ -141,13 +146,24 @@ class Blame {
   [[nodiscard]] std::optional<Cause> locked_out(const Request& request,
                                                 std::optional<NodeIndex> broker) const;
 
-  // blame_coordinators.cpp: readers, groups and transactions
+  // blame_coordinators.cpp: producers, consumers and transactions
   [[nodiscard]] Cause of_producer(NodeIndex client, const PartitionState* partition) const;
   [[nodiscard]] Cause of_offset_commit(NodeIndex member, const std::string& group) const;
   [[nodiscard]] Cause of_consumer(history::ReaderId reader, NodeIndex client,
                                   const PartitionState& partition) const;
   [[nodiscard]] Cause of_assigned(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] Cause of_fetch(history::ReaderId reader, const Request& request) const;
+  [[nodiscard]] std::optional<Cause> refused(NodeIndex client) const;
+  [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
+  [[nodiscard]] Cause open_transaction(Why why, const PartitionState& partition) const;
+  [[nodiscard]] std::optional<Cause> unfinished_transaction(NodeIndex producer) const;
+  [[nodiscard]] const PartitionState* home(std::string_view topic, const std::string& key) const;
+  [[nodiscard]] const ConsumerConfig* consumer_config(NodeIndex client) const;
+  [[nodiscard]] std::optional<Cause> unverified(const Request& request,
+                                                const std::string& transactional_id) const;
+  [[nodiscard]] static Cause in_step(Cause cause, Cause::Step step);
+
+  // blame_groups.cpp
   [[nodiscard]] Cause of_group(const history::Reader& reader,
                                const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> of_member(const history::Reader& reader,
@@ -155,15 +171,10 @@ class Blame {
   [[nodiscard]] std::optional<Cause> ask_member(const history::Reader& reader,
                                                 NodeIndex member) const;
   [[nodiscard]] bool holds_place(const Clues::End& end) const;
-  [[nodiscard]] std::optional<Cause> refused(NodeIndex client) const;
   [[nodiscard]] Cause of_rebalance(const history::Reader& reader,
                                    const PartitionState& partition) const;
-  [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
-  [[nodiscard]] Cause open_transaction(Why why, const PartitionState& partition) const;
-  [[nodiscard]] std::optional<Cause> unfinished_transaction(NodeIndex producer) const;
   [[nodiscard]] Advice member_timeout(const history::Reader& reader, NodeIndex member) const;
-  [[nodiscard]] const PartitionState* home(std::string_view topic, const std::string& key) const;
-  [[nodiscard]] const ConsumerConfig* consumer_config(NodeIndex client) const;
+  [[nodiscard]] const workload::GroupConsumerApplication* member_application(NodeIndex node) const;
 
   const Scene& scene_;
   const history::History& history_;

@@ -1,13 +1,11 @@
-// Blame: producers, consumers, their groups and their transactions.
+// Blame: producers, consumers and their transactions.
 #include <algorithm>
 #include <vector>
 
 #include "engine/client/client_node.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/group/coordinator.hpp"
-#include "engine/server/server_node.hpp"
 #include "engine/txn/records.hpp"
-#include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -17,11 +15,6 @@ namespace logarium::run {
 namespace {
 
 using protocol::ErrorCode;
-
-Cause in_step(Cause cause, Cause::Step step) {
-  if (cause.step == Cause::Step::kRecords) cause.step = step;
-  return cause;
-}
 
 // Whether the client itself could say no more than that its request has not succeeded.
 bool is_vague(const Cause& cause) {
@@ -35,15 +28,6 @@ bool withholds(const Cause& cause, NodeIndex consumer) {
   return cause.why != Why::kUnknown && cause.why != Why::kBusy;
 }
 
-// Whether the group's last rebalance began without members, and has not been restarted since.
-bool began_empty(const GroupCosts& costs, GroupRef ref) {
-  const auto group = costs.groups().find(ref);
-  if (group == costs.groups().end()) return false;
-  const std::vector<Rebalance>& all = group->second.rebalances.all();
-  return all.size() > 1 && all.back().reasons.size() == 1 &&
-         all[all.size() - 2].end == Rebalance::End::kNobodyLeft;
-}
-
 Cause of_late_polls(const history::Reader::LatePolls& late) {
   return {Why::kLatePolls,
           {},
@@ -51,12 +35,12 @@ Cause of_late_polls(const history::Reader::LatePolls& late) {
            2 * late.longest.whole_ms()}};
 }
 
-const workload::GroupConsumerApplication* member_application(const world::World& world,
-                                                             NodeIndex node) {
-  return dynamic_cast<const workload::GroupConsumerApplication*>(world.application(node));
-}
-
 }  // namespace
+
+Cause Blame::in_step(Cause cause, Cause::Step step) {
+  if (cause.step == Cause::Step::kRecords) cause.step = step;
+  return cause;
+}
 
 const checkers::PartitionState* Blame::home(std::string_view topic, const std::string& key) const {
   const std::optional<PartitionRef> ref = scenario::home_of(topic, key, scene_.driver.watch());
@@ -116,6 +100,32 @@ std::optional<Cause> Blame::unfinished_transaction(NodeIndex producer) const {
   return unwritable(home(group::kOffsetsTopic, member->group_id));
 }
 
+// A leader or group coordinator asks whether its partition is part of the transaction.
+std::optional<Cause> Blame::unverified(const Request& request,
+                                       const std::string& transactional_id) const {
+  const PartitionState* state =
+      transactional_id.empty() ? nullptr : home(txn::kStateTopic, transactional_id);
+  const auto coordinator = state ? leader_of(*state) : std::nullopt;
+  const auto leader = request.partition ? leader_of(*request.partition) : std::nullopt;
+  if (!coordinator) return std::nullopt;
+  if (leader && leader != coordinator && obstacle(*leader, *coordinator) != world::Obstacle::kNone)
+    return Cause{Why::kUnverified, leader};
+  const client::Blocker& blocker = request.blocker;
+  const auto asked = blocker.node ? scene_.state.server_index(*blocker.node) : std::nullopt;
+  if (!asked || blocker.kind != client::Blocker::Kind::kResponse ||
+      blocker.role == client::Blocker::Role::kTransactionCoordinator ||
+      std::ranges::count(clues_.stalled, request.client) == 0)
+    return std::nullopt;
+  // It may still wait for a former coordinator.
+  for (const NodeId id : state->replicas) {
+    const std::optional<NodeIndex> other = scene_.state.server_index(id);
+    if (other && other != asked &&
+        (silent(*asked, *other) || obstacle(*asked, *other) == world::Obstacle::kDelay))
+      return Cause{Why::kUnverified, asked};
+  }
+  return std::nullopt;
+}
+
 // Without a partition: of whatever its transaction waits for.
 Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) const {
   if (scene_.world.paused(client)) return {Why::kPausedClient, client};
@@ -155,15 +165,7 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
   } else if (is_vague(cause)) {
     if (auto trouble = unfinished_transaction(client))
       return in_step(*trouble, Cause::Step::kTransaction);
-    // A leader asks the coordinator whether the partition is part of the transaction.
-    const PartitionState* state =
-        config.transactional_id.empty() ? nullptr : home(txn::kStateTopic, config.transactional_id);
-    const auto leader = request.partition ? leader_of(*request.partition) : std::nullopt;
-    const auto coordinator = state ? leader_of(*state) : std::nullopt;
-    if (leader && coordinator && leader != coordinator &&
-        scene_.world.obstacle(*leader, *coordinator) != world::Obstacle::kNone) {
-      return {Why::kUnverified, leader};
-    }
+    if (auto waits = unverified(request, config.transactional_id)) return *waits;
   }
   return cause;
 }
@@ -200,7 +202,18 @@ Cause Blame::of_transaction(NodeIndex producer) const {
       aborted != clues_.aborted_by.end() && aborted->second == note::TransactionCause::kTimedOut;
   if (made.last_error() == ErrorCode::kNone && !timed_out) return cause;
   if (aborted == clues_.aborted_by.end()) return {Why::kRefused, {}, {}, made.last_error()};
-  if (aborted->second == note::TransactionCause::kNewProducer) return {Why::kFenced};
+  if (aborted->second == note::TransactionCause::kNewProducer) {
+    // An application also aborts its own transaction when it replaces its producer. A real client's
+    // id is not known.
+    const auto is_rival = [&](NodeIndex other) {
+      const workload::Application* application = scene_.world.application(other);
+      const auto* theirs = application == nullptr ? nullptr : application->transaction_history();
+      return other != producer && theirs && theirs->transactional_id() == made.transactional_id();
+    };
+    if (real_ != nullptr || std::ranges::any_of(scene_.driver.roster().clients, is_rival))
+      return {Why::kFenced};
+    return cause.why == Why::kRefused ? cause : Cause{Why::kRefused, {}, {}, made.last_error()};
+  }
   const client::ClientNode* node = library(producer);
   if (node == nullptr) return {Why::kTransactionTimeout};
   const std::int64_t timeout = node->setup()->producer_config()->transaction_timeout_ms;
@@ -338,7 +351,7 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
       &partition, &config->client};
   if (request.blocker.kind == client::Blocker::Kind::kPosition) return {Why::kNoPosition, client};
   const bool assigned = request.blocker.kind != client::Blocker::Kind::kAssignment;
-  const auto* member = member_application(scene_.world, client);
+  const auto* member = member_application(client);
   if (member == nullptr || member->idle())
     return assigned ? of_assigned(id, request) : of_group(reader, partition);
   const auto* made = member->transaction_history();
@@ -348,7 +361,8 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
                      : writes ? in_step(of_producer(client, nullptr), Cause::Step::kTransaction)
                               : Cause{};
   // A request that takes its usual time is part of the work.
-  const bool usual = work.why == Why::kUnknown || work.why == Why::kLinger;
+  const bool stalled = writes && std::ranges::count(clues_.stalled, client) > 0;
+  const bool usual = (work.why == Why::kUnknown && !stalled) || work.why == Why::kLinger;
   if (!usual && !work.advice.setting.empty()) return work;
   // Work on other partitions does not interrupt a wait for records that no poll would return.
   if (const Cause cause = assigned ? of_assigned(id, request) : Cause{}; withholds(cause, client))
@@ -410,180 +424,6 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
           !tuned ? Advice{}
                  : shorter("fetch.max.wait.ms", Advice::Scope::kClient, config->fetch_max_wait_ms,
                            100)};
-}
-
-// ---- groups -------------------------------------------------------------------------------------
-
-// The timeout after which the group goes on without the member, if another one could take over.
-Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) const {
-  for (const history::ClientId other : reader.clients) {
-    const ConsumerConfig* config = consumer_config(NodeIndex(other));
-    const bool restarted = NodeIndex(other) == member && clues_.ends.contains(member);
-    if (config == nullptr || !runs(NodeIndex(other)) || (NodeIndex(other) == member && !restarted))
-      continue;
-    if (config->has_newer_protocol()) {
-      Advice advice = shorter("group.consumer.session.timeout.ms", Advice::Scope::kBroker,
-                              brokers().group_consumer_session_timeout_ms,
-                              2 * brokers().group_consumer_heartbeat_interval_ms);
-      advice.bound = "group.consumer.min.session.timeout.ms";
-      return advice;
-    }
-    const auto end = clues_.ends.find(member);
-    const ConsumerConfig* own = consumer_config(member);
-    const std::int64_t timeout = own != nullptr             ? own->session_timeout_ms
-                                 : end != clues_.ends.end() ? end->second.session_timeout_ms
-                                                            : config->session_timeout_ms;
-    Advice advice = shorter("session.timeout.ms", Advice::Scope::kClient, timeout,
-                            2 * config->heartbeat_interval_ms);
-    advice.bound = "group.min.session.timeout.ms";
-    return advice;
-  }
-  return {};
-}
-
-// No note tells of a session that expires during a rebalance, so the coordinator is asked.
-bool Blame::holds_place(const Clues::End& end) const {
-  if (!end.holds_place) return false;
-  const checkers::GroupState* group = scene_.state.groups().find(end.group);
-  const server::ServerNode* server = group != nullptr && group->coordinator
-                                         ? checkers::server_at(scene_.world, *group->coordinator)
-                                         : nullptr;
-  if (server == nullptr || server->groups() == nullptr) return true;
-  const auto members = server->groups()->members_of(end.client_id);
-  return std::any_of(members.begin(), members.end(),
-                     [&end](const auto& one) { return member_ref(one.member) == end.member; });
-}
-
-// What keeps one member from taking part in its group.
-std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex member) const {
-  const auto [known, fresh] = members_.try_emplace({reader.name, member});
-  if (fresh) known->second = ask_member(reader, member);
-  return known->second;
-}
-
-std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex member) const {
-  if (const auto end = clues_.ends.find(member);
-      end != clues_.ends.end() && holds_place(end->second)) {
-    return Cause{Why::kMemberDied, member, member_timeout(reader, member)};
-  }
-  if (scene_.world.paused(member))
-    return Cause{Why::kMemberHangs, member, member_timeout(reader, member)};
-  const ConsumerConfig* config = consumer_config(member);
-  if (config == nullptr ||
-      member_application(scene_.world, member)->group_error() != ErrorCode::kNone) {
-    return std::nullopt;
-  }
-  client::Blocker blocker = library(member)->read_blocker({}, scene_.world.clock(member).monotonic);
-  blocker.error = ErrorCode::kNone;  // it is that of a commit
-  Cause cause = in_step(of_coordinator({member, blocker, nullptr, &config->client}, reader.group),
-                        Cause::Step::kJoin);
-  if (cause.why == Why::kUnknown) return std::nullopt;
-  if (cause.why == Why::kNoMetadata) return refused(member).value_or(cause);
-  // The end of its session may come first.
-  if (cause.advice.setting == "request.timeout.ms") cause.advice = {};
-  if (cause.why == Why::kPartitioned) cause.advice = member_timeout(reader, member);
-  return cause;
-}
-
-// No member has the partition.
-Cause Blame::of_group(const history::Reader& reader, const PartitionState& partition) const {
-  const GroupRef ref = group_ref(reader.group);
-  const checkers::GroupState* group = scene_.state.groups().find(ref);
-  std::optional<NodeIndex> last;
-  if (const auto costs = scene_.groups.groups().find(ref); costs != scene_.groups.groups().end()) {
-    const auto shared = costs->second.partitions.find(partition.ref);
-    if (shared != costs->second.partitions.end()) last = shared->second.last;
-  }
-  Cause idle{Why::kNotRunning};
-  bool any = false;
-  for (const history::ClientId id : reader.clients) {
-    const NodeIndex member(id);
-    const auto* application = member_application(scene_.world, member);
-    const auto end = clues_.ends.find(member);
-    if (application == nullptr) {
-      const bool has_members = group != nullptr && group->state != note::GroupState::kEmpty;
-      any =
-          any || (real_->connected(member) && has_members) || real_->joining(member, reader.group);
-    } else if (scene_.state.node(member).up && application->group_error() != ErrorCode::kNone) {
-      idle = {Why::kMemberStopped, member, {}, application->group_error()};
-    } else if (scene_.state.node(member).up) {
-      const std::vector<std::string>& topics = application->topics();
-      any = any || std::find(topics.begin(), topics.end(), partition.promise.name) != topics.end();
-    } else if (end != clues_.ends.end() && !end->second.orderly && (!last || last == member)) {
-      idle = {Why::kMemberDied, member};
-    }
-  }
-  if (!any) return idle;
-  // The first rebalance writes nothing until its delay is over.
-  if (group != nullptr && group->state == note::GroupState::kPreparingRebalance &&
-      group->generation.value() <= 0) {
-    const std::optional<Cause> cause = unwritable(home(group::kOffsetsTopic, reader.group));
-    if (cause && cause->why == Why::kSlowDisk) return {Why::kFirstRebalance};
-  }
-  // A stable group waits for nobody but the member to which it gave the partition. To notice a new
-  // partition it needs one that runs.
-  const bool stable = group != nullptr && group->state == note::GroupState::kStable &&
-                      std::ranges::any_of(reader.clients, [this](history::ClientId id) {
-                        return runs(NodeIndex(id));
-                      });
-  if (auto cause = last ? of_member(reader, *last) : std::nullopt) return *cause;
-  for (const history::ClientId id : reader.clients) {
-    std::optional<Cause> cause = of_member(reader, NodeIndex(id));
-    const bool absent =
-        cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs);
-    if (cause && !(stable && absent)) return *cause;
-  }
-  return of_rebalance(reader, partition);
-}
-
-// All members that the group waits for run and reach their coordinator.
-Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& partition) const {
-  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
-  if (auto cause = unwritable(home(group::kOffsetsTopic, reader.group)))
-    return in_step(*cause, Cause::Step::kJoin);
-  bool joining = false;
-  for (const history::ClientId id : reader.clients) {
-    if (auto cause = refused(NodeIndex(id))) return *cause;
-    joining = joining || (real_ != nullptr && real_->joining(NodeIndex(id), reader.group));
-  }
-  if (group == nullptr || (joining && group->state == note::GroupState::kEmpty))
-    return {Why::kRebalance};
-  const bool prepares = group->state == note::GroupState::kPreparingRebalance;
-  if (prepares && group->generation.value() <= 0) return {Why::kFirstRebalance};
-  if (prepares && began_empty(scene_.groups, group->ref)) {
-    return {Why::kInitialDelay,
-            {},
-            {"group.initial.rebalance.delay.ms", Advice::Scope::kBroker,
-             brokers().group_initial_rebalance_delay_ms, 0}};
-  }
-  const checkers::GroupPartition* shared = group->find(partition.ref);
-  const ConsumerConfig* config = nullptr;
-  for (const history::ClientId id : reader.clients) {
-    const NodeIndex member(id);
-    const auto* application = member_application(scene_.world, member);
-    const ConsumerConfig* own = consumer_config(member);
-    if (own == nullptr || application->group_error() != ErrorCode::kNone) continue;
-    config = own;
-    const bool awaited = group->state != note::GroupState::kStable;
-    if (awaited && !application->idle()) return {Why::kSlowMember, member};
-  }
-  if (group->state == note::GroupState::kStable && shared == nullptr) {
-    return {Why::kUnassigned,
-            {},
-            config == nullptr ? Advice{}
-                              : shorter("metadata.max.age.ms", Advice::Scope::kClient,
-                                        config->client.metadata_max_age_ms, 1000)};
-  }
-  if (config == nullptr && shared != nullptr && !shared->owners.empty() &&
-      !note::rebalances(group->state)) {
-    const NodeIndex owner = shared->owners.back().node;
-    if (group->state == note::GroupState::kEmpty) return {Why::kNotRunning};
-    return real_->connected(owner) ? Cause{Why::kNoFetch} : Cause{Why::kMemberDied, owner};
-  }
-  // Members learn their assignment a little after the group has become stable.
-  const bool ownerless = group->state == note::GroupState::kStable && shared->owners.empty() &&
-                         scene_.world.now() - group->changed > history::kStall;
-  return {ownerless ? Why::kNoOwner : Why::kRebalance};
 }
 
 }  // namespace logarium::run

@@ -285,6 +285,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
   using Kind = Party::Kind;
   const Instant now = scene.world.now();
   history::History& history = feed.history();
+  clues_.stalled = feed.transactions().waiting_before(now - history::kStall);
   const Blame blame(scene, history, clues_, real);
   next_look_ = now + kIdleLookInterval;
   const std::vector<history::History::Touched> touched = history.take_touched();
@@ -303,7 +304,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
       add({Kind::kReader, reader, ref}, blame.of_read(reader, ref), now);
     }
     const std::optional<Instant>& since = partition.unreplicated_since;
-    if (since && now - *since >= kWorthBlaming && !partition.readings.empty())
+    if (since && now - *since >= kWorthBlaming)
       add({Kind::kLeader, 0, ref}, blame.of_high_watermark(ref), now);
   }
   for (const auto& [who, waiter] : history.commit_waiters()) {

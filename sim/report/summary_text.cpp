@@ -49,13 +49,16 @@ std::string producers_line(const Outcome& outcome) {
   const auto count = [&outcome](std::string_view name) { return count_in(outcome, name); };
   const std::string failed =
       uncertain == 0 ? "failed" : fmt::format("failed ({} of them may be stored)", uncertain);
+  const std::int64_t internal = count("lost") - outcome.records.lost();
   return Figures()
       .always(count("acked"), "acknowledged")
       .if_any(count("sent with acks=0"), "sent with acks=0")
       .always(count("failed"), failed)
       .if_any(unknown - uncertain, "with an unknown outcome")
       .if_any(pending, "pending")
-      .always(count("lost"), "lost")
+      .always(count("lost"), internal <= 0
+                                 ? "lost"
+                                 : fmt::format("lost ({} of them in internal topics)", internal))
       .always(count("stored twice"), "stored twice")
       .if_any(count("possibly stored twice"), "possibly stored twice")
       .if_any(count("reordered"), "reordered")
@@ -93,7 +96,11 @@ std::string reader_line(const std::vector<const Records::Consumer*>& rows) {
       .if_any(sum(&Account::compacted), "compacted")
       .if_any(sum(&Account::deleted), "deleted with their topic")
       .if_any(sum(&Account::lost), "lost")
-      .if_any(sum(&Account::never_processed), "never processed (committed before processing)")
+      .if_any(sum(&Account::never_processed),  // A reset or compaction also keeps the next member
+                                               // from getting them.
+              first == rows.end() && sum(&Account::compacted) == 0
+                  ? "never processed (committed before processing)"
+                  : "never processed (their consumer died)")
       .always(sum(&Account::skipped),
               first == rows.end()
                   ? "skipped"

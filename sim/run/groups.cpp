@@ -116,6 +116,10 @@ std::string partition_missing_in(const world::World& world, const checkers::Clus
   if (placed && read == partition.ghost_end) return {};
   // Without a reset policy a position that is missing or too high stays so.
   const std::string_view lost = no_position_text(world, owner->second, partition.ref);
+  if (lost.empty() && read > partition.ghost_end && partition.rewritten(partition.ghost_end)) {
+    return fmt::format("{} has not learned that {} was truncated", world.name(owner->second),
+                       to_string(name));
+  }
   if (lost.empty() && read >= partition.ghost_end) return {};
   return fmt::format("{} has not read {} to its end{}", world.name(owner->second), to_string(name),
                      lost);
@@ -154,6 +158,8 @@ std::string group_missing(const world::World& world, const scenario::Driver& dri
     const auto id = driver.watch().topic_id(topic);
     for (const checkers::PartitionState& partition : state.partitions()) {
       if (!id || partition.ref.topic != *id || partition.deleted || excused(partition)) continue;
+      if (partition.replicas.empty())
+        continue;  // a client named it, but the topic has no such partition
       std::string missing = partition_missing_in(world, state, group, holdings, topic, partition);
       if (!missing.empty()) return missing;
     }

@@ -229,7 +229,9 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
                           const ClusterState& state) {
   if (driver.plan().heal == scenario::HealKind::kQuorum) return {};
   for (const PartitionState& partition : state.partitions()) {
-    if (partition.deleted || unavailable(world, driver, state, partition)) continue;
+    if (partition.deleted || partition.replicas.empty() ||
+        unavailable(world, driver, state, partition))
+      continue;
     for (const checkers::Reader& reader : partition.readers) {
       if (reader.next == partition.ghost_end || is_member(world, reader.node)) continue;
       if (world.state(reader.node) != world::ProcessState::kUp) continue;
@@ -271,13 +273,38 @@ bool awaits_commit(const world::World& world, const scenario::Driver& driver, In
          (!driver.deadline() || committed + RestWatch::kQuiet < *driver.deadline());
 }
 
+// A limit on stalled offset commits is not met while a stall that may exceed it goes on.
+std::string commits_missing(const world::World& world, const scenario::Driver& driver,
+                            const history::History& history) {
+  std::int64_t limit = -1;
+  for (const auto& [text, most] : driver.plan().model.expect.at_most) {
+    if (text.starts_with("seconds without offset commits")) limit = std::max(limit, most);
+  }
+  if (limit < 0) return {};
+  const Duration retry = auto_commits(world).value_or(AutoCommits{}).longest + history::kStall;
+  for (const auto& [who, waiter] : history.commit_waiters()) {
+    const world::NodeIndex client(who.client);
+    if (!is_member(world, client) || world.state(client) != world::ProcessState::kUp) continue;
+    if (!waiter.waited_after(world.now() - retry) ||
+        world.now() - waiter.last_success() <= history::kStall)
+      continue;
+    Duration total;
+    for (const history::Period& one : waiter.periods(world.now())) total = total + one.length();
+    if (total.whole_ms() / 1000 <= limit) return world.name(client) + " waits for an offset commit";
+  }
+  return {};
+}
+
 }  // namespace
 
 bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
-                     const ClusterState& state) {
+                     const ClusterState& state, const history::History& history) {
   // A look visits every partition, so large clusters get fewer.
   constexpr Duration kPerPartition = microseconds(50);
-  next_look_ = world.now() + std::max(kInterval, kPerPartition * std::ssize(state.partitions()));
+  const Instant next =
+      world.now() + std::max(kInterval, kPerPartition * std::ssize(state.partitions()));
+  // The look that confirms the end of a run may see a commit that has only just begun.
+  const bool confirms = std::exchange(next_look_, next) == next && missing_.empty();
   const checkers::Counts& counts = state.counts();
   const std::uint64_t traffic = counts.acked + counts.unanswered + counts.failed + counts.consumed;
   bool idle = traffic == traffic_ && changes_;
@@ -306,6 +333,7 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   }
   if (missing_.empty() && awaits_commit(world, driver, busy_until_))
     missing_ = "an automatic commit is still to come";
+  if (missing_.empty() && !confirms) missing_ = commits_missing(world, driver, history);
   if (missing_.empty()) missing_ = chatter_.text();
   const world::World::Behind behind = world.most_behind();
   if (behind.by > kBehind) {

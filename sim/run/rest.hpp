@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "sim/checkers/suite.hpp"
+#include "sim/history/history.hpp"
 #include "sim/run/chatter.hpp"
 #include "sim/scenario/driver.hpp"
 
@@ -35,7 +36,7 @@ class RestWatch {
   [[nodiscard]] bool due(Instant now) const { return now >= next_look_; }
   // True when all is at rest.
   bool look(const world::World& world, const scenario::Driver& driver,
-            const checkers::ClusterState& state);
+            const checkers::ClusterState& state, const history::History& history);
   // What was missing at the last look, in words.
   [[nodiscard]] const std::string& missing() const { return missing_; }
   // When a disk or a link last had more to do than it could: till then everything may be slow.

@@ -119,7 +119,7 @@ bool Run::step() {
     bool goes_on = state.driver.step(state.world);
     if (goes_on && state.driver.stage() == scenario::Stage::kQuiesce &&
         state.rest.due(state.world.now())) {
-      goes_on = !state.rest.look(state.world, state.driver, state.suite.state()) ||
+      goes_on = !state.rest.look(state.world, state.driver, state.suite.state(), history()) ||
                 !state.awaited.empty();
     }
     if (!goes_on && extend()) goes_on = true;
@@ -188,7 +188,7 @@ bool Run::extend() {
   if (!timed_out || !std::exchange(state.patient, false)) return false;
   if (state.suite.findings().violation_count() > 0) return false;
   if (state.awaited.empty() &&
-      RestWatch(state.rest).look(state.world, state.driver, state.suite.state()))
+      RestWatch(state.rest).look(state.world, state.driver, state.suite.state(), history()))
     return false;
   state.driver.prolong(patience_of(state.world));
   state.events_max = events_allowed(state.world.events());
@@ -207,7 +207,7 @@ void Run::finish() {
       state.unrest += ": " + what_is_not_ready(state.world, state.suite.state());
     }
   } else if (state.driver.healed_at()) {
-    at_rest = state.rest.look(state.world, state.driver, state.suite.state());
+    at_rest = state.rest.look(state.world, state.driver, state.suite.state(), history());
     state.unrest = at_rest ? state.awaited : state.rest.missing();
   } else {
     state.unrest = "no events are pending";

@@ -187,9 +187,8 @@ void check_strictly(const Model& model, Findings& findings) {
     if (!cut) continue;
     findings.add_at(
         fmt::format("faults[{}].for", i),
-        fmt::format(
-            "chaos ends {} into this fault; set \"duration\" to {}, or add \"optional\": true",
-            to_string(cut->left), to_string(cut->needed)));
+        fmt::format("chaos ends {} into this fault; give it {}, or add \"optional\": true",
+                    to_string(cut->left), cut->needed));
   }
 }
 
@@ -303,8 +302,18 @@ std::optional<CutShort> cut_short(const Model& model, const Fault& fault) {
   const std::int64_t end = course_of(model).chaos.least();
   const std::int64_t wanted = fault.at->greatest() + fault.lasts->greatest();
   if (wanted <= end || fault.at->greatest() >= end) return std::nullopt;
-  return CutShort{Duration{end - fault.at->greatest()},
-                  Duration{model.duration.least() + wanted - end}};
+  const auto has = [&model](PhaseKind kind) {
+    return std::ranges::count(model.phases, kind, &Phase::kind) > 0;
+  };
+  // By default convergence gets a third of the duration, up to 20 s.
+  const std::int64_t rest = has(PhaseKind::kQuiesce) ? course_of(model).quiesce_within.greatest()
+                                                     : std::min(seconds(20).ns, wanted / 2);
+  std::string needed =
+      has(PhaseKind::kChaos) ? "a chaos phase of " + to_string(Duration{wanted}) : "";
+  if (wanted + rest > model.duration.least())
+    needed += (needed.empty() ? "a duration of " : " and a duration of ") +
+              to_string(Duration{wanted + rest});
+  return CutShort{Duration{end - fault.at->greatest()}, needed};
 }
 
 void check_expect(const Model& model, Naming naming, Findings& findings) {

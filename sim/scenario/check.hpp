@@ -23,10 +23,11 @@ struct Course {
 // Without phases: chaos for all of `duration` but its last third (at most 20 s).
 [[nodiscard]] Course course_of(const Model& model);
 
-// What is left of a fault's time when chaos ends, and the duration that it needs; nothing when it
+// What is left of a fault's time when chaos ends, and the times that it needs; nothing when it
 // has all its time, or when that cannot be told before the run.
 struct CutShort {
-  Duration left, needed;
+  Duration left;
+  std::string needed;  // "a duration of 120 s"
 };
 [[nodiscard]] std::optional<CutShort> cut_short(const Model& model, const Fault& fault);
 

@@ -112,8 +112,8 @@ std::string fault_text(const Model& model, const Fault& fault) {
   if (fault.lasts) out += ", for " + in_words(*fault.lasts, Unit::kDuration);
   if (fault.until) out += ", until " + when_text(*fault.until);
   if (const std::optional<CutShort> cut = cut_short(model, fault)) {
-    out += fmt::format(" (chaos ends {} into this fault; the full fault needs a duration of {})",
-                       to_string(cut->left), to_string(cut->needed));
+    out += fmt::format(" (chaos ends {} into this fault; the full fault needs {})",
+                       to_string(cut->left), cut->needed);
   }
   if (fault.chance != Number::constant(1'000'000)) {
     out += ", in " + in_words(fault.chance, Unit::kShare) + " of the runs";

@@ -64,7 +64,7 @@ TEST_CASE("a fault that chaos cuts short is told, and wrong in a strict scenario
   CHECK(found->left == seconds(30));
   CHECK(found->needed == seconds(120));
   CHECK(explain(lax.model).find("needs a duration of 120 s") != std::string::npos);
-  CHECK(names_cause(with_fault(cut, R"("strict": true, )"), "set \"duration\" to 120 s"));
+  CHECK(names_cause(with_fault(cut, R"("strict": true, )"), "give it a duration of 120 s"));
   const std::string optional =
       R"J({"at": "10s", "crash": "broker(1)", "for": "90s", "optional": true})J";
   CHECK(scenario::read(with_fault(optional, R"("strict": true, )"), "x.json").ok());

@@ -1,0 +1,233 @@
+// Blame: why no member of a group has a partition.
+#include <algorithm>
+#include <vector>
+
+#include "engine/client/client_node.hpp"
+#include "engine/group/coordinator.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
+#include "sim/observers/blame.hpp"
+#include "sim/workload/group_consumer_application.hpp"
+
+namespace logarium::run {
+namespace {
+
+using protocol::ErrorCode;
+
+// Whether the group's last rebalance began without members, and has not been restarted since.
+bool began_empty(const GroupCosts& costs, GroupRef ref) {
+  const auto group = costs.groups().find(ref);
+  if (group == costs.groups().end()) return false;
+  const std::vector<Rebalance>& all = group->second.rebalances.all();
+  return all.size() > 1 && all.back().reasons.size() == 1 &&
+         all[all.size() - 2].end == Rebalance::End::kNobodyLeft;
+}
+
+// A new coordinator starts the initial delay again, and so does one that has lost the group.
+bool is_first_attempt(const GroupCosts& costs, GroupRef ref) {
+  const auto group = costs.groups().find(ref);
+  if (group == costs.groups().end()) return true;
+  const std::vector<Rebalance>& all = group->second.rebalances.all();
+  return all.empty() || (all.size() == 1 && all.back().reasons.size() <= 1);
+}
+
+// Whether the last rebalance made an assignment for a member that never received it.
+bool has_phantom(const GroupCosts& costs, const checkers::GroupState& group) {
+  const auto known = costs.groups().find(group.ref);
+  if (!group.classic || group.state != note::GroupState::kStable || known == costs.groups().end())
+    return false;
+  const std::vector<Rebalance>& all = known->second.rebalances.all();
+  return !all.empty() &&
+         std::ranges::count(group.members, all.back().generation,
+                            &checkers::GroupMember::generation) < all.back().members;
+}
+
+}  // namespace
+
+const workload::GroupConsumerApplication* Blame::member_application(NodeIndex node) const {
+  return dynamic_cast<const workload::GroupConsumerApplication*>(scene_.world.application(node));
+}
+
+// The timeout after which the group goes on without the member, if another one could take over.
+Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) const {
+  for (const history::ClientId other : reader.clients) {
+    const ConsumerConfig* config = consumer_config(NodeIndex(other));
+    const bool restarted = NodeIndex(other) == member && clues_.ends.contains(member);
+    if (config == nullptr || !runs(NodeIndex(other)) || (NodeIndex(other) == member && !restarted))
+      continue;
+    if (config->has_newer_protocol()) {
+      Advice advice = shorter("group.consumer.session.timeout.ms", Advice::Scope::kBroker,
+                              brokers().group_consumer_session_timeout_ms,
+                              2 * brokers().group_consumer_heartbeat_interval_ms);
+      advice.bound = "group.consumer.min.session.timeout.ms";
+      return advice;
+    }
+    const auto end = clues_.ends.find(member);
+    const ConsumerConfig* own = consumer_config(member);
+    const std::int64_t timeout = own != nullptr ? own->session_timeout_ms
+                                 : end != clues_.ends.end() && end->second.session_timeout_ms > 0
+                                     ? end->second.session_timeout_ms
+                                     : config->session_timeout_ms;
+    Advice advice = shorter("session.timeout.ms", Advice::Scope::kClient, timeout,
+                            2 * config->heartbeat_interval_ms);
+    advice.bound = "group.min.session.timeout.ms";
+    return advice;
+  }
+  return {};
+}
+
+// No note tells of a session that expires during a rebalance, so the coordinator is asked.
+bool Blame::holds_place(const Clues::End& end) const {
+  // The request to leave may not have reached the coordinator.
+  if (!end.holds_place && (!end.orderly || end.client_id.empty())) return false;
+  const checkers::GroupState* group = scene_.state.groups().find(end.group);
+  const server::ServerNode* server = group != nullptr && group->coordinator
+                                         ? checkers::server_at(scene_.world, *group->coordinator)
+                                         : nullptr;
+  if (server == nullptr || server->groups() == nullptr) return end.holds_place;
+  const auto members = server->groups()->members_of(end.client_id);
+  return std::any_of(members.begin(), members.end(),
+                     [&end](const auto& one) { return member_ref(one.member) == end.member; });
+}
+
+// What keeps one member from taking part in its group.
+std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex member) const {
+  const auto [known, fresh] = members_.try_emplace({reader.name, member});
+  if (fresh) known->second = ask_member(reader, member);
+  return known->second;
+}
+
+std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex member) const {
+  if (const auto end = clues_.ends.find(member);
+      end != clues_.ends.end() && holds_place(end->second)) {
+    return Cause{Why::kMemberDied, member, member_timeout(reader, member)};
+  }
+  if (scene_.world.paused(member))
+    return Cause{Why::kMemberHangs, member, member_timeout(reader, member)};
+  const ConsumerConfig* config = consumer_config(member);
+  if (config == nullptr || member_application(member)->group_error() != ErrorCode::kNone) {
+    return std::nullopt;
+  }
+  client::Blocker blocker = library(member)->read_blocker({}, scene_.world.clock(member).monotonic);
+  blocker.error = ErrorCode::kNone;  // it is that of a commit
+  Cause cause = in_step(of_coordinator({member, blocker, nullptr, &config->client}, reader.group),
+                        Cause::Step::kJoin);
+  if (cause.why == Why::kUnknown) return std::nullopt;
+  if (cause.why == Why::kNoMetadata) return refused(member).value_or(cause);
+  // The end of its session may come first.
+  if (cause.advice.setting == "request.timeout.ms") cause.advice = {};
+  if (cause.why == Why::kPartitioned) cause.advice = member_timeout(reader, member);
+  return cause;
+}
+
+// No member has the partition.
+Cause Blame::of_group(const history::Reader& reader, const PartitionState& partition) const {
+  const GroupRef ref = group_ref(reader.group);
+  const checkers::GroupState* group = scene_.state.groups().find(ref);
+  std::optional<NodeIndex> last;
+  if (const auto costs = scene_.groups.groups().find(ref); costs != scene_.groups.groups().end()) {
+    const auto shared = costs->second.partitions.find(partition.ref);
+    if (shared != costs->second.partitions.end()) last = shared->second.last;
+  }
+  Cause idle{Why::kNotRunning};
+  bool any = false;
+  for (const history::ClientId id : reader.clients) {
+    const NodeIndex member(id);
+    const auto* application = member_application(member);
+    const auto end = clues_.ends.find(member);
+    if (application == nullptr) {
+      const bool has_members = group != nullptr && group->state != note::GroupState::kEmpty;
+      any =
+          any || (real_->connected(member) && has_members) || real_->joining(member, reader.group);
+    } else if (scene_.state.node(member).up && application->group_error() != ErrorCode::kNone) {
+      idle = {Why::kMemberStopped, member, {}, application->group_error()};
+    } else if (scene_.state.node(member).up) {
+      const std::vector<std::string>& topics = application->topics();
+      any = any || std::find(topics.begin(), topics.end(), partition.promise.name) != topics.end();
+    } else if (end != clues_.ends.end() && !end->second.orderly && (!last || last == member)) {
+      idle = {Why::kMemberDied, member};
+    }
+  }
+  if (!any) return idle;
+  // The first rebalance writes nothing until its delay is over.
+  if (group != nullptr && group->state == note::GroupState::kPreparingRebalance &&
+      group->generation.value() <= 0 && is_first_attempt(scene_.groups, ref)) {
+    const std::optional<Cause> cause = unwritable(home(group::kOffsetsTopic, reader.group));
+    if (cause && cause->why == Why::kSlowDisk) return {Why::kFirstRebalance};
+  }
+  // A stable group waits for nobody but the member to which it gave the partition. To notice a new
+  // partition it needs one that runs. An older one that never had an owner may be any member's.
+  const bool stable = group != nullptr && group->state == note::GroupState::kStable &&
+                      (last || partition.placed > group->completed.time) &&
+                      std::ranges::any_of(reader.clients, [this](history::ClientId id) {
+                        return runs(NodeIndex(id));
+                      });
+  if (auto cause = last ? of_member(reader, *last) : std::nullopt) return *cause;
+  for (const history::ClientId id : reader.clients) {
+    std::optional<Cause> cause = of_member(reader, NodeIndex(id));
+    const bool absent =
+        cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs);
+    if (cause && !(stable && absent)) return *cause;
+  }
+  if (group != nullptr && partition.placed <= group->completed.time &&
+      has_phantom(scene_.groups, *group)) {
+    for (const auto& [member, end] : clues_.ends) {
+      if (!end.orderly && std::ranges::count(reader.clients, member.value()) > 0)
+        return {Why::kMemberDied, member, member_timeout(reader, member)};
+    }
+  }
+  return of_rebalance(reader, partition);
+}
+
+// All members that the group waits for run and reach their coordinator.
+Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& partition) const {
+  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
+  if (auto cause = unwritable(home(group::kOffsetsTopic, reader.group)))
+    return in_step(*cause, Cause::Step::kJoin);
+  bool joining = false;
+  for (const history::ClientId id : reader.clients) {
+    if (auto cause = refused(NodeIndex(id))) return *cause;
+    joining = joining || (real_ != nullptr && real_->joining(NodeIndex(id), reader.group));
+  }
+  if (group == nullptr || (joining && group->state == note::GroupState::kEmpty))
+    return {Why::kRebalance};
+  const bool prepares = group->state == note::GroupState::kPreparingRebalance;
+  const bool initial = prepares && group->generation.value() <= 0;
+  if (initial && is_first_attempt(scene_.groups, group->ref)) return {Why::kFirstRebalance};
+  if (initial || (prepares && began_empty(scene_.groups, group->ref))) {
+    return {Why::kInitialDelay,
+            {},
+            {"group.initial.rebalance.delay.ms", Advice::Scope::kBroker,
+             brokers().group_initial_rebalance_delay_ms, 0}};
+  }
+  const checkers::GroupPartition* shared = group->find(partition.ref);
+  const ConsumerConfig* config = nullptr;
+  for (const history::ClientId id : reader.clients) {
+    const NodeIndex member(id);
+    const auto* application = member_application(member);
+    const ConsumerConfig* own = consumer_config(member);
+    if (own == nullptr || application->group_error() != ErrorCode::kNone) continue;
+    config = own;
+    const bool awaited = group->state != note::GroupState::kStable;
+    if (awaited && !application->idle()) return {Why::kSlowMember, member};
+  }
+  if (group->state == note::GroupState::kStable && shared == nullptr) {
+    return {Why::kUnassigned,
+            {},
+            config == nullptr ? Advice{}
+                              : shorter("metadata.max.age.ms", Advice::Scope::kClient,
+                                        config->client.metadata_max_age_ms, 1000)};
+  }
+  if (config == nullptr && shared != nullptr && !shared->owners.empty() &&
+      !note::rebalances(group->state)) {
+    const NodeIndex owner = shared->owners.back().node;
+    if (group->state == note::GroupState::kEmpty) return {Why::kNotRunning};
+    return real_->connected(owner) ? Cause{Why::kNoFetch} : Cause{Why::kMemberDied, owner};
+  }
+  // Members learn their assignment a little after the group has become stable.
+  const bool ownerless = group->state == note::GroupState::kStable && shared->owners.empty() &&
+                         scene_.world.now() - group->changed > history::kStall;
+  return {ownerless ? Why::kNoOwner : Why::kRebalance};
+}
+
+}  // namespace logarium::run
