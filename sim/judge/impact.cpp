@@ -431,7 +431,7 @@ class ImpactFinder {
         wait.id = one.client.value();
         const Party party{PartyKind::kTransaction, wait.id};
         // A commit flushes, so records linger only while the application works.
-        for (const Period& part : without(lingers, party, {one.from, one.to}))
+        for (const Period& part : without(lingers, party, {one.from, one.to, one.to == now_}))
           add_period(wait, party, part);
       }
       keep(std::move(wait), out_.uncommitted);

@@ -153,7 +153,7 @@ void add_notices(Outcome& outcome, const Run& run) {
       outcome.remarks.push_back(
           fmt::format("a fault was cut short: {} had {} before chaos ended; to run in full it "
                       "needs {}",
-                      name_of(model.faults[i]), to_string(cut->left), cut->needed));
+                      name_of(model.faults[i]), to_string(cut->left), cut->advice));
     }
   }
   if (spared > 0) {

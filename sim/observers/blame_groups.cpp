@@ -108,10 +108,19 @@ std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex 
   if (config == nullptr || member_application(member)->group_error() != ErrorCode::kNone) {
     return std::nullopt;
   }
+  // A copier does not poll while it waits for its producer.
+  if (std::ranges::count(clues_.stalled, member) > 0 &&
+      member_application(member)->transaction_history()->calling()) {
+    const Cause work = of_producer(member, nullptr);
+    if (work.why != Why::kUnknown) return in_step(work, Cause::Step::kTransaction);
+  }
   client::Blocker blocker = library(member)->read_blocker({}, scene_.world.clock(member).monotonic);
   blocker.error = ErrorCode::kNone;  // it is that of a commit
   Cause cause = in_step(of_coordinator({member, blocker, nullptr, &config->client}, reader.group),
                         Cause::Step::kJoin);
+  // A slow link delays nothing between two heartbeats.
+  if (cause.why == Why::kSlowNetwork && blocker.kind == client::Blocker::Kind::kNothing)
+    return std::nullopt;
   if (cause.why == Why::kUnknown) return std::nullopt;
   if (cause.why == Why::kNoMetadata) return refused(member).value_or(cause);
   // The end of its session may come first.
@@ -144,7 +153,8 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
     } else if (scene_.state.node(member).up) {
       const std::vector<std::string>& topics = application->topics();
       any = any || std::find(topics.begin(), topics.end(), partition.promise.name) != topics.end();
-    } else if (end != clues_.ends.end() && !end->second.orderly && (!last || last == member)) {
+    } else if (end != clues_.ends.end() && !end->second.orderly &&
+               (idle.why == Why::kNotRunning || !last || last == member)) {
       idle = {Why::kMemberDied, member};
     }
   }

@@ -325,6 +325,7 @@ void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::W
 }
 
 void ClientFeed::look(const Scene& scene) {
+  transactions_.pass_time(scene.world.now());
   for (std::uint32_t i = 0; i < clients_.size(); ++i) {
     const Client& client = clients_[i];
     if (client.writer) look_at_producer(scene, NodeIndex(i), *client.writer);

@@ -29,6 +29,12 @@ void CommitWaits::look(world::NodeIndex node, const workload::Application& appli
   if (waits && !id.present) id.present = Wait{now, now, node, kNoError};
 }
 
+void CommitWaits::pass_time(Instant now) {
+  for (auto& [name, id] : ids_) {
+    if (id.present && clients_[id.present->client].waited) id.present->to = now;
+  }
+}
+
 std::vector<world::NodeIndex> CommitWaits::waiting_before(Instant time) const {
   std::vector<world::NodeIndex> out;
   for (const auto& [name, id] : ids_) {

@@ -27,6 +27,8 @@ class CommitWaits {
 
   // After each event of a client. REQUIRES: the application makes transactions.
   void look(world::NodeIndex node, const workload::Application& application, Instant now);
+  // A client that waits may have no event for a long time.
+  void pass_time(Instant now);
   // The clients whose present wait began before `time`.
   [[nodiscard]] std::vector<world::NodeIndex> waiting_before(Instant time) const;
   // By transactional id. What has not ended counts until it was last seen to wait.

@@ -188,7 +188,7 @@ void check_strictly(const Model& model, Findings& findings) {
     findings.add_at(
         fmt::format("faults[{}].for", i),
         fmt::format("chaos ends {} into this fault; give it {}, or add \"optional\": true",
-                    to_string(cut->left), cut->needed));
+                    to_string(cut->left), cut->advice));
   }
 }
 
@@ -313,7 +313,7 @@ std::optional<CutShort> cut_short(const Model& model, const Fault& fault) {
   if (wanted + rest > model.duration.least())
     needed += (needed.empty() ? "a duration of " : " and a duration of ") +
               to_string(Duration{wanted + rest});
-  return CutShort{Duration{end - fault.at->greatest()}, needed};
+  return CutShort{Duration{end - fault.at->greatest()}, Duration{wanted + rest}, needed};
 }
 
 void check_expect(const Model& model, Naming naming, Findings& findings) {

@@ -26,8 +26,8 @@ struct Course {
 // What is left of a fault's time when chaos ends, and the times that it needs; nothing when it
 // has all its time, or when that cannot be told before the run.
 struct CutShort {
-  Duration left;
-  std::string needed;  // "a duration of 120 s"
+  Duration left, needed;
+  std::string advice;  // "a duration of 120 s"
 };
 [[nodiscard]] std::optional<CutShort> cut_short(const Model& model, const Fault& fault);
 

@@ -113,7 +113,7 @@ std::string fault_text(const Model& model, const Fault& fault) {
   if (fault.until) out += ", until " + when_text(*fault.until);
   if (const std::optional<CutShort> cut = cut_short(model, fault)) {
     out += fmt::format(" (chaos ends {} into this fault; the full fault needs {})",
-                       to_string(cut->left), cut->needed);
+                       to_string(cut->left), cut->advice);
   }
   if (fault.chance != Number::constant(1'000'000)) {
     out += ", in " + in_words(fault.chance, Unit::kShare) + " of the runs";

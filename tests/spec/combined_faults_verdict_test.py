@@ -6,6 +6,7 @@ import unittest
 from verdict_test import Case, call, copier, member, producer, reader_in, run
 
 WRITER = producer(rate='10/s')
+KEYED = producer(rate='10/s', keys={'uniform': [0, 99]})
 APART = [{'name': 't', 'assignment': [[1]]}, {'name': '__consumer_offsets', 'assignment': [[2, 3]]}]
 
 
@@ -45,11 +46,32 @@ class Stalls(Case):
         self.wait(result, 'without_commits', 5, 14, 'not verified')
         self.assertGreaterEqual(result['counts']['seconds without reads'], 5)
 
+    def test_a_crashed_member_waits_for_the_partition_of_one_that_left(self):
+        result = run(**chaos(30, topics=[{'name': 't', 'partitions': 2}]),
+                     clients=[KEYED, member(name='w', count=2)],
+                     faults=[{'at': '12s', 'crash': 'client(w-1)'},
+                             {'at': '13s', 'leave': 'client(w-2)'}])
+        self.assertAlmostEqual(result['counts']['partition-seconds without reads'], 2 * 44, delta=5)
+
+    def test_a_transaction_waits_until_the_deadline(self):
+        drop = {'api': 'EndTxn', 'messages': 'request', 'silent': True}
+        result = run(**chaos(30, clients=[{'transfers': {'topic': 't', 'rate': '10/s'}}]),
+                     phases=[{'quiesce': '20s'}], faults=[{'at': '29s', 'filter': drop}])
+        self.assertEqual(result['counts']['seconds without commits'], 50 - 29)
+
 
 class Causes(Case):
+    def test_a_copier_that_gets_no_producer_id(self):
+        refusal = {'api': 'InitProducerId', 'error': 'COORDINATOR_LOAD_IN_PROGRESS',
+                   'from': 'client(copier-1)'}
+        result = run(**chaos(30, topics=[{'name': 'in'}, {'name': 'out'}]),
+                     clients=[producer('in', rate='10/s'), copier()],
+                     faults=[{'at': '0s', 'for': '20s', 'error code': refusal}])
+        self.assertIn('COORDINATOR_LOAD_IN_PROGRESS', causes(result, 'without_reads'))
+
     def test_a_member_that_died_in_the_first_rebalance(self):
         result = run(**chaos(40, topics=[{'name': 't', 'partitions': 2}]),
-                     clients=[producer(rate='10/s', keys={'uniform': [0, 99]}),
+                     clients=[KEYED,
                               member(name='first'), member(name='second', start='1s')],
                      faults=[{'at': '2s', 'crash': 'client(second-1)'}])
         self.wait(result, 'without_reads', 30, 55, 'member died', 'session.timeout.ms')
@@ -77,7 +99,7 @@ class Causes(Case):
 
     def test_a_member_whose_request_to_leave_was_lost(self):
         result = run(**chaos(40, topics=[{'name': 't', 'partitions': 2}]),
-                     clients=[producer(rate='10/s', keys={'uniform': [0, 99]}), member(count=2)],
+                     clients=[KEYED, member(count=2)],
                      faults=[{'at': '1s', 'filter': {'api': 'LeaveGroup', 'messages': 'request'}},
                              {'at': '10s', 'leave': 'random(members(g))'}])
         self.wait(result, 'without_reads', 40, 50, 'member died', 'session.timeout.ms')
@@ -86,7 +108,7 @@ class Causes(Case):
         reader = {'assign': 't', 'start': '5s', 'config': {'metadata.max.age.ms': 1000}}
         topic = {'name': 't', 'partitions': 2, 'assignment': [[1, 2], [2, 3]]}
         result = run(**chaos(40, topics=[topic]),
-                     clients=[WRITER, {'consumer': reader}], faults=[
+                     clients=[KEYED, {'consumer': reader}], faults=[
             {'at': '4s', 'for': '4s', 'latency': {'api': 'ListOffsets', 'by': '3s'}},
             {'at': '6s', 'power loss': 'broker(1)'}])
         self.wait(result, 'without_reads', 29, 33, 'no response', 'request.timeout.ms')
