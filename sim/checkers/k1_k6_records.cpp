@@ -155,7 +155,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       if (excused(c, kLostWrite, why_passed_over(c, record.offset), record.offset)) continue;
       // Whoever read what stood here before is beyond it, but goes back before all is at rest
       // (KIP-320).
-      const bool may_go_back = rewritten && !c.moment.healed();
+      const bool may_go_back = rewritten && !c.moment.quiescent && !c.moment.healed_since;
       if (there == kNoUid && !may_go_back && check_passed_over(c, record)) continue;
       if (!excused(c, kSeen, c.partition.gone(record.offset), record.offset)) unseen.add(record);
     }

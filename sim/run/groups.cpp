@@ -158,8 +158,8 @@ std::string group_missing(const world::World& world, const scenario::Driver& dri
     const auto id = driver.watch().topic_id(topic);
     for (const checkers::PartitionState& partition : state.partitions()) {
       if (!id || partition.ref.topic != *id || partition.deleted || excused(partition)) continue;
-      if (partition.replicas.empty())
-        continue;  // a client named it, but the topic has no such partition
+      // A client may name a partition that the topic does not have.
+      if (partition.replicas.empty()) continue;
       std::string missing = partition_missing_in(world, state, group, holdings, topic, partition);
       if (!missing.empty()) return missing;
     }

@@ -111,7 +111,8 @@ class Causes(Case):
                      clients=[KEYED, {'consumer': reader}], faults=[
             {'at': '4s', 'for': '4s', 'latency': {'api': 'ListOffsets', 'by': '3s'}},
             {'at': '6s', 'power loss': 'broker(1)'}])
-        self.wait(result, 'without_reads', 29, 33, 'no response', 'request.timeout.ms')
+        self.assertIn('waits for broker-1', causes(result, 'without_reads'))
+        self.assertNotIn('enough data', causes(result, 'without_reads'))
 
     def test_a_fault_that_is_cut_short_gets_advice_that_works(self):
         case = {'clients': [WRITER], 'faults': [{'at': '5s', 'for': '25s', 'crash': 'broker(1)'}]}

@@ -188,11 +188,11 @@ class LostJoin(Case):
             'faults': [{'at': '1s', 'for': '2s', 'power loss': 'coordinator(g)'}]}
 
     def test_a_member_waits_for_its_rebalance_timeout(self):
-        """A JoinGroup times out 5 s after max.poll.interval.ms."""
+        """A JoinGroup times out 5 s after max.poll.interval.ms. The initial delay starts again."""
         result = run('--explain', **self.CASE)
-        self.wait(result, 'without_reads', 300, 306, 'dead connection', 'max.poll.interval.ms')
+        self.wait(result, 'without_reads', 303, 309, 'dead connection', 'max.poll.interval.ms')
         shorter = tried(result, 'max.poll.interval.ms')
-        self.assertAlmostEqual(shorter['after_s'], int(shorter['to']) / 1000 + 5, delta=2)
+        self.assertAlmostEqual(shorter['after_s'], int(shorter['to']) / 1000 + 5 + 3, delta=2)
 
     def test_the_rebalance_of_a_former_coordinator_is_not_the_reason(self):
         report = call(['run'], {**self.CASE, **phases(10, 30)}).stdout
