@@ -181,10 +181,12 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
   }
   if (group != nullptr && partition.placed <= group->completed.time &&
       has_phantom(scene_.groups, *group)) {
+    std::optional<NodeIndex> dead;  // one that is still down comes before one that is back
     for (const auto& [member, end] : clues_.ends) {
-      if (!end.orderly && std::ranges::count(reader.clients, member.value()) > 0)
-        return {Why::kMemberDied, member, member_timeout(reader, member)};
+      if (end.orderly || std::ranges::count(reader.clients, member.value()) == 0) continue;
+      if (!dead || runs(*dead)) dead = member;
     }
+    if (dead) return {Why::kMemberDied, dead, member_timeout(reader, *dead)};
   }
   return of_rebalance(reader, partition);
 }

@@ -76,6 +76,13 @@ class Causes(Case):
                      faults=[{'at': '2s', 'crash': 'client(second-1)'}])
         self.wait(result, 'without_reads', 30, 55, 'member died', 'session.timeout.ms')
 
+    def test_a_member_that_recovered_is_not_blamed(self):
+        result = run(**chaos(40, topics=[{'name': 't', 'partitions': 3}]),
+                     clients=[KEYED, member(name='early'), member(name='dead', start='1s')],
+                     faults=[{'at': '1ms', 'for': '100ms', 'crash': 'client(early-1)'},
+                             {'at': '2s', 'crash': 'client(dead-1)'}])
+        self.assertIn('dead-1 is gone', causes(result, 'without_reads'))
+
     def test_replication_that_stalled_before_the_consumer_started(self):
         plain = {'acks': '1', 'enable.idempotence': False}
         result = run(**chaos(40, topics=[{'name': 't', 'assignment': [[1, 2]]}]),
