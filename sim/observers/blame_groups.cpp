@@ -8,6 +8,7 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/workload/group_consumer_application.hpp"
+#include "sim/workload/transaction_history.hpp"
 
 namespace logarium::run {
 namespace {
