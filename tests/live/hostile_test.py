@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A thousand connections that send garbage, half frames or nothing: meanwhile a producer's 99th
-percentile is at most twice what it is without them; when they have gone, descriptors and memory are
-what they were. And connections that are silent for too long are closed.
+percentile is at most twice what it is without them; when they have gone, descriptors are
+what they were, and memory levels off. And connections that are silent for too long are closed.
 
 Windows without and with the crowd alternate, and the quarter of each that the rest of the machine
 left most in peace is compared: a crowd is there in every one of its windows. When five pairs do not
@@ -29,9 +29,12 @@ PAIRS_MAX = int(os.environ.get('PAIRS_MAX', '20'))
 WINDOW = 600  # requests
 PAUSE_S = 0.001  # between them
 RATIO_MAX = 2.0
-# The program keeps the memory of small blocks for later ones: a first crowd may take this for each of
-# its connections, those after it nothing.
+# The program keeps freed memory, so its size follows the largest crowd so far. That depends on how
+# many garbage connections happen to be open at once, and levels off. A leak grows with every crowd.
+CROWDS_LEVEL = 4
+CROWDS_MAX = 40
 CONNECTION_KB = 4
+HUGE_PAGE_KB = 2048  # small blocks get their memory in such steps
 MEMORY_SLACK_KB = 256
 
 
@@ -158,6 +161,11 @@ def leaves(server, crowd, descriptors):
     eventually(lambda: server.descriptors() <= descriptors, f'descriptors return to {descriptors}')
 
 
+def levels_off(sizes):
+    return (len(sizes) > CROWDS_LEVEL
+            and max(sizes) <= max(sizes[:-CROWDS_LEVEL]) + MEMORY_SLACK_KB)
+
+
 # ---- tests --------------------------------------------------------------------------------------
 
 def the_judgement_sees_a_disturbance():
@@ -166,6 +174,27 @@ def the_judgement_sees_a_disturbance():
     check(disturbs(noise, noise[::-1]) == 1, 'equal windows are equal')
     check(disturbs(noise, [2.5 * n for n in noise[::-1]]) > RATIO_MAX,
           'a slower server is seen through the noise')
+
+
+def the_judgement_sees_a_leak():
+    check(levels_off([9000, 9500, 9400, 9500, 9600, 9500]), 'one step is no leak')
+    leak = [9000 + 100 * crowd for crowd in range(CROWDS_MAX)]
+    check(not any(levels_off(leak[:end]) for end in range(CROWDS_MAX)), '100 kB for each crowd')
+
+
+def crowds_leave_no_memory_behind():
+    with Server('--port', '0').await_ready() as server, Crowd(server.ports()[0]) as crowd:
+        before, descriptors, sizes = memory_kb(server), server.descriptors(), []
+        while not sanitised() and not levels_off(sizes):
+            check(len(sizes) < CROWDS_MAX, f'memory keeps growing: {sizes} kB')
+            crowd.ask('open')
+            # The server accepts this connection after those of the crowd.
+            metadata(server.ports()[0], [])
+            leaves(server, crowd, descriptors + 30)  # the nodes may still connect to each other
+            sizes.append(memory_kb(server))
+            check(sizes[0] <= before + CROWD * CONNECTION_KB + HUGE_PAGE_KB,
+                  f'{before} kB, then {sizes[0]} kB')
+        print(f'  {before} kB, and after each crowd {sizes}')
 
 
 def a_crowd_disturbs_no_producer_and_leaves_nothing_behind():
@@ -186,16 +215,14 @@ def meet_a_crowd(first):
         producer = Producer(port, 'orders')
         for _ in range(3):
             producer.window()
-        descriptors, before = server.descriptors(), memory_kb(server)
+        descriptors = server.descriptors()
         without, with_them = [], []
-        memory = peak = 0
         with Crowd(port) as crowd:
             for pair in range(PAIRS_MIN if sanitised() else PAIRS_MAX):
                 without.append(producer.window())
                 there = crowd.ask('open')
                 check(there['open'] == CROWD, f'{there}')
                 with_them.append(producer.window())
-                peak = max(peak, memory_kb(server))
                 state = crowd.ask('counts')
                 if pair == 0:
                     eventually(lambda: len(crowd.ask('counts')['closed']) == there['shapes'],
@@ -203,7 +230,6 @@ def meet_a_crowd(first):
                 check('quiet' not in state['closed'], f'slow and silent ones may stay: {state}')
                 check(not state['answered'], f'nobody gets an answer: {state}')
                 leaves(server, crowd, descriptors)
-                memory = memory or memory_kb(server)
                 if pair + 1 >= PAIRS_MIN and disturbs(without, with_them) <= RATIO_MAX:
                     break
             closed = sum(state['closed'].values())
@@ -217,14 +243,6 @@ def meet_a_crowd(first):
             check(sanitised() or ratio <= RATIO_MAX, f'{ratio} times: {without}, {with_them}')
 
         check(server.descriptors() == descriptors, f'{server.descriptors()}, not {descriptors}')
-        now = memory_kb(server)
-        print(f'  descriptors {descriptors} before and after; memory {before} kB before the first crowd, '
-              f'{memory} kB after it, {peak} kB at most, {now} kB after the last')
-        if not sanitised():
-            check(memory <= before + CROWD * CONNECTION_KB, f'{before} kB, then {memory} kB')
-            # The server gives unused buffers back within two seconds; a leak would stay.
-            eventually(lambda: memory_kb(server) <= memory + MEMORY_SLACK_KB,
-                       f'memory returns from {now} kB to {memory} kB')
 
         log = server.log_text()
         check('more lines were suppressed' in log, 'the log says that it is short')
@@ -269,6 +287,7 @@ def an_answer_is_a_sign_of_life(server):
 
 
 if __name__ == '__main__':
-    sys.exit(main([the_judgement_sees_a_disturbance,
+    sys.exit(main([the_judgement_sees_a_disturbance, the_judgement_sees_a_leak,
+                   crowds_leave_no_memory_behind,
                    a_crowd_disturbs_no_producer_and_leaves_nothing_behind,
                    who_is_silent_for_too_long_is_closed]))
