@@ -275,7 +275,7 @@ class ImpactFinder {
     std::vector<Phase> phases = observed(party, {from, to});
     if (from > period.from) {
       std::vector<Phase> before{{period.from, from, no_topic}};
-      if (const auto old = run_.history().predecessor_of(party.partition))
+      if (const auto old = partition.predecessor)
         before = phases_of({party.kind, party.id, *old}, {period.from, from});
       phases.insert(phases.begin(), before.begin(), before.end());
     }

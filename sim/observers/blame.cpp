@@ -136,7 +136,19 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
   return Cause{2 * running > voters.size() ? Why::kNoController : Why::kNoMajority, failed};
 }
 
+// The epochs of a quorum that has lost its log start again, so each controller is asked.
+bool Blame::is_forgotten(const PartitionState& partition) const {
+  if (!scene_.quorum_lost || partition.deleted) return false;
+  return std::ranges::any_of(scene_.driver.roster().servers, [&](NodeIndex node) {
+    const server::ServerNode* server = checkers::server_at(scene_.world, node);
+    if (server == nullptr || !scene_.state.node(node).controls()) return false;
+    const metadata::ImageRef image = server->committed_image();
+    return image != nullptr && image->topic(partition.ref.topic) == nullptr;
+  });
+}
+
 std::optional<Cause> Blame::unserved(const PartitionState& partition, bool replicated) const {
+  if (is_forgotten(partition)) return Cause{Why::kMetadataLost};
   const std::optional<NodeIndex> leader = leader_of(partition);
   const checkers::ReplicaState* replica = leader ? partition.replica(*partition.leader) : nullptr;
   // A process that has started anew leads again only when its old session is over.

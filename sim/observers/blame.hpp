@@ -133,6 +133,7 @@ class Blame {
   [[nodiscard]] Cause at_client(const Request& request, std::optional<NodeIndex> broker) const;
   [[nodiscard]] Advice timeout_of(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Advice session_timeout() const;
+  [[nodiscard]] bool is_forgotten(const PartitionState& partition) const;
   [[nodiscard]] bool runs(NodeIndex node) const;
   [[nodiscard]] world::Obstacle obstacle(NodeIndex from, NodeIndex to) const;
   [[nodiscard]] bool loses_session(NodeIndex broker) const;

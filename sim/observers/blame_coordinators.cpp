@@ -77,7 +77,8 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
   if (down && copies < more_copies.other && (copies == 1 || cause.why == Why::kNoLeader)) {
     cause = {Why::kNoCoordinator, {}, more_copies};
   }
-  const bool of_home = down || cause.why == Why::kUnderMinIsr || cause.why == Why::kFollower;
+  const bool of_home = down || cause.why == Why::kMetadataLost || cause.why == Why::kUnderMinIsr ||
+                       cause.why == Why::kFollower;
   if (of_home && !cause.via) cause.via = request.partition->ref;
   return cause;
 }
@@ -399,7 +400,9 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
     // New metadata may come from this broker, too.
     if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
   }
-  if (cause.why == Why::kLeaderDown || cause.why == Why::kNoLeader) return cause;
+  if (cause.why == Why::kLeaderDown || cause.why == Why::kNoLeader ||
+      cause.why == Why::kMetadataLost)
+    return cause;
   const checkers::TransactionLedger& ledger = scene_.state.transactions();
   if (history_.readers()[id].read_committed && ledger.active() &&
       ledger.stable_end(partition) <= next) {

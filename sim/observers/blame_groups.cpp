@@ -79,8 +79,8 @@ Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) co
 
 // No note tells of a session that expires during a rebalance, so the coordinator is asked.
 bool Blame::holds_place(const Clues::End& end) const {
-  // The request to leave may not have reached the coordinator.
-  if (!end.holds_place && (!end.orderly || end.client_id.empty())) return false;
+  // A request to leave may get lost, and a dead member may outlast a rebalance.
+  if (end.client_id.empty()) return false;
   const checkers::GroupState* group = scene_.state.groups().find(end.group);
   const server::ServerNode* server = group != nullptr && group->coordinator
                                          ? checkers::server_at(scene_.world, *group->coordinator)
@@ -160,6 +160,7 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
     }
   }
   if (!any) return idle;
+  if (is_forgotten(partition)) return {Why::kMetadataLost};
   // The first rebalance writes nothing until its delay is over.
   if (group != nullptr && group->state == note::GroupState::kPreparingRebalance &&
       group->generation.value() <= 0 && is_first_attempt(scene_.groups, ref)) {
@@ -236,6 +237,12 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     const NodeIndex owner = shared->owners.back().node;
     if (group->state == note::GroupState::kEmpty) return {Why::kNotRunning};
     return real_->connected(owner) ? Cause{Why::kNoFetch} : Cause{Why::kMemberDied, owner};
+  }
+  if (config != nullptr && config->has_newer_protocol() && note::rebalances(group->state)) {
+    Advice advice = shorter("group.consumer.heartbeat.interval.ms", Advice::Scope::kBroker,
+                            brokers().group_consumer_heartbeat_interval_ms, 100);
+    advice.bound = "group.consumer.min.heartbeat.interval.ms";
+    return {Why::kRebalance, {}, advice};
   }
   // Members learn their assignment a little after the group has become stable.
   const bool ownerless = group->state == note::GroupState::kStable && shared->owners.empty() &&

@@ -97,6 +97,7 @@ constexpr WhyRow kWhyRows[] = {
      "the leader holds the fetch of follower {node} until it has enough data", kAdds},
     {Why::kOldAddresses, "old addresses",
      "the client tries addresses that the brokers no longer have", kHides},
+    {Why::kMetadataLost, "metadata lost", "the topic was lost with the cluster's metadata", kHides},
 };
 
 }  // namespace

@@ -72,6 +72,7 @@ enum class Why : std::uint8_t {
   kDropped,
   kReplicaFetchWait,
   kOldAddresses,
+  kMetadataLost,
 };
 
 struct WhyRow {
