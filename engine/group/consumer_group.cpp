@@ -198,10 +198,10 @@ void ConsumerGroup::take(CurrentAssignmentRecord record) {
   claims_.add(member.reading);
   arrived_ += has_arrived(member) ? 1U : 0U;
   changed_.push_back(member.number);
-  const bool caught_up = (has_arrived(member) && !blocked) ||
-                         (revoked && member.reading.state != MemberState::kUnrevoked);
-  if (epoch != 0 && (caught_up || !record.value))
-    waited_for_.emplace_back(record.key.member, blocked ? epoch : epoch + 1);
+  const bool releases =
+      !record.value || (revoked && member.reading.state != MemberState::kUnrevoked);
+  if (epoch != 0 && (has_arrived(member) || releases))
+    waited_for_.push_back({record.key.member, blocked ? epoch : epoch + 1, blocked, releases});
 }
 
 std::vector<Change> ConsumerGroup::tombstones() const {
@@ -234,7 +234,8 @@ void ConsumerGroup::renew_session(const Scene& scene, ConsumerMember& member) {
                    scene.cookie(GroupTimer::kSession, number_, member.number));
 }
 
-// The group waits for a member from the first epoch that this member has not reached.
+// The group waits for a member from the first epoch that this member has not reached. One that
+// waited for partitions itself counts from the last time that another member released any.
 void ConsumerGroup::time_rebalance(Instant now) {
   constexpr std::size_t kEpochsMax = 1024;
   if ((state_ == State::kEmpty || state_ == State::kStable) && epoch_ != told_epoch_) {
@@ -243,10 +244,12 @@ void ConsumerGroup::time_rebalance(Instant now) {
   }
   epoch_starts_.try_emplace(epoch_, now);
   if (epoch_starts_.size() > kEpochsMax) epoch_starts_.erase(std::next(epoch_starts_.begin()));
-  for (const auto& [member, epoch] : std::exchange(waited_for_, {})) {
-    const auto start = epoch_starts_.lower_bound(epoch);
-    rebalance_.waits_since = start == epoch_starts_.end() ? now : start->second;
-    rebalance_.wait_ended(member, now);
+  for (const Awaited& one : std::exchange(waited_for_, {})) {
+    const auto start = epoch_starts_.lower_bound(one.epoch);
+    const Instant since = start == epoch_starts_.end() ? now : start->second;
+    rebalance_.waits_since = one.blocked ? std::max(since, last_release_) : since;
+    rebalance_.wait_ended(one.member, now);
+    if (one.releases) last_release_ = now;
   }
 }
 
@@ -404,7 +407,7 @@ void ConsumerGroup::describe(StateVisitor& v) const {
   visit(v, "topics hash", topics_hash_), visit(v, "members", members_);
   visit(v, "interests", interests_), visit(v, "arrived", arrived_);
   visit(v, "topics changed", topics_changed_), visit(v, "rebalance", rebalance_);
-  visit(v, "epoch starts", epoch_starts_);
+  visit(v, "epoch starts", epoch_starts_), visit(v, "last release", last_release_);
 }
 
 }  // namespace logarium::group

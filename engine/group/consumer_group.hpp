@@ -198,10 +198,15 @@ class ConsumerGroup {
   bool written_ = false;
   Rebalance rebalance_;
   std::map<std::int32_t, Instant> epoch_starts_;  // of that rebalance
+  Instant last_release_;
   // Since settle() was called last.
   std::vector<Number> changed_;
-  // Members that caught up or were removed, and the first epoch that they held up.
-  std::vector<std::pair<std::string, std::int32_t>> waited_for_;
+  struct Awaited {
+    std::string member;
+    std::int32_t epoch = 0;  // the first that it held up
+    bool blocked = false, releases = false;
+  };
+  std::vector<Awaited> waited_for_;  // they have caught up or were removed
   std::vector<TimerHandle> disarm_;
   std::int32_t told_epoch_ = -1, completed_epoch_ = -1;
 };

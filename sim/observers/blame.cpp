@@ -237,7 +237,7 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
       partition.leader ? partition.replica(*partition.leader) : nullptr;
   if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
   const std::size_t first = checkers::entries_below(leader->entries, leader->high_watermark);
-  std::optional<Cause> found;
+  std::optional<Cause> found, idle;  // an idle follower may only be waiting for the others
   for (const NodeId id : partition.replicas) {
     const checkers::ReplicaState* replica = partition.replica(id);
     const std::optional<NodeIndex> node = scene_.state.server_index(id);
@@ -248,10 +248,15 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
     const bool behind =
         first < leader->entries.size() && replica->log_end < leader->entries[first].next;
     const bool stands = scene_.world.now() - replica->written > kUnusual;
-    if (stands && (behind || !found)) found = lagging(leader->node, *node);
-    if (!found && scene_.world.disk_busy_for(*node) > kUnusual) found = slow(*node);
+    if (stands && behind) {
+      found = lagging(leader->node, *node);
+    } else if (!found && scene_.world.disk_busy_for(*node) > kUnusual) {
+      found = slow(*node);
+    } else if (stands && (!idle || idle->why == Why::kFollower)) {
+      idle = lagging(leader->node, *node);
+    }
   }
-  return found;
+  return found ? found : idle;
 }
 
 // Why nothing can be committed in another partition than the one that the client asked for.

@@ -52,7 +52,7 @@ struct Clues {
     bool holds_place = false;  // its group waits for its session to end
     GroupRef group;
     MemberRef member;
-    std::string client_id;
+    Instant at;
     std::int64_t session_timeout_ms = 0;
   };
   struct Producer {
@@ -171,7 +171,7 @@ class Blame {
                                                NodeIndex member) const;
   [[nodiscard]] std::optional<Cause> ask_member(const history::Reader& reader,
                                                 NodeIndex member) const;
-  [[nodiscard]] bool holds_place(const Clues::End& end) const;
+  [[nodiscard]] bool holds_place(const history::Reader& reader, NodeIndex member) const;
   [[nodiscard]] Cause of_rebalance(const history::Reader& reader,
                                    const PartitionState& partition) const;
   [[nodiscard]] Advice member_timeout(const history::Reader& reader, NodeIndex member) const;

@@ -73,7 +73,7 @@ void Run::State::on_event(const world::EventView& event) {
   suite.on_event(world, event);
   const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
   hindrances.on_event(event);
-  group_costs.on_event(suite.state(), event, [this](GroupRef group, Uuid topic) {
+  group_costs.on_event(world, suite.state(), event, [this](GroupRef group, Uuid topic) {
     return group_reads(world, driver, suite.state(), group, topic);
   });
   feed.on_event(scene, event);

@@ -2,18 +2,20 @@
 """Verdicts and causes of incidents whose effects outlast their fault. Finds the program in
 $LOGARIUM."""
 
+import json
 import unittest
 
 from generated_scenarios import Generator
-from verdict_test import Case, member, producer, reader_in, run
+from generated_test import waits_in
+from verdict_test import COMMITTED, Case, call, copier, member, producer, reader_in, run
 
 WRITER = producer(rate='20/s', keys={'uniform': [0, 99]})
 KIP_848 = {'group.protocol': 'consumer'}
 
 
-def group_of(count, faults, *options):
-    return run(*options, duration='90s', topics=[{'name': 't', 'partitions': 6}], faults=faults,
-               clients=[WRITER, member(name='w', count=count, config=KIP_848)])
+def group_of(count, faults, config=KIP_848, **more):
+    return run(duration='90s', topics=[{'name': 't', 'partitions': 6}], faults=faults,
+               clients=[WRITER, member(name='w', count=count, config=config, **more)])
 
 
 class Kip848(Case):
@@ -44,6 +46,67 @@ class Kip848(Case):
         result = group_of(2, [{'at': '21s', 'leave': 'client(w-1)'}])
         self.wait(result, 'without_reads', 3, 10, 'rebalancing',
                   'group.consumer.heartbeat.interval.ms')
+
+    def test_a_member_that_polls_often_is_not_slow(self):
+        faults = [{'at': '21s', 'leave': 'client(w-1)'}]
+        for work, slow in ('400ms', False), ('9s', True):
+            waits = group_of(2, faults, processing={'per poll': work})['availability']
+            self.assertEqual('polls again' in str(waits), slow)
+
+    def test_the_group_waits_for_a_member_to_take_its_partitions(self):
+        result = group_of(2, [{'at': '2s', 'for': '20s', 'pause': 'client(w-2)'}])
+        longest = max(result['groups'][0]['rebalances'], key=lambda one: one['took_s'])
+        self.assertEqual(longest['waited_for'], 'w-2')
+        self.assertAlmostEqual(longest['waited_s'], 22, delta=1)
+
+
+class Classic(Case):
+    def test_a_member_that_dies_before_its_first_assignment_is_named(self):
+        for dead in 'w-1', 'w-2', 'w-3':
+            for static in False, True:
+                faults = [{'at': '4s', 'crash': f'client({dead})'}, {'at': '10s', 'join': 'g'}]
+                result = group_of(3, faults, {}, static=static)
+                cause = self.wait(result, 'without_reads', 43, 50, 'member died',
+                                  'session.timeout.ms')
+                longest = max(result['groups'][0]['rebalances'], key=lambda one: one['took_s'])
+                self.assertEqual((cause['node'], longest['waited_for']), (dead, dead))
+
+
+class Followers(Case):
+    def test_a_follower_that_has_everything_is_not_blamed(self):
+        for slow in 1, 2, 3:
+            result = run(duration='110s', clients=[producer(rate='30/s', config={'acks': 1})],
+                         topics=[{'name': 't', 'partitions': 3}], faults=[{
+                             'at': '15s', 'for': '1m',
+                             'disk slow': {'target': f'broker({slow})', 'by': '50ms'}}])
+            nodes = {cause.get('node') for _, wait in waits_in(result) for cause in wait['causes']
+                     if cause['lasted_s'] > 2}
+            self.assertEqual(nodes, {f'broker-{slow}'})
+
+
+class Advice(Case):
+    def test_a_timeout_that_aborts_every_transaction_is_harmful(self):
+        """The backlog after a crash takes more than 10 s to process."""
+        for work, harmful in ('100ms', True), ('15ms', False):
+            scenario = {'topics': [{'name': 'in', 'partitions': 3}, {'name': 'out'}], 'clients': [
+                producer('in', rate='10/s', keys={'uniform': [0, 99]}),
+                copier(count=2, processing={'per record': work}),
+                {'consumer': {'assign': 'out', 'config': COMMITTED}}]}
+            done = call(['drill'], scenario, '--json', '--only', 'consumer', '--for', '120s')
+            trial = next(one for one in json.loads(done.stdout)['settings']
+                         if one['setting'] == 'transaction.timeout.ms')
+            self.assertEqual((trial['harmful'], trial['helps']), (harmful, not harmful))
+            self.assertEqual('without commits' in str(trial['side_effects']), harmful)
+
+    def test_a_consumers_timeout_is_tried_although_a_producer_forbids_it(self):
+        config = {'request.timeout.ms': 2000, 'delivery.timeout.ms': 5000}
+        result = run('--explain', duration='70s',
+                     clients=[producer(rate='10/s', config=config),
+                              {'consumer': {'name': 'c', 'assign': 't'}}],
+                     faults=[{'at': '5s', 'power loss': 'leader(t-0)'}])
+        trial = next(one for one in result['experiments'] if one['setting'] == 'request.timeout.ms')
+        self.assertEqual((trial['set'], trial['effect']),
+                         (['client:c:request.timeout.ms=5000'], True))
 
 
 class Losses(Case):
