@@ -270,6 +270,11 @@ class History {
   [[nodiscard]] const std::vector<PartitionRef>& partitions_of(const std::string& topic) const;
   // The same, or while the topic does not exist those that it had last.
   [[nodiscard]] const std::vector<PartitionRef>& destinations_of(const std::string& topic) const;
+  // The last partition that had this name.
+  [[nodiscard]] std::optional<PartitionRef> newest(const TopicPartition& name) const {
+    const auto found = newest_.find(name);
+    return found == newest_.end() ? std::nullopt : std::optional(found->second);
+  }
   // Null when the reader has had nothing to do with the partition.
   [[nodiscard]] const Reading* reading(ReaderId reader, PartitionRef ref) const;
 

@@ -207,7 +207,18 @@ Cause Blame::awaited(NodeIndex follower) const {
           {"replica.fetch.min.bytes", Advice::Scope::kBroker, least, 1}};
 }
 
-Cause Blame::lagging(NodeIndex leader, NodeIndex follower) const {
+// Whether the leader could commit again after it has removed the followers that it does not reach.
+bool Blame::can_shrink(const PartitionState& partition, NodeIndex leader) const {
+  const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
+  if (controller && controller != leader && silent(leader, *controller)) return false;
+  return std::ranges::count_if(partition.replicas, [&](NodeId id) {
+           const std::optional<NodeIndex> node = scene_.state.server_index(id);
+           return node && partition.in(partition.isr, id) &&
+                  (node == leader || (runs(*node) && !silent(leader, *node)));
+         }) >= partition.effective_min_isr();
+}
+
+Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
   const bool reached = runs(follower) && !silent(leader, follower);
   const bool connects = reached && !scene_.world.connected(follower, leader);
   if (auto cause = connects ? handshake(follower, leader) : std::nullopt) return *cause;
@@ -223,6 +234,7 @@ Cause Blame::lagging(NodeIndex leader, NodeIndex follower) const {
   if (loses_session(follower) || restarted) {
     cause.advice = session_timeout();
   } else if (!reached) {
+    if (!can_shrink(partition, leader)) return cause;
     cause.advice = shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
                            brokers().replica_lag_time_max_ms, 2000);
   } else {
@@ -244,16 +256,16 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
     const bool counts = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
     if (id == leader->id || !counts || !node) continue;
     if (!runs(*node) || replica == nullptr || silent(leader->node, *node))
-      return lagging(leader->node, *node);
+      return lagging(partition, leader->node, *node);
     const bool behind =
         first < leader->entries.size() && replica->log_end < leader->entries[first].next;
     const bool stands = scene_.world.now() - replica->written > kUnusual;
     if (stands && behind) {
-      found = lagging(leader->node, *node);
+      found = lagging(partition, leader->node, *node);
     } else if (!found && scene_.world.disk_busy_for(*node) > kUnusual) {
       found = slow(*node);
     } else if (stands && (!idle || idle->why == Why::kFollower)) {
-      idle = lagging(leader->node, *node);
+      idle = lagging(partition, leader->node, *node);
     }
   }
   return found ? found : idle;
@@ -288,6 +300,10 @@ Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
   if (request.config == nullptr) return {};
   // The machine of a paused broker accepts connections.
   if (request.blocker.kind == BlockerKind::kConnection && !scene_.world.paused(broker)) {
+    if (request.blocker.connects_again) {
+      return shorter("socket.connection.setup.timeout.max.ms", Advice::Scope::kClient,
+                     request.config->socket_connection_setup_timeout_max_ms, 1000);
+    }
     return shorter("socket.connection.setup.timeout.ms", Advice::Scope::kClient,
                    request.config->socket_connection_setup_timeout_ms, 1000);
   }

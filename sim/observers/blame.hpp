@@ -100,6 +100,8 @@ class Blame {
       : scene_(scene), history_(history), clues_(clues), real_(real) {}
 
   [[nodiscard]] Cause of_write(history::WriterId writer, PartitionRef ref) const;
+  // Unknown unless the producer keeps new records waiting for memory.
+  [[nodiscard]] Cause of_buffer(NodeIndex producer) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
   [[nodiscard]] Cause of_high_watermark(PartitionRef ref) const;
   [[nodiscard]] Cause of_commit(const history::Committer& who) const;
@@ -126,7 +128,9 @@ class Blame {
   [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
   [[nodiscard]] Cause awaited(NodeIndex follower) const;
-  [[nodiscard]] Cause lagging(NodeIndex leader, NodeIndex follower) const;
+  [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader) const;
+  [[nodiscard]] Cause lagging(const PartitionState& partition, NodeIndex leader,
+                              NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;
   [[nodiscard]] std::optional<Cause> stranded(const Request& request) const;
   [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;

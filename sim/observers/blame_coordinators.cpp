@@ -192,6 +192,13 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
   return {Why::kRefused, {}, {}, static_cast<ErrorCode>(writer.last_error)};
 }
 
+Cause Blame::of_buffer(NodeIndex producer) const {
+  const client::ClientNode* node = library(producer);
+  if (node == nullptr || !node->buffer_is_full()) return {};
+  const std::int64_t bytes = node->setup()->producer_config()->buffer_memory;
+  return {Why::kBufferFull, {}, {"buffer.memory", Advice::Scope::kClient, bytes, 16 * bytes}};
+}
+
 Cause Blame::of_transaction(NodeIndex producer) const {
   if (!scene_.state.node(producer).up) return {Why::kClientDown, producer};
   const Cause cause = of_producer(producer, nullptr);

@@ -98,6 +98,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kOldAddresses, "old addresses",
      "the client tries addresses that the brokers no longer have", kHides},
     {Why::kMetadataLost, "metadata lost", "the topic was lost with the cluster's metadata", kHides},
+    {Why::kBufferFull, "buffer full", "records for other partitions fill the producer's buffer",
+     kHides},
 };
 
 }  // namespace

@@ -73,6 +73,7 @@ enum class Why : std::uint8_t {
   kReplicaFetchWait,
   kOldAddresses,
   kMetadataLost,
+  kBufferFull,
 };
 
 struct WhyRow {

@@ -297,6 +297,14 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
       add({Kind::kWriter, writer, ref}, blame.or_setback(client, blame.of_write(writer, ref)), now);
     }
   }
+  // The history learns only later for which partitions records have waited for memory.
+  for (const history::Writer& writer : history.writers()) {
+    const Party party{Kind::kBuffer, writer.client};
+    const Cause cause = blame.of_buffer(NodeIndex(writer.client));
+    const std::vector<Phase>* known = seen_.find(party);
+    if (cause.why != Why::kUnknown || (known != nullptr && known->back().cause != cause))
+      add(party, cause, now);
+  }
   for (const auto& [ref, partition] : history.partitions()) {
     for (const auto& [reader, reading] : partition.readings) {
       if (!reading.waiting || now - *reading.waiting < kWorthBlaming) continue;

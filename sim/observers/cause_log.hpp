@@ -24,7 +24,8 @@ class CauseLog {
       kOffsetCommit,
       kTransaction,
       kLeader,
-      kProducerId
+      kProducerId,
+      kBuffer
     };
     Kind kind = Kind::kWriter;
     std::uint32_t id = 0;  // a WriterId, a ReaderId, or the client's node

@@ -2,12 +2,11 @@
 """Verdicts and causes of incidents whose effects outlast their fault. Finds the program in
 $LOGARIUM."""
 
-import json
 import unittest
 
 from generated_scenarios import Generator
 from generated_test import waits_in
-from verdict_test import COMMITTED, Case, call, copier, member, producer, reader_in, run
+from verdict_test import COMMITTED, Case, copier, member, producer, reader_in, run
 
 WRITER = producer(rate='20/s', keys={'uniform': [0, 99]})
 KIP_848 = {'group.protocol': 'consumer'}
@@ -16,6 +15,11 @@ KIP_848 = {'group.protocol': 'consumer'}
 def group_of(count, faults, config=KIP_848, **more):
     return run(duration='90s', topics=[{'name': 't', 'partitions': 6}], faults=faults,
                clients=[WRITER, member(name='w', count=count, config=config, **more)])
+
+
+def experiment(setting, **scenario):
+    return next(one for one in run('--explain', **scenario)['experiments']
+                if one['setting'] == setting)
 
 
 class Kip848(Case):
@@ -74,9 +78,10 @@ class Classic(Case):
 
 class Followers(Case):
     def test_a_follower_that_has_everything_is_not_blamed(self):
+        clients = [producer(rate='30/s', config={'acks': 1}), member(count=2)]
+        topic = {'name': 't', 'partitions': 3, 'config': {'min.insync.replicas': 3}}
         for slow in 1, 2, 3:
-            result = run(duration='110s', clients=[producer(rate='30/s', config={'acks': 1})],
-                         topics=[{'name': 't', 'partitions': 3}], faults=[{
+            result = run(duration='110s', clients=clients, topics=[topic], faults=[{
                              'at': '15s', 'for': '1m',
                              'disk slow': {'target': f'broker({slow})', 'by': '50ms'}}])
             nodes = {cause.get('node') for _, wait in waits_in(result) for cause in wait['causes']
@@ -87,24 +92,45 @@ class Followers(Case):
 class Advice(Case):
     def test_a_timeout_that_aborts_every_transaction_is_harmful(self):
         """The backlog after a crash takes more than 10 s to process."""
-        for work, harmful in ('100ms', True), ('15ms', False):
-            scenario = {'topics': [{'name': 'in', 'partitions': 3}, {'name': 'out'}], 'clients': [
-                producer('in', rate='10/s', keys={'uniform': [0, 99]}),
-                copier(count=2, processing={'per record': work}),
-                {'consumer': {'assign': 'out', 'config': COMMITTED}}]}
-            done = call(['drill'], scenario, '--json', '--only', 'consumer', '--for', '120s')
-            trial = next(one for one in json.loads(done.stdout)['settings']
-                         if one['setting'] == 'transaction.timeout.ms')
-            self.assertEqual((trial['harmful'], trial['helps']), (harmful, not harmful))
-            self.assertEqual('without commits' in str(trial['side_effects']), harmful)
+        for work, harmful in ('100ms', True), ('10ms', False):
+            scenario = {'topics': [{'name': 'in'}, {'name': 'out'}], 'duration': '150s',
+                        'clients': [producer('in', rate='8/s'),
+                                    copier(name='w', count=2, processing={'per record': work}),
+                                    {'consumer': {'assign': 'out', 'config': COMMITTED}}],
+                        'faults': [{'at': '15s', 'for': '2s', 'filter': {
+                            'api': 'EndTxn', 'messages': 'request', 'silent': True}},
+                            {'at': '16s', 'crash': 'client(w-1)'}]}
+            trial = experiment('transaction.timeout.ms', **scenario)
+            self.assertEqual(trial['harmful'], harmful)
+            self.assertEqual('failed' in str(trial['side_effects']), harmful)
+
+    def test_a_full_buffer_stops_the_partitions_of_healthy_brokers(self):
+        writer = producer(rate='2/s', keys={'uniform': [0, 99]}, config={'buffer.memory': 20000})
+        trial = experiment('buffer.memory', duration='60s', clients=[writer],
+                           topics=[{'name': 't', 'assignment': [[1], [2]]}],
+                           faults=[{'at': '5s', 'for': '20s', 'stop': 'broker(1)'}])
+        self.assertEqual((trial['wait'], trial['after_s']), ('writes to t-1', 0))
+
+    def test_a_shorter_replica_lag_is_advised_only_if_enough_replicas_remain(self):
+        for least, setting in (1, 'replica.lag.time.max.ms'), (2, ''):
+            topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': least}}
+            cut = {'at': '5s', 'for': '20s', 'cut': {'from': 'broker(1)', 'to': 'broker(2)'}}
+            result = run(duration='60s', topics=[topic], clients=[WRITER], faults=[cut])
+            self.wait(result, 'without_writes', 19, 27, 'followers', setting)
+
+    def test_the_offsets_topic_has_the_min_isr_of_the_brokers(self):
+        trial = experiment('min.insync.replicas', duration='60s', clients=[WRITER, member()],
+                           cluster={'config': {'min.insync.replicas': 3}},
+                           topics=[{'name': 't', 'config': {'min.insync.replicas': 1}}],
+                           faults=[{'at': '10s', 'for': '20s', 'stop': 'broker(1)'}])
+        self.assertEqual((trial['problem'], trial['effect']), ('', True))
 
     def test_a_consumers_timeout_is_tried_although_a_producer_forbids_it(self):
         config = {'request.timeout.ms': 2000, 'delivery.timeout.ms': 5000}
-        result = run('--explain', duration='70s',
-                     clients=[producer(rate='10/s', config=config),
-                              {'consumer': {'name': 'c', 'assign': 't'}}],
-                     faults=[{'at': '5s', 'power loss': 'leader(t-0)'}])
-        trial = next(one for one in result['experiments'] if one['setting'] == 'request.timeout.ms')
+        trial = experiment('request.timeout.ms', duration='70s',
+                           clients=[producer(rate='10/s', config=config),
+                                    {'consumer': {'name': 'c', 'assign': 't'}}],
+                           faults=[{'at': '5s', 'power loss': 'leader(t-0)'}])
         self.assertEqual((trial['set'], trial['effect']),
                          (['client:c:request.timeout.ms=5000'], True))
 
@@ -129,6 +155,10 @@ class Losses(Case):
         result = run(duration='60s', cluster={'roles': 'combined'}, clients=[
             WRITER, member(start='12s')], faults=[{'at': '8s', 'for': '2s', 'wipe': 'brokers'}])
         self.wait(result, 'without_reads', 40, 1000, 'metadata lost')
+
+    def test_records_wait_for_a_partition_that_the_new_topic_lacks(self):
+        self.wait(run(**Generator(1779).scenario()), 'without_writes', 119, 121,
+                  'UNKNOWN_TOPIC_OR_PARTITION')
 
     def test_a_late_commit_applies_to_the_topic_that_has_the_name_now(self):
         result = run(**Generator(3916).scenario())
