@@ -72,8 +72,6 @@ enum class Why : std::uint8_t {
   kDropped,
   kReplicaFetchWait,
   kOldAddresses,
-  kMetadataLost,
-  kBufferFull,
 };
 
 struct WhyRow {
