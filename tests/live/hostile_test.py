@@ -33,8 +33,7 @@ RATIO_MAX = 2.0
 # many garbage connections happen to be open at once, and levels off. A leak grows with every crowd.
 CROWDS_LEVEL = 4
 CROWDS_MAX = 40
-CONNECTION_KB = 4
-HUGE_PAGE_KB = 2048  # small blocks get their memory in such steps
+CONNECTION_KB = 4  # that the first crowd may leave behind for each connection
 MEMORY_SLACK_KB = 256
 
 
@@ -192,8 +191,6 @@ def crowds_leave_no_memory_behind():
             metadata(server.ports()[0], [])
             leaves(server, crowd, descriptors + 30)  # the nodes may still connect to each other
             sizes.append(memory_kb(server))
-            check(sizes[0] <= before + CROWD * CONNECTION_KB + HUGE_PAGE_KB,
-                  f'{before} kB, then {sizes[0]} kB')
         print(f'  {before} kB, and after each crowd {sizes}')
 
 
@@ -215,7 +212,7 @@ def meet_a_crowd(first):
         producer = Producer(port, 'orders')
         for _ in range(3):
             producer.window()
-        descriptors = server.descriptors()
+        descriptors, before = server.descriptors(), memory_kb(server)
         without, with_them = [], []
         with Crowd(port) as crowd:
             for pair in range(PAIRS_MIN if sanitised() else PAIRS_MAX):
@@ -230,6 +227,9 @@ def meet_a_crowd(first):
                 check('quiet' not in state['closed'], f'slow and silent ones may stay: {state}')
                 check(not state['answered'], f'nobody gets an answer: {state}')
                 leaves(server, crowd, descriptors)
+                if pair == 0 and not sanitised():
+                    memory = memory_kb(server)
+                    check(memory <= before + CROWD * CONNECTION_KB, f'{before} kB, then {memory} kB')
                 if pair + 1 >= PAIRS_MIN and disturbs(without, with_them) <= RATIO_MAX:
                     break
             closed = sum(state['closed'].values())
