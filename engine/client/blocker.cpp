@@ -12,6 +12,7 @@ Blocker Blocker::on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now) 
   Blocker out{.node = peer.node};
   if (outbound.status(peer) == rpc::Outbound::Status::kConnecting) {
     out.kind = Kind::kConnection;
+    out.connects_again = outbound.has_failed_to_connect(peer);
   } else if (!outbound.ready(peer, now)) {
     out.kind = Kind::kReconnectBackoff;
   } else if (outbound.in_flight(peer) > 0) {

@@ -359,6 +359,11 @@ Blocker ClientNode::read_blocker(std::optional<PartitionRef> partition, Instant 
       view.outbound);
 }
 
+bool ClientNode::buffer_is_full() const {
+  const auto* producer = state_ ? state_->find_producer() : nullptr;
+  return producer != nullptr && producer->is_full();
+}
+
 bool ClientNode::commits_offsets() const {
   const auto* consumer = state_ ? std::get_if<Consumer>(&state_->main.machine) : nullptr;
   return consumer != nullptr && consumer->commits_offsets();

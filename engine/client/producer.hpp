@@ -49,6 +49,10 @@ class Producer {
   // Gives everything up at once.
   void abort(Context& c);
   [[nodiscard]] const std::vector<PartitionQueue>& queues() const { return partitions_; }
+  // Whether records wait in line, and buffer.memory has no room for another batch.
+  [[nodiscard]] bool is_full() const {
+    return !line_.empty() && memory_used_ + config_.batch_size > config_.buffer_memory;
+  }
   // What its records for the partition wait for; without one, what its transaction waits for.
   [[nodiscard]] Blocker blocker(const Outlook& view, std::optional<PartitionRef> partition) const;
   [[nodiscard]] bool idle() const { return outstanding_ == 0 && line_.empty(); }

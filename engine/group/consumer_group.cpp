@@ -167,7 +167,6 @@ void ConsumerGroup::remove(const std::string& id) {
   if (holder != nullptr && *holder == id) instances_.erase(*member.about.instance_id);
   numbers_.erase(member.number);
   members_.erase(at);
-  waited_for_.push_back(id);
 }
 
 void ConsumerGroup::take(TargetEpochRecord record) {
@@ -193,11 +192,16 @@ void ConsumerGroup::take(CurrentAssignmentRecord record) {
   arrived_ -= has_arrived(member) ? 1U : 0U;
   claims_.drop(member.reading);
   const bool blocked = member.reading.state == MemberState::kUnreleased;
+  const bool revoked = member.reading.state == MemberState::kUnrevoked;
+  const std::int32_t epoch = member.reading.epoch;
   member.reading = record.value ? reading_of(*record.value) : Reading();
   claims_.add(member.reading);
   arrived_ += has_arrived(member) ? 1U : 0U;
   changed_.push_back(member.number);
-  if (has_arrived(member) && !blocked) waited_for_.push_back(record.key.member);
+  const bool releases =
+      !record.value || (revoked && member.reading.state != MemberState::kUnrevoked);
+  if (epoch != 0 && (has_arrived(member) || releases))
+    waited_for_.push_back({record.key.member, blocked ? epoch : epoch + 1, blocked, releases});
 }
 
 std::vector<Change> ConsumerGroup::tombstones() const {
@@ -230,6 +234,25 @@ void ConsumerGroup::renew_session(const Scene& scene, ConsumerMember& member) {
                    scene.cookie(GroupTimer::kSession, number_, member.number));
 }
 
+// The group waits for a member from the first epoch that this member has not reached. One that
+// waited for partitions itself counts from the last time that another member released any.
+void ConsumerGroup::time_rebalance(Instant now) {
+  constexpr std::size_t kEpochsMax = 1024;
+  if ((state_ == State::kEmpty || state_ == State::kStable) && epoch_ != told_epoch_) {
+    rebalance_.begin(now);
+    epoch_starts_.clear();
+  }
+  epoch_starts_.try_emplace(epoch_, now);
+  if (epoch_starts_.size() > kEpochsMax) epoch_starts_.erase(std::next(epoch_starts_.begin()));
+  for (const Awaited& one : std::exchange(waited_for_, {})) {
+    const auto start = epoch_starts_.lower_bound(one.epoch);
+    const Instant since = start == epoch_starts_.end() ? now : start->second;
+    rebalance_.waits_since = one.blocked ? std::max(since, last_release_) : since;
+    rebalance_.wait_ended(one.member, now);
+    if (one.releases) last_release_ = now;
+  }
+}
+
 void ConsumerGroup::settle(const Scene& scene) {
   // The members of a group that was just loaded or converted have their assignments.
   const bool inherited = !std::exchange(written_, true);
@@ -237,14 +260,7 @@ void ConsumerGroup::settle(const Scene& scene) {
   for (TimerHandle& handle : disarm_) timers.cancel(handle);
   disarm_.clear();
   const Instant now = scene.step.now();
-  const bool rests = state_ == State::kEmpty || state_ == State::kStable;
-  if (rests && epoch_ != told_epoch_) {
-    rebalance_.begin(now);
-    rebalance_.waits_since = now;
-  }
-  for (const std::string& member : std::exchange(waited_for_, {})) {
-    rebalance_.wait_ended(member, now);
-  }
+  time_rebalance(now);
   std::sort(changed_.begin(), changed_.end());
   changed_.erase(std::unique(changed_.begin(), changed_.end()), changed_.end());
   for (const Number number : std::exchange(changed_, {})) {
@@ -258,7 +274,6 @@ void ConsumerGroup::settle(const Scene& scene) {
       scene.step.rearm(member->task, milliseconds(member->about.rebalance_timeout_ms),
                        scene.cookie(GroupTimer::kRevocation, number_, number));
     } else if (timers.armed(member->task)) {
-      rebalance_.wait_ended(numbers_.at(number), now);
       timers.cancel(member->task);
     }
   }
@@ -392,6 +407,7 @@ void ConsumerGroup::describe(StateVisitor& v) const {
   visit(v, "topics hash", topics_hash_), visit(v, "members", members_);
   visit(v, "interests", interests_), visit(v, "arrived", arrived_);
   visit(v, "topics changed", topics_changed_), visit(v, "rebalance", rebalance_);
+  visit(v, "epoch starts", epoch_starts_), visit(v, "last release", last_release_);
 }
 
 }  // namespace logarium::group

@@ -175,6 +175,7 @@ class ConsumerGroup {
   [[nodiscard]] Duration session_of(const Scene& scene, const ConsumerMember& member) const;
   void renew_session(const Scene& scene, ConsumerMember& member);
   void count_arrived();
+  void time_rebalance(Instant now);
   [[nodiscard]] bool has_arrived(const ConsumerMember& member) const {
     return member.reading.state == MemberState::kStable && member.reading.epoch == target_epoch_;
   }
@@ -196,9 +197,16 @@ class ConsumerGroup {
   bool topics_changed_ = false;
   bool written_ = false;
   Rebalance rebalance_;
+  std::map<std::int32_t, Instant> epoch_starts_;  // of that rebalance
+  Instant last_release_;
   // Since settle() was called last.
   std::vector<Number> changed_;
-  std::vector<std::string> waited_for_;  // who ended a wait of the others: went, or moved at last
+  struct Awaited {
+    std::string member;
+    std::int32_t epoch = 0;  // the first that it held up
+    bool blocked = false, releases = false;
+  };
+  std::vector<Awaited> waited_for_;  // they have caught up or were removed
   std::vector<TimerHandle> disarm_;
   std::int32_t told_epoch_ = -1, completed_epoch_ = -1;
 };

@@ -31,6 +31,8 @@ void Group::prepare(const Scene& scene, const Cause& cause) {
   const bool goes_on = state_ == State::kCompletingRebalance;
   if (goes_on) {
     MARK("group: a rebalance interrupts another");
+    if (cause.reason == note::RebalanceReason::kSessionExpired)
+      rebalance_.wait_ended(cause.member, scene.step.now());
     propagate(scene, ErrorCode::kRebalanceInProgress);
   }
   if (!goes_on) rebalance_.begin(scene.step.now());

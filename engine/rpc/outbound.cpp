@@ -245,6 +245,11 @@ Outbound::Status Outbound::status(Peer to) const {
   return link->state == State::kReady ? Status::kUp : Status::kConnecting;
 }
 
+bool Outbound::has_failed_to_connect(Peer to) const {
+  const Link* link = find_link(to);
+  return link != nullptr && link->failed_connects > 0;
+}
+
 Instant Outbound::backoff_end(Peer to) const {
   const Link* link = find_link(to);
   return link == nullptr ? Instant{0} : link->retry_at;

@@ -492,7 +492,7 @@ struct ClusterState::Folder {
   }
   void operator()(const note::Delivered& n) const {
     self.counts_.consumed += static_cast<std::uint64_t>(n.next - n.base);
-    reads_on(n.partition, n.next).delivered = n.next;
+    reads_on(n.partition, n.next) = {at.node, n.next, n.next, n.leader_epoch};
     PartitionState& partition = self.partition(n.partition);
     if (!partition.misled()) return;
     const std::size_t i = entry_at(partition.ghost, n.base);
@@ -501,7 +501,7 @@ struct ClusterState::Folder {
   }
   void operator()(const note::PositionReset& n) const {
     ++self.counts_.resets;
-    reads_on(n.partition, n.to);
+    reads_on(n.partition, n.to).epoch.reset();
   }
   Reader& reads_on(PartitionRef ref, Offset next) const {
     std::vector<Reader>& readers = self.partition(ref).readers;

@@ -219,7 +219,8 @@ struct TopicPromise {
 struct Reader {
   NodeIndex node;
   Offset next;
-  Offset delivered{-1};  // the end of the last batch that it was given
+  Offset delivered{-1};                   // the end of the last batch that it was given
+  std::optional<LeaderEpoch> epoch = {};  // of that batch, while `next` is its end
 };
 
 struct PartitionState : cluster::Partition {
@@ -333,6 +334,8 @@ struct PartitionState : cluster::Partition {
   // Whether a cut took, or may have taken, what stood at the offset: clients may have seen two
   // records there.
   [[nodiscard]] bool rewritten(Offset offset) const;
+  // Whether a later leader has replaced the last record that the consumer read (KIP-320).
+  [[nodiscard]] bool has_diverged(NodeIndex consumer) const;
   [[nodiscard]] bool misled() const { return misread && misread->ended == 0; }
   // Why the record at the offset may be gone: it was removed or compacted, or its topic deleted.
   [[nodiscard]] std::optional<Excuse> gone(Offset offset) const;

@@ -175,6 +175,16 @@ bool PartitionState::rewritten(Offset offset) const {
                      [offset](const GhostCut& cut) { return cut.covers(offset); });
 }
 
+bool PartitionState::has_diverged(NodeIndex consumer) const {
+  if (cuts.empty()) return false;
+  const auto reader = std::ranges::find(readers, consumer, &Reader::node);
+  if (reader == readers.end() || !reader->epoch) return false;
+  const Offset last(reader->next.value() - 1);
+  const std::size_t at = entry_at(ghost, last);
+  return last >= ghost_start && rewritten(last) && at < ghost.size() &&
+         ghost[at].leader_epoch > *reader->epoch;
+}
+
 std::optional<Excuse> PartitionState::gone(Offset offset) const {
   if (offset < ghost_start) return Excuse::kRemoved;
   if (offset < compacted_below) return Excuse::kCompacted;

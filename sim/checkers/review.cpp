@@ -14,7 +14,7 @@ namespace {
 // Their checkers' at_end() changes nothing and needs no converged cluster.
 constexpr std::array kReviewed = {kNoAcknowledgedLoss.id, kOneOutcome.id,      kZombiesFenced.id,
                                   kExactlyOnce.id,        kTransactionsEnd.id, kLostWrite.id,
-                                  kNoPollSkip.id};
+                                  kNoPollSkip.id,         kAtLeastOnce.id};
 constexpr Duration kOneIncident = seconds(1);  // it truncates or deletes many partitions
 constexpr std::uint64_t kPassesMax = 4;        // of earlier reviews over the history, in all
 

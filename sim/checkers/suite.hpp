@@ -42,6 +42,7 @@ class Suite {
 
   [[nodiscard]] const ClusterState& state() const { return state_; }
   [[nodiscard]] const Findings& findings() const { return findings_; }
+  [[nodiscard]] bool quorum_lost() const { return quorum_memory_.lost(); }
   // Empty before at_end().
   [[nodiscard]] const std::vector<PropertyResult>& results() const { return results_; }
 

@@ -68,6 +68,8 @@ Json setting_json(const Failure& failure, const Trial& trial,
           {"before_s", to_seconds(trial.before_ms)},
           {"after_s", to_seconds(trial.after_ms)},
           {"helps", trial.helps},
+          {"harmful", trial.harmful},
+          {"side_effects", trial.side_effects},
           {"cost", cost_of(trial)},
           {"problem", trial.problem}};
 }

@@ -171,9 +171,12 @@ std::string settings_text(const Drill& drill, const Findings& findings) {
     out += !trial.problem.empty()
                ? fmt::format("    not tested: {}\n", printable(trial.problem))
                : fmt::format("    {} ({}): {} wait {} instead of {}\n",
-                             trial.helps ? "tested" : "NO GAIN",
+                             trial.helps     ? "tested"
+                             : trial.harmful ? "HARMFUL"
+                                             : "NO GAIN",
                              printable(drill.failures[failure].title), printable(trial.wait),
                              wait_text(trial.after_ms, "at most 1 s"), wait_text(trial.before_ms));
+    for (const std::string& effect : trial.side_effects) out += "      but " + effect + '\n';
   }
   return out.empty() ? "" : "\nSettings, each changed alone\n" + out;
 }

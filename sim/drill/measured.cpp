@@ -21,7 +21,7 @@ namespace logarium::drill {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms, partitions,
                                    partition_ms, lost)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
-                                   problem)
+                                   problem, harmful, side_effects)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed, records,
                                    p99_write_ms, p99_end_to_end_ms, causes, settings, owners,
                                    trials, plots)
@@ -160,7 +160,8 @@ std::vector<Trial> trials_of(const scenario::Model& model, run::Outcome outcome,
     // A second trial only shows that a longer timeout is worse.
     if (!out.empty() && out.back().setting == one.setting) continue;
     out.push_back({one.setting, one.from, one.to, one.settings, one.subject, one.before.whole_ms(),
-                   one.after.whole_ms(), one.effect && one.after < one.before, one.problem});
+                   one.after.whole_ms(), one.effect && one.after < one.before && !one.harmful,
+                   one.problem, one.harmful, one.side_effects});
   }
   return out;
 }

@@ -34,6 +34,8 @@ struct Trial {
   std::int64_t before_ms = 0, after_ms = 0;
   bool helps = false;
   std::string problem;  // why it could not be tried
+  bool harmful = false;
+  std::vector<std::string> side_effects = {};
 };
 
 // Records with acks=0 that are in no log.

@@ -61,6 +61,8 @@ void History::created(PartitionRef ref, const std::string& topic, Instant now) {
   Partition& partition = partition_at(ref);
   partition.created = now;
   partition.topic = topic;
+  PartitionRef& newest = newest_.try_emplace({topic, ref.partition}, ref).first->second;
+  if (newest != ref) partition.predecessor = std::exchange(newest, ref);
   topics_[topic].push_back(ref);
   std::set<ReaderId> readers;
   if (const auto named = assignments_.find({topic, ref.partition}); named != assignments_.end()) {
@@ -247,7 +249,7 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     if (to > reading.reached)
       reading.longest_wait = std::max(reading.longest_wait, reading.backlog.oldest(now));
   }
-  move_to(reading, to, why);
+  move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
   const bool first = !std::exchange(reading.positioned, true);
   reading.next = std::max(reading.next, std::min(to, partition.end));
   if (reading.next < partition.end) return begin_wait(partition, reading, now);
@@ -304,7 +306,23 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
 void History::committed(ReaderId reader, PartitionRef ref, Offset offset) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.committed = true;
-  if (!reading.start || offset > reading.reached) move_to(reading, offset, Skip::kCommittedEarly);
+  if (!reading.start || offset > reading.reached)
+    move_to(reading, offset, why_committed(reader, ref, offset));
+}
+
+void History::owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records) {
+  Reading& reading = partition_at(ref).readings[reader];
+  if (!reading.start || records.from >= records.to) return;
+  std::vector<Reading::Jump>& jumps = reading.jumps;
+  if (records.from < *reading.start) {
+    jumps.insert(jumps.begin(), {records.from, *reading.start, Skip::kNewStart});
+    reading.start = records.from;
+  }
+  for (auto jump = jumps.begin(); jump != jumps.end(); ++jump) {
+    const Offset from = std::max(jump->from, records.from), to = std::min(jump->to, records.to);
+    if (jump->why == Skip::kNewStart && from < to)
+      jump = jumps.insert(jump + 1, {from, to, records.why});
+  }
 }
 
 void History::offset_commit_failed(const Committer& who, protocol::ErrorCode error, Instant since,
@@ -344,17 +362,13 @@ const std::vector<PartitionRef>& History::destinations_of(const std::string& top
   return !present.empty() || former == former_topics_.end() ? present : former->second;
 }
 
-std::optional<PartitionRef> History::predecessor_of(PartitionRef ref) const {
+// Offsets are committed by topic name, so a late commit applies to a re-created topic.
+Skip History::why_committed(ReaderId reader, PartitionRef ref, Offset offset) const {
   const Partition& partition = partitions_.at(ref);
-  if (!former_topics_.contains(partition.topic)) return std::nullopt;
-  std::optional<PartitionRef> found;
-  for (const auto& [other, old] : partitions_) {
-    if (other.partition != ref.partition || old.topic != partition.topic ||
-        old.created >= partition.created)
-      continue;
-    if (!found || old.created > partitions_.at(*found).created) found = other;
-  }
-  return found;
+  const Reading* old = partition.predecessor ? reading(reader, *partition.predecessor) : nullptr;
+  const bool stale =
+      old != nullptr && offset <= old->reached && partition.readings.at(reader).consumed.empty();
+  return stale ? Skip::kDeletedTopic : Skip::kCommittedEarly;
 }
 
 const Reading* History::reading(ReaderId reader, PartitionRef ref) const {

@@ -110,10 +110,11 @@ enum class Skip : std::uint8_t {
   kSeek,
   kTruncation,  // the log was truncated below the position, and the reader did not notice
   kOffsetsLost,
+  kDeletedTopic,  // the group committed an offset of the topic that had this name before
   kUnknown,
-  kNewStart,  // no skip: another consumer with the same client.id began there
+  kNewStart,  // no skip: another consumer with the same client.id began there, or read up to there
 };
-inline constexpr std::size_t kSkipReasons = 8;
+inline constexpr std::size_t kSkipReasons = 9;
 
 // One reader in one partition.
 struct Reading {
@@ -148,6 +149,7 @@ struct Partition {
   std::string topic;  // empty until it is named
   Offset end;         // of what is committed
   Instant created{0}, deleted_at = kNever;
+  std::optional<PartitionRef> predecessor;  // in the topic that had its name before
   bool deleted = false, truncated = false;
   std::uint32_t leader_changes = 0;
   archive::PackedVector<Write> writes;
@@ -240,6 +242,8 @@ class History {
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
   void committed(ReaderId reader, PartitionRef ref, Offset offset);
+  // The reader had to read these records for its group. It has skipped those before its start.
+  void owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records);
   [[nodiscard]] Waiter& commit_waiter(const Committer& who) { return commit_waiters_[who]; }
   // A refusal because its partitions go to other members ends a member's wait, unless it keeps
   // getting records and commits none of them.
@@ -266,8 +270,11 @@ class History {
   [[nodiscard]] const std::vector<PartitionRef>& partitions_of(const std::string& topic) const;
   // The same, or while the topic does not exist those that it had last.
   [[nodiscard]] const std::vector<PartitionRef>& destinations_of(const std::string& topic) const;
-  // The same partition of the topic that had its name before. O(partitions) if there was one.
-  [[nodiscard]] std::optional<PartitionRef> predecessor_of(PartitionRef ref) const;
+  // The last partition that had this name.
+  [[nodiscard]] std::optional<PartitionRef> newest(const TopicPartition& name) const {
+    const auto found = newest_.find(name);
+    return found == newest_.end() ? std::nullopt : std::optional(found->second);
+  }
   // Null when the reader has had nothing to do with the partition.
   [[nodiscard]] const Reading* reading(ReaderId reader, PartitionRef ref) const;
 
@@ -284,6 +291,8 @@ class History {
   };
   // Made when it is new.
   Partition& partition_at(PartitionRef ref);
+  // Why the reader's group has committed an offset that the reader has not reached.
+  [[nodiscard]] Skip why_committed(ReaderId reader, PartitionRef ref, Offset offset) const;
 
   Shortcuts shortcuts_;
   std::vector<Touched> touched_;
@@ -303,6 +312,7 @@ class History {
   std::map<Committer, Refusals> refusals_;
   std::vector<std::uint64_t> deliveries_;                           // by ClientId
   std::map<std::string, std::vector<PartitionRef>> former_topics_;  // the last that was deleted
+  std::map<TopicPartition, PartitionRef> newest_;
   Transactional transactional_;
   bool any_without_acks_ = false;
 };

@@ -8,7 +8,8 @@
 #include <memory>
 #include <utility>
 
-#include "sim/judge/evidence.hpp"
+#include "sim/judge/judge.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/settings.hpp"
 
@@ -57,12 +58,59 @@ scenario::Model with_changed_faults(scenario::Model model, const Experiment& exp
   return model;
 }
 
+// The entry of the scenario's clients that a wait names by one of its nodes or by its group.
+std::string entry_of(const scenario::Model& model, const std::string& who) {
+  for (const scenario::Client& client : model.clients) {
+    std::string name = scenario::client_name(client);
+    if (!who.empty() && (client.group == who || name == who.substr(0, who.rfind('-')))) return name;
+  }
+  return {};
+}
+
+// A value that contradicts the config of some other client is set on the waiting one alone.
+Result<scenario::Model> changed_model(const scenario::Model& model, const Claim& claim,
+                                      Experiment& experiment) {
+  const auto apply = [&] {
+    return scenario::with_settings(with_changed_faults(model, experiment), experiment.settings,
+                                   scenario::SameValue::kFine);
+  };
+  Result<scenario::Model> changed = apply();
+  const std::string entry = entry_of(model, claim.wait->who);
+  if (changed || entry.empty() || claim.reason->cause.advice.scope != Advice::Scope::kClient)
+    return changed;
+  experiment.settings.front() =
+      fmt::format("client:{}:{}={}", entry, experiment.setting, experiment.to);
+  return apply();
+}
+
+// A wait also gets shorter when nothing is left to wait for.
+void add_side_effects(const Outcome& before, const Outcome& after, Experiment& out) {
+  out.harmful = after.verdict != before.verdict &&
+                (before.verdict == Verdict::kPass || after.verdict == Verdict::kFail);
+  if (out.harmful) {
+    out.side_effects.push_back(
+        fmt::format("{} instead of {}", to_string(after.verdict), to_string(before.verdict)));
+  }
+  const auto compare = [&](const char* name, std::int64_t noise) {
+    if (!before.counts.contains(name) || !after.counts.contains(name)) return;
+    const std::int64_t from = before.counts.at(name), to = after.counts.at(name);
+    if (to > from + from / 2 + noise)
+      out.side_effects.push_back(fmt::format("{} {} instead of {}", to, name, from));
+  };
+  for (const char* name :
+       {"lost", "failed", "skipped", "never processed", "inputs lost", "stored twice", "reordered"})
+    compare(name, 0);
+  for (const char* name : {"seconds without acks", "seconds without reads",
+                           "seconds without commits", "seconds without offset commits"})
+    compare(name, 5);
+}
+
 Duration longest_stretch(const Impact::Wait& wait) {
   return wait.longest().to - wait.longest().from;
 }
 
 // Empty when it was stopped.
-std::optional<Experiment> experiment(const scenario::Model& model, std::uint64_t seed,
+std::optional<Experiment> experiment(const scenario::Model& model, const Outcome& before,
                                      const RunOptions& options, const Finisher& finish,
                                      const Claim& claim, std::int64_t value) {
   const Impact::Wait& wait = *claim.wait;
@@ -76,19 +124,19 @@ std::optional<Experiment> experiment(const scenario::Model& model, std::uint64_t
       fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", wait.who),
                   fmt::arg("partition", fmt::format("{}-{}", wait.topic, wait.partition)));
   out.before = wait.total;
-  const Result<scenario::Model> changed = scenario::with_settings(
-      with_changed_faults(model, out), out.settings, scenario::SameValue::kFine);
+  const Result<scenario::Model> changed = changed_model(model, claim, out);
   if (!changed) {
     out.problem = changed.error().message;
     return out;
   }
-  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(changed.value(), seed)),
+  Run run(std::make_shared<const scenario::Plan>(scenario::resolve(changed.value(), before.seed)),
           options);
   if (finish && !finish(run)) return std::nullopt;
   run.to_end();
-  const Impact impact = impact_of(run, {});
+  const Outcome after = judge(run);
+  add_side_effects(before, after, out);
   Duration longest;
-  for (const Impact::Wait& same : impact.*claim.list->waits) {
+  for (const Impact::Wait& same : after.impact.*claim.list->waits) {
     if (same.topic != wait.topic || same.partition != wait.partition || same.who != wait.who)
       continue;
     out.after = same.total;
@@ -125,12 +173,12 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
   std::vector<Experiment> out;
   for (const auto& [setting, claim] : claims) {
     const Advice& advice = claim.reason->cause.advice;
-    auto other = experiment(model, outcome.seed, options, finish, claim, advice.other);
+    auto other = experiment(model, outcome, options, finish, claim, advice.other);
     if (!other) break;
     out.push_back(*std::move(other));
     // A timeout that cannot be made short enough may still make the wait longer.
     if (out.back().effect || !setting.ends_with(".ms") || advice.other > advice.value) continue;
-    auto longer = experiment(model, outcome.seed, options, finish, claim, 2 * advice.value);
+    auto longer = experiment(model, outcome, options, finish, claim, 2 * advice.value);
     if (!longer) break;
     if (longer->effect) out.push_back(*std::move(longer));
   }

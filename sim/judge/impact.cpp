@@ -41,6 +41,13 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
                          reason.cause.why == Why::kLatePolls ||
                          advice.setting == "transaction.max.timeout.ms";
+  // An `expire` fault aborts a transaction whatever its timeout.
+  if (reason.cause.why == Why::kTransactionTimeout && wait * 2 < milliseconds(advice.value))
+    return false;
+  // A leader looks for lagging followers only twice within that time.
+  if (advice.setting == "replica.lag.time.max.ms" && advice.other < advice.value &&
+      reason.lasted < std::min(milliseconds(advice.other) * 3 / 2, milliseconds(advice.value)))
+    return false;
   if (!advice.setting.ends_with(".ms") || too_short)
     return reason.lasted * 2 >= kStall && (reason.lasted >= kStall || reason.lasted * 5 >= wait);
   const Duration timeout = milliseconds(advice.value);
@@ -245,22 +252,27 @@ class ImpactFinder {
   [[nodiscard]] std::vector<Phase> observed(const Party& writer, const Period& period) const {
     const auto& transactional = run_.history().transactional();
     const auto who = transactional.find({writer.id, writer.partition});
-    const bool plain = who == transactional.end();
-    const Party first =
-        plain ? Party{PartyKind::kProducerId, run_.history().writers()[writer.id].client} : writer;
-    const Party second = plain ? writer : CauseLog::party_of(who->second);
-    std::vector<Phase> out;
-    for (const Phase& phase : run_.causes().phases(first, period)) {
+    const history::ClientId client = run_.history().writers()[writer.id].client;
+    std::vector<Phase> phases{{period.from, period.to, {}}};
+    if (who == transactional.end()) explain(phases, {PartyKind::kProducerId, client});
+    explain(phases, writer);
+    if (who != transactional.end()) explain(phases, CauseLog::party_of(who->second));
+    explain(phases, {PartyKind::kBuffer, client});
+    return phases;
+  }
+  // Gives the phases without a cause those of the party.
+  void explain(std::vector<Phase>& phases, const Party& party) const {
+    for (const Phase& phase : std::exchange(phases, {})) {
       if (phase.cause.why != Why::kUnknown) {
-        out.push_back(phase);
+        phases.push_back(phase);
         continue;
       }
-      for (Phase part : run_.causes().phases(second, {phase.from, phase.to})) {
-        if (!plain && part.cause.why != Why::kUnknown) part.cause.step = Cause::Step::kTransaction;
-        out.push_back(part);
+      for (Phase part : run_.causes().phases(party, {phase.from, phase.to})) {
+        if (party.kind == PartyKind::kTransaction && part.cause.why != Why::kUnknown)
+          part.cause.step = Cause::Step::kTransaction;
+        phases.push_back(part);
       }
     }
-    return out;
   }
 
   // Records may have waited before their partition existed, also for an older one of its name, and
@@ -269,13 +281,17 @@ class ImpactFinder {
     if (party.kind != PartyKind::kWriter) return run_.causes().phases(party, period);
     const history::Partition& partition = run_.history().partitions().at(party.partition);
     const Cause no_topic{Why::kRefused, {}, {}, protocol::ErrorCode::kUnknownTopicOrPartition};
+    // The re-created topic has fewer partitions.
+    const auto last = run_.history().newest(
+        {run_.history().writers()[party.id].topic, party.partition.partition});
+    if (partition.topic.empty() && last) return phases_of({party.kind, party.id, *last}, period);
     const Instant from = std::max(period.from, partition.created);
     const Instant to = std::min(period.to, partition.deleted_at);
     if (from >= to) return {{period.from, period.to, no_topic}};
     std::vector<Phase> phases = observed(party, {from, to});
     if (from > period.from) {
       std::vector<Phase> before{{period.from, from, no_topic}};
-      if (const auto old = run_.history().predecessor_of(party.partition))
+      if (const auto old = partition.predecessor)
         before = phases_of({party.kind, party.id, *old}, {period.from, from});
       phases.insert(phases.begin(), before.begin(), before.end());
     }

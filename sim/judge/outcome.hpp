@@ -85,7 +85,9 @@ struct Experiment {
   Duration before, after;             // that it waited in all
   bool of_longest = false;            // the totals are alike, so these are its longest periods
   bool effect = false;
-  std::string problem;  // why the scenario cannot run so; else empty
+  std::string problem;                    // why the scenario cannot run so; else empty
+  bool harmful = false;                   // the verdict got worse
+  std::vector<std::string> side_effects;  // that verdict, and the counts that got notably worse
 };
 
 inline constexpr checkers::Property kEnsure{

@@ -147,6 +147,8 @@ std::string_view to_string(history::Skip reason) {
       return "offsets lost";
     case Skip::kCommittedEarly:
       return "committed before processing";
+    case Skip::kDeletedTopic:
+      return "offset committed for a deleted topic";
     case Skip::kSeek:
       return "seek";
     case Skip::kTruncation:

@@ -305,11 +305,22 @@ void WireReads::bind(const Client& client, PartitionRef ref, Fetching& fetching)
   fetching = {std::move(readers)};
 }
 
+Offset WireReads::read_by_peers(history::ReaderId reader, PartitionRef ref) {
+  const std::string& group = history().readers()[reader].group;
+  Offset end(-1);
+  for (const auto& [other, reading] : history().partitions().at(ref).readings) {
+    if (other != reader && !group.empty() && history().readers()[other].group == group)
+      end = std::max(end, reading.reached);
+  }
+  return end;
+}
+
 Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to, const Hint& hint,
                            bool new_line) {
   const bool joins = history().readers()[reader].joins;
   if (hint.error == protocol::ErrorCode::kOffsetOutOfRange) return Skip::kOutOfRange;
-  if (new_line && !joins && hint.committed != to) return Skip::kNewStart;
+  if (!joins && ((new_line && hint.committed != to) || to <= read_by_peers(reader, ref)))
+    return Skip::kNewStart;
   if (to <= run_.suite().state().find(ref)->ghost_start) return Skip::kOutOfRange;
   if (hint.committed == to) return Skip::kCommittedEarly;
   if (!hint.committed || *hint.committed >= Offset(0)) return Skip::kSeek;
@@ -493,7 +504,13 @@ void WireReads::hear_commit(const Client& client, const Request& request,
       if (!ref || !accepted.contains(*ref) || one.committed_offset < 0) continue;
       const Offset offset =
           std::min(Offset(one.committed_offset), history().partitions().at(*ref).end);
-      history().committed(committer(client, request.group_id, *ref), *ref, offset);
+      const history::ReaderId reader = committer(client, request.group_id, *ref);
+      // Only its commit shows that a consumer with its own assignment continues a group's work.
+      Offset& stored = commits_.try_emplace({request.group_id, *ref}, offset).first->second;
+      const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, *ref));
+      const bool removed = from < run_.suite().state().find(*ref)->ghost_start;
+      history().owed(reader, *ref, {from, offset, removed ? Skip::kOutOfRange : Skip::kSeek});
+      history().committed(reader, *ref, offset);
     }
   }
 }

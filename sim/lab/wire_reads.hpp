@@ -96,6 +96,8 @@ class WireReads {
   void bind(const Client& client, PartitionRef ref, Fetching& fetching);
   void fetch(Ledger::Line line, const Client& client, NodeIndex broker,
              const protocol::FetchRequest& request);
+  // How far the other readers that commit for its group have come.
+  [[nodiscard]] Offset read_by_peers(history::ReaderId reader, PartitionRef ref);
   [[nodiscard]] history::Skip reason_for(history::ReaderId reader, PartitionRef ref, Offset to,
                                          const Hint& hint, bool new_line);
   void deliver(Ledger::Line line, const Client& client, const protocol::FetchResponse& response);
@@ -117,6 +119,7 @@ class WireReads {
   std::map<std::string, history::ReaderId> groups_;
   std::map<NodeIndex, history::ReaderId> alone_;
   std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
+  std::map<std::pair<std::string, PartitionRef>, Offset> commits_;  // the last of each group
   std::set<std::string> ambiguous_;
   Refused refused_;
   std::map<std::pair<NodeIndex, std::string>, Instant> searching_since_;

@@ -136,7 +136,19 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
   return Cause{2 * running > voters.size() ? Why::kNoController : Why::kNoMajority, failed};
 }
 
+// The epochs of a quorum that has lost its log start again, so each controller is asked.
+bool Blame::is_forgotten(const PartitionState& partition) const {
+  if (!scene_.quorum_lost || partition.deleted) return false;
+  return std::ranges::any_of(scene_.driver.roster().servers, [&](NodeIndex node) {
+    const server::ServerNode* server = checkers::server_at(scene_.world, node);
+    if (server == nullptr || !scene_.state.node(node).controls()) return false;
+    const metadata::ImageRef image = server->committed_image();
+    return image != nullptr && image->topic(partition.ref.topic) == nullptr;
+  });
+}
+
 std::optional<Cause> Blame::unserved(const PartitionState& partition, bool replicated) const {
+  if (is_forgotten(partition)) return Cause{Why::kMetadataLost};
   const std::optional<NodeIndex> leader = leader_of(partition);
   const checkers::ReplicaState* replica = leader ? partition.replica(*partition.leader) : nullptr;
   // A process that has started anew leads again only when its old session is over.
@@ -195,7 +207,18 @@ Cause Blame::awaited(NodeIndex follower) const {
           {"replica.fetch.min.bytes", Advice::Scope::kBroker, least, 1}};
 }
 
-Cause Blame::lagging(NodeIndex leader, NodeIndex follower) const {
+// Whether the leader could commit again after it has removed the followers that it does not reach.
+bool Blame::can_shrink(const PartitionState& partition, NodeIndex leader) const {
+  const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
+  if (controller && controller != leader && silent(leader, *controller)) return false;
+  return std::ranges::count_if(partition.replicas, [&](NodeId id) {
+           const std::optional<NodeIndex> node = scene_.state.server_index(id);
+           return node && partition.in(partition.isr, id) &&
+                  (node == leader || (runs(*node) && !silent(leader, *node)));
+         }) >= partition.effective_min_isr();
+}
+
+Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
   const bool reached = runs(follower) && !silent(leader, follower);
   const bool connects = reached && !scene_.world.connected(follower, leader);
   if (auto cause = connects ? handshake(follower, leader) : std::nullopt) return *cause;
@@ -211,6 +234,7 @@ Cause Blame::lagging(NodeIndex leader, NodeIndex follower) const {
   if (loses_session(follower) || restarted) {
     cause.advice = session_timeout();
   } else if (!reached) {
+    if (!can_shrink(partition, leader)) return cause;
     cause.advice = shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
                            brokers().replica_lag_time_max_ms, 2000);
   } else {
@@ -225,21 +249,26 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
       partition.leader ? partition.replica(*partition.leader) : nullptr;
   if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
   const std::size_t first = checkers::entries_below(leader->entries, leader->high_watermark);
-  std::optional<Cause> found;
+  std::optional<Cause> found, idle;  // an idle follower may only be waiting for the others
   for (const NodeId id : partition.replicas) {
     const checkers::ReplicaState* replica = partition.replica(id);
     const std::optional<NodeIndex> node = scene_.state.server_index(id);
     const bool counts = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
     if (id == leader->id || !counts || !node) continue;
     if (!runs(*node) || replica == nullptr || silent(leader->node, *node))
-      return lagging(leader->node, *node);
+      return lagging(partition, leader->node, *node);
     const bool behind =
         first < leader->entries.size() && replica->log_end < leader->entries[first].next;
     const bool stands = scene_.world.now() - replica->written > kUnusual;
-    if (stands && (behind || !found)) found = lagging(leader->node, *node);
-    if (!found && scene_.world.disk_busy_for(*node) > kUnusual) found = slow(*node);
+    if (stands && behind) {
+      found = lagging(partition, leader->node, *node);
+    } else if (!found && scene_.world.disk_busy_for(*node) > kUnusual) {
+      found = slow(*node);
+    } else if (stands && (!idle || idle->why == Why::kFollower)) {
+      idle = lagging(partition, leader->node, *node);
+    }
   }
-  return found;
+  return found ? found : idle;
 }
 
 // Why nothing can be committed in another partition than the one that the client asked for.
@@ -271,6 +300,10 @@ Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
   if (request.config == nullptr) return {};
   // The machine of a paused broker accepts connections.
   if (request.blocker.kind == BlockerKind::kConnection && !scene_.world.paused(broker)) {
+    if (request.blocker.connects_again) {
+      return shorter("socket.connection.setup.timeout.max.ms", Advice::Scope::kClient,
+                     request.config->socket_connection_setup_timeout_max_ms, 1000);
+    }
     return shorter("socket.connection.setup.timeout.ms", Advice::Scope::kClient,
                    request.config->socket_connection_setup_timeout_ms, 1000);
   }

@@ -52,7 +52,7 @@ struct Clues {
     bool holds_place = false;  // its group waits for its session to end
     GroupRef group;
     MemberRef member;
-    std::string client_id;
+    Instant at;
     std::int64_t session_timeout_ms = 0;
   };
   struct Producer {
@@ -100,6 +100,8 @@ class Blame {
       : scene_(scene), history_(history), clues_(clues), real_(real) {}
 
   [[nodiscard]] Cause of_write(history::WriterId writer, PartitionRef ref) const;
+  // Unknown unless the producer keeps new records waiting for memory.
+  [[nodiscard]] Cause of_buffer(NodeIndex producer) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
   [[nodiscard]] Cause of_high_watermark(PartitionRef ref) const;
   [[nodiscard]] Cause of_commit(const history::Committer& who) const;
@@ -126,13 +128,16 @@ class Blame {
   [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
   [[nodiscard]] Cause awaited(NodeIndex follower) const;
-  [[nodiscard]] Cause lagging(NodeIndex leader, NodeIndex follower) const;
+  [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader) const;
+  [[nodiscard]] Cause lagging(const PartitionState& partition, NodeIndex leader,
+                              NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;
   [[nodiscard]] std::optional<Cause> stranded(const Request& request) const;
   [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Cause at_client(const Request& request, std::optional<NodeIndex> broker) const;
   [[nodiscard]] Advice timeout_of(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Advice session_timeout() const;
+  [[nodiscard]] bool is_forgotten(const PartitionState& partition) const;
   [[nodiscard]] bool runs(NodeIndex node) const;
   [[nodiscard]] world::Obstacle obstacle(NodeIndex from, NodeIndex to) const;
   [[nodiscard]] bool loses_session(NodeIndex broker) const;
@@ -170,7 +175,7 @@ class Blame {
                                                NodeIndex member) const;
   [[nodiscard]] std::optional<Cause> ask_member(const history::Reader& reader,
                                                 NodeIndex member) const;
-  [[nodiscard]] bool holds_place(const Clues::End& end) const;
+  [[nodiscard]] bool holds_place(const history::Reader& reader, NodeIndex member) const;
   [[nodiscard]] Cause of_rebalance(const history::Reader& reader,
                                    const PartitionState& partition) const;
   [[nodiscard]] Advice member_timeout(const history::Reader& reader, NodeIndex member) const;

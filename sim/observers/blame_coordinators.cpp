@@ -77,7 +77,8 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
   if (down && copies < more_copies.other && (copies == 1 || cause.why == Why::kNoLeader)) {
     cause = {Why::kNoCoordinator, {}, more_copies};
   }
-  const bool of_home = down || cause.why == Why::kUnderMinIsr || cause.why == Why::kFollower;
+  const bool of_home = down || cause.why == Why::kMetadataLost || cause.why == Why::kUnderMinIsr ||
+                       cause.why == Why::kFollower;
   if (of_home && !cause.via) cause.via = request.partition->ref;
   return cause;
 }
@@ -189,6 +190,13 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
       more.why != Why::kUnknown)
     return more;
   return {Why::kRefused, {}, {}, static_cast<ErrorCode>(writer.last_error)};
+}
+
+Cause Blame::of_buffer(NodeIndex producer) const {
+  const client::ClientNode* node = library(producer);
+  if (node == nullptr || !node->buffer_is_full()) return {};
+  const std::int64_t bytes = node->setup()->producer_config()->buffer_memory;
+  return {Why::kBufferFull, {}, {"buffer.memory", Advice::Scope::kClient, bytes, 16 * bytes}};
 }
 
 Cause Blame::of_transaction(NodeIndex producer) const {
@@ -399,7 +407,9 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
     // New metadata may come from this broker, too.
     if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
   }
-  if (cause.why == Why::kLeaderDown || cause.why == Why::kNoLeader) return cause;
+  if (cause.why == Why::kLeaderDown || cause.why == Why::kNoLeader ||
+      cause.why == Why::kMetadataLost)
+    return cause;
   const checkers::TransactionLedger& ledger = scene_.state.transactions();
   if (history_.readers()[id].read_committed && ledger.active() &&
       ledger.stable_end(partition) <= next) {

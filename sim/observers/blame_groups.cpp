@@ -77,18 +77,25 @@ Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) co
   return {};
 }
 
-// No note tells of a session that expires during a rebalance, so the coordinator is asked.
-bool Blame::holds_place(const Clues::End& end) const {
-  // The request to leave may not have reached the coordinator.
-  if (!end.holds_place && (!end.orderly || end.client_id.empty())) return false;
-  const checkers::GroupState* group = scene_.state.groups().find(end.group);
+// Whether a process of the client has ended and is still a member. No note tells of a session that
+// expires during a rebalance, so the coordinator is asked.
+bool Blame::holds_place(const history::Reader& reader, NodeIndex member) const {
+  const auto end = clues_.ends.find(member);
+  if (end == clues_.ends.end()) return false;
+  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
   const server::ServerNode* server = group != nullptr && group->coordinator
                                          ? checkers::server_at(scene_.world, *group->coordinator)
                                          : nullptr;
-  if (server == nullptr || server->groups() == nullptr) return end.holds_place;
-  const auto members = server->groups()->members_of(end.client_id);
-  return std::any_of(members.begin(), members.end(),
-                     [&end](const auto& one) { return member_ref(one.member) == end.member; });
+  const auto& client_ids = scene_.groups.client_ids();
+  if (server == nullptr || server->groups() == nullptr || !client_ids.contains(member))
+    return end->second.holds_place;
+  // The initial delay passes no sooner without it.
+  if (group->state == note::GroupState::kPreparingRebalance && group->generation.value() <= 0)
+    return false;
+  return std::ranges::any_of(
+      server->groups()->members_of(client_ids.at(member)), [&](const auto& one) {
+        return scene_.groups.node_of(member_ref(one.member), end->second.at) == member;
+      });
 }
 
 // What keeps one member from taking part in its group.
@@ -99,10 +106,8 @@ std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex m
 }
 
 std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex member) const {
-  if (const auto end = clues_.ends.find(member);
-      end != clues_.ends.end() && holds_place(end->second)) {
+  if (holds_place(reader, member))
     return Cause{Why::kMemberDied, member, member_timeout(reader, member)};
-  }
   if (scene_.world.paused(member))
     return Cause{Why::kMemberHangs, member, member_timeout(reader, member)};
   const ConsumerConfig* config = consumer_config(member);
@@ -160,6 +165,7 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
     }
   }
   if (!any) return idle;
+  if (is_forgotten(partition)) return {Why::kMetadataLost};
   // The first rebalance writes nothing until its delay is over.
   if (group != nullptr && group->state == note::GroupState::kPreparingRebalance &&
       group->generation.value() <= 0 && is_first_attempt(scene_.groups, ref)) {
@@ -168,26 +174,17 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
   }
   // A stable group waits for nobody but the member to which it gave the partition. To notice a new
   // partition it needs one that runs. An older one that never had an owner may be any member's.
-  const bool stable = group != nullptr && group->state == note::GroupState::kStable &&
-                      (last || partition.placed > group->completed.time) &&
-                      std::ranges::any_of(reader.clients, [this](history::ClientId id) {
-                        return runs(NodeIndex(id));
-                      });
+  const bool stable =
+      group != nullptr && group->state == note::GroupState::kStable &&
+      ((last && !has_phantom(scene_.groups, *group)) || partition.placed > group->completed.time) &&
+      std::ranges::any_of(reader.clients,
+                          [this](history::ClientId id) { return runs(NodeIndex(id)); });
   if (auto cause = last ? of_member(reader, *last) : std::nullopt) return *cause;
   for (const history::ClientId id : reader.clients) {
     std::optional<Cause> cause = of_member(reader, NodeIndex(id));
     const bool absent =
         cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs);
     if (cause && !(stable && absent)) return *cause;
-  }
-  if (group != nullptr && partition.placed <= group->completed.time &&
-      has_phantom(scene_.groups, *group)) {
-    std::optional<NodeIndex> dead;  // one that is still down comes before one that is back
-    for (const auto& [member, end] : clues_.ends) {
-      if (end.orderly || std::ranges::count(reader.clients, member.value()) == 0) continue;
-      if (!dead || runs(*dead)) dead = member;
-    }
-    if (dead) return {Why::kMemberDied, dead, member_timeout(reader, *dead)};
   }
   return of_rebalance(reader, partition);
 }
@@ -222,7 +219,10 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     if (own == nullptr || application->group_error() != ErrorCode::kNone) continue;
     config = own;
     const bool awaited = group->state != note::GroupState::kStable;
-    if (awaited && !application->idle()) return {Why::kSlowMember, member};
+    const bool slow =
+        !application->group_history()->commits_now() &&
+        application->poll_gap(scene_.world.clock(member).monotonic) >= history::kStall;
+    if (awaited && slow) return {Why::kSlowMember, member};
   }
   if (group->state == note::GroupState::kStable && shared == nullptr) {
     return {Why::kUnassigned,
@@ -236,6 +236,12 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     const NodeIndex owner = shared->owners.back().node;
     if (group->state == note::GroupState::kEmpty) return {Why::kNotRunning};
     return real_->connected(owner) ? Cause{Why::kNoFetch} : Cause{Why::kMemberDied, owner};
+  }
+  if (config != nullptr && config->has_newer_protocol() && note::rebalances(group->state)) {
+    Advice advice = shorter("group.consumer.heartbeat.interval.ms", Advice::Scope::kBroker,
+                            brokers().group_consumer_heartbeat_interval_ms, 100);
+    advice.bound = "group.consumer.min.heartbeat.interval.ms";
+    return {Why::kRebalance, {}, advice};
   }
   // Members learn their assignment a little after the group has become stable.
   const bool ownerless = group->state == note::GroupState::kStable && shared->owners.empty() &&

@@ -97,6 +97,9 @@ constexpr WhyRow kWhyRows[] = {
      "the leader holds the fetch of follower {node} until it has enough data", kAdds},
     {Why::kOldAddresses, "old addresses",
      "the client tries addresses that the brokers no longer have", kHides},
+    {Why::kMetadataLost, "metadata lost", "the topic was lost with the cluster's metadata", kHides},
+    {Why::kBufferFull, "buffer full", "records for other partitions fill the producer's buffer",
+     kHides},
 };
 
 }  // namespace

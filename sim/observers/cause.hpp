@@ -72,6 +72,8 @@ enum class Why : std::uint8_t {
   kDropped,
   kReplicaFetchWait,
   kOldAddresses,
+  kMetadataLost,
+  kBufferFull,
 };
 
 struct WhyRow {

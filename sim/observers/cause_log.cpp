@@ -197,18 +197,17 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
     const auto member = members_.find(node);
     Clues::End& end = clues_.ends[node];
     end.orderly = ended->cause == note::EndCause::kClean;
+    end.at = scene.world.now();
     if (member == members_.end()) return;
     end.holds_place = end.holds_place || !end.orderly || member->second.is_static;
     end.session_timeout_ms = member->second.session_timeout_ms;
     end.member = member->second.id;
-    end.client_id = member->second.client_id;
     end.group = member->second.group;
     members_.erase(member);
   } else if (const auto* joined = note.get_if<note::MemberJoined>(); joined && setup) {
     const auto& config = std::get<ConsumerConfig>(setup->config);
     const bool is_static = !config.group_instance_id.empty();
-    members_[node] = {joined->group, joined->member, config.client.client_id,
-                      config.session_timeout_ms, is_static};
+    members_[node] = {joined->group, joined->member, config.session_timeout_ms, is_static};
     // A static member takes its own place again.
     const auto end = clues_.ends.find(node);
     if (is_static && end != clues_.ends.end()) end->second.holds_place = false;
@@ -297,6 +296,14 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
       const NodeIndex client(history.writers()[writer].client);
       add({Kind::kWriter, writer, ref}, blame.or_setback(client, blame.of_write(writer, ref)), now);
     }
+  }
+  // The history learns only later for which partitions records have waited for memory.
+  for (const history::Writer& writer : history.writers()) {
+    const Party party{Kind::kBuffer, writer.client};
+    const Cause cause = blame.of_buffer(NodeIndex(writer.client));
+    const std::vector<Phase>* known = seen_.find(party);
+    if (cause.why != Why::kUnknown || (known != nullptr && known->back().cause != cause))
+      add(party, cause, now);
   }
   for (const auto& [ref, partition] : history.partitions()) {
     for (const auto& [reader, reading] : partition.readings) {

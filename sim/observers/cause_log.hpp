@@ -24,7 +24,8 @@ class CauseLog {
       kOffsetCommit,
       kTransaction,
       kLeader,
-      kProducerId
+      kProducerId,
+      kBuffer
     };
     Kind kind = Kind::kWriter;
     std::uint32_t id = 0;  // a WriterId, a ReaderId, or the client's node
@@ -63,7 +64,6 @@ class CauseLog {
   struct Member {
     GroupRef group;
     MemberRef id;
-    std::string client_id;
     std::int64_t session_timeout_ms = 0;
     bool is_static = false;
   };

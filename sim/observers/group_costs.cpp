@@ -4,8 +4,13 @@
 
 #include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
+#include "engine/group/coordinator.hpp"
+#include "engine/protocol/messages/consumer_group_heartbeat.hpp"
+#include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
+#include "engine/server/server_node.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/liveness.hpp"
 
 namespace logarium::run {
 namespace {
@@ -117,7 +122,7 @@ struct GroupCosts::Folder {
 
   void operator()(const note::MemberJoined& n) const {
     self.members_[event.node] = {n.group, n.member};
-    self.nodes_[n.member] = event.node;
+    self.nodes_.try_emplace(n.member, event.node, event.time).first->second.first = event.node;
   }
   void operator()(const note::PartitionAssigned& n) const {
     if (self.deleted_.contains(n.partition.topic)) return;
@@ -175,29 +180,45 @@ struct GroupCosts::Folder {
   void operator()(const Other&) const {}
 };
 
-void GroupCosts::on_event(const checkers::ClusterState& state, const world::EventView& event,
-                          const Reads& reads) {
-  if (!members_.empty()) leave_requested(event);
+void GroupCosts::on_event(const world::World& world, const checkers::ClusterState& state,
+                          const world::EventView& event, const Reads& reads) {
+  const auto* received = std::get_if<Received>(event.input);
+  if (received != nullptr && received->frame.body) on_request(world, event, received->frame);
   for (const Note& note : event.effects->notes) {
     if (kOfGroups.has(note.index())) visit_note(Folder{*this, state, event, reads}, note);
   }
 }
 
-// While a group assembles, its coordinator says nothing of those that leave.
-void GroupCosts::leave_requested(const world::EventView& event) {
-  const auto* received = std::get_if<Received>(event.input);
-  if (received == nullptr || received->frame.body == nullptr) return;
-  const Message& message = *received->frame.body;
-  if (message.api_key() != static_cast<std::int16_t>(protocol::ApiKey::kLeaveGroup)) return;
-  const auto* request = dynamic_cast<const protocol::LeaveGroupRequest*>(&message);
-  if (request == nullptr) return;
-  for (const auto& member : request->members) put_out(member_ref(member.member_id), event.time);
+// While a group assembles, no note tells of the members that join or leave.
+void GroupCosts::on_request(const world::World& world, const world::EventView& event,
+                            const Frame& frame) {
+  using namespace protocol;
+  const Message& request = *frame.body;
+  const auto api = static_cast<ApiKey>(request.api_key());
+  const auto introduce = [&](const std::string& id) {
+    const NodeIndex client(event.origin.node);
+    if (id.empty() || !nodes_.try_emplace(member_ref(id), client, event.time).second) return;
+    if (frame.client_id) client_ids_[client] = *frame.client_id;
+  };
+  if (api == ApiKey::kLeaveGroup && is<LeaveGroupRequest>(request)) {
+    for (const auto& member : as<LeaveGroupRequest>(request).members)
+      put_out(member_ref(member.member_id), event.time);
+  } else if (api == ApiKey::kConsumerGroupHeartbeat && is<ConsumerGroupHeartbeatRequest>(request)) {
+    introduce(as<ConsumerGroupHeartbeatRequest>(request).member_id);
+  } else if (api == ApiKey::kJoinGroup && is<JoinGroupRequest>(request)) {
+    const auto& join = as<JoinGroupRequest>(request);
+    if (!join.member_id.empty() || !join.group_instance_id) return introduce(join.member_id);
+    // A static member learns its id only when the group has assembled.
+    const server::ServerNode* server = checkers::server_at(world, event.node);
+    if (server == nullptr || server->groups() == nullptr || !frame.client_id) return;
+    for (const auto& one : server->groups()->members_of(*frame.client_id)) introduce(one.member);
+  }
 }
 
 // A process that is another member by now keeps what it has.
 void GroupCosts::put_out(MemberRef member, Instant now) {
   const std::optional<NodeIndex> node = node_of(member);
-  if (node && members_.at(*node).id == member) let_go_all(*node, now);
+  if (node && members_.contains(*node) && members_.at(*node).id == member) let_go_all(*node, now);
 }
 
 void GroupCosts::let_go_all(NodeIndex node, Instant now) {
@@ -214,9 +235,10 @@ void GroupCosts::let_go_all(NodeIndex node, Instant now) {
   }
 }
 
-std::optional<NodeIndex> GroupCosts::node_of(MemberRef member) const {
+std::optional<NodeIndex> GroupCosts::node_of(MemberRef member, Instant by) const {
   const auto found = nodes_.find(member);
-  return found == nodes_.end() ? std::nullopt : std::optional(found->second);
+  if (found == nodes_.end() || found->second.second > by) return std::nullopt;
+  return found->second.first;
 }
 
 std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(

@@ -14,13 +14,14 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "engine/base/note.hpp"
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/history/history.hpp"
 #include "sim/observers/rebalances.hpp"
-#include "sim/world/types.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::run {
 
@@ -59,12 +60,14 @@ class GroupCosts {
   // Whether a member of the group reads the topic now. What nobody wants needs no owner.
   using Reads = std::function<bool(GroupRef, Uuid topic)>;
   // `state` has the event already.
-  void on_event(const checkers::ClusterState& state, const world::EventView& event,
-                const Reads& reads);
+  void on_event(const world::World& world, const checkers::ClusterState& state,
+                const world::EventView& event, const Reads& reads);
 
   [[nodiscard]] const std::map<GroupRef, Group>& groups() const { return groups_; }
-  // Whose id in a group that was; empty for one that never became a member.
-  [[nodiscard]] std::optional<NodeIndex> node_of(MemberRef member) const;
+  // The client that joined or asked to join with this member id, if it had done so by then.
+  [[nodiscard]] std::optional<NodeIndex> node_of(MemberRef member, Instant by = kNever) const;
+  // Of the clients that have asked to join.
+  [[nodiscard]] const std::map<NodeIndex, std::string>& client_ids() const { return client_ids_; }
   // Each group's greatest lag so far, with what is uncommitted now, also where the group has not
   // begun to read.
   [[nodiscard]] std::map<GroupRef, Lag> greatest_lags(const checkers::ClusterState& state,
@@ -77,14 +80,15 @@ class GroupCosts {
     MemberRef id;
   };
 
-  void leave_requested(const world::EventView& event);
+  void on_request(const world::World& world, const world::EventView& event, const Frame& frame);
   void put_out(MemberRef member, Instant now);
   void let_go_all(NodeIndex node, Instant now);
 
   std::map<GroupRef, Group> groups_;
-  std::map<NodeIndex, Member> members_;   // what each process is, or was last
-  std::map<MemberRef, NodeIndex> nodes_;  // every id that there was
-  std::set<Uuid> deleted_;                // topics
+  std::map<NodeIndex, Member> members_;                       // what each process is, or was last
+  std::map<MemberRef, std::pair<NodeIndex, Instant>> nodes_;  // of every id, and since when
+  std::map<NodeIndex, std::string> client_ids_;
+  std::set<Uuid> deleted_;  // topics
 };
 
 }  // namespace logarium::run

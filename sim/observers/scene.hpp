@@ -14,6 +14,7 @@ struct Scene {
   const checkers::ClusterState& state;
   const scenario::Driver& driver;
   const GroupCosts& groups;
+  bool quorum_lost = false;
 };
 
 }  // namespace logarium::run

@@ -173,13 +173,16 @@ std::string experiments_text(const Outcome& outcome) {
   if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";
   for (const Experiment& one : *outcome.experiments) {
     const std::string after = one.after == Duration{} ? "at most 1 s" : brief(one.after);
-    out += fmt::format(
-        "  with {}={}: {}\n", one.setting, one.to,
-        !one.problem.empty()
-            ? "cannot be tried: " + one.problem
-            : fmt::format("{}{} wait {}{} instead of {}",
-                          one.effect ? "" : "NO EFFECT: ", printable(one.subject), after,
-                          one.of_longest ? " at a time" : "", brief(one.before)));
+    out += fmt::format("  with {}={}: {}\n", one.setting, one.to,
+                       !one.problem.empty()
+                           ? "cannot be tried: " + one.problem
+                           : fmt::format("{}{} wait {}{} instead of {}",
+                                         one.harmful  ? "HARMFUL: "
+                                         : one.effect ? ""
+                                                      : "NO EFFECT: ",
+                                         printable(one.subject), after,
+                                         one.of_longest ? " at a time" : "", brief(one.before)));
+    for (const std::string& effect : one.side_effects) out += "    but " + effect + '\n';
   }
   return out;
 }

@@ -272,6 +272,8 @@ void add_lists(const Outcome& outcome, Json& json) {
                                    {"after_s", seconds_of(one.after.ns)},
                                    {"of_longest", one.of_longest},
                                    {"effect", one.effect},
+                                   {"harmful", one.harmful},
+                                   {"side_effects", one.side_effects},
                                    {"problem", one.problem}});
   }
 }

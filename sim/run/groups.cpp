@@ -113,10 +113,12 @@ std::string partition_missing_in(const world::World& world, const checkers::Clus
   const auto position = holdings.positions.find({owner->second, partition.ref});
   const Offset read = position == holdings.positions.end() ? Offset(0) : position->second;
   const bool placed = position != holdings.positions.end();
-  if (placed && read == partition.ghost_end) return {};
+  const bool diverged = (placed && partition.has_diverged(owner->second)) ||
+                        (read > partition.ghost_end && partition.rewritten(partition.ghost_end));
+  if (placed && read == partition.ghost_end && !diverged) return {};
   // Without a reset policy a position that is missing or too high stays so.
   const std::string_view lost = no_position_text(world, owner->second, partition.ref);
-  if (lost.empty() && read > partition.ghost_end && partition.rewritten(partition.ghost_end)) {
+  if (lost.empty() && diverged) {
     return fmt::format("{} has not learned that {} was truncated", world.name(owner->second),
                        to_string(name));
   }

@@ -233,12 +233,14 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
         unavailable(world, driver, state, partition))
       continue;
     for (const checkers::Reader& reader : partition.readers) {
-      if (reader.next == partition.ghost_end || is_member(world, reader.node)) continue;
+      const bool diverged = partition.has_diverged(reader.node);
+      if ((reader.next == partition.ghost_end && !diverged) || is_member(world, reader.node))
+        continue;
       if (world.state(reader.node) != world::ProcessState::kUp) continue;
       if (world.application(reader.node) == nullptr) continue;  // a real client
       if (makes_transfers(world, reader.node)) continue;
       const std::string_view lost = no_position_text(world, reader.node, partition.ref);
-      if (reader.next > partition.ghost_end && lost.empty()) {
+      if ((reader.next > partition.ghost_end || diverged) && lost.empty()) {
         return fmt::format("{} has not learned that {} was truncated", world.name(reader.node),
                            name_of(partition, driver.watch()));
       }

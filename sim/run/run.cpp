@@ -71,9 +71,9 @@ Run::State::State(const State& other)
 void Run::State::on_event(const world::EventView& event) {
   if (event.broken) return;
   suite.on_event(world, event);
-  const Scene scene{world, suite.state(), driver, group_costs};
+  const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
   hindrances.on_event(event);
-  group_costs.on_event(suite.state(), event, [this](GroupRef group, Uuid topic) {
+  group_costs.on_event(world, suite.state(), event, [this](GroupRef group, Uuid topic) {
     return group_reads(world, driver, suite.state(), group, topic);
   });
   feed.on_event(scene, event);
@@ -83,7 +83,7 @@ void Run::State::on_event(const world::EventView& event) {
 }
 
 void Run::State::look_at_waits() {
-  const Scene scene{world, suite.state(), driver, group_costs};
+  const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
   feed.look(scene);
   if (real != nullptr) real->look(feed.history());
   causes.look(scene, feed, real);

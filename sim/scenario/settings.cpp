@@ -157,7 +157,11 @@ class Setter {
     const std::string before = of_topic != nullptr ? of_topic->default_value
                                : own != nullptr    ? own->default_value
                                                    : std::string();
-    const bool shadowed = of_topic != nullptr && every_topic_sets(of_topic->name);
+    // __consumer_offsets inherits it, unless the scenario lists that topic.
+    const bool of_groups =
+        name == "min.insync.replicas" && std::ranges::any_of(model_.clients, is_member) &&
+        std::ranges::count(model_.topics, group::kOffsetsTopic, &Topic::name) == 0;
+    const bool shadowed = of_topic != nullptr && !of_groups && every_topic_sets(of_topic->name);
     const bool changed = changed_;
     put(model_.cluster.config, ConfigKind::kServer, name, before);
     // Clients that the scenario does not know may have a use for anything.

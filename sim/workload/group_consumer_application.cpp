@@ -90,6 +90,7 @@ void GroupConsumerApplication::on_answer(const Now& now, CommandId, const Comman
 void GroupConsumerApplication::take(const client::PollResult& polled, Instant now, Calls& out) {
   history_.begin_poll();
   ++polls_;
+  polled_at_ = now;
   for (const OwnershipChange& one : polled.changes) change(one, now);
   if (polled.group_error != client::ErrorCode::kNone) {
     group_error_ = polled.group_error;

@@ -61,6 +61,10 @@ class GroupConsumerApplication : public Application {
   [[nodiscard]] client::ErrorCode group_error() const { return group_error_; }
   // Whether it waits for records, and owes the group no commit.
   [[nodiscard]] bool idle() const { return task_ == Task::kPolling && !owes_commit(); }
+  // The time between its last poll and the next one, as far as it is known; 0 while it polls.
+  [[nodiscard]] Duration poll_gap(Instant now) const {
+    return idle() ? Duration{} : (done_at_ == kNever ? now : std::max(now, done_at_)) - polled_at_;
+  }
   // Errors that polls raised for single partitions.
   [[nodiscard]] std::uint64_t errors() const { return errors_; }
 
@@ -107,7 +111,7 @@ class GroupConsumerApplication : public Application {
   std::vector<TopicPartition> revoked_;  // given up with the next poll
   std::int64_t records_ = 0;             // of the poll that is worked on
   std::uint32_t polls_ = 0;
-  Instant started_at_;
+  Instant started_at_, polled_at_;
   Instant done_at_ = kNever;  // with the records of the last poll
   Instant stop_by_ = kNever;  // asked to stop: whether it is done or not
   client::ErrorCode group_error_ = client::ErrorCode::kNone;

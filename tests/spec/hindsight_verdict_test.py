@@ -41,7 +41,7 @@ class Hindsight(Case):
         worker = member(name='w', topics='in', commit='automatic', processing={'per poll': '3s'},
                         config={'auto.commit.interval.ms': 200, 'session.timeout.ms': 6000})
         crash = [{'at': '11s', 'for': '3s', 'crash': 'client(w-1)'}]
-        for later in DELETE, COMPACT, {'delete topic': 'in'}:
+        for later in DELETE, COMPACT, {'delete topic': 'in'}, {'wipe': 'controllers'}:
             with self.subTest(later):
                 self.assertEqual(outcome([WRITER, worker], later, crash)['violations'], [])
                 broken = outcome([WRITER, worker], later, crash,

@@ -1,0 +1,170 @@
+#!/usr/bin/env python3
+"""Verdicts and causes of incidents whose effects outlast their fault. Finds the program in
+$LOGARIUM."""
+
+import unittest
+
+from generated_scenarios import Generator
+from generated_test import waits_in
+from verdict_test import COMMITTED, Case, copier, member, producer, reader_in, run
+
+WRITER = producer(rate='20/s', keys={'uniform': [0, 99]})
+KIP_848 = {'group.protocol': 'consumer'}
+
+
+def group_of(count, faults, config=KIP_848, **more):
+    return run(duration='90s', topics=[{'name': 't', 'partitions': 6}], faults=faults,
+               clients=[WRITER, member(name='w', count=count, config=config, **more)])
+
+
+def experiment(setting, **scenario):
+    return next(one for one in run('--explain', **scenario)['experiments']
+                if one['setting'] == setting)
+
+
+class Kip848(Case):
+    def test_the_group_waits_for_the_dead_member_and_not_for_the_next_heartbeat(self):
+        for dead in 'w-1', 'w-2':
+            result = group_of(2, [{'at': '12s', 'crash': f'client({dead})'},
+                                  {'at': '20s', 'join': 'g'}])
+            longest = max(result['groups'][0]['rebalances'], key=lambda one: one['took_s'])
+            self.assertEqual(longest['waited_for'], dead)
+            # Its last heartbeat came at 10 s, and its session lasts 45 s.
+            self.assertAlmostEqual(longest['waited_s'], 10 + 45 - 20, delta=1)
+
+    def test_later_joins_do_not_shorten_the_wait_for_a_paused_member(self):
+        result = group_of(2, [{'at': '12s', 'for': '30s', 'pause': 'client(w-2)'},
+                              {'at': '14s', 'join': 'g'}, {'at': '36s', 'join': 'g'}])
+        longest = max(result['groups'][0]['rebalances'], key=lambda one: one['took_s'])
+        self.assertEqual(longest['waited_for'], 'w-2')
+        self.assertAlmostEqual(longest['waited_s'], 42 - 14, delta=1)
+
+    def test_a_dead_member_outlasts_a_rebalance(self):
+        """It has revoked its partitions, and dies before the other member takes them."""
+        result = group_of(2, [{'at': '22s', 'join': 'g'},
+                              {'at': '26s', 'crash': 'client(w-1)'}])
+        self.wait(result, 'without_reads', 43, 55, 'member died',
+                  'group.consumer.session.timeout.ms')
+
+    def test_a_handover_waits_for_the_next_heartbeat(self):
+        result = group_of(2, [{'at': '21s', 'leave': 'client(w-1)'}])
+        self.wait(result, 'without_reads', 3, 10, 'rebalancing',
+                  'group.consumer.heartbeat.interval.ms')
+
+    def test_a_member_that_polls_often_is_not_slow(self):
+        faults = [{'at': '21s', 'leave': 'client(w-1)'}]
+        for work, slow in ('400ms', False), ('9s', True):
+            waits = group_of(2, faults, processing={'per poll': work})['availability']
+            self.assertEqual('polls again' in str(waits), slow)
+
+    def test_the_group_waits_for_a_member_to_take_its_partitions(self):
+        result = group_of(2, [{'at': '2s', 'for': '20s', 'pause': 'client(w-2)'}])
+        longest = max(result['groups'][0]['rebalances'], key=lambda one: one['took_s'])
+        self.assertEqual(longest['waited_for'], 'w-2')
+        self.assertAlmostEqual(longest['waited_s'], 22, delta=1)
+
+
+class Classic(Case):
+    def test_a_member_that_dies_before_its_first_assignment_is_named(self):
+        for dead in 'w-1', 'w-2', 'w-3':
+            for static in False, True:
+                faults = [{'at': '4s', 'crash': f'client({dead})'}, {'at': '10s', 'join': 'g'}]
+                result = group_of(3, faults, {}, static=static)
+                cause = self.wait(result, 'without_reads', 43, 50, 'member died',
+                                  'session.timeout.ms')
+                longest = max(result['groups'][0]['rebalances'], key=lambda one: one['took_s'])
+                self.assertEqual((cause['node'], longest['waited_for']), (dead, dead))
+
+
+class Followers(Case):
+    def test_a_follower_that_has_everything_is_not_blamed(self):
+        clients = [producer(rate='30/s', config={'acks': 1}), member(count=2)]
+        topic = {'name': 't', 'partitions': 3, 'config': {'min.insync.replicas': 3}}
+        for slow in 1, 2, 3:
+            result = run(duration='110s', clients=clients, topics=[topic], faults=[{
+                             'at': '15s', 'for': '1m',
+                             'disk slow': {'target': f'broker({slow})', 'by': '50ms'}}])
+            nodes = {cause.get('node') for _, wait in waits_in(result) for cause in wait['causes']
+                     if cause['lasted_s'] > 2}
+            self.assertEqual(nodes, {f'broker-{slow}'})
+
+
+class Advice(Case):
+    def test_a_timeout_that_aborts_every_transaction_is_harmful(self):
+        """The backlog after a crash takes more than 10 s to process."""
+        for work, harmful in ('100ms', True), ('10ms', False):
+            scenario = {'topics': [{'name': 'in'}, {'name': 'out'}], 'duration': '150s',
+                        'clients': [producer('in', rate='8/s'),
+                                    copier(name='w', count=2, processing={'per record': work}),
+                                    {'consumer': {'assign': 'out', 'config': COMMITTED}}],
+                        'faults': [{'at': '15s', 'for': '2s', 'filter': {
+                            'api': 'EndTxn', 'messages': 'request', 'silent': True}},
+                            {'at': '16s', 'crash': 'client(w-1)'}]}
+            trial = experiment('transaction.timeout.ms', **scenario)
+            self.assertEqual(trial['harmful'], harmful)
+            self.assertEqual('failed' in str(trial['side_effects']), harmful)
+
+    def test_a_full_buffer_stops_the_partitions_of_healthy_brokers(self):
+        writer = producer(rate='2/s', keys={'uniform': [0, 99]}, config={'buffer.memory': 20000})
+        trial = experiment('buffer.memory', duration='60s', clients=[writer],
+                           topics=[{'name': 't', 'assignment': [[1], [2]]}],
+                           faults=[{'at': '5s', 'for': '20s', 'stop': 'broker(1)'}])
+        self.assertEqual((trial['wait'], trial['after_s']), ('writes to t-1', 0))
+
+    def test_a_shorter_replica_lag_is_advised_only_if_enough_replicas_remain(self):
+        for least, setting in (1, 'replica.lag.time.max.ms'), (2, ''):
+            topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': least}}
+            cut = {'at': '5s', 'for': '20s', 'cut': {'from': 'broker(1)', 'to': 'broker(2)'}}
+            result = run(duration='60s', topics=[topic], clients=[WRITER], faults=[cut])
+            self.wait(result, 'without_writes', 19, 27, 'followers', setting)
+
+    def test_the_offsets_topic_has_the_min_isr_of_the_brokers(self):
+        trial = experiment('min.insync.replicas', duration='60s', clients=[WRITER, member()],
+                           cluster={'config': {'min.insync.replicas': 3}},
+                           topics=[{'name': 't', 'config': {'min.insync.replicas': 1}}],
+                           faults=[{'at': '10s', 'for': '20s', 'stop': 'broker(1)'}])
+        self.assertEqual((trial['problem'], trial['effect']), ('', True))
+
+    def test_a_consumers_timeout_is_tried_although_a_producer_forbids_it(self):
+        config = {'request.timeout.ms': 2000, 'delivery.timeout.ms': 5000}
+        trial = experiment('request.timeout.ms', duration='70s',
+                           clients=[producer(rate='10/s', config=config),
+                                    {'consumer': {'name': 'c', 'assign': 't'}}],
+                           faults=[{'at': '5s', 'power loss': 'leader(t-0)'}])
+        self.assertEqual((trial['set'], trial['effect']),
+                         (['client:c:request.timeout.ms=5000'], True))
+
+
+class Losses(Case):
+    def test_a_run_goes_on_until_a_consumer_learns_of_a_truncation(self):
+        """The producer writes as many records again as were lost, so the offsets agree."""
+        for reader in {'consumer': {'assign': 't'}}, member():
+            reader['consumer']['name'] = 'c'
+            result = run(
+                duration='100s', phases=[{'chaos': '25s'}], disk={'torn': False},
+                topics=[{'name': 't', 'assignment': [[1]]},
+                        {'name': '__consumer_offsets', 'assignment': [[2]]}],
+                clients=[producer(name='early', records=8, start='5s'),
+                         producer(name='late', records=8, start='22s'), reader],
+                faults=[{'at': '8s', 'for': '2s', 'power loss': 'broker(1)'}])
+            self.assertEqual(result['violations'], [])
+            counts = [result['counts'][name] for name in ('lost', 'consumed', 'skipped')]
+            self.assertEqual(counts, [8, 16, 0])
+
+    def test_a_topic_is_lost_with_the_metadata(self):
+        result = run(duration='60s', cluster={'roles': 'combined'}, clients=[
+            WRITER, member(start='12s')], faults=[{'at': '8s', 'for': '2s', 'wipe': 'brokers'}])
+        self.wait(result, 'without_reads', 40, 1000, 'metadata lost')
+
+    def test_records_wait_for_a_partition_that_the_new_topic_lacks(self):
+        self.wait(run(**Generator(1779).scenario()), 'without_writes', 119, 121,
+                  'UNKNOWN_TOPIC_OR_PARTITION')
+
+    def test_a_late_commit_applies_to_the_topic_that_has_the_name_now(self):
+        result = run(**Generator(3916).scenario())
+        self.assertEqual(reader_in(result, 'a')['skip_reasons'],
+                         {'offset committed for a deleted topic': result['counts']['inputs lost']})
+
+
+if __name__ == '__main__':
+    unittest.main()
