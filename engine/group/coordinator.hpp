@@ -53,6 +53,8 @@ class Coordinator {
   };
   // The members with this client id, in all groups that are served here.
   [[nodiscard]] std::vector<MemberName> members_of(const std::string& client_id) const;
+  // Null unless the group is loaded here and uses the KIP-848 protocol.
+  [[nodiscard]] const ConsumerGroup* consumer_group(const std::string& id) const;
   // Does now what the member's session timer would do, and says how long before its time. Empty
   // when the member is not there, or stays because it waits for its group.
   [[nodiscard]] std::optional<Duration> end_session(StepContext& step, const MemberName& name);

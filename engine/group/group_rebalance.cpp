@@ -169,8 +169,9 @@ void Group::assigned(const Scene& scene, const AssignmentFollows& written) {
   }
   propagate(scene, ErrorCode::kNone);
   enter(scene, State::kStable);
-  // Nobody waits for the only member.
-  const bool alone = members_.size() == 1 && members_.find(rebalance_.slowest);
+  // Nobody waits for the only member, unless it has to take over from another.
+  const bool alone = members_.size() == 1 && members_.find(rebalance_.slowest) &&
+                     (rebalance_.cause.empty() || rebalance_.cause == rebalance_.slowest);
   scene.step.note(note::RebalanceCompleted{
       ref_, Generation(generation_), static_cast<std::int32_t>(members_.size()),
       ref_of(alone ? std::string() : rebalance_.slowest), scene.step.now() - rebalance_.began,

@@ -50,6 +50,14 @@ std::vector<Coordinator::MemberName> Coordinator::members_of(const std::string& 
   return found;
 }
 
+const ConsumerGroup* Coordinator::consumer_group(const std::string& id) const {
+  for (const auto& [partition, shard] : shards_) {
+    const auto group = shard.consumers().find(id);
+    if (!shard.loading() && group != shard.consumers().end()) return &group->second;
+  }
+  return nullptr;
+}
+
 std::optional<Duration> Coordinator::end_session(StepContext& step, const MemberName& name) {
   Shard* shard = place_of(name.group).shard;
   if (shard == nullptr) return std::nullopt;

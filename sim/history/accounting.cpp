@@ -5,6 +5,7 @@
 #include <map>
 #include <numeric>
 #include <set>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -190,6 +191,35 @@ class Matcher {
   std::set<std::tuple<Anomaly::Kind, WriterId, Promise>> noted_;
 };
 
+// Consumers that commit for a group without joining it are readers of their own. What one of them
+// got, the group has not skipped; what two of them got was delivered twice.
+class Handovers {
+ public:
+  Handovers(const History& history, const Partition& partition) {
+    const std::vector<Reader>& readers = history.readers();
+    std::map<std::string_view, std::vector<ReaderId>> sure, unsure;
+    for (const auto& [id, reading] : partition.readings) {
+      if (!readers[id].group.empty()) {
+        sure[readers[id].group].push_back(id);
+      } else if (!readers[id].resumed.empty()) {
+        unsure[readers[id].resumed].push_back(id);
+      }
+    }
+    for (const auto& [group, ids] : sure) {
+      if (ids.size() == 1 && !unsure.contains(group)) continue;
+      Deliveries all;
+      for (const ReaderId id : ids)
+        repeats[id].after_change = all.merge(partition.readings.at(id).deliveries);
+      delivered[group] = all;
+      for (const ReaderId id : unsure[group])
+        repeats[ids.back()].doubtful += all.merge(partition.readings.at(id).deliveries);
+    }
+  }
+
+  std::map<std::string_view, Deliveries> delivered;  // by group
+  std::map<ReaderId, Deliveries::Repeats> repeats;   // of what another reader got too
+};
+
 // Finds the fate of each record of one partition for one reader.
 class FateFinder {
  public:
@@ -197,7 +227,7 @@ class FateFinder {
              ReaderAccount& out)
       : ref_(ref), partition_(partition), log_(log), reading_(reading), out_(out) {}
 
-  void add(const Stored& run, const Reader& reader) {
+  void add(const Stored& run, const Reader& reader, const Deliveries& of_group) {
     const bool aborted = run.kind == Stored::Kind::kAborted;
     for (Range rest = run.range; rest.from < rest.next;) {
       auto [state, end] = reading_.deliveries.at(rest);
@@ -205,7 +235,10 @@ class FateFinder {
       if (aborted && (reader.read_committed || state != Deliveries::State::kDelivered)) {
         fate = &out_.aborted;
       } else if (state == Deliveries::State::kUndelivered) {
-        fate = &undelivered(rest.from, end);
+        std::tie(state, end) = of_group.at({rest.epoch, rest.from, end});
+        fate = state == Deliveries::State::kUndelivered  ? &undelivered(rest.from, end)
+               : below(rest.from, reading_.reached, end) ? &out_.before_start
+                                                         : &out_.pending;
       } else if (state == Deliveries::State::kAbandoned) {
         fate = below(rest.from, reading_.reached, end) ? &out_.never_processed : &out_.pending;
       }
@@ -292,6 +325,7 @@ Accounts account(const History& history, const ReadBack& read_back) {
     if (!found) continue;
     const Log& log = *found;
     const Matcher matched(ref, partition, log, out);
+    Handovers handovers(history, partition);
     for (const auto& [reader, reading] : partition.readings) {
       ReaderAccount& one = readers[{reader, partition.topic}];
       one.reader = reader;
@@ -299,11 +333,15 @@ Accounts account(const History& history, const ReadBack& read_back) {
       one.acked += matched.acked;
       one.unacked += matched.unacked;
       one.lost += matched.lost;
-      one.repeats.after_change += reading.deliveries.repeats().after_change;
-      one.repeats.without_change += reading.deliveries.repeats().without_change;
-      one.repeats.doubtful += reading.deliveries.repeats().doubtful;
+      for (const auto& repeats : {reading.deliveries.repeats(), handovers.repeats[reader]}) {
+        one.repeats.after_change += repeats.after_change;
+        one.repeats.without_change += repeats.without_change;
+        one.repeats.doubtful += repeats.doubtful;
+      }
       FateFinder finder(ref, partition, log, reading, one);
-      for (const Stored& run : matched.runs) finder.add(run, history.readers()[reader]);
+      const Reader& who = history.readers()[reader];
+      const Deliveries& of_group = handovers.delivered[who.group];
+      for (const Stored& run : matched.runs) finder.add(run, who, of_group);
     }
   }
   for (auto& [key, one] : readers) out.readers.push_back(std::move(one));

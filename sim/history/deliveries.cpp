@@ -58,6 +58,14 @@ void Deliveries::add(const Range& range, Source source, Identity identity) {
   }
 }
 
+std::int64_t Deliveries::merge(const Deliveries& other) {
+  const Repeats own = std::exchange(repeats_, {});
+  for (const auto& [key, span] : other.spans_)
+    add({key.first, key.second, span.next}, {}, Identity::kSure);
+  const Repeats shared = std::exchange(repeats_, own);
+  return shared.after_change + shared.without_change;
+}
+
 void Deliveries::abandon(const Range& range) {
   const auto end = split({range.epoch, range.next});
   for (auto span = split({range.epoch, range.from}); span != end; ++span) --span->second.processed;

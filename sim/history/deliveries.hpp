@@ -32,6 +32,8 @@ class Deliveries {
   };
 
   void add(const Range& range, Source source, Identity identity);
+  // Adds the records of another reader. Returns how many of them were here already.
+  std::int64_t merge(const Deliveries& other);
   // The process ended before it had processed this delivery.
   void abandon(const Range& range);
 

@@ -303,11 +303,11 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
   if (reading.next >= partition.end) reading.waiting.reset();
 }
 
-void History::committed(ReaderId reader, PartitionRef ref, Offset offset) {
+void History::committed(ReaderId reader, PartitionRef ref, Offset offset, bool by_tool) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.committed = true;
   if (!reading.start || offset > reading.reached)
-    move_to(reading, offset, why_committed(reader, ref, offset));
+    move_to(reading, offset, by_tool ? Skip::kOffsetsReset : why_committed(reader, ref, offset));
 }
 
 void History::owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records) {

@@ -99,6 +99,8 @@ struct Reader {
     bool lately = false;  // the last one that followed records was late
   };
   LatePolls late_polls = {};
+  // The group from whose offsets it started. Without a commit it may only be looking at the topic.
+  std::string resumed = {};
 };
 
 // Why a reader's position passed records that it was not given.
@@ -111,10 +113,11 @@ enum class Skip : std::uint8_t {
   kTruncation,  // the log was truncated below the position, and the reader did not notice
   kOffsetsLost,
   kDeletedTopic,  // the group committed an offset of the topic that had this name before
+  kOffsetsReset,  // by a tool
   kUnknown,
   kNewStart,  // no skip: another consumer with the same client.id began there, or read up to there
 };
-inline constexpr std::size_t kSkipReasons = 9;
+inline constexpr std::size_t kSkipReasons = 10;
 
 // One reader in one partition.
 struct Reading {
@@ -241,7 +244,7 @@ class History {
   void abandoned(ReaderId reader, PartitionRef ref, const Range& range);
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
-  void committed(ReaderId reader, PartitionRef ref, Offset offset);
+  void committed(ReaderId reader, PartitionRef ref, Offset offset, bool by_tool = false);
   // The reader had to read these records for its group. It has skipped those before its start.
   void owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records);
   [[nodiscard]] Waiter& commit_waiter(const Committer& who) { return commit_waiters_[who]; }

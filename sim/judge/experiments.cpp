@@ -100,6 +100,7 @@ void add_side_effects(const Outcome& before, const Outcome& after, Experiment& o
   for (const char* name :
        {"lost", "failed", "skipped", "never processed", "inputs lost", "stored twice", "reordered"})
     compare(name, 0);
+  compare("delivered twice", 10);
   for (const char* name : {"seconds without acks", "seconds without reads",
                            "seconds without commits", "seconds without offset commits"})
     compare(name, 5);

@@ -1,6 +1,7 @@
 #include "sim/lab/wire_reads.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <type_traits>
 
 #include "engine/protocol/consumer_protocol.hpp"
@@ -29,6 +30,21 @@ template <class Topic>
 Uuid id_in(const Topic& topic) {
   if constexpr (requires { topic.topic_id; }) return topic.topic_id;
   return kZeroUuid;
+}
+
+template <class Request>
+std::int32_t generation_in(const Request& request) {
+  if constexpr (requires { request.generation_id; }) {
+    return request.generation_id;
+  } else {
+    return request.generation_id_or_member_epoch;
+  }
+}
+
+// A tool that sets a group's offsets has no generation, and has read nothing.
+template <class Request>
+bool may_be_tool(const Request& request) {
+  return std::is_same_v<Request, protocol::OffsetCommitRequest> && generation_in(request) < 0;
 }
 
 bool names_running_broker(const run::Run& run, const protocol::FindCoordinatorResponse& found) {
@@ -70,8 +86,8 @@ void WireReads::answered(Ledger::Line line, const Client& client, const Message&
     hear_listed(client, as<protocol::ListOffsetsResponse>(response));
   } else if (is<protocol::OffsetFetchResponse>(response)) {
     const auto& told = as<protocol::OffsetFetchResponse>(response);
-    hear_offsets(client, told.topics);
-    for (const auto& group : told.groups) hear_offsets(client, group.topics);
+    hear_offsets(client, as<protocol::OffsetFetchRequest>(request).group_id, told.topics);
+    for (const auto& group : told.groups) hear_offsets(client, group.group_id, group.topics);
   } else if (is<protocol::OffsetCommitResponse>(response)) {
     hear_commit(client, as<protocol::OffsetCommitRequest>(request),
                 as<protocol::OffsetCommitResponse>(response));
@@ -147,16 +163,19 @@ history::ReaderId WireReads::reader_of_group(const std::string& group) {
                               : history().add_reader({group, group, true});
 }
 
+bool WireReads::has_real_member(const std::string& group) {
+  const history::ReaderId reader = reader_of_group(group);
+  return std::ranges::any_of(history().readers()[reader].clients, [&](history::ClientId client) {
+    const auto& groups = memberships_[NodeIndex(client)];
+    return groups.contains(group) && groups.at(group).active;
+  });
+}
+
 WireReads::Membership& WireReads::join(const Client& client, const std::string& group) {
   const auto [membership, fresh] = memberships_[client.node].try_emplace(group);
   if (fresh) history().reader(reader_of_group(group)).clients.push_back(client.node.value());
   const history::ReaderId reader = reader_of_group(group);
-  const auto is_member = [&](history::ClientId other) {
-    const auto& groups = memberships_[NodeIndex(other)];
-    return groups.contains(group) && groups.at(group).active;
-  };
-  if (!membership->second.active &&
-      std::ranges::none_of(history().readers()[reader].clients, is_member))
+  if (!membership->second.active && !has_real_member(group))
     doubts_.first_member(client.node, reader);
   membership->second.active = true;
   doubts_.has_member(reader);
@@ -315,16 +334,32 @@ Offset WireReads::read_by_peers(history::ReaderId reader, PartitionRef ref) {
   return end;
 }
 
-Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to, const Hint& hint,
-                           bool new_line) {
-  const bool joins = history().readers()[reader].joins;
+Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to,
+                           const Hint& hint) {
   if (hint.error == protocol::ErrorCode::kOffsetOutOfRange) return Skip::kOutOfRange;
-  if (!joins && ((new_line && hint.committed != to) || to <= read_by_peers(reader, ref)))
-    return Skip::kNewStart;
   if (to <= run_.suite().state().find(ref)->ghost_start) return Skip::kOutOfRange;
   if (hint.committed == to) return Skip::kCommittedEarly;
   if (!hint.committed || *hint.committed >= Offset(0)) return Skip::kSeek;
   return run::missing_offset(run_.suite().state(), history(), reader, ref);
+}
+
+void WireReads::position(history::ReaderId id, PartitionRef ref, Offset to, const Hint& hint,
+                         bool new_line) {
+  history::Reader& reader = history().reader(id);
+  const history::Reading* reading = history().reading(id, ref);
+  const bool first = reading == nullptr || !reading->start;
+  const Instant now = run_.world().now();
+  const Skip why = reason_for(id, ref, to, hint);
+  const bool anew = !reader.joins && new_line && hint.committed != to &&
+                    hint.error != protocol::ErrorCode::kOffsetOutOfRange;
+  if (first || anew) starts_[{id, ref}] = why;
+  if (hint.committed && (hint.committed == to || *hint.committed < Offset(0)))
+    reader.resumed = hint.group;
+  // The other readers of its group answer for the records that they have passed.
+  const Offset passed = std::min(to, read_by_peers(id, ref));
+  if (!first && passed > reading->reached)
+    history().positioned(id, ref, passed, Skip::kNewStart, now);
+  history().positioned(id, ref, to, anew ? Skip::kNewStart : why, now);
 }
 
 void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
@@ -369,9 +404,7 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
       if (to < run_.suite().state().find(*ref)->ghost_start && hint.committed != to) continue;
       for (const history::ReaderId reader : fetching.readers) {
         history().reader(reader).read_committed = request.isolation_level == 1;
-        history().positioned(reader, *ref, to,
-                             reason_for(reader, *ref, to, hint, before < Offset(0)),
-                             run_.world().now());
+        position(reader, *ref, to, hint, before < Offset(0));
       }
       run_.clients().skip_invisible(run_.suite().state(), *ref);
     }
@@ -437,49 +470,72 @@ protocol::ErrorCode WireReads::last_error(NodeIndex client, PartitionRef ref) co
 // ---- offsets ------------------------------------------------------------------------------------
 
 template <class Topics>
-void WireReads::hear_offsets(const Client& client, const Topics& topics) {
+void WireReads::hear_offsets(const Client& client, const std::string& group, const Topics& topics) {
   for (const auto& topic : topics) {
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (!ref || one.error_code != protocol::ErrorCode::kNone) continue;
-      hints_[{client.node, *ref}].committed = Offset(one.committed_offset);
+      Hint& hint = hints_[{client.node, *ref}];
+      hint.committed = Offset(one.committed_offset);
+      hint.group = group;
     }
   }
 }
 
-// Whoever commits for a group that nobody joins need not be the one that reads.
-history::ReaderId WireReads::committer(const Client& client, const std::string& group,
+// A commit without a generation comes from a consumer that uses assign(), from its transactional
+// producer, or from a tool.
+template <class Request>
+history::ReaderId WireReads::committer(const Client& client, const Request& request,
                                        PartitionRef ref) {
+  const std::string& group = request.group_id;
   const history::ReaderId of_group = reader_of_group(group);
-  if (!history().readers()[of_group].clients.empty()) return of_group;
-  std::optional<history::ReaderId> found;
+  if (generation_in(request) >= 0 || has_real_member(group) ||
+      run_.driver().roster().members.contains(group))
+    return of_group;
+  // The best candidate reads now, is the client itself, is known for the group, and came furthest.
+  using Rank = std::tuple<bool, bool, bool, Offset>;
+  std::optional<std::pair<Rank, history::ReaderId>> best;
   for (const auto& [id, reading] : history().partitions().at(ref).readings) {
     const history::Reader& reader = history().readers()[id];
-    const NodeIndex node(reader.clients.empty() ? 0 : reader.clients.front());
-    if (reader.joins || !alone_.contains(node)) continue;
-    if (node == client.node || (!found && (reader.group.empty() || reader.group == group)))
-      found = id;
+    if (reader.clients.empty()) continue;
+    const NodeIndex node(reader.clients.front());
+    const bool assigns = !reader.joins && alone_.contains(node);
+    const bool own = assigns && node == client.node;
+    const bool known = (reader.group.empty() ? reader.resumed : reader.group) == group;
+    if (!own && !known && !(assigns && reader.group.empty())) continue;
+    const bool reads = assigns && reading.wanted && (own || known || !may_be_tool(request));
+    const Rank rank{reads, own && reads, known || (own && !commits_.contains({group, ref})),
+                    reading.reached};
+    if (!best || rank > best->first) best = {rank, id};
   }
-  if (found) history().reader(*found).group = group;
-  return found.value_or(of_group);
+  if (!best) return of_group;
+  history().reader(best->second).group = group;
+  return best->second;
 }
 
 template <class Request>
 void WireReads::hear_progress(const Client& client, const Request& request) {
-  // A tool that sets a group's offsets has no generation, and has read nothing.
-  bool may_be_tool = false;
-  if constexpr (std::is_same_v<Request, protocol::OffsetCommitRequest>)
-    may_be_tool = request.generation_id_or_member_epoch < 0;
-  if (may_be_tool && !alone_.contains(client.node)) return;
+  if (may_be_tool(request) && !alone_.contains(client.node)) return;
   for (const auto& topic : request.topics) {
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (!ref || one.committed_offset < 0) continue;
-      const history::ReaderId reader = committer(client, request.group_id, *ref);
-      if (!may_be_tool || reader == alone_.at(client.node))
+      const history::ReaderId reader = committer(client, request, *ref);
+      if (!may_be_tool(request) || reader == alone_.at(client.node))
         doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
     }
   }
+}
+
+// Only its commit shows that a consumer with its own assignment continues a group's work.
+void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offset offset) {
+  const std::string& group = history().readers()[reader].group;
+  const auto old = history().partitions().at(ref).predecessor;
+  const Offset first = old && commits_.contains({group, *old}) ? Offset(0) : offset;
+  Offset& stored = commits_.try_emplace({group, ref}, first).first->second;
+  const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, ref));
+  const auto start = starts_.find({reader, ref});
+  if (start != starts_.end()) history().owed(reader, ref, {from, offset, start->second});
 }
 
 template <class Request, class Response>
@@ -504,13 +560,13 @@ void WireReads::hear_commit(const Client& client, const Request& request,
       if (!ref || !accepted.contains(*ref) || one.committed_offset < 0) continue;
       const Offset offset =
           std::min(Offset(one.committed_offset), history().partitions().at(*ref).end);
-      const history::ReaderId reader = committer(client, request.group_id, *ref);
-      // Only its commit shows that a consumer with its own assignment continues a group's work.
-      Offset& stored = commits_.try_emplace({request.group_id, *ref}, offset).first->second;
-      const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, *ref));
-      const bool removed = from < run_.suite().state().find(*ref)->ghost_start;
-      history().owed(reader, *ref, {from, offset, removed ? Skip::kOutOfRange : Skip::kSeek});
-      history().committed(reader, *ref, offset);
+      const history::ReaderId reader = committer(client, request, *ref);
+      continue_group(reader, *ref, offset);
+      const history::Reading* reading = history().reading(reader, *ref);
+      const auto own = alone_.find(client.node);
+      const bool ahead = reading != nullptr && offset > reading->next;
+      const bool reads = ahead && reading->wanted && own != alone_.end() && own->second == reader;
+      history().committed(reader, *ref, offset, may_be_tool(request) && ahead && !reads);
     }
   }
 }

@@ -78,6 +78,7 @@ class WireReads {
   // What may explain the offset that a client fetches next.
   struct Hint {
     std::optional<Offset> committed;  // negative: its group has none
+    std::string group;
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
   };
 
@@ -85,6 +86,7 @@ class WireReads {
   [[nodiscard]] std::optional<PartitionRef> known(const std::string& topic, Uuid id,
                                                   std::int32_t index) const;
   history::ReaderId reader_of_group(const std::string& group);
+  [[nodiscard]] bool has_real_member(const std::string& group);
   Membership& join(const Client& client, const std::string& group);
   void subscribe(const std::string& group);
   void hear_search(const Client& client, const Message& request);
@@ -99,17 +101,21 @@ class WireReads {
   // How far the other readers that commit for its group have come.
   [[nodiscard]] Offset read_by_peers(history::ReaderId reader, PartitionRef ref);
   [[nodiscard]] history::Skip reason_for(history::ReaderId reader, PartitionRef ref, Offset to,
-                                         const Hint& hint, bool new_line);
+                                         const Hint& hint);
+  void position(history::ReaderId reader, PartitionRef ref, Offset to, const Hint& hint,
+                bool new_line);
   void deliver(Ledger::Line line, const Client& client, const protocol::FetchResponse& response);
   void deliver(Ledger::Line line, const Client& client, PartitionRef ref,
                const protocol::Batch& batch);
   template <class Topics>
-  void hear_offsets(const Client& client, const Topics& topics);
+  void hear_offsets(const Client& client, const std::string& group, const Topics& topics);
   template <class Request>
   void hear_progress(const Client& client, const Request& request);
+  void continue_group(history::ReaderId reader, PartitionRef ref, Offset offset);
   template <class Request, class Response>
   void hear_commit(const Client& client, const Request& request, const Response& response);
-  [[nodiscard]] history::ReaderId committer(const Client& client, const std::string& group,
+  template <class Request>
+  [[nodiscard]] history::ReaderId committer(const Client& client, const Request& request,
                                             PartitionRef ref);
 
   run::Run& run_;
@@ -120,6 +126,8 @@ class WireReads {
   std::map<NodeIndex, history::ReaderId> alone_;
   std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
   std::map<std::pair<std::string, PartitionRef>, Offset> commits_;  // the last of each group
+  // Why a reader last started where it did, in case that turns out to skip records of its group.
+  std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip> starts_;
   std::set<std::string> ambiguous_;
   Refused refused_;
   std::map<std::pair<NodeIndex, std::string>, Instant> searching_since_;

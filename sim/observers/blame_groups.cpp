@@ -43,6 +43,44 @@ bool has_phantom(const GroupCosts& costs, const checkers::GroupState& group) {
                             &checkers::GroupMember::generation) < all.back().members;
 }
 
+const group::Coordinator* coordinator_of(const Scene& scene, const checkers::GroupState* group) {
+  const server::ServerNode* server = group != nullptr && group->coordinator
+                                         ? checkers::server_at(scene.world, *group->coordinator)
+                                         : nullptr;
+  return server == nullptr ? nullptr : server->groups();
+}
+
+// A classic rebalance waits for all members. With KIP-848 a partition waits only for the one that
+// gives it up and the one that is to get it.
+bool may_delay(const Scene& scene, const history::Reader& reader, NodeIndex member,
+               PartitionRef partition) {
+  const auto* coordinator =
+      coordinator_of(scene, scene.state.groups().find(group_ref(reader.group)));
+  const auto* group = coordinator == nullptr ? nullptr : coordinator->consumer_group(reader.group);
+  if (group == nullptr || group->target_epoch() < group->epoch()) return true;
+  bool claimed = false;
+  for (const auto& [id, one] : group->members()) {
+    if (!std::ranges::binary_search(one.target, partition) &&
+        !one.reading.assignment_epoch(partition))
+      continue;
+    if (scene.groups.node_of(member_ref(id)).value_or(member) == member) return true;
+    claimed = true;
+  }
+  return !claimed;
+}
+
+// Members learn of a rebalance from the response to their next heartbeat.
+Advice heartbeat_interval(const ConsumerConfig& config, std::int64_t of_brokers_ms) {
+  if (!config.has_newer_protocol()) {
+    return shorter("heartbeat.interval.ms", Advice::Scope::kClient, config.heartbeat_interval_ms,
+                   100);
+  }
+  Advice advice =
+      shorter("group.consumer.heartbeat.interval.ms", Advice::Scope::kBroker, of_brokers_ms, 100);
+  advice.bound = "group.consumer.min.heartbeat.interval.ms";
+  return advice;
+}
+
 }  // namespace
 
 const workload::GroupConsumerApplication* Blame::member_application(NodeIndex node) const {
@@ -83,19 +121,15 @@ bool Blame::holds_place(const history::Reader& reader, NodeIndex member) const {
   const auto end = clues_.ends.find(member);
   if (end == clues_.ends.end()) return false;
   const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
-  const server::ServerNode* server = group != nullptr && group->coordinator
-                                         ? checkers::server_at(scene_.world, *group->coordinator)
-                                         : nullptr;
+  const group::Coordinator* coordinator = coordinator_of(scene_, group);
   const auto& client_ids = scene_.groups.client_ids();
-  if (server == nullptr || server->groups() == nullptr || !client_ids.contains(member))
-    return end->second.holds_place;
+  if (coordinator == nullptr || !client_ids.contains(member)) return end->second.holds_place;
   // The initial delay passes no sooner without it.
   if (group->state == note::GroupState::kPreparingRebalance && group->generation.value() <= 0)
     return false;
-  return std::ranges::any_of(
-      server->groups()->members_of(client_ids.at(member)), [&](const auto& one) {
-        return scene_.groups.node_of(member_ref(one.member), end->second.at) == member;
-      });
+  return std::ranges::any_of(coordinator->members_of(client_ids.at(member)), [&](const auto& one) {
+    return scene_.groups.node_of(member_ref(one.member), end->second.at) == member;
+  });
 }
 
 // What keeps one member from taking part in its group.
@@ -184,7 +218,8 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
     std::optional<Cause> cause = of_member(reader, NodeIndex(id));
     const bool absent =
         cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs);
-    if (cause && !(stable && absent)) return *cause;
+    if (cause && !(stable && absent) && may_delay(scene_, reader, NodeIndex(id), partition.ref))
+      return *cause;
   }
   return of_rebalance(reader, partition);
 }
@@ -222,7 +257,8 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     const bool slow =
         !application->group_history()->commits_now() &&
         application->poll_gap(scene_.world.clock(member).monotonic) >= history::kStall;
-    if (awaited && slow) return {Why::kSlowMember, member};
+    if (awaited && slow && may_delay(scene_, reader, member, partition.ref))
+      return {Why::kSlowMember, member};
   }
   if (group->state == note::GroupState::kStable && shared == nullptr) {
     return {Why::kUnassigned,
@@ -237,11 +273,9 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     if (group->state == note::GroupState::kEmpty) return {Why::kNotRunning};
     return real_->connected(owner) ? Cause{Why::kNoFetch} : Cause{Why::kMemberDied, owner};
   }
-  if (config != nullptr && config->has_newer_protocol() && note::rebalances(group->state)) {
-    Advice advice = shorter("group.consumer.heartbeat.interval.ms", Advice::Scope::kBroker,
-                            brokers().group_consumer_heartbeat_interval_ms, 100);
-    advice.bound = "group.consumer.min.heartbeat.interval.ms";
-    return {Why::kRebalance, {}, advice};
+  if (config != nullptr && note::rebalances(group->state)) {
+    const std::int64_t interval = brokers().group_consumer_heartbeat_interval_ms;
+    return {Why::kRebalance, {}, heartbeat_interval(*config, interval)};
   }
   // Members learn their assignment a little after the group has become stable.
   const bool ownerless = group->state == note::GroupState::kStable && shared->owners.empty() &&

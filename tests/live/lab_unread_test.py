@@ -178,34 +178,6 @@ def test_records_wait_until_the_next_consumer_with_the_group_id(successor):
         has(lab.judge()['counts'], lag=0, undelivered=0 if successor == 'first' else 3)
 
 
-def hand_over(lab, *turns):
-    """Each consumer reads two records from its offset, commits for its group, and closes."""
-    for first in range(0, 12, 2):
-        lab.client().produce(records(2, first))
-    for name, group, offset in turns:
-        hand = lab.client(name)
-        hand.ask_coordinator(group, 'OffsetFetch', 3,
-                             Topics=[{'Name': 'orders', 'PartitionIndexes': [0]}])
-        hand.fetch(offset)
-        hand.commit(NO_MEMBER, offset + 2, group)
-        hand.close()
-    return lab.judge()['counts']
-
-
-@with_each('first', 'second')
-def test_successor_that_starts_past_the_commit_skips_records(successor):
-    for group, offset, skipped in ('billing', 2, 0), ('billing', 8, 6), ('other', 8, 0):
-        with Lab() as lab:
-            has(hand_over(lab, ('first', 'billing', 0), (successor, group, offset)),
-                skipped=skipped)
-
-
-def test_consumers_that_take_turns_skip_nothing():
-    with Lab() as lab:
-        turns = [(name, 'billing', 2 * i) for i, name in enumerate('abab')]
-        has(hand_over(lab, *turns), skipped=0)
-
-
 def test_fetch_of_the_java_client_shows_that_its_application_has_polled():
     with Lab() as lab:
         lab.client().produce(records(3))

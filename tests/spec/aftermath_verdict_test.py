@@ -63,8 +63,42 @@ class Kip848(Case):
         self.assertEqual(longest['waited_for'], 'w-2')
         self.assertAlmostEqual(longest['waited_s'], 22, delta=1)
 
+    def test_a_member_delays_only_the_partitions_that_it_gives_up_or_gets(self):
+        """The new member gets t-2 from w-1 and t-5 from other-1."""
+        slow = {'processing': {'per poll': '20s'}}, []
+        paused = {}, [{'at': '31s', 'for': '20s', 'pause': 'client(other-1)'}]
+        dead = {}, [{'at': '31s', 'crash': 'client(other-1)'}]
+        for more, faults in slow, paused, dead:
+            result = run(duration='100s', topics=[{'name': 't', 'partitions': 6}], faults=faults,
+                         clients=[WRITER, member(name='w', config=KIP_848),
+                                  member(name='other', config=KIP_848, start='1s', **more),
+                                  member(name='new', config=KIP_848, start='33s')])
+            nodes = {wait['partition']: {cause.get('node') for cause in wait['causes']}
+                     for wait in result['availability']['without_reads']}
+            self.assertEqual(nodes[2], {None})
+            self.assertIn('other-1', nodes[5])
+
 
 class Classic(Case):
+    def test_the_only_survivor_is_waited_for(self):
+        clients = [WRITER, member(name='w'), member(name='slow', processing={'per poll': '30s'})]
+        result = run(duration='90s', topics=[{'name': 't', 'partitions': 2}], clients=clients,
+                     faults=[{'at': '45s', 'leave': 'client(w-1)'}])
+        self.assertEqual(result['groups'][0]['rebalances'][-1]['waited_for'], 'slow-1')
+
+    def test_a_crash_loop_waits_for_two_sessions(self):
+        faults = [{'at': f'{at}s', 'for': '3s', 'crash': 'client(w-1)'} for at in (20, 30, 40, 50)]
+        self.wait(group_of(3, faults, {}), 'without_reads', 80, 92, 'member died',
+                  'session.timeout.ms')
+
+    def test_a_rebalance_waits_for_the_next_heartbeat(self):
+        members = member(name='w', count=2, config={'heartbeat.interval.ms': 12000})
+        trial = experiment('heartbeat.interval.ms', duration='60s', clients=[WRITER, members],
+                           topics=[{'name': 't', 'partitions': 2}],
+                           faults=[{'at': '20s', 'leave': 'client(w-1)'}])
+        self.assertGreater(trial['before_s'], 5)
+        self.assertLess(trial['after_s'], 2.1)
+
     def test_a_member_that_dies_before_its_first_assignment_is_named(self):
         for dead in 'w-1', 'w-2', 'w-3':
             for static in False, True:
@@ -85,7 +119,7 @@ class Followers(Case):
                              'at': '15s', 'for': '1m',
                              'disk slow': {'target': f'broker({slow})', 'by': '50ms'}}])
             nodes = {cause.get('node') for _, wait in waits_in(result) for cause in wait['causes']
-                     if cause['lasted_s'] > 2}
+                     if cause['lasted_s'] > 2 and 'node' in cause}
             self.assertEqual(nodes, {f'broker-{slow}'})
 
 
@@ -107,7 +141,7 @@ class Advice(Case):
     def test_a_full_buffer_stops_the_partitions_of_healthy_brokers(self):
         writer = producer(rate='2/s', keys={'uniform': [0, 99]}, config={'buffer.memory': 20000})
         trial = experiment('buffer.memory', duration='60s', clients=[writer],
-                           topics=[{'name': 't', 'assignment': [[1], [2]]}],
+                           topics=[{'name': 't', 'partitions': 2, 'assignment': [[1], [2]]}],
                            faults=[{'at': '5s', 'for': '20s', 'stop': 'broker(1)'}])
         self.assertEqual((trial['wait'], trial['after_s']), ('writes to t-1', 0))
 

@@ -1,0 +1,131 @@
+"""Consumers that take turns under one group.id are judged together, with assign() or without."""
+
+import collections
+import sys
+
+import labs
+from lab_history_test import config, confluent_kafka, place, read
+from labs import Lab, has, program, same, with_each
+from serving import PATIENCE_S, eventually
+
+STORED = confluent_kafka.OFFSET_STORED
+JOINS = None
+
+
+def turn(lab, name, start, count, commits=True, group='billing'):
+    """Reads to the end of the log, and closes."""
+    consumer = confluent_kafka.Consumer(config(
+        lab, name, group_id=group, enable_auto_commit=False, auto_offset_reset='earliest'))
+    if start is JOINS:
+        consumer.subscribe(['orders'])
+    else:
+        consumer.assign([confluent_kafka.TopicPartition('orders', 0, start)])
+    read(consumer, count)
+    if commits == 'in a transaction':
+        writer = confluent_kafka.Producer(config(lab, 'writer', transactional_id='writer'))
+        writer.init_transactions(PATIENCE_S)
+        writer.begin_transaction()
+        writer.send_offsets_to_transaction(consumer.position(consumer.assignment()),
+                                           consumer.consumer_group_metadata())
+        writer.commit_transaction(PATIENCE_S)
+    elif commits:
+        consumer.commit(asynchronous=False)
+    consumer.close()
+
+
+def half_read(lab, start=STORED):
+    place(lab, range(10))
+    turn(lab, 'first', start, 10)
+    place(lab, range(10))
+
+
+def tool(lab, command):
+    program(*command.split(), '--bootstrap-server', lab.bootstrap)
+
+
+def expect(lab, skipped=None, twice=0, possibly=0):
+    limits = {'skipped of group billing': 0, 'delivered twice of group billing': 0}
+    result = lab.judge(expect={'at most': limits})
+    reasons = sum((collections.Counter(row['skip_reasons'])
+                   for row in result['records']['consumers']), collections.Counter())
+    counts = result['counts']
+    same((dict(reasons), counts['delivered twice'], counts['possibly delivered twice']),
+         (skipped or {}, twice, possibly))
+    has(result, as_expected=not (skipped or twice or possibly))
+
+
+@with_each((STORED, 'first'), (STORED, 'second'), (JOINS, 'first'), (JOINS, 'second'))
+def test_successor_that_starts_past_the_commit_skips_records(case):
+    for group, skipped in ('billing', {'seek': 4}), ('other', None):
+        with Lab() as lab:
+            half_read(lab, case[0])
+            turn(lab, case[1], 14, 6, group=group)
+            expect(lab, skipped)
+
+
+@with_each(STORED, JOINS)
+def test_successor_that_starts_before_the_commit_repeats_records(first):
+    for commits in True, 'in a transaction':
+        with Lab() as lab:
+            half_read(lab, first)
+            turn(lab, 'second', 3, 17, commits)
+            expect(lab, twice=7)
+
+
+@with_each((STORED, STORED), (STORED, JOINS), (JOINS, STORED))
+def test_consumers_that_take_turns_skip_nothing(starts):
+    with Lab() as lab:
+        for i in range(4):
+            place(lab, range(5))
+            turn(lab, 'ab'[i % 2], starts[i % 2], 5)
+        expect(lab)
+
+
+def test_gap_counts_once_when_the_predecessor_returns():
+    with Lab() as lab:
+        half_read(lab)
+        turn(lab, 'second', 14, 6)
+        place(lab, range(5))
+        turn(lab, 'first', STORED, 5)
+        expect(lab, {'seek': 4})
+
+
+def test_gap_that_is_read_later_is_no_skip():
+    with Lab() as lab:
+        half_read(lab)
+        turn(lab, 'second', 14, 6)
+        tool(lab, 'groups reset-offsets billing --to-offset 10 --execute')
+        turn(lab, 'third', STORED, 10)
+        expect(lab, twice=6)
+
+
+def test_consumer_that_ends_before_its_first_commit_leaves_a_doubt():
+    with Lab() as lab:
+        half_read(lab)
+        turn(lab, 'second', STORED, 10, commits=False)
+        turn(lab, 'third', STORED, 10)
+        expect(lab, possibly=10)
+
+
+@with_each(STORED, JOINS)
+def test_observer_does_not_hide_what_a_reset_skips(first):
+    with Lab() as lab:
+        half_read(lab, first)
+        turn(lab, 'observer', 0, 20, commits=False, group='other')
+        tool(lab, 'groups reset-offsets billing --to-latest --execute')
+        expect(lab, {'offsets reset': 10})
+
+
+def test_offset_of_a_deleted_topic_skips_records_of_the_new_one():
+    with Lab() as lab:
+        half_read(lab)
+        tool(lab, 'topics delete orders')
+        tool(lab, 'topics create orders')
+        eventually(lab.leader, 'a leader')
+        place(lab, range(15))
+        turn(lab, 'second', 10, 5)
+        expect(lab, {'seek': 10})
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))
