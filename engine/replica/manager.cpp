@@ -323,6 +323,15 @@ std::vector<PartitionRef> Manager::partitions() const {
   return refs;
 }
 
+bool Manager::throttles(PartitionRef ref) const {
+  const Partition* partition = find(ref);
+  if (partition == nullptr) return false;
+  const TopicInfo& topic = partition->topic();
+  if (partition->leader() != nullptr)
+    return state_->throttles.leader.limits() && topic.throttled_as_leader.lists(ref.partition);
+  return state_->throttles.follower.limits() && topic.throttled_as_follower.lists(ref.partition);
+}
+
 void Manager::describe(StateVisitor& v) const {
   visit(v, "brokers", state_->brokers), visit(v, "broker epoch", state_->broker_epoch);
   visit(v, "published", state_->published), visit(v, "replicas", state_->replicas);

@@ -29,6 +29,7 @@ Json failure_json(const Failure& failure, const Measured& one) {
               {"reason", one.reason},
               {"digest", to_hex(one.digest)},
               {"failed", one.failed},
+              {"errors", one.errors},
               {"records", one.records},
               {"p99_write_latency_s", to_seconds(one.p99_write_ms)},
               {"p99_end_to_end_latency_s", to_seconds(one.p99_end_to_end_ms)}};

@@ -71,7 +71,8 @@ std::string table_text(const Drill& drill, const Findings& findings) {
 std::string details_text(const Drill& drill, const Findings& findings) {
   std::string out;
   for (const auto& [index, one] : findings.rows) {
-    if (one.topics.empty() && one.reason.empty() && one.records.empty()) continue;
+    if (one.topics.empty() && one.reason.empty() && one.records.empty() && one.errors.empty())
+      continue;
     const Failure& failure = drill.failures[index];
     out += "  " + printable(failure.title) + (failure.detail.empty() ? "" : ": ") + failure.detail +
            '\n';
@@ -89,6 +90,7 @@ std::string details_text(const Drill& drill, const Findings& findings) {
     for (const std::string& cause : one.causes) out += "    cause    " + printable(cause) + '\n';
     const std::string records = records_text(one, kMissed) + records_text(one, kDisordered);
     if (!records.empty()) out += "    records  " + records.substr(2) + '\n';
+    if (!one.errors.empty()) out += "    errors   " + printable(one.errors) + '\n';
     if (!one.reason.empty()) out += "    verdict  " + printable(one.reason) + '\n';
   }
   return out.empty() ? "" : "\nImpact, and the causes of each longest wait\n" + out;
@@ -151,8 +153,8 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
 
 // A trial also sets the brokers' lower bound of its setting, even where that is low enough.
 std::string bound_text(const Drill& drill, const Trial& trial) {
-  if (trial.set.size() < 2) return {};
-  const std::string bound = trial.set[1].substr(trial.set[1].find(':') + 1);
+  if (trial.set.size() < 2 || !trial.set.back().starts_with("broker:")) return {};
+  const std::string bound = trial.set.back().substr(trial.set.back().find(':') + 1);
   const std::string name = bound.substr(0, bound.find('='));
   const ConfigEntry* entry = scenario::find_config(scenario::ConfigKind::kServer, name);
   const std::int64_t usual = entry == nullptr ? 0 : whole_number(entry->default_value).value_or(0);

@@ -13,6 +13,7 @@
 #include "engine/txn/records.hpp"
 #include "sim/judge/experiments.hpp"
 #include "sim/judge/judge.hpp"
+#include "sim/judge/remarks.hpp"
 #include "sim/plots/collector.hpp"
 #include "sim/scenario/clients.hpp"
 
@@ -22,9 +23,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
                                    partition_ms, lost)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed, records,
-                                   p99_write_ms, p99_end_to_end_ms, causes, settings, owners,
-                                   trials, plots)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed, errors,
+                                   records, p99_write_ms, p99_end_to_end_ms, causes, settings,
+                                   owners, trials, plots)
 
 namespace {
 
@@ -190,6 +191,7 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   if (outcome.verdict != run::Verdict::kPass) out.reason = run::reason_of(outcome).text();
   out.digest = outcome.digest;
   out.failed = outcome.counts["failed"];
+  out.errors = run::failed_sends(outcome);
   for (const auto& producer : outcome.records.producers)
     outcome.counts[kNotStored] += producer.stored.unstored;
   using Names = std::span<const char* const>;

@@ -8,6 +8,7 @@
 #include <memory>
 #include <utility>
 
+#include "engine/config/value_text.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/faults/admin.hpp"
@@ -58,29 +59,51 @@ scenario::Model with_changed_faults(scenario::Model model, const Experiment& exp
   return model;
 }
 
-// The entry of the scenario's clients that a wait names by one of its nodes or by its group.
-std::string entry_of(const scenario::Model& model, const std::string& who) {
-  for (const scenario::Client& client : model.clients) {
-    std::string name = scenario::client_name(client);
-    if (!who.empty() && (client.group == who || name == who.substr(0, who.rfind('-')))) return name;
-  }
-  return {};
+// A wait names a node or a group. One that names nobody is of all producers of its topic.
+bool waits(const scenario::Client& client, const Impact::Wait& wait) {
+  const std::string& who = wait.who;
+  if (who.empty()) return client.topic == wait.topic;
+  return client.group == who || scenario::client_name(client) == who.substr(0, who.rfind('-'));
 }
 
-// A value that contradicts the config of some other client is set on the waiting one alone.
+// Whether the client's own value goes further than the one to try.
+bool is_beyond(const scenario::Client& client, const Advice& advice, std::int64_t value) {
+  return std::ranges::any_of(
+      std::array{&client.config, &client.producer_config}, [&](auto* config) {
+        const auto own = config->find(std::string(advice.setting));
+        const auto number = own == config->end() ? std::nullopt : whole_number(own->second.text);
+        return number && *number != value && (*number < value) == (value < advice.value);
+      });
+}
+
+// A client keeps its value if that goes further, or if its config forbids the new one.
 Result<scenario::Model> changed_model(const scenario::Model& model, const Claim& claim,
-                                      Experiment& experiment) {
-  const auto apply = [&] {
-    return scenario::with_settings(with_changed_faults(model, experiment), experiment.settings,
+                                      std::int64_t value, Experiment& experiment) {
+  const Advice& advice = claim.reason->cause.advice;
+  const auto apply = [&](const std::vector<std::string>& settings) {
+    return scenario::with_settings(with_changed_faults(model, experiment), settings,
                                    scenario::SameValue::kFine);
   };
-  Result<scenario::Model> changed = apply();
-  const std::string entry = entry_of(model, claim.wait->who);
-  if (changed || entry.empty() || claim.reason->cause.advice.scope != Advice::Scope::kClient)
-    return changed;
-  experiment.settings.front() =
-      fmt::format("client:{}:{}={}", entry, experiment.setting, experiment.to);
-  return apply();
+  const auto keeps = [&](const auto& client) { return is_beyond(client, advice, value); };
+  Result<scenario::Model> everywhere = apply(experiment.settings);
+  if (advice.scope != Advice::Scope::kClient ||
+      (everywhere && std::ranges::none_of(model.clients, keeps)))
+    return everywhere;
+  std::vector<std::string> each, one = experiment.settings;
+  for (const scenario::Client& client : model.clients) {
+    one.front() = fmt::format("client:{}:{}={}", scenario::client_name(client), experiment.setting,
+                              experiment.to);
+    if (keeps(client) || std::ranges::count(each, one.front()) > 0) continue;
+    if (apply(one)) {
+      each.push_back(one.front());
+    } else if (!everywhere && waits(client, *claim.wait)) {
+      return everywhere;
+    }
+  }
+  if (each.empty()) return everywhere;
+  each.insert(each.end(), one.begin() + 1, one.end());
+  experiment.settings = each;
+  return apply(each);
 }
 
 // A wait also gets shorter when nothing is left to wait for.
@@ -125,7 +148,7 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
       fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", wait.who),
                   fmt::arg("partition", fmt::format("{}-{}", wait.topic, wait.partition)));
   out.before = wait.total;
-  const Result<scenario::Model> changed = changed_model(model, claim, out);
+  const Result<scenario::Model> changed = changed_model(model, claim, value, out);
   if (!changed) {
     out.problem = changed.error().message;
     return out;

@@ -55,8 +55,10 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
       advice.other < advice.value ? milliseconds(advice.other) + kStall : timeout / 2;
   // Coordinators look for transactions that have timed out every ten seconds.
   const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
-  // In a crash loop the sessions of several dead members follow each other.
-  const bool repeats = reason.cause.why == Why::kMemberDied;
+  // In a crash loop the sessions of several dead members follow each other. A slow follower may
+  // catch up a few times before it leaves the ISR.
+  const bool repeats = reason.cause.why == Why::kMemberDied || reason.cause.why == Why::kSlowDisk ||
+                       reason.cause.why == Why::kSlowProcess;
   return reason.lasted >= std::min(least, timeout * 3 / 4) &&
          (repeats || reason.lasted <= timeout * 3 / 2 + late);
 }

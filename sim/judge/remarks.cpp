@@ -38,48 +38,17 @@ std::string out_of_sequence(const Outcome& outcome) {
   return count > kNamed ? fmt::format("{} and {} more", found, count - kNamed) : found;
 }
 
-// "producers reported errors for 15 records: REQUEST_TIMED_OUT 15"
-void add_failed_sends(Outcome& outcome) {
-  std::map<std::int16_t, std::int64_t> failed;
-  std::int64_t blocked = 0;
-  for (const Records::Producer& one : outcome.records.producers) {
-    blocked += one.sent.blocked;
-    for (const auto& [error, records] : one.sent.errors) failed[error] += records;
+std::string_view limits_behind(protocol::ErrorCode error) {
+  switch (error) {
+    case protocol::ErrorCode::kMessageTooLarge:
+      return " (see max.request.size, buffer.memory and max.message.bytes)";
+    case protocol::ErrorCode::kRecordListTooLarge:
+      return " (see segment.bytes)";
+    case protocol::ErrorCode::kInvalidTimestamp:
+      return " (see message.timestamp.before.max.ms and message.timestamp.after.max.ms)";
+    default:
+      return "";
   }
-  if (failed.empty()) return;
-  std::string remark =
-      fmt::format("{} failed:", outcome.counts.at("failed") == 1
-                                    ? "1 record"
-                                    : fmt::format("{} records", outcome.counts.at("failed")));
-  for (const auto& [error, records] : failed) {
-    remark += fmt::format("{} {} {}", error == failed.begin()->first ? "" : ",",
-                          protocol::name_of(static_cast<protocol::ErrorCode>(error)), records);
-  }
-  if (blocked > 0) {
-    remark += fmt::format(
-        "; {} of them got no room in buffer.memory, or no metadata, within max.block.ms", blocked);
-  }
-  if (const auto read = outcome.counts.find("failed and read");
-      read != outcome.counts.end() && read->second > 0) {
-    remark += fmt::format(
-        "; {} of them {} stored and read anyway, so sending them again creates duplicates",
-        read->second, read->second == 1 ? "was" : "were");
-  }
-  const bool timed_out =
-      failed.contains(static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut));
-  if (const std::string where = out_of_sequence(outcome); timed_out && !where.empty()) {
-    remark += fmt::format(
-        "; leaders of {} refused batches as out of sequence, which they do until "
-        "delivery.timeout.ms when a later batch came first (KAFKA-14359)",
-        where);
-    if (outcome.sample > 1) {
-      remark += fmt::format(
-          "; each such batch counts as at least {} records here, so the exact run may fail far "
-          "fewer",
-          outcome.sample);
-    }
-  }
-  outcome.remarks.push_back(with_topic_names(std::move(remark), outcome.topic_names));
 }
 
 void add_unstored_sends(Outcome& outcome) {
@@ -170,9 +139,54 @@ void add_notices(Outcome& outcome, const Run& run) {
 
 }  // namespace
 
+std::string failed_sends(const Outcome& outcome) {
+  std::map<std::int16_t, std::int64_t> failed;
+  std::int64_t blocked = 0;
+  for (const Records::Producer& one : outcome.records.producers) {
+    blocked += one.sent.blocked;
+    for (const auto& [error, records] : one.sent.errors) failed[error] += records;
+  }
+  if (failed.empty()) return {};
+  std::string remark =
+      fmt::format("{} failed:", outcome.counts.at("failed") == 1
+                                    ? "1 record"
+                                    : fmt::format("{} records", outcome.counts.at("failed")));
+  for (const auto& [error, records] : failed) {
+    remark += fmt::format("{} {} {}", error == failed.begin()->first ? "" : ",",
+                          protocol::name_of(static_cast<protocol::ErrorCode>(error)), records);
+    remark += limits_behind(static_cast<protocol::ErrorCode>(error));
+  }
+  if (blocked > 0) {
+    remark += fmt::format(
+        "; {} of them got no room in buffer.memory, or no metadata, within max.block.ms", blocked);
+  }
+  if (const auto read = outcome.counts.find("failed and read");
+      read != outcome.counts.end() && read->second > 0) {
+    remark += fmt::format(
+        "; {} of them {} stored and read anyway, so sending them again creates duplicates",
+        read->second, read->second == 1 ? "was" : "were");
+  }
+  const bool timed_out =
+      failed.contains(static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut));
+  if (const std::string where = out_of_sequence(outcome); timed_out && !where.empty()) {
+    remark += fmt::format(
+        "; leaders of {} refused batches as out of sequence, which they do until "
+        "delivery.timeout.ms when a later batch came first (KAFKA-14359)",
+        where);
+    if (outcome.sample > 1) {
+      remark += fmt::format(
+          "; each such batch counts as at least {} records here, so the exact run may fail far "
+          "fewer",
+          outcome.sample);
+    }
+  }
+  return with_topic_names(std::move(remark), outcome.topic_names);
+}
+
 void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   outcome.remarks = evidence.remarks;
-  add_failed_sends(outcome);
+  if (std::string failed = failed_sends(outcome); !failed.empty())
+    outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
   add_slow_replication(outcome);
   if (evidence.real_clients && evidence.clients.empty())

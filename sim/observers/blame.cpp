@@ -14,8 +14,6 @@ namespace {
 
 using BlockerKind = client::Blocker::Kind;
 
-// A healthy disk or follower needs some milliseconds.
-constexpr Duration kUnusual = milliseconds(200);
 // Kafka's clients back off for up to a second by default.
 constexpr std::int64_t kUsualBackoffMs = 1000;
 // Clients retry a denied request at least once a second, unless their backoff was raised.
@@ -196,79 +194,6 @@ std::optional<Cause> Blame::slow(NodeIndex server) const {
   if (scene_.world.disk_busy_for(server) > kUnusual) return Cause{Why::kSlowDisk, server};
   if (scene_.world.slowed(server)) return Cause{Why::kSlowProcess, server};
   return std::nullopt;
-}
-
-// A follower that nothing hinders.
-Cause Blame::awaited(NodeIndex follower) const {
-  const std::int64_t least = brokers().replica_fetch_min_bytes;
-  if (least <= 1) return {Why::kFollower, follower};
-  return {Why::kReplicaFetchWait,
-          follower,
-          {"replica.fetch.min.bytes", Advice::Scope::kBroker, least, 1}};
-}
-
-// Whether the leader could commit again after it has removed the followers that it does not reach.
-bool Blame::can_shrink(const PartitionState& partition, NodeIndex leader) const {
-  const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
-  if (controller && controller != leader && silent(leader, *controller)) return false;
-  return std::ranges::count_if(partition.replicas, [&](NodeId id) {
-           const std::optional<NodeIndex> node = scene_.state.server_index(id);
-           return node && partition.in(partition.isr, id) &&
-                  (node == leader || (runs(*node) && !silent(leader, *node)));
-         }) >= partition.effective_min_isr();
-}
-
-Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
-  const bool reached = runs(follower) && !silent(leader, follower);
-  const bool connects = reached && !scene_.world.connected(follower, leader);
-  if (auto cause = connects ? handshake(follower, leader) : std::nullopt) return *cause;
-  if (auto cause = reached ? slow(follower) : std::nullopt) return *cause;
-  if (reached && obstacle(leader, follower) == world::Obstacle::kDelay) {
-    return {Why::kSlowNetwork, follower};
-  }
-  if (auto cause = reached ? std::nullopt : without_controller(follower)) return *cause;
-  Cause cause{Why::kFollower, follower};
-  // A leader that cannot reach the controller cannot shrink its ISR either.
-  if (loses_session(leader)) return cause;
-  const bool restarted = scene_.state.node(follower).broker_state != note::BrokerState::kRunning;
-  if (loses_session(follower) || restarted) {
-    cause.advice = session_timeout();
-  } else if (!reached) {
-    if (!can_shrink(partition, leader)) return cause;
-    cause.advice = shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
-                           brokers().replica_lag_time_max_ms, 2000);
-  } else {
-    return awaited(follower);
-  }
-  return cause;
-}
-
-// The follower for which the leader's high watermark waits, if one takes unusually long.
-std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const {
-  const checkers::ReplicaState* leader =
-      partition.leader ? partition.replica(*partition.leader) : nullptr;
-  if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
-  const std::size_t first = checkers::entries_below(leader->entries, leader->high_watermark);
-  std::optional<Cause> found, idle;  // an idle follower may only be waiting for the others
-  for (const NodeId id : partition.replicas) {
-    const checkers::ReplicaState* replica = partition.replica(id);
-    const std::optional<NodeIndex> node = scene_.state.server_index(id);
-    const bool counts = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
-    if (id == leader->id || !counts || !node) continue;
-    if (!runs(*node) || replica == nullptr || silent(leader->node, *node))
-      return lagging(partition, leader->node, *node);
-    const bool behind =
-        first < leader->entries.size() && replica->log_end < leader->entries[first].next;
-    const bool stands = scene_.world.now() - replica->written > kUnusual;
-    if (stands && behind) {
-      found = lagging(partition, leader->node, *node);
-    } else if (!found && scene_.world.disk_busy_for(*node) > kUnusual) {
-      found = slow(*node);
-    } else if (stands && (!idle || idle->why == Why::kFollower)) {
-      idle = lagging(partition, leader->node, *node);
-    }
-  }
-  return found ? found : idle;
 }
 
 // Why nothing can be committed in another partition than the one that the client asked for.

@@ -29,6 +29,9 @@ class GroupConsumerApplication;
 
 namespace logarium::run {
 
+// A healthy disk or follower needs some milliseconds.
+inline constexpr Duration kUnusual = milliseconds(200);
+
 // What the wire shows of real clients.
 class RealClients {
  public:
@@ -128,7 +131,13 @@ class Blame {
   [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
   [[nodiscard]] Cause awaited(NodeIndex follower) const;
-  [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader) const;
+  [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
+                                NodeIndex follower) const;
+  [[nodiscard]] Advice replica_lag() const;
+  [[nodiscard]] std::optional<Cause> slow_follower(const PartitionState& partition,
+                                                   NodeIndex leader, NodeIndex follower) const;
+  [[nodiscard]] std::optional<Cause> rejoining(const PartitionState& partition,
+                                               NodeIndex leader) const;
   [[nodiscard]] Cause lagging(const PartitionState& partition, NodeIndex leader,
                               NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;

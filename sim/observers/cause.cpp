@@ -100,6 +100,10 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kMetadataLost, "metadata lost", "the topic was lost with the cluster's metadata", kHides},
     {Why::kBufferFull, "buffer full", "records for other partitions fill the producer's buffer",
      kHides},
+    {Why::kCatchingUp, "follower catching up",
+     "the leader waits for {node}, which left the ISR recently and is catching up", kHides},
+    {Why::kReplicationThrottle, "replication throttle",
+     "the leader waits for {node}, which left the ISR recently and is throttled", kHides},
 };
 
 }  // namespace

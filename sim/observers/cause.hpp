@@ -74,6 +74,8 @@ enum class Why : std::uint8_t {
   kOldAddresses,
   kMetadataLost,
   kBufferFull,
+  kCatchingUp,
+  kReplicationThrottle,
 };
 
 struct WhyRow {

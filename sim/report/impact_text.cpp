@@ -59,6 +59,7 @@ std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
 
 std::string reasons_of(const Impact::Wait& wait) {
   std::vector<const Impact::Reason*> shown;
+  Duration rest = wait.total;
   for (const Impact::Reason& reason : wait.reasons) {
     const bool advises = !reason.cause.advice.setting.empty() && reason.lasted >= history::kStall;
     const bool matters = shown.empty() || reason.lasted * 5 >= wait.total || advises;
@@ -74,7 +75,10 @@ std::string reasons_of(const Impact::Wait& wait) {
         advice.setting.empty()
             ? ""
             : fmt::format(" ({}={})", advice.setting, value_text(advice, advice.value)));
+    rest = rest - reason->lasted;
   }
+  if (shown.size() > 1 && rest > shown.back()->lasted)
+    out += fmt::format("{:13}{}: other causes; --json lists them\n", "", brief(rest));
   return out;
 }
 

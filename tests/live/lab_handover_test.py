@@ -56,11 +56,14 @@ def expect(lab, skipped=None, twice=0, possibly=0):
 
 @with_each((STORED, 'first'), (STORED, 'second'), (JOINS, 'first'), (JOINS, 'second'))
 def test_successor_that_starts_past_the_commit_skips_records(case):
-    for group, skipped in ('billing', {'seek': 4}), ('other', None):
-        with Lab() as lab:
-            half_read(lab, case[0])
-            turn(lab, case[1], 14, 6, group=group)
-            expect(lab, skipped)
+    with Lab() as lab:
+        half_read(lab, case[0])
+        turn(lab, case[1], 14, 6)
+        expect(lab, {'seek': 4})
+    with Lab() as lab:
+        half_read(lab, case[0])
+        turn(lab, case[1], 14, 6, group='other')
+        has(lab.judge()['counts'], skipped=0)
 
 
 @with_each(STORED, JOINS)

@@ -76,7 +76,7 @@ class Kip848(Case):
             nodes = {wait['partition']: {cause.get('node') for cause in wait['causes']}
                      for wait in result['availability']['without_reads']}
             self.assertEqual(nodes[2], {None})
-            self.assertIn('other-1', nodes[5])
+            self.assertEqual('other-1' in nodes[5], bool(faults))
 
 
 class Classic(Case):
@@ -122,8 +122,34 @@ class Followers(Case):
                      if cause['lasted_s'] > 2 and 'node' in cause}
             self.assertEqual(nodes, {f'broker-{slow}'})
 
+    def test_a_restarted_follower_holds_the_high_watermark_from_outside_the_isr(self):
+        throttle = {'at': '1s', 'throttle replication': {'topic': 't', 'limit': '100KB/s'}}
+        for replicas in [1, 2, 3], [1, 3]:
+            topic = {'name': 't', 'assignment': [replicas], 'config': {'min.insync.replicas': 1}}
+            result = run('--explain', duration='60s', topics=[topic],
+                         clients=[producer(**{'value size': 10000})],
+                         faults=[throttle, {'at': '5s', 'for': '20s', 'stop': 'broker(3)'}])
+            cause = self.wait(result, 'without_writes', 9, 22, 'replication throttle',
+                              'replica.lag.time.max.ms')
+            self.assertEqual((cause['node'], result['experiments'][0]['after_s']), ('broker-3', 0))
+
+    def test_a_follower_with_a_slow_disk_leaves_the_isr_sooner(self):
+        slow = {'at': '10s', 'for': '100s', 'disk slow': {'target': 'broker(3)', 'by': '2s'}}
+        trial = experiment('replica.lag.time.max.ms', duration='160s', clients=[producer()],
+                           topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], faults=[slow])
+        self.assertLess(trial['after_s'], trial['before_s'] / 2)
+
 
 class Advice(Case):
+    def test_a_client_with_a_shorter_value_keeps_it(self):
+        age = 'metadata.max.age.ms'
+        clients = [producer(keys={'uniform': [0, 99]}, config={age: 1000}),
+                   member(name='c', config={age: 60000})]
+        trial = experiment(age, duration='100s', clients=clients, faults=[
+            {'at': '11s', 'add partitions': {'topic': 't', 'partitions': 2}}])
+        self.assertEqual(trial['set'], [f'client:c:{age}=10000'])
+        self.assertAlmostEqual(trial['after_s'], 20 - 12, delta=1.5)
+
     def test_a_timeout_that_aborts_every_transaction_is_harmful(self):
         """The backlog after a crash takes more than 10 s to process."""
         for work, harmful in ('100ms', True), ('10ms', False):
@@ -131,9 +157,8 @@ class Advice(Case):
                         'clients': [producer('in', rate='8/s'),
                                     copier(name='w', count=2, processing={'per record': work}),
                                     {'consumer': {'assign': 'out', 'config': COMMITTED}}],
-                        'faults': [{'at': '15s', 'for': '2s', 'filter': {
-                            'api': 'EndTxn', 'messages': 'request', 'silent': True}},
-                            {'at': '16s', 'crash': 'client(w-1)'}]}
+                        'faults': [{'when': {'transaction joined': 'w-1', 'nth': 20},
+                                    'crash': 'client(w-1)'}]}
             trial = experiment('transaction.timeout.ms', **scenario)
             self.assertEqual(trial['harmful'], harmful)
             self.assertEqual('failed' in str(trial['side_effects']), harmful)

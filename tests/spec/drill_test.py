@@ -205,6 +205,15 @@ class Drill(unittest.TestCase):
             report['availability']['without_reads'][0]['total_s'], one['after_s'], delta=0.002
         )
 
+    def test_failed_sends_name_their_error(self):
+        scenario = cluster([SAFE])
+        scenario['clients'][0]['producer']['config'] = {'delivery.timeout.ms': 4000,
+                                                        'request.timeout.ms': 2000}
+        _, failures = self.quick(scenario, '--only', 'broker', '--no-advice')
+        lost = failures['broker']
+        self.assertIn(f'REQUEST_TIMED_OUT {lost["failed"]}', lost['errors'])
+        self.assertEqual(failures['none']['errors'], '')
+
     def test_a_setting_names_whose_it_is(self):
         where = {one['setting']: one['where'] for one in self.result['settings']}
         self.assertEqual(where['session.timeout.ms'], ['group g'])

@@ -1,0 +1,149 @@
+// Blame: which follower holds a leader's high watermark back.
+#include <algorithm>
+
+#include "engine/replica/manager.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
+#include "sim/observers/blame.hpp"
+
+namespace logarium::run {
+namespace {
+
+const replica::Manager* replicas_at(const Scene& scene, NodeIndex node) {
+  const server::ServerNode* server = checkers::server_at(scene.world, node);
+  return server == nullptr ? nullptr : server->replicas();
+}
+
+// Null unless the node leads the partition.
+const replica::Partition* led_at(const Scene& scene, NodeIndex node, PartitionRef ref) {
+  const replica::Manager* replicas = replicas_at(scene, node);
+  const replica::Partition* partition = replicas == nullptr ? nullptr : replicas->find(ref);
+  return partition != nullptr && partition->leader() != nullptr ? partition : nullptr;
+}
+
+}  // namespace
+
+Advice Blame::replica_lag() const {
+  return shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
+                 brokers().replica_lag_time_max_ms, 2000);
+}
+
+// A follower that nothing hinders.
+Cause Blame::awaited(NodeIndex follower) const {
+  const std::int64_t least = brokers().replica_fetch_min_bytes;
+  if (least <= 1) return {Why::kFollower, follower};
+  return {Why::kReplicaFetchWait,
+          follower,
+          {"replica.fetch.min.bytes", Advice::Scope::kBroker, least, 1}};
+}
+
+// Whether the leader could commit again after it has removed the follower, and those that it does
+// not reach.
+bool Blame::can_shrink(const PartitionState& partition, NodeIndex leader,
+                       NodeIndex follower) const {
+  const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
+  if (controller && controller != leader && silent(leader, *controller)) return false;
+  return std::ranges::count_if(partition.replicas, [&](NodeId id) {
+           const std::optional<NodeIndex> node = scene_.state.server_index(id);
+           return node && node != follower && partition.in(partition.isr, id) &&
+                  (node == leader || (runs(*node) && !silent(leader, *node)));
+         }) >= partition.effective_min_isr();
+}
+
+// A shorter lag time helps only if the follower stays behind for that long.
+std::optional<Cause> Blame::slow_follower(const PartitionState& partition, NodeIndex leader,
+                                          NodeIndex follower) const {
+  std::optional<Cause> cause = slow(follower);
+  const replica::Partition* led = cause ? led_at(scene_, leader, partition.ref) : nullptr;
+  if (led == nullptr || !can_shrink(partition, leader, follower)) return cause;
+  const Instant now = scene_.world.clock(leader).monotonic;
+  for (const NodeId id : partition.replicas) {
+    const replica::RemoteReplica* remote = led->leading().remote(id);
+    if (scene_.state.server_index(id) == follower && remote != nullptr &&
+        !remote->caught_up(led->log_end(), now, milliseconds(replica_lag().other)))
+      cause->advice = replica_lag();
+  }
+  return cause;
+}
+
+// The replica outside the ISR that was in sync last, if the whole ISR is past the high watermark.
+std::optional<Cause> Blame::rejoining(const PartitionState& partition, NodeIndex leader) const {
+  const replica::Partition* led = led_at(scene_, leader, partition.ref);
+  if (led == nullptr) return std::nullopt;
+  const replica::Leader& role = led->leading();
+  std::optional<NodeIndex> node;
+  std::optional<Instant> in_sync;
+  for (std::size_t i = 0; i < role.remotes().size(); ++i) {
+    const replica::RemoteReplica& remote = role.remotes()[i];
+    if (i == role.self() || remote.log_end > led->high_watermark()) continue;
+    if (replica::contains(role.isr().maximal(), i)) return std::nullopt;
+    const std::optional<NodeIndex> other = scene_.state.server_index(role.replicas()[i]);
+    if (!other || !runs(*other) || remote.last_caught_up <= in_sync) continue;
+    node = other;
+    in_sync = remote.last_caught_up;
+  }
+  if (!node || std::ssize(led->committed_isr()) < led->effective_min_isr()) return std::nullopt;
+  const auto throttles = [&](NodeIndex one) {
+    const replica::Manager* replicas = replicas_at(scene_, one);
+    return replicas != nullptr && replicas->throttles(partition.ref);
+  };
+  const bool throttled = throttles(leader) || throttles(*node);
+  return slow(*node).value_or(
+      Cause{throttled ? Why::kReplicationThrottle : Why::kCatchingUp, node, replica_lag()});
+}
+
+Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
+  const bool reached = runs(follower) && !silent(leader, follower);
+  const bool connects = reached && !scene_.world.connected(follower, leader);
+  if (auto cause = connects ? handshake(follower, leader) : std::nullopt) return *cause;
+  if (auto cause = reached ? slow_follower(partition, leader, follower) : std::nullopt)
+    return *cause;
+  if (reached && obstacle(leader, follower) == world::Obstacle::kDelay) {
+    return {Why::kSlowNetwork, follower};
+  }
+  if (auto cause = reached ? std::nullopt : without_controller(follower)) return *cause;
+  Cause cause{Why::kFollower, follower};
+  // A leader that cannot reach the controller cannot shrink its ISR either.
+  if (loses_session(leader)) return cause;
+  const bool restarted = scene_.state.node(follower).broker_state != note::BrokerState::kRunning;
+  if (loses_session(follower) || restarted) {
+    cause.advice = session_timeout();
+  } else if (!reached) {
+    if (can_shrink(partition, leader, follower)) cause.advice = replica_lag();
+  } else {
+    return awaited(follower);
+  }
+  return cause;
+}
+
+// The follower for which the leader's high watermark waits, if one takes unusually long.
+std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const {
+  const checkers::ReplicaState* leader =
+      partition.leader ? partition.replica(*partition.leader) : nullptr;
+  if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
+  const std::size_t first = checkers::entries_below(leader->entries, leader->high_watermark);
+  std::optional<Cause> found, idle;  // an idle follower may only be waiting for the others
+  for (const NodeId id : partition.replicas) {
+    const checkers::ReplicaState* replica = partition.replica(id);
+    const std::optional<NodeIndex> node = scene_.state.server_index(id);
+    const bool counts = partition.in(partition.isr, id) || partition.in(leader->maximal_isr, id);
+    if (id == leader->id || !counts || !node) continue;
+    if (!runs(*node) || replica == nullptr || silent(leader->node, *node))
+      return lagging(partition, leader->node, *node);
+    const bool behind =
+        first < leader->entries.size() && replica->log_end < leader->entries[first].next;
+    const bool stands = scene_.world.now() - replica->written > kUnusual;
+    if (stands && behind) {
+      found = lagging(partition, leader->node, *node);
+    } else if (!found && scene_.world.disk_busy_for(*node) > kUnusual) {
+      found = slow_follower(partition, leader->node, *node);
+    } else if (stands && (!idle || idle->why == Why::kFollower)) {
+      idle = lagging(partition, leader->node, *node);
+    }
+  }
+  if (!found) found = rejoining(partition, leader->node);
+  return found ? found : idle;
+}
+
+}  // namespace logarium::run
