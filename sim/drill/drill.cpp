@@ -11,6 +11,7 @@
 #include "engine/config/client_config.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/explore/pool.hpp"
+#include "sim/judge/experiments.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::drill {
@@ -289,13 +290,10 @@ Findings run_drill(const Drill& drill, const DrillOptions& options) {
 
 std::string_view cost_of(const Trial& trial) {
   const std::string& name = trial.setting;
-  if (name == "min.insync.replicas" || name == "unclean.leader.election.enable") {
-    return "a further failure can then lose acknowledged records";
-  }
   if (name == "delivery.timeout.ms") return "records then fail sooner";
   if (name.ends_with("timeout.ms") || name == "replica.lag.time.max.ms")
     return "a short pause then counts as a failure";
-  return {};
+  return run::risk_of(name);
 }
 
 }  // namespace logarium::drill

@@ -8,9 +8,8 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
-#include "engine/config/value_text.hpp"
 #include "sim/drill/drill.hpp"
-#include "sim/scenario/config_names.hpp"
+#include "sim/judge/experiments.hpp"
 
 namespace logarium::drill {
 namespace {
@@ -151,17 +150,6 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
   return out;
 }
 
-// A trial also sets the brokers' lower bound of its setting, even where that is low enough.
-std::string bound_text(const Drill& drill, const Trial& trial) {
-  if (trial.set.size() < 2 || !trial.set.back().starts_with("broker:")) return {};
-  const std::string bound = trial.set.back().substr(trial.set.back().find(':') + 1);
-  const std::string name = bound.substr(0, bound.find('='));
-  const ConfigEntry* entry = scenario::find_config(scenario::ConfigKind::kServer, name);
-  const std::int64_t usual = entry == nullptr ? 0 : whole_number(entry->default_value).value_or(0);
-  if (config_number(drill.steady.cluster.config, name, usual) <= whole_number(trial.to)) return {};
-  return fmt::format("    needs {} on the brokers\n", bound);
-}
-
 std::string settings_text(const Drill& drill, const Findings& findings) {
   std::string out;
   for (const auto& [failure, trial, where] : findings.settings) {
@@ -169,7 +157,7 @@ std::string settings_text(const Drill& drill, const Findings& findings) {
     out += fmt::format("  {}={} instead of {}{}{}\n", trial.setting, trial.to, trial.from,
                        cost.empty() ? "" : "; ", cost);
     if (!where.empty()) out += "    set on " + printable(some_of(where)) + '\n';
-    out += bound_text(drill, trial);
+    out += run::bound_text(trial.set);
     out += !trial.problem.empty()
                ? fmt::format("    not tested: {}\n", printable(trial.problem))
                : fmt::format("    {} ({}): {} wait {} instead of {}\n",

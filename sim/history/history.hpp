@@ -101,6 +101,8 @@ struct Reader {
   LatePolls late_polls = {};
   // The group from whose offsets it started. Without a commit it may only be looking at the topic.
   std::string resumed = {};
+  // The groups and topics for which a real reader has sent commits, accepted or not.
+  std::set<std::pair<std::string, std::string>> commit_topics = {};
 };
 
 // Why a reader's position passed records that it was not given.

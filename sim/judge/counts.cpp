@@ -283,25 +283,12 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
   }
   out["longest rebalance"] = longest.whole_ms();
   out["time without owner"] = any_time.whole_ms();
-  // A group lags also where it has subscribed and never got as far as an assignment.
-  for (const auto& [ref, partition] : run_.history().partitions()) {
-    for (const auto& [id, reading] : partition.readings) {
-      const history::Reader& reader = run_.history().readers()[id];
-      if (!reader.joins || !reading.wanted || !has_topic(filter, partition.topic)) continue;
-      const checkers::GroupState* group = state.groups().find(group_ref(reader.group));
-      if (!wanted(group_ref(reader.group)) || (group != nullptr && group->find(ref) != nullptr))
-        continue;
-      checkers::GroupPartition uncommitted;
-      uncommitted.ref = ref;
-      out["lag"] += lag_in(state, uncommitted);
-    }
+  for (const auto& [ref, lag] : lags_of(state, run_.history(), filter.group)) {
+    if (has_topic(filter, topic_of(ref.topic))) out["lag"] += lag;
   }
   std::set<PartitionRef> homes;
   for (const checkers::GroupState& group : state.groups().all()) {
     if (!wanted(group.ref)) continue;
-    for (const checkers::GroupPartition& one : group.partitions) {
-      if (has_topic(filter, topic_of(one.ref.topic))) out["lag"] += lag_in(state, one);
-    }
     const checkers::PartitionState* home = checkers::home_of(state, group);
     if (home != nullptr && homes.insert(home->ref).second)
       out["coordinator changes"] += home->leader_changes;

@@ -11,6 +11,7 @@
 #include "engine/config/value_text.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/config_names.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/settings.hpp"
 
@@ -36,12 +37,20 @@ struct Claim {
   const Impact::Reason* reason = nullptr;
 };
 
-std::vector<std::string> settings_for(const Advice& advice, std::int64_t value) {
+// Empty if the scenario draws it at random.
+std::optional<std::int64_t> brokers_value(const scenario::Model& model, std::string_view name) {
+  const auto own = model.cluster.config.find(std::string(name));
+  if (own != model.cluster.config.end()) return whole_number(own->second.text);
+  return whole_number(scenario::find_config(scenario::ConfigKind::kServer, name)->default_value);
+}
+
+std::vector<std::string> settings_for(const scenario::Model& model, const Advice& advice,
+                                      std::int64_t value) {
   constexpr std::array<std::string_view, 3> kScopes = {"broker", "topic", "client"};
   std::vector<std::string> out = {fmt::format("{}:{}={}",
                                               kScopes[static_cast<std::size_t>(advice.scope)],
                                               advice.setting, value_text(advice, value))};
-  if (!advice.bound.empty() && value < advice.value)
+  if (!advice.bound.empty() && value < brokers_value(model, advice.bound).value_or(advice.value))
     out.push_back(fmt::format("broker:{}={}", advice.bound, value));
   return out;
 }
@@ -143,7 +152,7 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
   out.setting = advice.setting;
   out.from = value_text(advice, advice.value);
   out.to = value_text(advice, value);
-  out.settings = settings_for(advice, value);
+  out.settings = settings_for(model, advice, value);
   out.subject =
       fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", wait.who),
                   fmt::arg("partition", fmt::format("{}-{}", wait.topic, wait.partition)));
@@ -207,6 +216,19 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
     if (longer->effect) out.push_back(*std::move(longer));
   }
   return out;
+}
+
+std::string bound_text(const std::vector<std::string>& settings) {
+  constexpr std::string_view kScope = "broker:";
+  if (settings.size() < 2 || !settings.back().starts_with(kScope)) return {};
+  return fmt::format("    needs {} on the brokers\n", settings.back().substr(kScope.size()));
+}
+
+std::string_view risk_of(std::string_view setting) {
+  const bool risky = setting == "min.insync.replicas" ||
+                     setting == "transaction.state.log.min.isr" ||
+                     setting == "unclean.leader.election.enable";
+  return risky ? "a further failure can then lose acknowledged records" : "";
 }
 
 }  // namespace logarium::run

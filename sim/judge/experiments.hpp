@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <functional>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/judge/outcome.hpp"
@@ -19,5 +21,10 @@ using Finisher = std::function<bool(Run&)>;
 [[nodiscard]] std::vector<Experiment> try_advice(const scenario::Model& model,
                                                  const Outcome& outcome, const RunOptions& options,
                                                  const Finisher& finish = nullptr);
+
+// A line about the brokers' lower bound, if Experiment::settings had to lower it too.
+[[nodiscard]] std::string bound_text(const std::vector<std::string>& settings);
+// What the advised value costs in durability; empty if nothing.
+[[nodiscard]] std::string_view risk_of(std::string_view setting);
 
 }  // namespace logarium::run

@@ -35,6 +35,10 @@ bool reads_alike(Cause a, const Cause& b) {
 // is named only if it was a notable part of the wait.
 bool setting_decides(const Impact::Reason& reason, Duration wait) {
   const Advice& advice = reason.cause.advice;
+  // A long outage often ends with a moment in which replicas or members come together again.
+  const bool tail = reason.lasted < kStall * 3 && reason.lasted * 5 < wait;
+  if (tail && (reason.cause.why == Why::kUnderMinIsr || reason.cause.why == Why::kRebalance))
+    return false;
   if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
     return reason.lasted >= kStall || reason.lasted * 2 >= wait;
   }

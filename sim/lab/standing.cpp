@@ -64,10 +64,9 @@ std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group
   const checkers::GroupState* known = run.suite().state().groups().find(group_ref(group));
   if (known == nullptr || known->partitions.empty()) return std::nullopt;
   std::int64_t lag = 0;
-  for (const checkers::GroupPartition& one : known->partitions) {
-    const std::string* topic = run.driver().watch().name_of(one.ref.topic);
-    if (topic != nullptr && run::fits_any(topics, *topic))
-      lag += run::lag_in(run.suite().state(), one);
+  for (const auto& [ref, records] : run::lags_of(run.suite().state(), run.history(), group)) {
+    const std::string* topic = run.driver().watch().name_of(ref.topic);
+    if (topic != nullptr && run::fits_any(topics, *topic)) lag += records;
   }
   return lag;
 }

@@ -75,6 +75,9 @@ bool Waits::is_met(const Condition& condition) const {
   if (condition.lag) {
     const std::optional<std::int64_t> lag = lag_of(run_, when.of);
     if (!lag || *lag > *condition.lag) return false;
+    // A group that nobody has joined has offsets, but no state.
+    if (when.state == scenario::GroupWish::kAny && !when.members && when.generation.value() == 0)
+      return true;
   }
   if (when.what != scenario::when_fault()) return !unmet_.contains(condition.key);
   return faults_.fired(when.of) >= static_cast<std::uint64_t>(when.fired.value());
@@ -102,8 +105,12 @@ std::string Waits::instead(const Condition& condition) const {
   }
   if (when.what == scenario::when_group()) {
     const note::GroupStateChanged* group = watch.group(group_ref(when.of));
-    if (group == nullptr) return missing_group(run_, when.of);
     const std::optional<std::int64_t> lag = lag_of(run_, when.of);
+    if (group == nullptr) {
+      std::string missing = missing_group(run_, when.of);
+      if (!missing.empty()) return missing;
+      return "no member has joined it" + (lag ? fmt::format(", and its lag is {}", *lag) : "");
+    }
     return fmt::format("it is {} with {} members in generation {}{}", state_word(*group),
                        group->members, group->generation.value(),
                        !condition.lag ? ""

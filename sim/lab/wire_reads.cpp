@@ -1,8 +1,6 @@
 #include "sim/lab/wire_reads.hpp"
 
 #include <algorithm>
-#include <tuple>
-#include <type_traits>
 
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
@@ -12,10 +10,7 @@
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
-#include "engine/protocol/messages/offset_commit.hpp"
-#include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/sync_group.hpp"
-#include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "engine/protocol/touched.hpp"
 
 namespace logarium::lab {
@@ -24,28 +19,6 @@ namespace {
 using history::Skip;
 using protocol::as;
 using protocol::is;
-
-// Older versions of a message have no topic id.
-template <class Topic>
-Uuid id_in(const Topic& topic) {
-  if constexpr (requires { topic.topic_id; }) return topic.topic_id;
-  return kZeroUuid;
-}
-
-template <class Request>
-std::int32_t generation_in(const Request& request) {
-  if constexpr (requires { request.generation_id; }) {
-    return request.generation_id;
-  } else {
-    return request.generation_id_or_member_epoch;
-  }
-}
-
-// A tool that sets a group's offsets has no generation, and has read nothing.
-template <class Request>
-bool may_be_tool(const Request& request) {
-  return std::is_same_v<Request, protocol::OffsetCommitRequest> && generation_in(request) < 0;
-}
 
 bool names_running_broker(const run::Run& run, const protocol::FindCoordinatorResponse& found) {
   const bool many = !found.coordinators.empty();
@@ -70,10 +43,7 @@ void WireReads::requested(Ledger::Line line, const Client& client, NodeIndex bro
   doubts_.requested(client.node, request);
   if (is<protocol::FetchRequest>(request))
     return fetch(line, client, broker, as<protocol::FetchRequest>(request));
-  if (is<protocol::OffsetCommitRequest>(request))
-    return hear_progress(client, as<protocol::OffsetCommitRequest>(request));
-  if (is<protocol::TxnOffsetCommitRequest>(request))
-    return hear_progress(client, as<protocol::TxnOffsetCommitRequest>(request));
+  offsets_requested(client, request);
   hear_search(client, request);
   hear_membership(line, client, request);
 }
@@ -84,21 +54,12 @@ void WireReads::answered(Ledger::Line line, const Client& client, const Message&
     deliver(line, client, as<protocol::FetchResponse>(response));
   } else if (is<protocol::ListOffsetsResponse>(response)) {
     hear_listed(client, as<protocol::ListOffsetsResponse>(response));
-  } else if (is<protocol::OffsetFetchResponse>(response)) {
-    const auto& told = as<protocol::OffsetFetchResponse>(response);
-    hear_offsets(client, as<protocol::OffsetFetchRequest>(request).group_id, told.topics);
-    for (const auto& group : told.groups) hear_offsets(client, group.group_id, group.topics);
-  } else if (is<protocol::OffsetCommitResponse>(response)) {
-    hear_commit(client, as<protocol::OffsetCommitRequest>(request),
-                as<protocol::OffsetCommitResponse>(response));
-  } else if (is<protocol::TxnOffsetCommitResponse>(response)) {
-    hear_commit(client, as<protocol::TxnOffsetCommitRequest>(request),
-                as<protocol::TxnOffsetCommitResponse>(response));
   } else if (is<protocol::FindCoordinatorResponse>(response)) {
     if (!names_running_broker(run_, as<protocol::FindCoordinatorResponse>(response))) return;
     for (const std::string& group : protocol::touched_by(request).groups)
       searching_since_.erase({client.node, group});
   } else {
+    offsets_answered(client, request, response);
     hear_assignment(client, request, response);
   }
 }
@@ -465,110 +426,6 @@ std::optional<protocol::ErrorCode> WireReads::fetches(Ledger::Line line, Partiti
 protocol::ErrorCode WireReads::last_error(NodeIndex client, PartitionRef ref) const {
   const auto hint = hints_.find({client, ref});
   return hint == hints_.end() ? protocol::ErrorCode::kNone : hint->second.error;
-}
-
-// ---- offsets ------------------------------------------------------------------------------------
-
-template <class Topics>
-void WireReads::hear_offsets(const Client& client, const std::string& group, const Topics& topics) {
-  for (const auto& topic : topics) {
-    for (const auto& one : topic.partitions) {
-      const auto ref = known(topic.name, id_in(topic), one.partition_index);
-      if (!ref || one.error_code != protocol::ErrorCode::kNone) continue;
-      Hint& hint = hints_[{client.node, *ref}];
-      hint.committed = Offset(one.committed_offset);
-      hint.group = group;
-    }
-  }
-}
-
-// A commit without a generation comes from a consumer that uses assign(), from its transactional
-// producer, or from a tool.
-template <class Request>
-history::ReaderId WireReads::committer(const Client& client, const Request& request,
-                                       PartitionRef ref) {
-  const std::string& group = request.group_id;
-  const history::ReaderId of_group = reader_of_group(group);
-  if (generation_in(request) >= 0 || has_real_member(group) ||
-      run_.driver().roster().members.contains(group))
-    return of_group;
-  // The best candidate reads now, is the client itself, is known for the group, and came furthest.
-  using Rank = std::tuple<bool, bool, bool, Offset>;
-  std::optional<std::pair<Rank, history::ReaderId>> best;
-  for (const auto& [id, reading] : history().partitions().at(ref).readings) {
-    const history::Reader& reader = history().readers()[id];
-    if (reader.clients.empty()) continue;
-    const NodeIndex node(reader.clients.front());
-    const bool assigns = !reader.joins && alone_.contains(node);
-    const bool own = assigns && node == client.node;
-    const bool known = (reader.group.empty() ? reader.resumed : reader.group) == group;
-    if (!own && !known && !(assigns && reader.group.empty())) continue;
-    const bool reads = assigns && reading.wanted && (own || known || !may_be_tool(request));
-    const Rank rank{reads, own && reads, known || (own && !commits_.contains({group, ref})),
-                    reading.reached};
-    if (!best || rank > best->first) best = {rank, id};
-  }
-  if (!best) return of_group;
-  history().reader(best->second).group = group;
-  return best->second;
-}
-
-template <class Request>
-void WireReads::hear_progress(const Client& client, const Request& request) {
-  if (may_be_tool(request) && !alone_.contains(client.node)) return;
-  for (const auto& topic : request.topics) {
-    for (const auto& one : topic.partitions) {
-      const auto ref = known(topic.name, id_in(topic), one.partition_index);
-      if (!ref || one.committed_offset < 0) continue;
-      const history::ReaderId reader = committer(client, request, *ref);
-      if (!may_be_tool(request) || reader == alone_.at(client.node))
-        doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
-    }
-  }
-}
-
-// Only its commit shows that a consumer with its own assignment continues a group's work.
-void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offset offset) {
-  const std::string& group = history().readers()[reader].group;
-  const auto old = history().partitions().at(ref).predecessor;
-  const Offset first = old && commits_.contains({group, *old}) ? Offset(0) : offset;
-  Offset& stored = commits_.try_emplace({group, ref}, first).first->second;
-  const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, ref));
-  const auto start = starts_.find({reader, ref});
-  if (start != starts_.end()) history().owed(reader, ref, {from, offset, start->second});
-}
-
-template <class Request, class Response>
-void WireReads::hear_commit(const Client& client, const Request& request,
-                            const Response& response) {
-  using protocol::ErrorCode;
-  std::set<PartitionRef> accepted;
-  std::set<ErrorCode> errors;
-  for (const auto& topic : response.topics) {
-    for (const auto& one : topic.partitions) {
-      const auto ref = known(topic.name, id_in(topic), one.partition_index);
-      if (ref && one.error_code == protocol::ErrorCode::kNone) accepted.insert(*ref);
-      errors.insert(one.error_code);
-    }
-  }
-  for (const ErrorCode error : {ErrorCode::kUnknownMemberId, ErrorCode::kIllegalGeneration}) {
-    if (errors.contains(error)) ++refused_[{request.group_id, error}];
-  }
-  for (const auto& topic : request.topics) {
-    for (const auto& one : topic.partitions) {
-      const auto ref = known(topic.name, id_in(topic), one.partition_index);
-      if (!ref || !accepted.contains(*ref) || one.committed_offset < 0) continue;
-      const Offset offset =
-          std::min(Offset(one.committed_offset), history().partitions().at(*ref).end);
-      const history::ReaderId reader = committer(client, request, *ref);
-      continue_group(reader, *ref, offset);
-      const history::Reading* reading = history().reading(reader, *ref);
-      const auto own = alone_.find(client.node);
-      const bool ahead = reading != nullptr && offset > reading->next;
-      const bool reads = ahead && reading->wanted && own != alone_.end() && own->second == reader;
-      history().committed(reader, *ref, offset, may_be_tool(request) && ahead && !reads);
-    }
-  }
 }
 
 }  // namespace logarium::lab

@@ -82,6 +82,12 @@ class WireReads {
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
   };
 
+  // Older versions of a message have no topic id.
+  template <class Topic>
+  static Uuid id_in(const Topic& topic) {
+    if constexpr (requires { topic.topic_id; }) return topic.topic_id;
+    return kZeroUuid;
+  }
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
   [[nodiscard]] std::optional<PartitionRef> known(const std::string& topic, Uuid id,
                                                   std::int32_t index) const;
@@ -107,10 +113,15 @@ class WireReads {
   void deliver(Ledger::Line line, const Client& client, const protocol::FetchResponse& response);
   void deliver(Ledger::Line line, const Client& client, PartitionRef ref,
                const protocol::Batch& batch);
+
+  // wire_reads_offsets.cpp
+  void offsets_requested(const Client& client, const Message& request);
+  void offsets_answered(const Client& client, const Message& request, const Message& response);
   template <class Topics>
   void hear_offsets(const Client& client, const std::string& group, const Topics& topics);
   template <class Request>
   void hear_progress(const Client& client, const Request& request);
+  [[nodiscard]] std::optional<Offset> start_of_group(history::ReaderId reader, PartitionRef ref);
   void continue_group(history::ReaderId reader, PartitionRef ref, Offset offset);
   template <class Request, class Response>
   void hear_commit(const Client& client, const Request& request, const Response& response);

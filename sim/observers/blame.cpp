@@ -126,11 +126,16 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
   }
   const std::vector<NodeIndex>& voters = scene_.driver.roster().controllers;
   std::size_t running = 0;
+  std::vector<NodeIndex> writing;
   for (const NodeIndex voter : voters) {
     if (!runs(voter)) continue;
     if (scene_.state.node(voter).quorum_role == note::QuorumRole::kLeader) return std::nullopt;
     ++running;
+    if (scene_.world.disk_busy_for(voter) > kUnusual) writing.push_back(voter);
   }
+  // Each vote is written to disk first.
+  if (2 * running > voters.size() && 2 * (running - writing.size()) <= voters.size())
+    return Cause{Why::kSlowDisk, writing.front()};
   return Cause{2 * running > voters.size() ? Why::kNoController : Why::kNoMajority, failed};
 }
 
@@ -196,6 +201,13 @@ std::optional<Cause> Blame::slow(NodeIndex server) const {
   return std::nullopt;
 }
 
+Cause Blame::not_ready(NodeIndex leader) const {
+  const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
+  const bool cut_off =
+      controller && controller != leader && obstacle(leader, *controller) != world::Obstacle::kNone;
+  return slow(leader).value_or(Cause{cut_off ? Why::kLeaderCutOff : Why::kLeaderNotReady, leader});
+}
+
 // Why nothing can be committed in another partition than the one that the client asked for.
 std::optional<Cause> Blame::unwritable(const PartitionState* partition) const {
   if (partition == nullptr || partition->deleted) return std::nullopt;
@@ -217,7 +229,7 @@ Cause Blame::of_high_watermark(PartitionRef ref) const {
   if (partition == nullptr || partition->deleted) return {};
   const checkers::ReplicaState* leader = partition->replica(*partition->leader);
   const bool ready = leader != nullptr && partition->legitimate(*leader);
-  return ready ? Cause{} : Cause{Why::kLeaderNotReady, leader_of(*partition)};
+  return ready ? Cause{} : not_ready(*leader_of(*partition));
 }
 
 // The client's timer that ends its wait for a broker that says nothing.
@@ -318,7 +330,7 @@ std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) 
   const checkers::ReplicaState* replica = partition->replica(*partition->leader);
   if (replica == nullptr || !partition->legitimate(*replica)) {
     const NodeIndex leader = *leader_of(*partition);
-    return slow(leader).value_or(Cause{Why::kLeaderNotReady, leader});
+    return not_ready(leader);
   }
   // Without TCP a lost message leaves no trace in its connection.
   const Duration timeout = milliseconds(request.config ? request.config->request_timeout_ms : 0);

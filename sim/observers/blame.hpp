@@ -133,6 +133,7 @@ class Blame {
   [[nodiscard]] Cause awaited(NodeIndex follower) const;
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
                                 NodeIndex follower) const;
+  [[nodiscard]] Cause not_ready(NodeIndex leader) const;
   [[nodiscard]] Advice replica_lag() const;
   [[nodiscard]] std::optional<Cause> slow_follower(const PartitionState& partition,
                                                    NodeIndex leader, NodeIndex follower) const;

@@ -104,6 +104,8 @@ constexpr WhyRow kWhyRows[] = {
      "the leader waits for {node}, which left the ISR recently and is catching up", kHides},
     {Why::kReplicationThrottle, "replication throttle",
      "the leader waits for {node}, which left the ISR recently and is throttled", kHides},
+    {Why::kLeaderCutOff, "leader not ready",
+     "{node} does not know yet that it leads: its link to the controller is slow or cut", kHides},
 };
 
 }  // namespace

@@ -76,6 +76,7 @@ enum class Why : std::uint8_t {
   kBufferFull,
   kCatchingUp,
   kReplicationThrottle,
+  kLeaderCutOff,
 };
 
 struct WhyRow {

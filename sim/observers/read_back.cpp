@@ -1,6 +1,8 @@
 #include "sim/observers/read_back.hpp"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 namespace logarium::run {
 namespace {
@@ -87,6 +89,37 @@ std::int64_t lag_in(const checkers::ClusterState& state,
   if (committed.last_written) from = std::max(from, committed.last_written->offset);
   if (state.transactions().active()) from = state.transactions().next_visible(*partition, from);
   return std::max<std::int64_t>(partition->ghost_end - from, 0);
+}
+
+std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,
+                                             const history::History& history,
+                                             const std::string& group) {
+  std::map<PartitionRef, std::int64_t> out;
+  for (const checkers::GroupState& known : state.groups().all()) {
+    if (!group.empty() && known.ref != group_ref(group)) continue;
+    for (const checkers::GroupPartition& one : known.partitions) out[one.ref] += lag_in(state, one);
+  }
+  // A client.id may also read topics that have nothing to do with its group.
+  std::set<std::pair<std::string, std::string>> topics;
+  for (const history::Reader& reader : history.readers())
+    topics.insert(reader.commit_topics.begin(), reader.commit_topics.end());
+  for (const auto& [ref, partition] : history.partitions()) {
+    std::set<GroupRef> counted;
+    for (const auto& [id, reading] : partition.readings) {
+      const history::Reader& reader = history.readers()[id];
+      const std::string& name = reader.group.empty() ? reader.resumed : reader.group;
+      if (!group.empty() && name != group) continue;
+      if (reader.joins ? !reading.wanted : !topics.contains({name, partition.topic})) continue;
+      const checkers::GroupState* known = state.groups().find(group_ref(name));
+      if ((known != nullptr && known->find(ref) != nullptr) ||
+          !counted.insert(group_ref(name)).second)
+        continue;
+      checkers::GroupPartition uncommitted;
+      uncommitted.ref = ref;
+      out[ref] += lag_in(state, uncommitted);
+    }
+  }
+  return out;
 }
 
 }  // namespace logarium::run

@@ -3,6 +3,8 @@
 // and compaction have removed, and what its last leader holds beyond that.
 
 #include <functional>
+#include <map>
+#include <string>
 
 #include "sim/history/accounting.hpp"
 #include "sim/observers/client_feed.hpp"
@@ -21,6 +23,11 @@ using SplitBatch = std::function<bool(const checkers::PartitionState&, const che
 // aborted records count only between others.
 [[nodiscard]] std::int64_t lag_in(const checkers::ClusterState& state,
                                   const checkers::GroupPartition& committed);
+// The same by partition, for one group or, without a name, summed over all. A group also lags where
+// its readers never got as far as an assignment or a commit.
+[[nodiscard]] std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,
+                                                           const history::History& history,
+                                                           const std::string& group);
 
 // Without a leader nothing says which log counts. What no replica holds is lost in any case.
 [[nodiscard]] Offset end_of_copies(const checkers::PartitionState& partition);

@@ -7,6 +7,7 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
+#include "sim/judge/experiments.hpp"
 #include "sim/report/sections.hpp"
 
 namespace logarium::run {
@@ -186,6 +187,9 @@ std::string experiments_text(const Outcome& outcome) {
                                                       : "NO EFFECT: ",
                                          printable(one.subject), after,
                                          one.of_longest ? " at a time" : "", brief(one.before)));
+    out += bound_text(one.settings);
+    if (one.effect && !risk_of(one.setting).empty())
+      out += fmt::format("    but {}\n", risk_of(one.setting));
     for (const std::string& effect : one.side_effects) out += "    but " + effect + '\n';
   }
   return out;

@@ -10,6 +10,7 @@ from serving import PATIENCE_S, eventually
 
 STORED = confluent_kafka.OFFSET_STORED
 JOINS = None
+NO_MEMBER = {'GenerationIdOrMemberEpoch': -1}
 
 
 def turn(lab, name, start, count, commits=True, group='billing'):
@@ -128,6 +129,40 @@ def test_offset_of_a_deleted_topic_skips_records_of_the_new_one():
         place(lab, range(15))
         turn(lab, 'second', 10, 5)
         expect(lab, {'seek': 10})
+
+
+@with_each('first', 'second')
+def test_restart_at_latest_before_the_first_commit_skips_records(successor):
+    with Lab() as lab:
+        place(lab, range(10))
+        turn(lab, 'first', STORED, 10, commits=False)
+        place(lab, range(4))
+        hand = lab.client(successor)
+        hand.ask_coordinator('billing', 'OffsetFetch', 3,
+                             Topics=[{'Name': 'orders', 'PartitionIndexes': [0]}])
+        place(lab, range(1))
+        hand.fetch(14)
+        hand.commit(NO_MEMBER, 15)
+        expect(lab, {'no committed offset and auto.offset.reset=latest': 4})
+
+
+def test_partition_without_a_commit_lags_unless_its_topic_is_only_observed():
+    with Lab('--topic', 'wide:2') as lab:
+        place(lab, range(10), 'wide', 2)
+        place(lab, range(3))
+        consumer = confluent_kafka.Consumer(
+            config(lab, 'first', group_id='billing', enable_auto_commit=False))
+        at = confluent_kafka.TopicPartition
+        consumer.assign([at('wide', 0, 0), at('wide', 1, 0), at('orders', 0, 0)])
+        read(consumer, 13)
+        for partition, lag in (0, 5), (1, 0):
+            consumer.commit(offsets=[at('wide', partition, 5)], asynchronous=False)
+            has(lab.judge()['counts'], lag=lag)
+            lab.wait({'group': 'billing', 'lag': lag})
+            if lag:
+                until = {'until': {'group': 'billing', 'lag': 4}, 'within': '100ms'}
+                lab.refuses(409, 'POST', '/wait', until, saying='its lag is 5')
+        consumer.close()
 
 
 if __name__ == '__main__':

@@ -140,7 +140,35 @@ class Followers(Case):
         self.assertLess(trial['after_s'], trial['before_s'] / 2)
 
 
+class Controllers(Case):
+    def outage(self, *faults):
+        return run(duration='90s', topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                   clients=[WRITER], faults=faults)
+
+    def test_a_new_leader_has_a_slow_link_to_the_controller(self):
+        slow = {'from': 'broker(2)', 'to': 'controllers', 'by': '2s'}
+        result = self.outage({'at': '9s', 'for': '40s', 'latency': slow},
+                             {'at': '10s', 'stop': 'broker(1)'})
+        cause = self.wait(result, 'without_writes', 39, 43, 'leader not ready')
+        self.assertIn('link to the controller', cause['text'])
+
+    def test_slow_disks_prevent_an_election(self):
+        slow = {'target': 'controllers', 'by': '1500ms'}
+        result = self.outage({'at': '9s', 'for': '50s', 'disk slow': slow},
+                             {'at': '10s', 'crash': 'broker(1)'})
+        self.assertIn('controller', self.wait(result, 'without_writes', 49, 62, 'slow disk')['node'])
+
+
 class Advice(Case):
+    def test_the_lower_bound_of_the_brokers_is_never_raised(self):
+        clients = [WRITER, member(name='a', config={'session.timeout.ms': 6000}),
+                   member(name='b', config={'session.timeout.ms': 42000})]
+        trial = experiment('session.timeout.ms', duration='90s', clients=clients,
+                           topics=[{'name': 't', 'partitions': 2}],
+                           faults=[{'at': '20s', 'crash': 'client(b-1)'}])
+        self.assertEqual(trial['set'], ['client:b:session.timeout.ms=7000'])
+        self.assertLess(trial['after_s'], 7 + 3)
+
     def test_a_client_with_a_shorter_value_keeps_it(self):
         age = 'metadata.max.age.ms'
         clients = [producer(keys={'uniform': [0, 99]}, config={age: 1000}),

@@ -1,0 +1,175 @@
+// WireReads: committed offsets, and which reader they belong to.
+#include <algorithm>
+#include <tuple>
+#include <type_traits>
+
+#include "engine/protocol/messages/offset_commit.hpp"
+#include "engine/protocol/messages/offset_fetch.hpp"
+#include "engine/protocol/messages/txn_offset_commit.hpp"
+#include "sim/lab/wire_reads.hpp"
+
+namespace logarium::lab {
+namespace {
+
+using protocol::as;
+using protocol::is;
+
+template <class Request>
+std::int32_t generation_in(const Request& request) {
+  if constexpr (requires { request.generation_id; }) {
+    return request.generation_id;
+  } else {
+    return request.generation_id_or_member_epoch;
+  }
+}
+
+// A tool that sets a group's offsets has no generation, and has read nothing.
+template <class Request>
+bool may_be_tool(const Request& request) {
+  return std::is_same_v<Request, protocol::OffsetCommitRequest> && generation_in(request) < 0;
+}
+
+}  // namespace
+
+template <class Topics>
+void WireReads::hear_offsets(const Client& client, const std::string& group, const Topics& topics) {
+  for (const auto& topic : topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (!ref || one.error_code != protocol::ErrorCode::kNone) continue;
+      Hint& hint = hints_[{client.node, *ref}];
+      hint.committed = Offset(one.committed_offset);
+      hint.group = group;
+    }
+  }
+}
+
+// A commit without a generation comes from a consumer that uses assign(), from its transactional
+// producer, or from a tool.
+template <class Request>
+history::ReaderId WireReads::committer(const Client& client, const Request& request,
+                                       PartitionRef ref) {
+  const std::string& group = request.group_id;
+  const history::ReaderId of_group = reader_of_group(group);
+  if (generation_in(request) >= 0 || has_real_member(group) ||
+      run_.driver().roster().members.contains(group))
+    return of_group;
+  // The best candidate reads now, is the client itself, is known for the group, and came furthest.
+  using Rank = std::tuple<bool, bool, bool, Offset>;
+  std::optional<std::pair<Rank, history::ReaderId>> best;
+  for (const auto& [id, reading] : history().partitions().at(ref).readings) {
+    const history::Reader& reader = history().readers()[id];
+    if (reader.clients.empty()) continue;
+    const NodeIndex node(reader.clients.front());
+    const bool assigns = !reader.joins && alone_.contains(node);
+    const bool own = assigns && node == client.node;
+    const bool known = (reader.group.empty() ? reader.resumed : reader.group) == group;
+    if (!own && !known && !(assigns && reader.group.empty())) continue;
+    const bool reads = assigns && reading.wanted && (own || known || !may_be_tool(request));
+    const Rank rank{reads, own && reads, known || (own && !commits_.contains({group, ref})),
+                    reading.reached};
+    if (!best || rank > best->first) best = {rank, id};
+  }
+  if (!best) return of_group;
+  history().reader(best->second).group = group;
+  return best->second;
+}
+
+template <class Request>
+void WireReads::hear_progress(const Client& client, const Request& request) {
+  if (may_be_tool(request) && !alone_.contains(client.node)) return;
+  for (const auto& topic : request.topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (!ref || one.committed_offset < 0) continue;
+      const history::ReaderId reader = committer(client, request, *ref);
+      history().reader(reader).commit_topics.emplace(request.group_id,
+                                                     history().partitions().at(*ref).topic);
+      if (!may_be_tool(request) || reader == alone_.at(client.node))
+        doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
+    }
+  }
+}
+
+// Where the first reader to commit had to begin, if its group was there before.
+std::optional<Offset> WireReads::start_of_group(history::ReaderId reader, PartitionRef ref) {
+  const std::string& group = history().readers()[reader].group;
+  const history::Partition& partition = history().partitions().at(ref);
+  if (partition.predecessor && commits_.contains({group, *partition.predecessor})) return Offset(0);
+  std::optional<Offset> own, others;
+  for (const auto& [id, reading] : partition.readings) {
+    const history::Reader& one = history().readers()[id];
+    if (!reading.start || (one.resumed != group && (id == reader || one.group != group))) continue;
+    if (id == reader) own = reading.start;
+    if (id != reader) others = std::max(others, std::optional(reading.reached));
+  }
+  return others ? others : own;
+}
+
+// Only its commit shows that a consumer with its own assignment continues a group's work.
+void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offset offset) {
+  const std::string& group = history().readers()[reader].group;
+  const auto [commit, first] = commits_.try_emplace({group, ref});
+  Offset& stored = commit->second;
+  if (first) stored = start_of_group(reader, ref).value_or(offset);
+  const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, ref));
+  const auto start = starts_.find({reader, ref});
+  if (start != starts_.end()) history().owed(reader, ref, {from, offset, start->second});
+}
+
+template <class Request, class Response>
+void WireReads::hear_commit(const Client& client, const Request& request,
+                            const Response& response) {
+  using protocol::ErrorCode;
+  std::set<PartitionRef> accepted;
+  std::set<ErrorCode> errors;
+  for (const auto& topic : response.topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (ref && one.error_code == protocol::ErrorCode::kNone) accepted.insert(*ref);
+      errors.insert(one.error_code);
+    }
+  }
+  for (const ErrorCode error : {ErrorCode::kUnknownMemberId, ErrorCode::kIllegalGeneration}) {
+    if (errors.contains(error)) ++refused_[{request.group_id, error}];
+  }
+  for (const auto& topic : request.topics) {
+    for (const auto& one : topic.partitions) {
+      const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (!ref || !accepted.contains(*ref) || one.committed_offset < 0) continue;
+      const Offset offset =
+          std::min(Offset(one.committed_offset), history().partitions().at(*ref).end);
+      const history::ReaderId reader = committer(client, request, *ref);
+      continue_group(reader, *ref, offset);
+      const history::Reading* reading = history().reading(reader, *ref);
+      const auto own = alone_.find(client.node);
+      const bool ahead = reading != nullptr && offset > reading->next;
+      const bool reads = ahead && reading->wanted && own != alone_.end() && own->second == reader;
+      history().committed(reader, *ref, offset, may_be_tool(request) && ahead && !reads);
+    }
+  }
+}
+
+void WireReads::offsets_requested(const Client& client, const Message& request) {
+  if (is<protocol::OffsetCommitRequest>(request))
+    return hear_progress(client, as<protocol::OffsetCommitRequest>(request));
+  if (is<protocol::TxnOffsetCommitRequest>(request))
+    return hear_progress(client, as<protocol::TxnOffsetCommitRequest>(request));
+}
+
+void WireReads::offsets_answered(const Client& client, const Message& request,
+                                 const Message& response) {
+  if (is<protocol::OffsetFetchResponse>(response)) {
+    const auto& told = as<protocol::OffsetFetchResponse>(response);
+    hear_offsets(client, as<protocol::OffsetFetchRequest>(request).group_id, told.topics);
+    for (const auto& group : told.groups) hear_offsets(client, group.group_id, group.topics);
+  } else if (is<protocol::OffsetCommitResponse>(response)) {
+    hear_commit(client, as<protocol::OffsetCommitRequest>(request),
+                as<protocol::OffsetCommitResponse>(response));
+  } else if (is<protocol::TxnOffsetCommitResponse>(response)) {
+    hear_commit(client, as<protocol::TxnOffsetCommitRequest>(request),
+                as<protocol::TxnOffsetCommitResponse>(response));
+  }
+}
+
+}  // namespace logarium::lab
