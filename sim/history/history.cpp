@@ -251,6 +251,10 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
   }
   move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
   const bool first = !std::exchange(reading.positioned, true);
+  if (first) {
+    reading.first_position = to;
+    reading.positioned_at = now;
+  }
   reading.next = std::max(reading.next, std::min(to, partition.end));
   if (reading.next < partition.end) return begin_wait(partition, reading, now);
   // A reader that begins at the end has not waited for the records that were there before it.
@@ -308,6 +312,15 @@ void History::committed(ReaderId reader, PartitionRef ref, Offset offset, bool b
   reading.committed = true;
   if (!reading.start || offset > reading.reached)
     move_to(reading, offset, by_tool ? Skip::kOffsetsReset : why_committed(reader, ref, offset));
+}
+
+void History::discovered(ReaderId reader, const std::string& topic, Instant since) {
+  const std::vector<PartitionRef>& refs = partitions_of(topic);
+  if (refs.empty() || partition_at(refs.front()).created <= since) return;
+  for (const PartitionRef ref : refs) {
+    Reading& reading = partition_at(ref).readings[reader];
+    reading.start = reading.start.value_or(Offset(0));
+  }
 }
 
 void History::owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records) {

@@ -131,8 +131,10 @@ struct Reading {
   bool positioned = false, committed = false;
   bool appended = false;        // since it was wanted
   std::optional<Offset> start;  // records below are not the reader's
-  Offset end_when_wanted;       // while it has no start
-  Offset reached;               // its position or committed offset
+  Offset first_position;
+  Instant positioned_at = kNever;  // first
+  Offset end_when_wanted;          // while it has no start
+  Offset reached;                  // its position or committed offset
   std::vector<Jump> jumps;
   std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;
@@ -247,6 +249,9 @@ class History {
   // The records below `next` are markers, or aborted ones that the reader is not to get.
   void nothing_to_read(ReaderId reader, PartitionRef ref, Offset next);
   void committed(ReaderId reader, PartitionRef ref, Offset offset, bool by_tool = false);
+  // It has learned of the topic only now. If that was created after `since`, it should get all
+  // records.
+  void discovered(ReaderId reader, const std::string& topic, Instant since);
   // The reader had to read these records for its group. It has skipped those before its start.
   void owed(ReaderId reader, PartitionRef ref, const Reading::Jump& records);
   [[nodiscard]] Waiter& commit_waiter(const Committer& who) { return commit_waiters_[who]; }

@@ -59,12 +59,12 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
       advice.other < advice.value ? milliseconds(advice.other) + kStall : timeout / 2;
   // Coordinators look for transactions that have timed out every ten seconds.
   const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
-  // In a crash loop the sessions of several dead members follow each other. A slow follower may
-  // catch up a few times before it leaves the ISR.
-  const bool repeats = reason.cause.why == Why::kMemberDied || reason.cause.why == Why::kSlowDisk ||
-                       reason.cause.why == Why::kSlowProcess;
+  // A crash loop can cost two sessions, and a slow follower may catch up once before it leaves the
+  // ISR.
+  const Why why = reason.cause.why;
+  const bool twice = why == Why::kMemberDied || why == Why::kSlowDisk || why == Why::kSlowProcess;
   return reason.lasted >= std::min(least, timeout * 3 / 4) &&
-         (repeats || reason.lasted <= timeout * 3 / 2 + late);
+         reason.lasted <= timeout * (twice ? 6 : 3) / 2 + late;
 }
 
 // Sums the phases of one stretch by their causes. Of each cause the last advice counts.
@@ -84,6 +84,10 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     }
     known->lasted = known->lasted + (phase->to - phase->from);
     Duration& applied = advised[static_cast<std::size_t>(known - out.begin())];
+    // A timer that has only just begun does not replace the one that ran out before it.
+    if (applied < kStall && phase->to - phase->from > kStall &&
+        !known->cause.advice.setting.empty() && !phase->cause.advice.setting.empty())
+      known->cause.advice = phase->cause.advice;
     if (phase->cause.advice.setting == known->cause.advice.setting)
       applied = applied + (phase->to - phase->from);
     // A short request timeout or poll only rounds the wait up.

@@ -20,6 +20,7 @@ constexpr std::size_t kKeysShown = 3, kKeyBytesShown = 60;
 
 struct KeyCounts {
   std::map<std::string, std::int64_t, std::less<>> keys;
+  std::set<std::string> aborted;
   std::int64_t keyless = 0;
   std::string undecided;
 };
@@ -28,11 +29,14 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
                 KeyCounts& out) {
   const checkers::TransactionLedger& ledger = run.suite().state().transactions();
   for (const checkers::LogEntry& entry : partition.ghost) {
-    if (ledger.outcome_at(partition, entry.base) != note::TransactionOutcome::kCommitted) continue;
+    const auto outcome = ledger.outcome_at(partition, entry.base);
+    const bool aborted = outcome == note::TransactionOutcome::kAborted;
+    if (!aborted && outcome != note::TransactionOutcome::kCommitted) continue;
     const auto batch = evidence.batch ? evidence.batch(partition, entry)
                        : entry.next <= partition.ghost_start
                            ? std::nullopt
                            : checkers::stored_batch(run.world(), partition, entry);
+    if (!batch && aborted) continue;
     if (!batch) {
       out.undecided = fmt::format(
           "{}-{} cannot be read back completely: records were removed, or no replica is running",
@@ -42,6 +46,8 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
     if (batch->is_control()) continue;
     protocol::RecordReader reader(*batch);
     for (protocol::RecordView record; reader.next(record);) {
+      if (aborted && record.key) out.aborted.emplace(logarium::text_of(*record.key));
+      if (aborted) continue;
       ++(record.key ? out.keys[std::string(logarium::text_of(*record.key))] : out.keyless);
     }
   }
@@ -79,7 +85,7 @@ std::string PipelineResult::name() const {
 }
 
 bool PipelineResult::repeats_too_often() const {
-  return repeated > 0 && expected.times != scenario::Outputs::Times::kAtLeastOnce;
+  return repeated + of_aborted > 0 && expected.times != scenario::Outputs::Times::kAtLeastOnce;
 }
 
 std::string PipelineResult::problem() const {
@@ -90,7 +96,12 @@ std::string PipelineResult::problem() const {
     parts.push_back(fmt::format("{} of {} inputs {} no output, such as key {}", missing, inputs,
                                 missing == 1 ? "has" : "have", keys_text(missing_keys)));
   }
-  if (repeats_too_often()) {
+  if (of_aborted > 0 && repeats_too_often()) {
+    parts.push_back(fmt::format("{} {} only an aborted input, such as key {} (see isolation.level)",
+                                of_aborted, of_aborted == 1 ? "output has" : "outputs have",
+                                keys_text(aborted_keys)));
+  }
+  if (repeated > 0 && repeats_too_often()) {
     parts.push_back(fmt::format("{} {} repeated, such as key {}", repeated,
                                 repeated == 1 ? "output is" : "outputs are",
                                 keys_text(repeated_keys)));
@@ -112,6 +123,12 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
     auto& examples = more < 0 ? out.missing_keys : out.repeated_keys;
     if (examples.size() < kKeysShown) examples.push_back(key);
   }
+  for (const auto& [key, times] : outputs.keys) {
+    if (inputs.keys.contains(key)) continue;
+    const bool aborted = inputs.aborted.contains(key);
+    (aborted ? out.of_aborted : out.unmatched) += times;
+    if (aborted && out.aborted_keys.size() < kKeysShown) out.aborted_keys.push_back(key);
+  }
   out.undecided = inputs.undecided.empty() ? outputs.undecided : inputs.undecided;
   if (!out.undecided.empty()) return out;
   if (inputs.keyless > 0) {
@@ -120,6 +137,9 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
     out.undecided = "there are no inputs";
   } else if (outputs.keyless > 0 && out.missing > 0) {
     out.undecided = fmt::format("{} outputs have no key", outputs.keyless);
+  } else if (expected.times == scenario::Outputs::Times::kAtMostOnce && out.missing == out.inputs &&
+             out.unmatched > 0) {
+    out.undecided = "no output has the key of an input";
   }
   return out;
 }

@@ -20,6 +20,9 @@ struct PipelineResult {
   std::int64_t repeated = 0;  // outputs beyond one for each input with their key
   std::vector<std::string> missing_keys = {}, repeated_keys = {};  // the first few
   std::string undecided = {};  // why it cannot be judged; else empty
+  // Outputs whose key only aborted inputs have, and those whose key no input has.
+  std::int64_t of_aborted = 0, unmatched = 0;
+  std::vector<std::string> aborted_keys = {};
 
   // What is not as expected, in a sentence; empty when all is, or when it is undecided.
   [[nodiscard]] std::string problem() const;

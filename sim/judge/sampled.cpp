@@ -100,7 +100,7 @@ void weigh_records(Outcome& outcome) {
   }
   for (GroupReport& group : outcome.groups) multiply(factor, {&group.repeated, &group.lag});
   for (PipelineResult& one : outcome.pipelines) {
-    multiply(factor, {&one.inputs, &one.missing, &one.repeated});
+    multiply(factor, {&one.inputs, &one.missing, &one.repeated, &one.of_aborted, &one.unmatched});
   }
   for (Impact::Latency* latency : {&outcome.impact.writes, &outcome.impact.end_to_end}) {
     latency->records *= static_cast<std::uint64_t>(factor);

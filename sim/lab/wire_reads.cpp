@@ -138,7 +138,8 @@ WireReads::Membership& WireReads::join(const Client& client, const std::string& 
   const history::ReaderId reader = reader_of_group(group);
   if (!membership->second.active && !has_real_member(group))
     doubts_.first_member(client.node, reader);
-  membership->second.active = true;
+  if (!std::exchange(membership->second.active, true))
+    membership->second.since = run_.world().now();
   doubts_.has_member(reader);
   return membership->second;
 }
@@ -189,6 +190,9 @@ void WireReads::hear_membership(Ledger::Line line, const Client& client, const M
     if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
     if (const auto wanted = protocol::decode_subscription(asked.protocols.front().metadata)) {
       own.topics = {wanted.value().topics.begin(), wanted.value().topics.end()};
+      // A client resolves a pattern itself, and librdkafka names only topics that exist.
+      for (const std::string& topic : own.topics)
+        history().discovered(reader_of_group(asked.group_id), topic, own.since);
     }
     subscribe(asked.group_id);
   } else if (is<protocol::ConsumerGroupHeartbeatRequest>(request)) {
@@ -227,8 +231,9 @@ void WireReads::hear_assignment(const Client& client, const Message& request,
     own.joins_until = Instant{0};
     // The coordinator resolves a pattern.
     for (const auto& topic : told.assignment->topic_partitions) {
-      if (const std::string* name = run_.driver().watch().name_of(topic.topic_id))
-        own.topics.insert(*name);
+      const std::string* name = run_.driver().watch().name_of(topic.topic_id);
+      if (name != nullptr && own.topics.insert(*name).second)
+        history().discovered(reader_of_group(asked.group_id), *name, own.since);
     }
     subscribe(asked.group_id);
     ++history().reader(reader_of_group(asked.group_id)).rebalances;

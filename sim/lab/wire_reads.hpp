@@ -70,6 +70,7 @@ class WireReads {
   };
   struct Membership {
     bool active = false;
+    Instant since{0};              // it last became active
     std::set<std::string> topics;  // empty: not known
     // While it has no assignment: the line of its last request to join, and when it counts as gone.
     Ledger::Line join_line{};

@@ -109,6 +109,10 @@ struct GroupCosts::Folder {
   void move_offset(Group& of, PartitionRef ref, std::optional<Offset> to) const {
     if (self.deleted_.contains(ref.topic)) return;
     const std::optional<Offset> from = std::exchange(of.partitions[ref].committed, to);
+    if (Partition& own = of.partitions[ref]; !from && own.first_commit == kNever) {
+      own.first_commit = event.time;
+      own.end_at_first_commit = records_from(state, ref, Offset(0));
+    }
     const std::int64_t lag = from ? records_from(state, ref, *from) : 0;
     if (lag > of.lag.records) of.lag = {lag, ref};
   }
@@ -257,11 +261,21 @@ std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(
   for (const auto& [ref, partition] : history.partitions()) {
     for (const auto& [id, reading] : partition.readings) {
       const history::Reader& reader = history.readers()[id];
-      if (!reader.joins || !reading.wanted || reading.committed) continue;
+      if (reader.joins ? !reading.wanted
+                       : !reader.commit_topics.contains({reader.group, partition.topic}))
+        continue;
       const GroupRef of = group_ref(reader.group);
       const auto* known = groups_.contains(of) ? &groups_.at(of).partitions : nullptr;
-      if (known == nullptr || !known->contains(ref) || !known->at(ref).committed)
+      const Partition* own = known != nullptr && known->contains(ref) ? &known->at(ref) : nullptr;
+      if (own != nullptr && own->first_commit != kNever) {
+        const std::int64_t lag = own->end_at_first_commit - reading.first_position.value();
+        if (reading.positioned_at <= own->first_commit && lag > greatest[of].records)
+          greatest[of] = {lag, ref};
+      } else if (own == nullptr || !own->committed) {
+        // A real consumer's only commit may have been in a transaction that was aborted.
+        if (reading.committed && reader.commit_topics.empty()) continue;
         add(of, ref, reading.start.value_or(state.find(ref)->ghost_start));
+      }
     }
   }
   return greatest;

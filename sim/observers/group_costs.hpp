@@ -34,6 +34,9 @@ class GroupCosts {
     std::uint32_t owners = 0;         // members that have it
     std::optional<NodeIndex> last;    // who got it last
     std::optional<Offset> committed;  // or where the group began to read
+    // Its first commit, if no note had told where the group began: real consumers have no notes.
+    Instant first_commit = kNever;
+    std::int64_t end_at_first_commit = 0;
   };
   struct Lag {
     std::int64_t records = 0;

@@ -248,8 +248,11 @@ void add_lists(const Outcome& outcome, Json& json) {
   for (const PipelineResult& one : outcome.pipelines) {
     Json& out =
         json["outputs"].emplace_back(Json{{"from", one.expected.from}, {"to", one.expected.to}});
-    put_numbers(out,
-                {{"inputs", one.inputs}, {"missing", one.missing}, {"repeated", one.repeated}});
+    put_numbers(out, {{"inputs", one.inputs},
+                      {"missing", one.missing},
+                      {"repeated", one.repeated},
+                      {"of_aborted", one.of_aborted},
+                      {"unmatched", one.unmatched}});
     out["undecided"] = one.undecided;
   }
   for (const IdleFault& one : outcome.idle_faults) {

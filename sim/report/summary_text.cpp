@@ -181,6 +181,8 @@ std::vector<std::string> records_lines(const Outcome& outcome) {
                                   .always(one.inputs, "inputs")
                                   .always(one.missing, "without an output")
                                   .always(one.repeated, "outputs repeated")
+                                  .if_any(one.of_aborted, "outputs of aborted inputs")
+                                  .if_any(one.unmatched, "outputs with other keys")
                                   .text()));
   }
   return out;

@@ -1,10 +1,10 @@
-"""Consumers that take turns under one group.id are judged together, with assign() or without."""
+"""Skips, repeats and lag of a group where its consumers start or take turns, also with assign()."""
 
 import collections
 import sys
 
 import labs
-from lab_history_test import config, confluent_kafka, place, read
+from lab_history_test import config, confluent_kafka, fetches_from, place, read
 from labs import Lab, has, program, same, with_each
 from serving import PATIENCE_S, eventually
 
@@ -162,6 +162,38 @@ def test_partition_without_a_commit_lags_unless_its_topic_is_only_observed():
             if lag:
                 until = {'until': {'group': 'billing', 'lag': 4}, 'within': '100ms'}
                 lab.refuses(409, 'POST', '/wait', until, saying='its lag is 5')
+        consumer.close()
+
+
+@with_each(STORED, JOINS)
+def test_greatest_lag_includes_the_backlog_before_the_first_commit(start):
+    with Lab() as lab:
+        place(lab, range(30))
+        turn(lab, 'first', start, 30)
+        has(lab.judge()['counts'], greatest_lag=30, lag=0)
+
+
+def test_greatest_lag_leaves_out_records_before_the_start_of_the_group():
+    with Lab() as lab:
+        place(lab, range(30))
+        turn(lab, 'first', 26, 4)
+        turn(lab, 'second', 0, 30)
+        has(lab.judge()['counts'], greatest_lag=4)
+
+
+def test_pattern_skips_the_first_records_of_a_new_topic():
+    with Lab() as lab:
+        place(lab, range(3))
+        consumer = confluent_kafka.Consumer(config(
+            lab, 'first', group_id='billing', topic_metadata_refresh_interval_ms=200))
+        consumer.subscribe(['^orders.*'])
+        fetches_from(consumer, 1)
+        held = lab.fault({'error code': {'api': 'ListOffsets', 'error': 'OFFSET_NOT_AVAILABLE'}})
+        tool(lab, 'topics create orders-eu')
+        place(lab, range(7), 'orders-eu')
+        lab.heal(held)
+        eventually(lambda: consumer.poll(0.1) or lab.judge()['counts']['skipped'], 'a skip')
+        expect(lab, {'no committed offset and auto.offset.reset=latest': 7})
         consumer.close()
 
 

@@ -156,7 +156,8 @@ class Controllers(Case):
         slow = {'target': 'controllers', 'by': '1500ms'}
         result = self.outage({'at': '9s', 'for': '50s', 'disk slow': slow},
                              {'at': '10s', 'crash': 'broker(1)'})
-        self.assertIn('controller', self.wait(result, 'without_writes', 49, 62, 'slow disk')['node'])
+        cause = self.wait(result, 'without_writes', 49, 62, 'slow disk')
+        self.assertIn('controller', cause['node'])
 
 
 class Advice(Case):
@@ -220,6 +221,28 @@ class Advice(Case):
                            faults=[{'at': '5s', 'power loss': 'leader(t-0)'}])
         self.assertEqual((trial['set'], trial['effect']),
                          (['client:c:request.timeout.ms=5000'], True))
+
+
+class Outputs(Case):
+    def test_a_copy_of_an_aborted_input_is_one_output_too_many(self):
+        source = {'transfers': {'topic': 'in', 'accounts': 1000, 'rate': '1/s', 'aborts': '50%'}}
+        for level, clean in ('read_uncommitted', False), ('read_committed', True):
+            worker = copier(guarantee='at least once',
+                            **{'consumer config': {'isolation.level': level}})
+            result = run('--seed', '3', duration='30s', topics=[{'name': 'in'}, {'name': 'out'}],
+                         clients=[source, worker],
+                         expect={'outputs': [{'from': 'in', 'to': 'out'}]})
+            found = result['outputs'][0]
+            self.assertEqual((found['of_aborted'] == 0, result['as_expected']), (clean, clean))
+            self.assertEqual(found['inputs'] + found['repeated'] + found['of_aborted'],
+                             reader_in(result, 'app')['delivered'])
+
+    def test_outputs_of_another_producer_are_counted_and_allowed(self):
+        clients = [producer('in', records=5, keys={'uniform': [0, 9]}), copier(),
+                   producer('out', records=7, keys={'uniform': [10, 19]})]
+        result = run(topics=[{'name': 'in'}, {'name': 'out'}], clients=clients,
+                     expect={'outputs': [{'from': 'in', 'to': 'out'}]})
+        self.assertEqual((result['outputs'][0]['unmatched'], result['as_expected']), (7, True))
 
 
 class Losses(Case):

@@ -213,7 +213,8 @@ class Waits(Case):
                            ('follower(t-0)[0]', '2s')):
             result = run(clients=[producer()], faults=[
                 {'at': '5s', 'disk slow': {'target': target, 'by': by}, 'for': '30s'}])
-            cause = self.wait(result, 'without_writes', 8, 34, 'slow disk')
+            setting = 'replica.lag.time.max.ms' if 'follower' in target else ''
+            cause = self.wait(result, 'without_writes', 8, 34, 'slow disk', setting)
             self.assertIn(cause['node'], result['timeline'][0]['what'])
             self.assertFalse(result['availability']['without_acks'][0]['stuck'])
 
