@@ -239,7 +239,7 @@ class Outputs(Case):
 
     def test_outputs_of_another_producer_are_counted_and_allowed(self):
         clients = [producer('in', records=5, keys={'uniform': [0, 9]}), copier(),
-                   producer('out', records=7, keys={'uniform': [10, 19]})]
+                   producer('out', records=7, keys={'uniform': [0, 999999]})]
         result = run(topics=[{'name': 'in'}, {'name': 'out'}], clients=clients,
                      expect={'outputs': [{'from': 'in', 'to': 'out'}]})
         self.assertEqual((result['outputs'][0]['unmatched'], result['as_expected']), (7, True))

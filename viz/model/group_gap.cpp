@@ -179,10 +179,13 @@ class GapTeller {
     if (&one == &group_.rebalances.all().front()) {
       return advise(tell_assembly(index_, group_));
     }
-    advise(
-        fmt::format("the group waited {} for {}, which rejoins at its next poll: lower "
-                    "max.poll.records to shorten the wait; {} limits it",
-                    how_long(one.waited), slowest, setting("max.poll.interval.ms")));
+    const bool newer = has_newer_protocol(index_, group_);
+    advise(fmt::format(
+        "the group waited {} for {}, which responds after its next heartbeat ({}) and poll "
+        "(max.poll.records); {} limits it",
+        how_long(one.waited), slowest,
+        setting(newer ? "group.consumer.heartbeat.interval.ms" : "heartbeat.interval.ms"),
+        setting("max.poll.interval.ms")));
   }
 
   void end() {
