@@ -199,7 +199,7 @@ class Handovers {
     const std::vector<Reader>& readers = history.readers();
     std::map<std::string_view, std::vector<ReaderId>> sure, unsure;
     for (const auto& [id, reading] : partition.readings) {
-      if (!readers[id].group.empty()) {
+      if (readers[id].reads_for_group(partition.topic)) {
         sure[readers[id].group].push_back(id);
       } else if (!readers[id].resumed.empty()) {
         unsure[readers[id].resumed].push_back(id);

@@ -103,6 +103,11 @@ struct Reader {
   std::string resumed = {};
   // The groups and topics for which a real reader has sent commits, accepted or not.
   std::set<std::pair<std::string, std::string>> commit_topics = {};
+
+  // False if `group` is only a guess from the commit of some other client, which may be a tool.
+  [[nodiscard]] bool reads_for_group(const std::string& topic) const {
+    return joins || commit_topics.contains({group, topic});
+  }
 };
 
 // Why a reader's position passed records that it was not given.

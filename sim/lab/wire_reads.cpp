@@ -294,7 +294,9 @@ Offset WireReads::read_by_peers(history::ReaderId reader, PartitionRef ref) {
   const std::string& group = history().readers()[reader].group;
   Offset end(-1);
   for (const auto& [other, reading] : history().partitions().at(ref).readings) {
-    if (other != reader && !group.empty() && history().readers()[other].group == group)
+    const history::Reader& peer = history().readers()[other];
+    if (other != reader && peer.group == group &&
+        peer.reads_for_group(history().partitions().at(ref).topic))
       end = std::max(end, reading.reached);
   }
   return end;

@@ -83,10 +83,10 @@ void WireReads::hear_progress(const Client& client, const Request& request) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (!ref || one.committed_offset < 0) continue;
       const history::ReaderId reader = committer(client, request, *ref);
+      if (may_be_tool(request) && reader != alone_.at(client.node)) continue;
       history().reader(reader).commit_topics.emplace(request.group_id,
                                                      history().partitions().at(*ref).topic);
-      if (!may_be_tool(request) || reader == alone_.at(client.node))
-        doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
+      doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
     }
   }
 }
@@ -99,7 +99,8 @@ std::optional<Offset> WireReads::start_of_group(history::ReaderId reader, Partit
   std::optional<Offset> own, others;
   for (const auto& [id, reading] : partition.readings) {
     const history::Reader& one = history().readers()[id];
-    if (!reading.start || (one.resumed != group && (id == reader || one.group != group))) continue;
+    const bool peer = id != reader && one.group == group && one.reads_for_group(partition.topic);
+    if (!reading.start || (one.resumed != group && !peer)) continue;
     if (id == reader) own = reading.start;
     if (id != reader) others = std::max(others, std::optional(reading.reached));
   }
@@ -114,7 +115,9 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
   if (first) stored = start_of_group(reader, ref).value_or(offset);
   const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, ref));
   const auto start = starts_.find({reader, ref});
-  if (start != starts_.end()) history().owed(reader, ref, {from, offset, start->second});
+  if (start != starts_.end() &&
+      history().readers()[reader].reads_for_group(history().partitions().at(ref).topic))
+    history().owed(reader, ref, {from, offset, start->second});
 }
 
 template <class Request, class Response>

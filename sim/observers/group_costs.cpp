@@ -109,7 +109,8 @@ struct GroupCosts::Folder {
   void move_offset(Group& of, PartitionRef ref, std::optional<Offset> to) const {
     if (self.deleted_.contains(ref.topic)) return;
     const std::optional<Offset> from = std::exchange(of.partitions[ref].committed, to);
-    if (Partition& own = of.partitions[ref]; !from && own.first_commit == kNever) {
+    if (Partition& own = of.partitions[ref];
+        to && !std::exchange(own.ever_committed, true) && !from) {
       own.first_commit = event.time;
       own.end_at_first_commit = records_from(state, ref, Offset(0));
     }
@@ -261,9 +262,7 @@ std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(
   for (const auto& [ref, partition] : history.partitions()) {
     for (const auto& [id, reading] : partition.readings) {
       const history::Reader& reader = history.readers()[id];
-      if (reader.joins ? !reading.wanted
-                       : !reader.commit_topics.contains({reader.group, partition.topic}))
-        continue;
+      if (!reader.reads_for_group(partition.topic)) continue;
       const GroupRef of = group_ref(reader.group);
       const auto* known = groups_.contains(of) ? &groups_.at(of).partitions : nullptr;
       const Partition* own = known != nullptr && known->contains(ref) ? &known->at(ref) : nullptr;
@@ -271,7 +270,7 @@ std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(
         const std::int64_t lag = own->end_at_first_commit - reading.first_position.value();
         if (reading.positioned_at <= own->first_commit && lag > greatest[of].records)
           greatest[of] = {lag, ref};
-      } else if (own == nullptr || !own->committed) {
+      } else if ((own == nullptr || !own->committed) && (reading.wanted || !reader.joins)) {
         // A real consumer's only commit may have been in a transaction that was aborted.
         if (reading.committed && reader.commit_topics.empty()) continue;
         add(of, ref, reading.start.value_or(state.find(ref)->ghost_start));

@@ -37,6 +37,7 @@ class GroupCosts {
     // Its first commit, if no note had told where the group began: real consumers have no notes.
     Instant first_commit = kNever;
     std::int64_t end_at_first_commit = 0;
+    bool ever_committed = false;
   };
   struct Lag {
     std::int64_t records = 0;

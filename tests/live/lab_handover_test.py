@@ -120,6 +120,16 @@ def test_observer_does_not_hide_what_a_reset_skips(first):
         expect(lab, {'offsets reset': 10})
 
 
+def test_first_offsets_from_a_tool_do_not_make_an_observer_part_of_the_group():
+    for start, count, skipped in (JOINS, 8, None), (5, 5, {'seek': 3}):
+        with Lab() as lab:
+            place(lab, range(10))
+            turn(lab, 'observer', 0, 10, commits=False, group='other')
+            lab.client('tool').commit(NO_MEMBER, 2)
+            turn(lab, 'first', start, count)
+            expect(lab, skipped)
+
+
 def test_offset_of_a_deleted_topic_skips_records_of_the_new_one():
     with Lab() as lab:
         half_read(lab)
