@@ -323,13 +323,14 @@ std::vector<PartitionRef> Manager::partitions() const {
   return refs;
 }
 
-bool Manager::throttles(PartitionRef ref) const {
+bool Manager::throttles(PartitionRef ref, Instant now) const {
   const Partition* partition = find(ref);
   if (partition == nullptr) return false;
   const TopicInfo& topic = partition->topic();
+  const Throttles& rates = state_->throttles;
   if (partition->leader() != nullptr)
-    return state_->throttles.leader.limits() && topic.throttled_as_leader.lists(ref.partition);
-  return state_->throttles.follower.limits() && topic.throttled_as_follower.lists(ref.partition);
+    return rates.leader.exceeded(now) && topic.throttled_as_leader.lists(ref.partition);
+  return rates.follower.exceeded(now) && topic.throttled_as_follower.lists(ref.partition);
 }
 
 void Manager::describe(StateVisitor& v) const {

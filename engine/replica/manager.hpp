@@ -145,8 +145,8 @@ class Manager {
   [[nodiscard]] const Partition* find(PartitionRef ref) const;
   // All replicas on this broker in order of their reference.
   [[nodiscard]] std::vector<PartitionRef> partitions() const;
-  // Whether a replication throttle applies to the replica in its present role.
-  [[nodiscard]] bool throttles(PartitionRef ref) const;
+  // Whether a replication throttle of the replica in its present role is exceeded.
+  [[nodiscard]] bool throttles(PartitionRef ref, Instant now) const;
   // Produce requests that wait to be answered.
   [[nodiscard]] std::size_t waiting_produces() const;
   // Produce requests that wait for longer than they asked to.

@@ -111,6 +111,17 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   return out;
 }
 
+// A throttled follower's rate moves around its limit, so the throttle is exceeded only at times.
+void join_throttled(std::vector<Phase>& phases) {
+  std::optional<NodeIndex> throttled;
+  for (Phase& phase : phases) {
+    Cause& cause = phase.cause;
+    if (cause.why == Why::kReplicationThrottle) throttled = cause.node;
+    if (cause.why == Why::kCatchingUp && cause.node == throttled)
+      cause.why = Why::kReplicationThrottle;
+  }
+}
+
 void sort_longest_first(std::vector<Impact::Reason>& reasons) {
   std::stable_sort(reasons.begin(), reasons.end(),
                    [](const auto& a, const auto& b) { return a.lasted > b.lasted; });
@@ -233,8 +244,8 @@ class ImpactFinder {
   }
 
   // REQUIRES: there are phases, and they follow each other without a gap.
-  void add_stretch(Impact::Wait& wait, const std::vector<Phase>& phases, PartyKind kind,
-                   bool open) const {
+  void add_stretch(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open) const {
+    join_throttled(phases);
     std::vector<Impact::Reason> reasons = summed(phases);
     sort_longest_first(reasons);
     wait.stretches.push_back(

@@ -86,7 +86,8 @@ std::optional<Cause> Blame::rejoining(const PartitionState& partition, NodeIndex
   if (!node || std::ssize(led->committed_isr()) < led->effective_min_isr()) return std::nullopt;
   const auto throttles = [&](NodeIndex one) {
     const replica::Manager* replicas = replicas_at(scene_, one);
-    return replicas != nullptr && replicas->throttles(partition.ref);
+    return replicas != nullptr &&
+           replicas->throttles(partition.ref, scene_.world.clock(one).monotonic);
   };
   const bool throttled = throttles(leader) || throttles(*node);
   return slow(*node).value_or(

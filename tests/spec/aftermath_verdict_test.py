@@ -133,6 +133,16 @@ class Followers(Case):
                               'replica.lag.time.max.ms')
             self.assertEqual((cause['node'], result['experiments'][0]['after_s']), ('broker-3', 0))
 
+    def test_a_throttle_that_is_not_exceeded_is_no_cause(self):
+        link = {'from': 'broker(1)', 'to': 'broker(3)', 'by': '400ms'}
+        faults = [{'at': '1s', 'throttle replication': {'topic': 't', 'limit': '1GB/s'}},
+                  {'at': '5s', 'for': '20s', 'stop': 'broker(3)'},
+                  {'at': '6s', 'for': '50s', 'latency': link}]
+        result = run(duration='70s', topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                     clients=[producer(**{'value size': 10000})], faults=faults)
+        self.wait(result, 'without_writes', 8, 11, 'follower catching up',
+                  'replica.lag.time.max.ms')
+
     def test_a_follower_with_a_slow_disk_leaves_the_isr_sooner(self):
         slow = {'at': '10s', 'for': '100s', 'disk slow': {'target': 'broker(3)', 'by': '2s'}}
         trial = experiment('replica.lag.time.max.ms', duration='160s', clients=[producer()],
