@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/prefetch.hpp"
 #include "sim/archive/block.hpp"
 
 namespace logarium::archive {
@@ -87,6 +88,9 @@ class PackedVector {
   [[nodiscard]] T back() const {
     ENSURE(!empty());
     return tail_.empty() ? packed_at(packed_ - 1) : tail_.end()[-1];
+  }
+  void prefetch_end() const {
+    if (!tail_.empty()) prefetch(tail_.end()[-1]);
   }
   // As std::partition_point; unpacks one chunk at most.
   template <class Predicate>

@@ -6,6 +6,11 @@
 #include "engine/base/ensure.hpp"
 
 namespace logarium::world {
+namespace {
+
+constexpr auto kUnindexed = [](const auto&, std::size_t) {};
+
+}  // namespace
 
 Slab& Slab::operator=(const Slab& other) {
   if (this == &other) return *this;
@@ -29,19 +34,34 @@ std::uint32_t Slab::take() {
   return slot;
 }
 
+// `placed` is called with each key that gets a new index.
+template <class Placed>
+void Scheduler::sift_up(Key* heap, std::size_t at, Key key, const Placed& placed) {
+  for (; at > 0 && before(key, heap[(at - 1) / 2]); at = (at - 1) / 2) {
+    placed(heap[at] = heap[(at - 1) / 2], at);
+  }
+  placed(heap[at] = key, at);
+}
+
+// The hole sinks to the bottom first, since that needs no branch which depends on the keys, and
+// most keys belong there.
+template <class Placed>
+void Scheduler::replace(std::vector<Key>& keys, std::size_t at, Key key, const Placed& placed) {
+  Key* const heap = keys.data();
+  const std::size_t size = keys.size();
+  for (std::size_t child = 2 * at + 1; child < size; child = 2 * at + 1) {
+    if (child + 1 < size) child += before(heap[child + 1], heap[child]) ? 1U : 0U;
+    placed(heap[at] = heap[child], at);
+    at = child;
+  }
+  sift_up(heap, at, key, placed);
+}
+
 Pending& Scheduler::push(Instant when) {
   const std::uint32_t slot = slab_.take();
   ENSURE(slot < kSlotMask);
-  const Key key{when, (sequence_++ << kSlotBits) | slot};
-  std::size_t at = heap_.size();
-  heap_.push_back(key);
-  while (at > 0) {
-    const std::size_t parent = (at - 1) / 2;
-    if (!before(key, heap_[parent])) break;
-    heap_[at] = heap_[parent];
-    at = parent;
-  }
-  heap_[at] = key;
+  heap_.emplace_back();
+  sift_up(heap_.data(), heap_.size() - 1, {when, (sequence_++ << kSlotBits) | slot}, kUnindexed);
   return slab_[slot];
 }
 
@@ -58,104 +78,35 @@ void Scheduler::move(std::vector<Move> moves) {
                  [](const Key& a, const Key& b) { return before(b, a); });
 }
 
-Scheduler::Due Scheduler::next() const {
-  const bool any_wake = !wake_heap_.empty();
-  if (heap_.empty()) {
-    if (!any_wake) return {};
-    return {wakes_at_[wake_heap_[0]].time, true, wake_heap_[0]};
-  }
-  const Key& top = heap_[0];
-  if (any_wake) {
-    const WakeKey& wake = wakes_at_[wake_heap_[0]];
-    if (before({wake.time, wake.order}, top)) return {wake.time, true, wake_heap_[0]};
-  }
-  return {top.time, false, static_cast<std::uint32_t>(top.order & kSlotMask)};
-}
-
 Pending& Scheduler::take(const Due& due) {
   ENSURE(!due.wake);
   const Key last = heap_.back();
   heap_.pop_back();
-  const std::size_t size = heap_.size();
-  if (size > 0) {
-    std::size_t at = 0;
-    while (true) {
-      std::size_t child = 2 * at + 1;
-      if (child >= size) break;
-      if (child + 1 < size && before(heap_[child + 1], heap_[child])) ++child;
-      if (!before(heap_[child], last)) break;
-      heap_[at] = heap_[child];
-      at = child;
-    }
-    heap_[at] = last;
-  }
+  if (!heap_.empty()) replace(heap_, 0, last, kUnindexed);
   return slab_[due.which];
 }
 
-void Scheduler::add_node() { wakes_at_.push_back({}); }
-
-bool Scheduler::wakes_before(std::uint32_t a, std::uint32_t b) const {
-  const WakeKey& x = wakes_at_[a];
-  const WakeKey& y = wakes_at_[b];
-  return x.time != y.time ? x.time < y.time : x.order < y.order;
+void Scheduler::add_node() {
+  ENSURE(wakes_.size() < kSlotMask);
+  wakes_.emplace_back();
 }
 
-void Scheduler::wake_place(std::uint32_t index, std::uint32_t node) {
-  wake_heap_[index] = node;
-  wakes_at_[node].heap_index = index;
-}
-
-void Scheduler::wake_up(std::uint32_t index) {
-  const std::uint32_t node = wake_heap_[index];
-  while (index > 0) {
-    const std::uint32_t parent = (index - 1) / 2;
-    if (!wakes_before(node, wake_heap_[parent])) break;
-    wake_place(index, wake_heap_[parent]);
-    index = parent;
+void Scheduler::move_wake(std::uint32_t node, Instant when) {
+  const auto placed = [wakes = wakes_.data()](const Key& key, std::size_t at) {
+    wakes[key.order & kSlotMask].heap_index = static_cast<std::uint32_t>(at);
+  };
+  NodeWake& wake = wakes_[node];
+  const Instant was = std::exchange(wake.time, when);
+  const Key key{when, (sequence_++ << kSlotBits) | node};
+  if (was == kNever) {
+    wake.heap_index = static_cast<std::uint32_t>(wake_heap_.size());
+    wake_heap_.emplace_back();
   }
-  wake_place(index, node);
-}
-
-void Scheduler::wake_down(std::uint32_t index) {
-  const std::uint32_t node = wake_heap_[index];
-  const auto size = static_cast<std::uint32_t>(wake_heap_.size());
-  while (true) {
-    std::uint32_t child = 2 * index + 1;
-    if (child >= size) break;
-    if (child + 1 < size && wakes_before(wake_heap_[child + 1], wake_heap_[child])) ++child;
-    if (!wakes_before(wake_heap_[child], node)) break;
-    wake_place(index, wake_heap_[child]);
-    index = child;
-  }
-  wake_place(index, node);
-}
-
-void Scheduler::set_wake(std::uint32_t node, Instant when) {
-  WakeKey& key = wakes_at_[node];
-  if (key.time == when) return;
-  const bool later = when > key.time;
-  key.time = when;
-  key.order = sequence_++ << kSlotBits;
-  if (when == kNever) {
-    const std::uint32_t hole = key.heap_index;
-    key.heap_index = kAbsent;
-    const std::uint32_t last = wake_heap_.back();
-    wake_heap_.pop_back();
-    if (last == node) return;
-    wake_place(hole, last);
-    wake_up(hole);
-    wake_down(wakes_at_[last].heap_index);
-    return;
-  }
-  if (key.heap_index == kAbsent) {
-    wake_heap_.push_back(node);
-    key.heap_index = static_cast<std::uint32_t>(wake_heap_.size() - 1);
-    wake_up(key.heap_index);
-  } else if (later) {
-    wake_down(key.heap_index);
-  } else {
-    wake_up(key.heap_index);
-  }
+  if (when < was) return sift_up(wake_heap_.data(), wake.heap_index, key, placed);
+  if (when != kNever) return replace(wake_heap_, wake.heap_index, key, placed);
+  const Key last = wake_heap_.back();
+  wake_heap_.pop_back();
+  if (wake.heap_index < wake_heap_.size()) replace(wake_heap_, wake.heap_index, last, placed);
 }
 
 }  // namespace logarium::world

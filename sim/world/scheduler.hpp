@@ -89,11 +89,16 @@ class Scheduler {
   // has happened already is left out. Takes time in the size of all that is pending.
   void move(std::vector<Move> moves);
   // The earliest; time is kNever when there is nothing. Removes nothing.
-  [[nodiscard]] Due next() const;
+  [[nodiscard]] Due next() const {
+    const bool wake = !wake_heap_.empty() && (heap_.empty() || before(wake_heap_[0], heap_[0]));
+    if (!wake && heap_.empty()) return {};
+    const Key& top = wake ? wake_heap_[0] : heap_[0];
+    return {top.time, wake, static_cast<std::uint32_t>(top.order & kSlotMask)};
+  }
   // Its time.
   [[nodiscard]] Instant next_time() const {
     const Instant once = heap_.empty() ? kNever : heap_[0].time;
-    return wake_heap_.empty() ? once : std::min(once, wakes_at_[wake_heap_[0]].time);
+    return wake_heap_.empty() ? once : std::min(once, wake_heap_[0].time);
   }
   // Takes the due thing out of the order; it stays where it is until release(). REQUIRES: due is
   // next() and not a wake-up.
@@ -102,39 +107,43 @@ class Scheduler {
   void release(const Due& due) { slab_.release(due.which); }
 
   // Sets, moves or (kNever) removes the node's wake-up. The same time again keeps its place.
-  void set_wake(std::uint32_t node, Instant when);
-  [[nodiscard]] Instant wake(std::uint32_t node) const { return wakes_at_[node].time; }
+  void set_wake(std::uint32_t node, Instant when) {
+    if (wakes_[node].time != when) move_wake(node, when);
+  }
+  [[nodiscard]] Instant wake(std::uint32_t node) const { return wakes_[node].time; }
   void add_node();
 
   [[nodiscard]] std::size_t size() const { return heap_.size() + wake_heap_.size(); }
 
  private:
-  static constexpr std::uint32_t kAbsent = 0xffffffff;
   static constexpr unsigned kSlotBits = 24;  // of a key: 16 million pending, 2^40 sequence numbers
   static constexpr std::uint64_t kSlotMask = (1ULL << kSlotBits) - 1;
 
   struct Key {
     Instant time;
-    std::uint64_t order = 0;  // sequence number above, slab slot below
+    std::uint64_t order = 0;  // sequence number above, slab slot or node below
   };
-  struct WakeKey {
+  struct NodeWake {
     Instant time = kNever;
-    std::uint64_t order = 0;
-    std::uint32_t heap_index = kAbsent;
+    std::uint32_t heap_index = 0;  // unless the time is kNever
   };
 
+  // Needs no branch. Unsigned, so that kNever does not overflow; no time is negative.
   [[nodiscard]] static bool before(const Key& a, const Key& b) {
-    return a.time != b.time ? a.time < b.time : a.order < b.order;
+    return static_cast<std::uint64_t>(a.time.ns) <
+           static_cast<std::uint64_t>(b.time.ns) + (a.order < b.order ? 1U : 0U);
   }
-  [[nodiscard]] bool wakes_before(std::uint32_t a, std::uint32_t b) const;
-  void wake_up(std::uint32_t index);
-  void wake_down(std::uint32_t index);
-  void wake_place(std::uint32_t index, std::uint32_t node);
+  // Both put `key` in the place of the key at `at`; the first requires that it is not later.
+  template <class Placed>
+  static void sift_up(Key* heap, std::size_t at, Key key, const Placed& placed);
+  template <class Placed>
+  static void replace(std::vector<Key>& keys, std::size_t at, Key key, const Placed& placed);
+  void move_wake(std::uint32_t node, Instant when);
 
   std::vector<Key> heap_;
   Slab slab_;
-  std::vector<std::uint32_t> wake_heap_;  // nodes
-  std::vector<WakeKey> wakes_at_;         // by node
+  std::vector<Key> wake_heap_;
+  std::vector<NodeWake> wakes_;  // by node
   std::uint64_t sequence_ = 1;
 };
 
