@@ -161,8 +161,9 @@ struct ClusterState::Folder {
   }
   void operator()(const note::Appended& n) const {
     const bool leads = n.role == note::Role::kLeader;
-    const ContentNumber sent = leads ? self.sends_.appended(at.event, n) : kNoContent;
     PartitionState& partition = self.partition(n.partition);
+    if (leads) partition.prefetch_logs();
+    const ContentNumber sent = leads ? self.sends_.appended(at.event, n) : kNoContent;
     ReplicaState& replica = self.replica(at, partition);
     const LogEntry entry{n.base, n.next, n.leader_epoch, sent, n.content, 0, at.event};
     if (leads) {

@@ -277,6 +277,8 @@ struct PartitionState : cluster::Partition {
     }
     return nullptr;
   }
+  // Prefetches what the replication of a new batch will read.
+  void prefetch_logs() const;
   // The replica that took office last, also after its deletion. Null when there is none.
   [[nodiscard]] const ReplicaState* last_leader() const;
   // If that is the replica of `id`, a deleted topic is judged by its log as it is now.

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/base/flat_map.hpp"
 #include "engine/base/note_client.hpp"
 #include "engine/client/client_node.hpp"
 #include "sim/checkers/base_checker.hpp"
@@ -31,7 +32,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     if (state.groups().all().empty()) return;
     const GroupState* group = state.groups().group_of(at.node);
     if (group == nullptr) return;
-    delivered_[{group->ref, note.get<note::Delivered>().partition}] = at.time;
+    delivered_[group->ref].get(note.get<note::Delivered>().partition).value = at.time;
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -158,10 +159,10 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const TransactionLedger& ledger = c.state.transactions();
       if (ledger.next_visible(*records, std::max(next, Offset(0))) >= ledger.stable_end(*records))
         continue;
-      const auto last = delivered_.find({c.group.ref, partition.ref});
-      const Instant since =
-          std::max({last == delivered_.end() ? Instant{0} : last->second, records->changed,
-                    last_written(*records), c.coordinated_since});
+      const auto own = delivered_.find(c.group.ref);
+      const Instant* last = own == delivered_.end() ? nullptr : own->second.find(partition.ref);
+      const Instant since = std::max({last == nullptr ? Instant{0} : *last, records->changed,
+                                      last_written(*records), c.coordinated_since});
       if (!overdue(c.moment, since, c.bounds.progress)) continue;
       std::optional<Excuse> excuse;
       if (records->misled()) excuse = Excuse::kCorruptHeader;
@@ -210,7 +211,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
   }
 
   // When a member was last given records, by group and partition.
-  std::map<std::pair<GroupRef, PartitionRef>, Instant> delivered_;
+  std::map<GroupRef, FlatMap<PartitionRef, Instant>> delivered_;
 };
 
 }  // namespace

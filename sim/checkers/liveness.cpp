@@ -101,15 +101,6 @@ const server::ServerNode* server_at(const world::World& world, NodeIndex node) {
   return dynamic_cast<const server::ServerNode*>(world.node(node));
 }
 
-bool has_dynamic_configs(const world::World& world, NodeIndex node) {
-  constexpr auto kBroker = metadata::ResourceType::kBroker;
-  const server::ServerNode* server = server_at(world, node);
-  const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
-  return image != nullptr &&
-         !(image->config(kBroker, "").empty() &&
-           image->config(kBroker, std::to_string(world.node_id(node).value())).empty());
-}
-
 ServerConfig config_in_force(const world::World& world, NodeIndex node) {
   constexpr auto kBroker = metadata::ResourceType::kBroker;
   const server::ServerNode& server = *server_at(world, node);

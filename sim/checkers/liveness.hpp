@@ -58,8 +58,6 @@ struct LivenessBounds {
 [[nodiscard]] metadata::ImageRef controllers_image(const ClusterState& state,
                                                    const world::World& world);
 
-// Whether a server runs there whose metadata has dynamic configs for it.
-[[nodiscard]] bool has_dynamic_configs(const world::World& world, NodeIndex node);
 // The server's configs, with the dynamic ones of its metadata. REQUIRES: a server runs there.
 [[nodiscard]] ServerConfig config_in_force(const world::World& world, NodeIndex node);
 

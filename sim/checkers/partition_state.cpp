@@ -5,6 +5,7 @@
 
 #include "engine/base/hash.hpp"
 #include "engine/base/note_values.hpp"
+#include "engine/base/prefetch.hpp"
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/checkers/names.hpp"
 
@@ -92,6 +93,13 @@ bool PartitionState::same_up_to(const LogEntries& one, const LogEntry& last,
   const LogEntry first = first_of(one), other_first = first_of(other);
   return chain_after({}, 0, first) == chain_after({}, 0, other_first) &&
          last.chain - first.chain == other_last.chain - other_first.chain;
+}
+
+void PartitionState::prefetch_logs() const {
+  prefetch(*this);
+  for (const ReplicaState& replica : states) prefetch(replica);
+  ghost.prefetch_end();
+  for (const ReplicaState& replica : states) replica.entries.prefetch_end();
 }
 
 bool PartitionState::commits(const ReplicaState& replica) const {

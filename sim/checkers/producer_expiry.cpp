@@ -6,10 +6,12 @@
 #include "engine/base/note_host.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/protocol/error_code.hpp"
+#include "engine/server/server_node.hpp"
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/stored_batch.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -112,17 +114,31 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
 
 bool ProducerExpiry::may_have_expired(const world::World& world, const EventAt& at,
                                       std::int64_t timestamp_ms) const {
-  const BrokerConfig* config = broker_config_at(world, at.node);
-  if (config == nullptr) return false;
+  const std::optional<std::int64_t> limit_ms = expiration_ms(world, at.node);
+  if (!limit_ms) return false;
   WallTime latest = at.clocks.wall;  // that its clock can have shown
   if (const auto ahead = most_ahead_.find(at.node); ahead != most_ahead_.end())
     latest = std::max(latest, WallTime{at.time.ns + ahead->second.ns});
-  // Asked at every append, and config_in_force() copies all configs.
-  const std::int64_t limit_ms =
-      has_dynamic_configs(world, at.node)
-          ? config_in_force(world, at.node).broker.producer_id_expiration_ms
-          : config->producer_id_expiration_ms;
-  return latest.unix_ms() - timestamp_ms >= limit_ms;
+  return latest.unix_ms() - timestamp_ms >= *limit_ms;
+}
+
+// Asked at every append, and config_in_force() copies all configs.
+std::optional<std::int64_t> ProducerExpiry::expiration_ms(const world::World& world,
+                                                          NodeIndex node) const {
+  const server::ServerNode* server = server_at(world, node);
+  const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
+  if (image == nullptr) {
+    const BrokerConfig* config = broker_config_at(world, node);
+    return config == nullptr ? std::nullopt : std::optional(config->producer_id_expiration_ms);
+  }
+  if (expirations_.size() <= node.value()) expirations_.resize(node.value() + 1);
+  Expiration& known = expirations_[node.value()];
+  const Incarnation incarnation = world.incarnation(node);
+  if (known.incarnation != incarnation || !image->configs().same_object(known.configs)) {
+    known = {incarnation, image->configs(),
+             config_in_force(world, node).broker.producer_id_expiration_ms};
+  }
+  return known.ms;
 }
 
 bool ProducerExpiry::explains(PartitionRef partition, const LogEntry& entry) const {

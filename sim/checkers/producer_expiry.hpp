@@ -5,10 +5,13 @@
 // read. Part of ClusterState.
 
 #include <map>
+#include <optional>
 #include <set>
 #include <tuple>
+#include <vector>
 
 #include "engine/base/note.hpp"
+#include "engine/metadata/image.hpp"
 #include "sim/checkers/verdict.hpp"
 
 namespace logarium::world {
@@ -33,6 +36,17 @@ class ProducerExpiry {
                                       std::int64_t timestamp_ms) const;
 
  private:
+  // producer.id.expiration.ms of one process under these dynamic configs.
+  struct Expiration {
+    std::optional<Incarnation> incarnation;
+    metadata::Image::Configs configs;
+    std::int64_t ms = 0;
+  };
+  // Empty when no broker runs there.
+  [[nodiscard]] std::optional<std::int64_t> expiration_ms(const world::World& world,
+                                                          world::NodeIndex node) const;
+
+  mutable std::vector<Expiration> expirations_;  // by node
   std::set<std::tuple<PartitionRef, LeaderEpoch, Offset>> retries_;
   // The most that a node's wall clock was ever ahead of the world's, for clocks that were changed.
   std::map<world::NodeIndex, Duration> most_ahead_;

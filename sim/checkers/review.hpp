@@ -9,12 +9,15 @@
 #include <span>
 #include <vector>
 
+#include "engine/base/note_cluster.hpp"
 #include "sim/checkers/checker.hpp"
 
 namespace logarium::checkers {
 
 class Review {
  public:
+  // The only notes before which a review can be due.
+  static constexpr NoteSet kInterests = NoteSet::of<note::TopicDeleted, note::BecameLeader>();
   // REQUIRES: `state` does not hold the note yet.
   [[nodiscard]] static bool is_due(const ClusterState& state, const EventAt& at, const Note& note);
   // O(history). It does nothing when reviews come so often that their cost would not be linear.

@@ -20,19 +20,21 @@ namespace logarium::checkers {
 
 Suite::Suite() : Suite(all_checkers()) {}
 
-Suite::Suite(std::vector<std::unique_ptr<Checker>> checkers)
-    : checkers_(std::move(checkers)), last_called_(checkers_.size()) {
+Suite::Suite(std::vector<std::unique_ptr<Checker>> checkers) : checkers_(std::move(checkers)) {
   auto index = std::make_shared<Interests>();
   for (std::size_t i = 0; i < checkers_.size(); ++i) {
-    if (checkers_[i]->judges_whole_events()) index->whole_events.push_back(i);
-    if (checkers_[i]->looks_at_nodes()) index->looking.push_back(i);
+    const auto add_to = [&](Interests::OfNote& wanted_by) {
+      wanted_by.checkers.push_back(i);
+      if (checkers_[i]->judges_whole_events() || checkers_[i]->looks_at_nodes())
+        wanted_by.finishing.push_back(i);
+    };
     if (checkers_[i]->watches_group_steps()) index->group_steps.push_back(i);
     const NoteSet interests = checkers_[i]->interests();
     const NoteSet of_leaders_only = checkers_[i]->of_leaders_only();
     for (std::size_t kind = 0; kind < kNoteKindsMax; ++kind) {
       if (!interests.has(kind)) continue;
-      index->all[kind].push_back(i);
-      if (!of_leaders_only.has(kind)) index->in_followers[kind].push_back(i);
+      add_to(index->all[kind]);
+      if (!of_leaders_only.has(kind)) add_to(index->in_followers[kind]);
     }
   }
   interests_ = std::move(index);
@@ -41,7 +43,6 @@ Suite::Suite(std::vector<std::unique_ptr<Checker>> checkers)
 Suite::Suite(const Suite& other)
     : state_(other.state_),
       interests_(other.interests_),
-      last_called_(other.last_called_),
       results_(other.results_),
       findings_(other.findings_),
       review_(other.review_),
@@ -186,26 +187,29 @@ void Suite::hear_of_input(const world::World& world, const world::EventView& eve
   } else if (std::get_if<CommandInput>(event.input) == nullptr) {
     return;
   }
-  if (state_.node(event.node).kind == world::NodeKind::kClient) return;
   for (const auto& checker : checkers_) {
     checker->on_request({event.number, event.time, event.node}, *event.input);
   }
 }
 
-void Suite::on_event(const world::World& world, const world::EventView& event) {
+void Suite::hear_of_server_step(const world::World& world, const world::EventView& event) {
   hear_of_input(world, event);
   if (!world.options().security.super_user.empty() && event.input != nullptr &&
-      !state_.has_zookeeper() && world.kind(event.node) != world::NodeKind::kClient) {
+      !state_.has_zookeeper()) {
     for (const auto& checker : checkers_) checker->on_secured_step(world, event, findings_);
   }
-  if (state_.groups().offsets_topic() && !quorum_memory_.lost() &&
-      state_.node(event.node).kind != world::NodeKind::kClient) {
+  if (state_.groups().offsets_topic() && !quorum_memory_.lost()) {
     for (const std::size_t i : interests_->group_steps) {
       checkers_[i]->on_group_step(state_, world, event, findings_);
     }
   }
+}
+
+void Suite::on_event(const world::World& world, const world::EventView& event) {
+  const bool of_client = state_.node(event.node).kind == world::NodeKind::kClient;
+  if (!of_client) hear_of_server_step(world, event);
   if (!event.effects->notes.empty()) hear_of_notes(world, event);
-  if (!state_.groups().all().empty()) hear_of_fatal_error(event);
+  if (of_client && !state_.groups().all().empty()) hear_of_fatal_error(event);
 }
 
 void Suite::hear_of_notes(const world::World& world, const world::EventView& event) {
@@ -215,6 +219,7 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
     std::erase_if(promises_due_,
                   [&](Uuid topic) { return learn_promise(world, event.node, topic); });
   };
+  finishing_.clear();
   // A controller may elect by a new config before any broker has read it.
   if (state_.has_zookeeper() && state_.node(event.node).controls()) {
     learn_changed_promises(world, event.node);
@@ -223,7 +228,8 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
   for (const Note& note : event.effects->notes) {
     if (state_.outdated(at, note)) continue;
     if (note.is<note::MemberJoined>()) hear_of_member(world, event.node);
-    if (!quorum_memory_.lost() && Review::is_due(state_, at, note))
+    if (Review::kInterests.has(note.index()) && !quorum_memory_.lost() &&
+        Review::is_due(state_, at, note))
       review_.run(checkers_, state_, world, at);
     state_.apply(at, note);
     if (note.is<note::FaultBegan>()) state_.set_rot(event.node, world.rotten(event.node));
@@ -239,21 +245,20 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
       }
     }
     if (quorum_memory_.lost()) continue;
-    const auto& wanted_by = told_by_follower(note) ? interests_->in_followers : interests_->all;
-    for (const std::size_t i : wanted_by[note.index()]) {
+    const Interests::OfNote& wanted_by =
+        (told_by_follower(note) ? interests_->in_followers : interests_->all)[note.index()];
+    for (const std::size_t i : wanted_by.checkers)
       checkers_[i]->on_note(state_, at, note, findings_);
-      last_called_[i] = at.event;
+    for (const std::size_t i : wanted_by.finishing) {
+      const auto place = std::ranges::lower_bound(finishing_, i);
+      if (place == finishing_.end() || *place != i) finishing_.insert(place, i);
     }
     if (kOfPromises.has(note.index())) hear_of_promises(world, event.node, note);
   }
   // A topic's partitions are told of after the topic.
   if (!promises_due_.empty()) learn_due();
-  for (const std::size_t i : interests_->whole_events) {
-    if (last_called_[i] == at.event) checkers_[i]->after_event(state_, at, findings_);
-  }
-  for (const std::size_t i : interests_->looking) {
-    if (last_called_[i] == at.event) checkers_[i]->look(state_, world, at, findings_);
-  }
+  for (const std::size_t i : finishing_) checkers_[i]->after_event(state_, at, findings_);
+  for (const std::size_t i : finishing_) checkers_[i]->look(state_, world, at, findings_);
 }
 
 void Suite::check_fully(const world::World& world, const Moment& moment) {

@@ -47,6 +47,7 @@ class Suite {
   [[nodiscard]] const std::vector<PropertyResult>& results() const { return results_; }
 
  private:
+  void hear_of_server_step(const world::World& world, const world::EventView& event);
   void hear_of_input(const world::World& world, const world::EventView& event);
   void hear_of_fatal_error(const world::EventView& event);
   void hear_of_notes(const world::World& world, const world::EventView& event);
@@ -62,11 +63,15 @@ class Suite {
   // Places among the checkers, ascending. Copies of a suite share them.
   struct Interests {
     using Places = std::vector<std::size_t>;
-    std::array<Places, kNoteKindsMax> all, in_followers;  // by kind of note
-    Places whole_events, looking, group_steps;
+    struct OfNote {
+      Places checkers;
+      Places finishing;  // those of them that have an after_event() or a look()
+    };
+    std::array<OfNote, kNoteKindsMax> all, in_followers;  // by kind of note
+    Places group_steps;
   };
   std::shared_ptr<const Interests> interests_;
-  std::vector<std::uint64_t> last_called_;  // by checker: the event of its last note
+  Interests::Places finishing_;  // of this event's notes, ascending
   std::vector<PropertyResult> results_;
   Findings findings_;
   Review review_;

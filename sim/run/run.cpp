@@ -72,13 +72,12 @@ void Run::State::on_event(const world::EventView& event) {
   if (event.broken) return;
   suite.on_event(world, event);
   const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
-  hindrances.on_event(event);
-  group_costs.on_event(world, suite.state(), event, [this](GroupRef group, Uuid topic) {
-    return group_reads(world, driver, suite.state(), group, topic);
-  });
+  const bool has_notes = !event.effects->notes.empty();
+  if (has_notes || hindrances.watches_quotas()) hindrances.on_event(event);
+  group_costs.on_event(world, suite.state(), event, reads);
   feed.on_event(scene, event);
   causes.on_event(scene, event, hindrances.watches_quotas());
-  if (!event.effects->notes.empty()) milestones.on_event(scene, event);
+  if (has_notes) milestones.on_event(scene, event);
   if (causes.due(event.time)) look_at_waits();
 }
 
@@ -91,6 +90,9 @@ void Run::State::look_at_waits() {
 
 // The checkers see an event first, then the driver, which may plan a fault because of it.
 void Run::State::watch() {
+  reads = [this](GroupRef group, Uuid topic) {
+    return group_reads(world, driver, suite.state(), group, topic);
+  };
   world.add_observer(*this);
   world.add_observer(driver);
 }
