@@ -1,6 +1,7 @@
 #include "engine/base/bytes.hpp"
 
 #include <algorithm>
+#include <cstring>
 
 #include "engine/base/ensure.hpp"
 
@@ -23,7 +24,10 @@ Bytes::Bytes(std::shared_ptr<const std::byte[]> storage, std::size_t size) {
 }
 
 Bytes Bytes::copy_of(ByteView source) {
-  return Bytes(std::vector<std::byte>(source.begin(), source.end()));
+  if (source.empty()) return {};
+  auto storage = std::make_shared_for_overwrite<std::byte[]>(source.size());
+  std::memcpy(storage.get(), source.data(), source.size());
+  return {std::move(storage), source.size()};
 }
 
 Bytes Bytes::slice(std::size_t from, std::size_t length) const {

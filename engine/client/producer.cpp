@@ -3,6 +3,7 @@
 #include "engine/client/producer.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace logarium::client {
 namespace {
@@ -169,11 +170,12 @@ bool Producer::hurried() const {
   return closing_ || !flushes_.empty() || (transactions_ && transactions_->committing());
 }
 
-protocol::BatchBuilder Producer::new_builder() const {
+protocol::BatchBuilder Producer::new_builder() {
   protocol::BatchOptions options;
   options.codec = codec_;
   if (transactions_) options.kind = protocol::BatchOptions::Kind::kTransactional;
-  return protocol::BatchBuilder(options);
+  spare_.restart(options);
+  return std::exchange(spare_, {});
 }
 
 std::uint32_t Producer::topic_index(const std::string& name) {

@@ -143,7 +143,7 @@ class Producer {
   void reject(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error);
   void refuse_line(Context& c, ErrorCode error);
   void give_up_all(Context& c, ErrorCode error);
-  [[nodiscard]] protocol::BatchBuilder new_builder() const;
+  [[nodiscard]] protocol::BatchBuilder new_builder();
   // What a batch of this size counts as: see ProducerConfig::record_weight.
   [[nodiscard]] std::int64_t weighed(std::int64_t batch_bytes) const {
     constexpr auto kHeader = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
@@ -218,7 +218,9 @@ class Producer {
   std::vector<TopicState> topics_;  // in order of first use; few
   std::vector<PartitionQueue> partitions_;
   std::vector<std::optional<std::uint32_t>> loads_;  // of the last draw, kept for its memory
+  protocol::BatchBuilder spare_;  // of the last batch that was built, kept for its memory
   Ring<InLine> line_;
+  bool lanes_idle_ = true;             // none has a ready partition, or is marked as stalled
   std::vector<Lane> lanes_;            // ascending nodes
   std::vector<std::uint32_t> strays_;  // partitions with something to send but without a leader
   std::vector<Due> due_;               // a heap, earliest first

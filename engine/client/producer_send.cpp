@@ -55,6 +55,7 @@ void Producer::list(Context& c, std::uint32_t slot) {
   queue.listed = true;
   if (const auto leader = leader_of(c, queue)) {
     lane_of(*leader).ready.push_back(slot);
+    lanes_idle_ = false;
   } else {
     strays_.push_back(slot);
     c.metadata.request_update(c.port);
@@ -91,10 +92,14 @@ bool Producer::sendable(const PartitionQueue& queue, const PartitionInfo& info, 
 }
 
 void Producer::drain(Context& c) {
-  if (!may_send()) return;
+  if (!may_send() || std::exchange(lanes_idle_, true)) return;
+  const auto idle = [](const Lane& one) {
+    return one.ready.empty() && one.stalled_since == kNever;
+  };
   for (std::size_t lane = 0; lane < lanes_.size(); ++lane) {
-    while (send_one(c, lane)) {
+    while (!idle(lanes_[lane]) && send_one(c, lane)) {
     }
+    if (!idle(lanes_[lane])) lanes_idle_ = false;
   }
 }
 
@@ -168,7 +173,7 @@ void Producer::prepare(PartitionQueue& queue, OutBatch& batch) {
   if (batch.built && (batch.has_sequence() || !config_.enable_idempotence)) return;
   if (!config_.enable_idempotence) {
     batch.built = batch.builder.build();
-    batch.builder = {};
+    spare_ = std::exchange(batch.builder, {});
     return;
   }
   if (queue.identity != identity_) {
@@ -182,7 +187,7 @@ void Producer::prepare(PartitionQueue& queue, OutBatch& batch) {
     batch.stamp(identity_, sequence);
   } else {
     batch.built = batch.builder.build(identity_.id, identity_.epoch, sequence);
-    batch.builder = {};
+    spare_ = std::exchange(batch.builder, {});
   }
   queue.next_sequence = advance(sequence, batch.records());
 }

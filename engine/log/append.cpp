@@ -5,6 +5,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/mark.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/base/prefetch.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/log/checkpoint.hpp"
 #include "engine/log/io.hpp"
@@ -41,6 +42,18 @@ std::int64_t roll_ms(const Config& config) {
 }  // namespace
 
 // ---- appending ----------------------------------------------------------------------------------
+
+void Log::prefetch_for_append(ProducerId producer) const {
+  if (segments_.empty()) return;
+  prefetch(segments_.active());
+  if (!epochs_.entries().empty()) prefetch(epochs_.entries().back());
+  if (!tail_.empty()) {
+    prefetch(tail_.entries().front());
+    prefetch(tail_.entries().back());
+  }
+  const auto& producers = producers_.producers();
+  if (const auto known = producers.find(producer); known != producers.end()) prefetch(*known);
+}
 
 Appended Log::append_as_leader(StepContext& ctx, protocol::Batch batch, LeaderEpoch epoch) {
   ENSURE(ready());

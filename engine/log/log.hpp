@@ -88,6 +88,8 @@ class Log {
   [[nodiscard]] bool has_events() const { return !events_.empty(); }
 
   // ---- append -------------------------------------------------------------------------------
+  // Prefetches what an append of this producer's batch will read.
+  void prefetch_for_append(ProducerId producer) const;
   // Appends at pending_end() in `epoch`. The batch has passed admit() and
   // check_producer(). With LogAppendTime its timestamps are replaced by the step's wall clock.
   // An epoch above the latest known one is noted in the epoch cache. REQUIRES: ready().

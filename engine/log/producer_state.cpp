@@ -1,6 +1,7 @@
 #include "engine/log/producer_state.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
@@ -179,7 +180,7 @@ bool ProducerState::reaches(Offset end) const {
 }
 
 void ProducerState::expire(std::int64_t now_ms, std::int64_t expiration_ms) {
-  const std::size_t expired = std::erase_if(producers_, [&](const auto& p) {
+  const std::size_t expired = producers_.erase_if([&](const auto& p) {
     const ProducerEntry& entry = p.second;
     return !entry.transaction_first && entry.last_timestamp_ms <= now_ms - expiration_ms;
   });
@@ -223,6 +224,7 @@ Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
     return Error{"the producer snapshot's length does not fit its number of entries"};
   }
   ProducerState state;
+  std::map<ProducerId, ProducerEntry> entries;  // Kafka writes them in any order
   for (std::size_t at = kEntriesAt + 4; at < bytes.size(); at += kEntryBytes) {
     ProducerEntry entry;
     entry.epoch = ProducerEpoch(get_big_endian<std::int16_t>(bytes, at + 8));
@@ -241,10 +243,11 @@ Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
     const ProducerId producer(get_big_endian<std::int64_t>(bytes, at));
     if (first >= 0) state.begin_transaction(entry, {Offset(first), producer});
     if (first >= 0 || entry.coordinator_epoch >= 0) state.transactions_end_ = end;
-    if (!state.producers_.emplace(producer, entry).second) {
+    if (!entries.emplace(producer, entry).second) {
       return Error{"the producer snapshot names a producer twice"};
     }
   }
+  for (const auto& [producer, entry] : entries) state.producers_[producer] = entry;
   return state;
 }
 

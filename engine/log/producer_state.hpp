@@ -7,7 +7,6 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <variant>
 #include <vector>
@@ -15,6 +14,7 @@
 #include "engine/base/bytes.hpp"
 #include "engine/base/ids.hpp"
 #include "engine/base/result.hpp"
+#include "engine/base/sorted_map.hpp"
 #include "engine/config/rule_set.hpp"
 #include "engine/log/aborted_index.hpp"
 #include "engine/log/box.hpp"
@@ -102,7 +102,7 @@ class ProducerState {
   void expire(std::int64_t now_ms, std::int64_t expiration_ms);
   void clear() { *this = {}; }
 
-  [[nodiscard]] const std::map<ProducerId, ProducerEntry>& producers() const { return producers_; }
+  [[nodiscard]] const SortedMap<ProducerId, ProducerEntry>& producers() const { return producers_; }
   [[nodiscard]] const Unstable& unstable() const;
   // Kafka's snapshot file: version 1, CRC-32C, one entry with its last batch per producer.
   [[nodiscard]] Bytes encode() const;
@@ -114,7 +114,7 @@ class ProducerState {
   void begin_transaction(ProducerEntry& entry, const Unstable::Transaction& transaction);
   TransactionStep end_transaction(ProducerEntry& entry, const protocol::Batch& batch);
 
-  std::map<ProducerId, ProducerEntry> producers_;
+  SortedMap<ProducerId, ProducerEntry> producers_;
   Box<Unstable> unstable_;   // from the first transaction on
   Offset transactions_end_;  // no batch or marker of a transaction ends above
 };

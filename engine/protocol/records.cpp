@@ -143,14 +143,20 @@ Batch BatchBuilder::build() {
   header.producer_epoch = options_.producer_epoch;
   header.base_sequence = options_.base_sequence;
   header.record_count = count_;
-  std::vector<std::byte> payload =
-      options_.codec == Codec::kNone ? std::move(records_) : compress(options_.codec, records_);
-  // Batches live long in logs and simulated files: what growth left over goes back.
-  payload.shrink_to_fit();
-  Batch batch(header, Bytes(std::move(payload)));
+  // Batches live long in logs and simulated files, so the payload is a copy of the exact size.
+  Batch batch(header, options_.codec == Codec::kNone
+                          ? Bytes::copy_of(records_)
+                          : Bytes::copy_of(compress(options_.codec, records_)));
   batch.crc = batch.computed_crc();
-  *this = BatchBuilder(options_);
+  restart(options_);
   return batch;
+}
+
+void BatchBuilder::restart(BatchOptions options) {
+  std::vector<std::byte> buffer = std::move(records_);
+  buffer.clear();
+  *this = BatchBuilder(options);
+  records_ = std::move(buffer);
 }
 
 Batch BatchBuilder::build(ProducerId id, ProducerEpoch epoch, Sequence base_sequence) {

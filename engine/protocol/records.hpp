@@ -62,6 +62,8 @@ class BatchBuilder {
   [[nodiscard]] Batch build();
   // The same with producer state known only now (a producer stamps when it sends).
   [[nodiscard]] Batch build(ProducerId id, ProducerEpoch epoch, Sequence base_sequence);
+  // Begins an empty batch, and keeps the buffer for it.
+  void restart(BatchOptions options);
 
  private:
   BatchOptions options_;

@@ -30,6 +30,12 @@ PartAt Serving::add_part(const Interest& interest) {
 }
 
 std::optional<std::uint32_t> Session::find(const InterestName& name) const {
+  // A fetch mostly names the partitions of the last response, which are still dirty.
+  constexpr std::size_t kTriedMax = 4;
+  for (std::size_t i = 0; i < std::min(dirty.size(), kTriedMax); ++i) {
+    const Interest& interest = interests[dirty[i]];
+    if (interest.ref == name.ref && interest.topic == name.topic) return dirty[i];
+  }
   const auto at = index.find(name);
   return at == index.end() ? std::nullopt : std::optional(at->second);
 }

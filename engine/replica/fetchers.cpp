@@ -4,6 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/mark.hpp"
+#include "engine/base/prefetch.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/log/validation.hpp"
@@ -170,9 +171,13 @@ void Fetchers::on_fetcher_backoff(std::uint32_t index) {
 
 void Fetchers::take(Env& env, std::uint32_t index, PartitionRef ref, const Data& data) {
   const auto slot = env.replicas.find(ref);
-  Fetcher::Entry* entry = slot ? fetchers_[index].find(*slot) : nullptr;
-  if (entry == nullptr) return;
+  if (!slot) return;
   const Partition& partition = env.replicas.get(*slot);
+  prefetch(partition);
+  Fetcher::Entry* entry = fetchers_[index].find(*slot);
+  if (entry == nullptr) return;
+  if (data.records && !data.records->empty())
+    partition.log().prefetch_for_append(data.records->front().producer_id);
   const Follower* follower = partition.follower();
   if (follower == nullptr || !partition.log().ready()) return;
   const Rules& rules = env.setup.rules;

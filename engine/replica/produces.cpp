@@ -4,6 +4,7 @@
 
 #include "engine/base/mark.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/base/prefetch.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/log/validation.hpp"
@@ -74,7 +75,9 @@ void Produces::start(Env& env, Operation operation, Duration timeout) {
 
 void Produces::append(Env& env, Operation& operation, Part& part,
                       const protocol::Records& records) {
+  prefetch(env.replicas.get(*part.slot));
   Partition* partition = env.replicas.edit(*part.slot);
+  partition->log().prefetch_for_append(records.front().producer_id);
   auto& answered =
       operation.response.responses[part.topic_at].partition_responses[part.partition_at];
   const ErrorCode error = append_to(env, *partition, operation, part, records);

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
-#include <vector>
+#include <memory>
+#include <span>
 
 namespace logarium::workload {
 namespace {
@@ -22,7 +23,8 @@ constexpr auto kFiller = [] {
 
 Bytes make_value(Uid uid, std::size_t size) {
   ENSURE(size >= kUidBytes);
-  std::vector<std::byte> value(size);
+  auto storage = std::make_shared_for_overwrite<std::byte[]>(size);
+  const std::span value(storage.get(), size);
   for (std::size_t i = 0; i < kUidBytes; ++i) {
     value[i] = static_cast<std::byte>(uid >> (8 * (kUidBytes - 1 - i)));
   }
@@ -32,7 +34,7 @@ Bytes make_value(Uid uid, std::size_t size) {
     std::memcpy(value.data() + at, kFiller.data() + from, length);
     at += length;
   }
-  return Bytes(std::move(value));
+  return {std::move(storage), size};
 }
 
 std::optional<Uid> read_value(ByteView value) {
