@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/metadata/partition.hpp"
 #include "sim/import/configs.hpp"
 #include "sim/import/servers.hpp"
 
@@ -28,7 +29,7 @@ void settle_sizes(Facts& facts) {
   constexpr std::int64_t kBytesMin = 8, kBytesMax = 900'000;  // below max.request.size
   const Properties servers = common_config(facts);
   for (auto& [name, topic] : facts.topics) {
-    if (name == kOffsetsTopic) continue;
+    if (metadata::is_internal(name)) continue;
     if (topic.record_bytes && !is_compacted(topic, servers)) {
       topic.record_bytes = std::clamp(*topic.record_bytes, kBytesMin, kBytesMax);
       facts.notes.add(Notes::Kind::kAssumed,
@@ -54,7 +55,7 @@ void add_producers(Facts& facts, std::set<std::string>& names, std::vector<scena
                          facts.producer_config.value_or(Properties{}), facts.notes);
   settle_sizes(facts);
   for (const auto& [name, topic] : facts.topics) {
-    if (name == kOffsetsTopic) continue;
+    if (metadata::is_internal(name)) continue;
     scenario::Client& client = out.emplace_back();
     client.name = unique_name(name + "-producer", names);
     client.topic = name;
@@ -114,10 +115,16 @@ void configure_members(const std::string& id, Facts& facts, scenario::Client& cl
 }
 
 // Why the scenario cannot have the group; empty when it can.
-std::string_view without_members(Facts& facts, GroupFacts& group) {
-  if (group.members.empty() && group.member_count == 0) return "groups without members";
+std::string_view without_members(Facts& facts, const std::string& id, GroupFacts& group) {
+  if (group.members.empty() && group.member_count == 0) {
+    if (!group.rebalancing) return "groups without members";
+    group.member_count = 2;
+    facts.notes.add(Notes::Kind::kAssumed, "2 members in groups that were rebalancing", id);
+  }
+  // No member has a partition during a rebalance.
+  if (group.topics.empty()) group.topics = group.committed;
   std::erase_if(group.topics, [&facts](const std::string& topic) {
-    return topic == kOffsetsTopic || !facts.topics.contains(topic);
+    return metadata::is_internal(topic) || !facts.topics.contains(topic);
   });
   return group.topics.empty() ? "groups that are not known to read an imported topic" : "";
 }
@@ -134,7 +141,7 @@ void add_groups(Facts& facts, std::set<std::string>& names, std::vector<scenario
       notes.add(Notes::Kind::kLeftOut, "client properties of groups that do not exist", id);
   }
   for (auto& [id, group] : facts.groups) {
-    if (const std::string_view why = without_members(facts, group); !why.empty()) {
+    if (const std::string_view why = without_members(facts, id, group); !why.empty()) {
       notes.add(Notes::Kind::kLeftOut, std::string(why), id);
       continue;
     }

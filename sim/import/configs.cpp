@@ -60,6 +60,12 @@ bool is_simulated(ConfigKind kind, const std::string& name) {
 
 bool is_placeholder(const std::string& value) { return value.find("${") != std::string::npos; }
 
+bool is_of_controllers(std::string_view name) {
+  return name == "broker.session.timeout.ms" || name == "auto.leader.rebalance.enable" ||
+         name.starts_with("controller.") || name.starts_with("leader.imbalance.") ||
+         name.starts_with("unclean.leader.") || name.starts_with("metadata.");
+}
+
 Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes) {
   constexpr Notes::Kind kLeftOut = Notes::Kind::kLeftOut;
   Properties out;

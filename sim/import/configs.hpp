@@ -13,6 +13,9 @@ namespace logarium::importer {
 // Whether the value has a ${NAME} in it.
 [[nodiscard]] bool is_placeholder(const std::string& value);
 
+// Whether controllers read it; their other configs do not reach brokers.
+[[nodiscard]] bool is_of_controllers(std::string_view name);
+
 [[nodiscard]] Properties usable_configs(scenario::ConfigKind kind, const Properties& given,
                                         Notes& notes);
 

@@ -16,6 +16,7 @@ namespace logarium::importer {
 
 inline constexpr std::int32_t kPartitionsMax = 100'000;  // of all topics together
 inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
+inline constexpr std::string_view kTransactionsTopic = "__transaction_state";
 
 using BrokerId = std::int32_t;
 using Replicas = std::vector<BrokerId>;
@@ -37,9 +38,11 @@ struct TopicFacts {
 
 struct GroupFacts {
   std::set<std::string> topics;
-  std::set<std::string> members;  // their ids
-  std::size_t member_count = 0;   // where only their number is known
-  Properties config;              // what its members' protocol shows
+  std::set<std::string> committed;  // topics that have offsets, and no member
+  bool rebalancing = false;         // so it has members, and the tool does not list them
+  std::set<std::string> members;    // their ids
+  std::size_t member_count = 0;     // where only their number is known
+  Properties config;                // what its members' protocol shows
   bool is_static = false;
 };
 
@@ -73,8 +76,9 @@ struct Facts {
   bool zookeeper = false;
   std::size_t zookeeper_addresses = 0;  // in zookeeper.connect; 0: not known
   std::optional<bool> elr;
-  Properties server_config;  // of brokers whose id is not known
-  Properties controller_config;
+  Properties server_config;                     // of brokers whose id is not known
+  std::optional<Properties> controller_config;  // from the files of separate controllers
+  std::set<std::string> in_broker_files;        // names of configs
   std::map<std::string, TopicFacts> topics;
   bool knows_groups = false;  // a source has listed them, even if there are none
   std::map<std::string, GroupFacts> groups;

@@ -15,6 +15,23 @@ bool is_count_or_dash(std::string_view word) {
   return word.find_first_not_of("0123456789-") == std::string_view::npos || word == "unknown";
 }
 
+// "/10.0.0.1" or "name/10.0.0.1".
+bool is_host(std::string_view word) { return word.find('/') != std::string_view::npos; }
+
+template <class Iterator>
+std::string with_blanks(Iterator first, Iterator last) {
+  return fmt::format("{}", fmt::join(first, last, " "));
+}
+
+// The group of "Warning: Consumer group 'billing' is rebalancing."; empty for other lines.
+std::string_view rebalancing_group(std::string_view line) {
+  constexpr std::string_view kBefore = "Consumer group '", kAfter = "' is rebalancing";
+  const std::size_t before = line.find(kBefore), after = line.rfind(kAfter);
+  if (before == std::string_view::npos || after == std::string_view::npos) return {};
+  const std::size_t from = before + kBefore.size();
+  return after > from ? line.substr(from, after - from) : "";
+}
+
 }  // namespace
 
 std::size_t GroupTable::column(std::string_view name) const {
@@ -23,7 +40,7 @@ std::size_t GroupTable::column(std::string_view name) const {
 
 GroupFacts& GroupTable::group(const Words& words, std::size_t count) {
   const auto end = words.begin() + static_cast<std::ptrdiff_t>(count);
-  return facts_.groups[fmt::format("{}", fmt::join(words.begin(), end, " "))];
+  return facts_.groups[with_blanks(words.begin(), end)];
 }
 
 void GroupTable::subscribe(GroupFacts& group, std::string_view topic, std::int32_t partition) {
@@ -33,6 +50,10 @@ void GroupTable::subscribe(GroupFacts& group, std::string_view topic, std::int32
 }
 
 Result<bool> GroupTable::take(std::string_view line, std::size_t number) {
+  if (const Words name = split(rebalancing_group(line), " "); !name.empty()) {
+    group(name, name.size()).rebalancing = facts_.knows_groups = true;
+    return true;
+  }
   Words words = split(line, " ");
   if (take_head(words)) {
     if (head_.front() == "group") return true;
@@ -67,7 +88,7 @@ bool GroupTable::take_head(const Words& words) {
   return true;
 }
 
-// Names of groups may have blanks, which shift the other columns.
+// Names of groups may have blanks, which shift the other columns. So may ids of members.
 bool GroupTable::take_offset(const Words& words) {
   const std::size_t topic = column("topic"), member = column("consumer-id");
   if (topic + 1 >= member) return false;
@@ -86,9 +107,14 @@ bool GroupTable::take_offset(const Words& words) {
     if ((*at(topic) == "-") != (*at(topic + 1) == "-")) continue;
     GroupFacts& facts = group(words, shift + topic);
     const bool named = at(member) != words.end();
-    if (named && *at(member) == "-") return true;
-    if (named) facts.members.emplace(*at(member));
-    if (!named) {
+    if (named && *at(member) == "-") {
+      facts.committed.emplace(*at(topic));
+      return true;
+    }
+    if (named) {
+      const auto host = std::find_if(at(member + 1), words.end(), is_host);
+      facts.members.insert(with_blanks(at(member), host == words.end() ? at(member + 1) : host));
+    } else {
       facts.member_count = std::max<std::size_t>(facts.member_count, 1);
       facts_.notes.add(Notes::Kind::kAssumed, "a group whose rows name no member has one");
     }
@@ -101,19 +127,33 @@ bool GroupTable::take_offset(const Words& words) {
 // With --verbose the row ends with "orders(0,1), refunds(0)" or, from Kafka 4 on, "orders:0,1;...".
 bool GroupTable::take_member(const Words& words) {
   const std::size_t host = column("host");
-  const auto is_host = [](std::string_view word) { return word.find('/') != std::string::npos; };
   if (host < 2 || host >= words.size() || column("consumer-id") > host) return false;
   const auto found =
       std::find_if(words.begin() + static_cast<std::ptrdiff_t>(host), words.end(), is_host);
   if (found == words.end()) return false;
   const std::size_t shift = static_cast<std::size_t>(found - words.begin()) - host;
-  const std::size_t count = shift + column("#partitions");
-  if (count >= words.size() || !to_index(words[count])) return false;
-  GroupFacts& facts = group(words, shift + 1);
-  facts.members.emplace(words[shift + column("consumer-id")]);
+  const std::size_t id = column("consumer-id"), client = shift + host + 1;
+  if (client >= words.size()) return false;
+  // A member's id begins with its client id, so it has that one's blanks. The others are the
+  // group's.
+  std::size_t blanks = shift;
+  const auto begins_id = [&](std::size_t count) {
+    const auto first = words.begin() + static_cast<std::ptrdiff_t>(client);
+    return client + count < words.size() &&
+           std::equal(first, first + static_cast<std::ptrdiff_t>(count),
+                      words.begin() + static_cast<std::ptrdiff_t>(shift + id - count)) &&
+           words[shift + id].starts_with(words[client + count]);
+  };
+  while (blanks > 0 && !begins_id(blanks)) --blanks;
+  std::size_t count = shift + blanks + column("#partitions");
+  while (count < words.size() && !to_index(words[count])) ++count;
+  if (count >= words.size()) return false;
+  GroupFacts& facts = group(words, shift - blanks + 1);
+  const auto id_end = words.begin() + static_cast<std::ptrdiff_t>(shift + id + 1);
+  facts.members.insert(with_blanks(id_end - static_cast<std::ptrdiff_t>(blanks + 1), id_end));
   const std::size_t instance = column("group-instance-id");
   if (instance < host && words[shift + instance] != "-") facts.is_static = true;
-  const std::size_t epoch = shift + column("current-epoch");
+  const std::size_t epoch = count + column("current-epoch") - column("#partitions");
   if (has("current-epoch") && epoch < words.size() && to_index(words[epoch]))
     set_assignor(facts, GroupProtocol::kConsumer, "", facts_.notes);
   for (std::size_t i = count + 1; i < words.size(); ++i) {

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "engine/config/value_text.hpp"
 #include "sim/import/group_table.hpp"
 #include "sim/import/hard_wrap.hpp"
 #include "sim/import/topic_lines.hpp"
@@ -75,7 +76,10 @@ std::int32_t index_in(const json::Value* value) {
   return to_index(number ? std::to_string(value->number) : value->text).value_or(-1);
 }
 
-Result<> read_reassignment(std::string_view text, std::size_t line, Facts& facts) {
+// kafka-reassign-partitions prints the present assignment in the format of a plan, for a rollback.
+enum class Assignment : std::uint8_t { kPresent, kPlanned };
+
+Result<> read_reassignment(std::string_view text, std::size_t line, Assignment kind, Facts& facts) {
   const auto wrong = [line](json::Place place, std::string_view what) {
     return Error{fmt::format("{}: {}", line + static_cast<std::size_t>(place.line) - 1, what)};
   };
@@ -98,7 +102,11 @@ Result<> read_reassignment(std::string_view text, std::size_t line, Facts& facts
     const std::int32_t partition = index_in(member(entry, "partition"));
     const std::string problem = partition_problem(topic->text, partition, replicas);
     if (!problem.empty()) return wrong(entry.place, problem);
-    facts.reassign(topic->text, partition, std::move(replicas));
+    if (kind == Assignment::kPlanned) {
+      facts.reassign(topic->text, partition, std::move(replicas));
+    } else {
+      facts.place(topic->text, partition, std::move(replicas));
+    }
   }
   return Ok{};
 }
@@ -113,6 +121,7 @@ Result<bool> read_lines(std::string_view text, std::set<std::size_t>& skipped, F
   TopicLines topics(facts, skipped);
   GroupTable groups(facts);
   bool found = false;
+  Assignment next = Assignment::kPlanned;
   for (std::size_t at = 0, number = 1; at < text.size();) {
     std::string_view line = text.substr(at, text.find('\n', at) - at);
     const std::size_t brace = line.find('{');
@@ -120,7 +129,14 @@ Result<bool> read_lines(std::string_view text, std::set<std::size_t>& skipped, F
     const bool opens = brace != std::string_view::npos && !line.substr(0, brace).ends_with('=');
     const std::string_view object = opens ? reassignment_at(text.substr(at + brace)) : "";
     if (!object.empty()) line = line.substr(0, brace);
-    if (has_words(line)) {
+    if (lower_case(line).find("current partition replica assignment") != std::string::npos) {
+      next = Assignment::kPresent;
+      facts.notes.add(
+          Notes::Kind::kAssumed,
+          "JSON below \"Current partition replica assignment\" is no plan; give the plan "
+          "to import the cluster after the reassignment");
+    } else if (has_words(line)) {
+      if (object.empty()) next = Assignment::kPlanned;
       Result<bool> taken = groups.take(line, number);
       if (taken && !taken.value()) taken = topics.take(line, number);
       if (!taken) return taken;
@@ -132,7 +148,9 @@ Result<bool> read_lines(std::string_view text, std::set<std::size_t>& skipped, F
       continue;
     }
     if (const Result<> ended = topics.finish(); !ended) return ended.error();
-    if (const Result<> read = read_reassignment(object, number, facts); !read) return read.error();
+    const Assignment kind = std::exchange(next, Assignment::kPlanned);
+    if (const Result<> read = read_reassignment(object, number, kind, facts); !read)
+      return read.error();
     found = true;
     at += brace + object.size();
     number += static_cast<std::size_t>(std::count(object.begin(), object.end(), '\n'));

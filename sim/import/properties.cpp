@@ -37,13 +37,6 @@ void override_configs(Properties& known, const Properties& given, Notes& notes) 
   }
 }
 
-// Whether controllers read it; their other configs do not reach brokers.
-bool is_of_controllers(std::string_view name) {
-  return name == "broker.session.timeout.ms" || name == "auto.leader.rebalance.enable" ||
-         name.starts_with("controller.") || name.starts_with("leader.imbalance.") ||
-         name.starts_with("unclean.leader.") || name.starts_with("metadata.");
-}
-
 void add_controller(const Properties& given, Facts& facts) {
   Properties usable = usable_configs(ConfigKind::kServer, given, facts.notes);
   std::erase_if(usable, [&facts](const auto& config) {
@@ -51,7 +44,8 @@ void add_controller(const Properties& given, Facts& facts) {
     facts.notes.add(Notes::Kind::kLeftOut, "brokers' configs in a controller's file", config.first);
     return true;
   });
-  override_configs(facts.controller_config, usable, facts.notes);
+  if (!facts.controller_config) facts.controller_config.emplace();
+  override_configs(*facts.controller_config, usable, facts.notes);
 }
 
 // "1@host:9093,2@host:9093"
@@ -171,8 +165,9 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
                     file);
   }
   if (id && !facts.brokers[*id].config) facts.brokers[*id].config.emplace();
-  override_configs(id ? *facts.brokers[*id].config : facts.server_config,
-                   usable_configs(ConfigKind::kServer, given, facts.notes), facts.notes);
+  const Properties usable = usable_configs(ConfigKind::kServer, given, facts.notes);
+  for (const auto& [name, value] : usable) facts.in_broker_files.insert(name);
+  override_configs(id ? *facts.brokers[*id].config : facts.server_config, usable, facts.notes);
   return Ok{};
 }
 

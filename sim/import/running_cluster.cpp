@@ -44,8 +44,8 @@ class ClusterReader {
     read_configs();
     if (!facts_.zookeeper) read_quorum();
     read_features();
-    read_groups();
     if (observe > Duration{}) read_traffic(observe);
+    read_groups();  // last, so that a group which has just started has its assignment
     return Ok{};
   }
 

@@ -52,9 +52,34 @@ void set_ensemble(Facts& facts, scenario::Cluster& cluster) {
       fmt::format("{} ZooKeeper servers become {}, as a scenario has 1, 3 or 5", listed, servers));
 }
 
+// A scenario's controllers get the configs that the brokers share. Real ones read their own file.
+void drop_configs_of_controllers(Facts& facts) {
+  const auto is_dropped = [&facts](const auto& config) {
+    const std::string& name = config.first;
+    if (!is_of_controllers(name) || !facts.in_broker_files.contains(name)) return false;
+    if (!facts.controller_config->contains(name)) {
+      facts.notes.add(Notes::Kind::kLeftOut,
+                      "configs that controllers read, but only a broker's file has", name);
+    }
+    return true;
+  };
+  std::erase_if(facts.server_config, is_dropped);
+  for (auto& [id, broker] : facts.brokers) {
+    if (broker.config) std::erase_if(*broker.config, is_dropped);
+  }
+}
+
 void set_controllers(Facts& facts, scenario::Cluster& cluster) {
   if (facts.zookeeper && facts.voters.empty()) return set_ensemble(facts, cluster);
   if (facts.zookeeper) facts.notes.add(Notes::Kind::kMapped, "ZooKeeper becomes a KRaft quorum");
+  const auto brokers = std::count_if(facts.voters.begin(), facts.voters.end(),
+                                     [&facts](BrokerId id) { return facts.brokers.contains(id); });
+  const bool combined = brokers > 0 && brokers == std::ssize(facts.voters);
+  if (facts.controller_config && brokers == 0) {
+    drop_configs_of_controllers(facts);
+  } else if (!combined && (!facts.voters.empty() || !facts.in_broker_files.empty())) {
+    facts.notes.add(Notes::Kind::kAssumed, "controllers have the configs of the brokers");
+  }
   if (facts.voters.empty()) {
     if (const auto listed = static_cast<std::int64_t>(facts.controller_addresses); listed > 0)
       cluster.controllers = scenario::Number::constant(listed);
@@ -65,15 +90,9 @@ void set_controllers(Facts& facts, scenario::Cluster& cluster) {
   }
   const std::vector<std::int64_t> ids(facts.voters.begin(), facts.voters.end());
   cluster.controllers = scenario::Number::constant(std::ssize(ids));
-  const auto brokers = std::count_if(facts.voters.begin(), facts.voters.end(),
-                                     [&facts](BrokerId id) { return facts.brokers.contains(id); });
-  if (brokers == std::ssize(ids)) {
-    cluster.roles = scenario::RolesKind::kCombined;
-  } else if (facts.controller_config.empty()) {
-    facts.notes.add(Notes::Kind::kAssumed, "controllers have the configs of the brokers");
-  }
+  if (combined) cluster.roles = scenario::RolesKind::kCombined;
   const std::vector<std::int64_t> usual = scenario::controller_ids(cluster);
-  if (brokers == 0 || brokers == std::ssize(ids)) {
+  if (brokers == 0 || combined) {
     if (ids != usual) cluster.controller_ids = ids;
     return;
   }
@@ -171,7 +190,7 @@ Properties common_config(const Facts& facts) {
       return found == own.end() || found->second != config.second;
     });
   }
-  Properties out = facts.controller_config;
+  Properties out = facts.controller_config.value_or(Properties{});
   if (shared) out.insert(shared->begin(), shared->end());
   out.insert(facts.server_config.begin(), facts.server_config.end());
   return out;

@@ -119,6 +119,11 @@ std::string partition_problem(std::string_view topic, std::int32_t partition,
 
 std::size_t count_labels(std::string_view line) { return labels_in(line).size(); }
 
+bool begins_with_label(std::string_view line) {
+  const std::vector<FoundLabel> labels = labels_in(line);
+  return !labels.empty() && without_blanks(line.substr(0, labels.front().from)).empty();
+}
+
 std::string TopicLines::value(Label label) const {
   const auto found = entry_.find(label);
   if (found == entry_.end()) return {};

@@ -17,6 +17,7 @@ namespace logarium::importer {
                                             const Replicas& replicas);
 
 [[nodiscard]] std::size_t count_labels(std::string_view line);
+[[nodiscard]] bool begins_with_label(std::string_view line);
 
 // Errors begin with the number of a line.
 class TopicLines {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "engine/metadata/partition.hpp"
 #include "sim/import/configs.hpp"
 #include "sim/scenario/target.hpp"
 
@@ -21,13 +22,13 @@ Result<> keep_fitting(Facts& facts, const std::vector<std::string>& patterns) {
   std::set<std::string> unused(patterns.begin(), patterns.end());
   std::erase_if(facts.topics, [&](const auto& topic) {
     const std::string& name = topic.first;
-    bool fits = patterns.empty() || name == kOffsetsTopic;
+    bool fits = patterns.empty() || name == kOffsetsTopic || name == kTransactionsTopic;
     for (const std::string& pattern : patterns) {
       if (!scenario::fits_pattern(pattern, name)) continue;
       fits = true;
       unused.erase(pattern);
     }
-    const bool internal = name == "__transaction_state" || name == "__share_group_state";
+    const bool internal = name == "__share_group_state";
     if (internal) {
       facts.notes.add(Notes::Kind::kLeftOut, "internal topics that no imported client uses", name);
     } else if (!fits) {
@@ -39,9 +40,24 @@ Result<> keep_fitting(Facts& facts, const std::vector<std::string>& patterns) {
   return Error{fmt::format("--topic {}: there is no such topic", *unused.begin())};
 }
 
+// Removes the last of the replicas that share a rack with most others, so no rack loss gets worse
+// than it has to.
+void remove_replica(const Facts& facts, Replicas& replicas) {
+  const auto in_rack_of = [&](BrokerId id) {
+    const std::string& rack = facts.brokers.at(id).rack;
+    return std::ranges::count_if(replicas, [&](BrokerId other) {
+      return !rack.empty() && facts.brokers.at(other).rack == rack;
+    });
+  };
+  const auto most =
+      std::ranges::max_element(replicas.rbegin(), std::prev(replicas.rend()), {}, in_rack_of);
+  replicas.erase(std::next(most).base());
+}
+
 // The partitions of a scenario's topic have one replication factor.
 void settle_factor(const std::string& name, TopicFacts& topic, std::int32_t otherwise,
-                   Notes& notes) {
+                   Facts& facts) {
+  Notes& notes = facts.notes;
   if (topic.replicas.empty()) {
     notes.add(Notes::Kind::kAssumed, "the simulated controller places the replicas of", name);
     if (topic.replication_factor > 0) return;
@@ -60,7 +76,9 @@ void settle_factor(const std::string& name, TopicFacts& topic, std::int32_t othe
   }
   topic.replication_factor = static_cast<std::int32_t>(least);
   if (least == most) return;
-  for (auto& [index, replicas] : topic.replicas) replicas.resize(least);
+  for (auto& [index, replicas] : topic.replicas) {
+    while (replicas.size() > least) remove_replica(facts, replicas);
+  }
   notes.add(Notes::Kind::kMapped,
             "where partitions differ in their number of replicas, all get the smallest",
             fmt::format("{} has {} instead of up to {}", name, least, most));
@@ -71,11 +89,13 @@ void settle_factor(const std::string& name, TopicFacts& topic, std::int32_t othe
 Result<std::size_t> select_topics(Facts& facts, const std::vector<std::string>& patterns) {
   if (const Result<> kept = keep_fitting(facts, patterns); !kept) return kept.error();
   const bool has_offsets = facts.topics.contains(std::string(kOffsetsTopic));
-  if (facts.topics.size() == (has_offsets ? 1U : 0U)) {
-    if (has_offsets)
+  const auto is_internal = [](const auto& topic) { return metadata::is_internal(topic.first); };
+  if (std::ranges::all_of(facts.topics, is_internal)) {
+    if (!facts.topics.empty())
       return Error{
-          "there is no topic to import but the internal __consumer_offsets; add the output of "
-          "kafka-topics --describe for your own topics"};
+          fmt::format("there is no topic to import but the internal {}; add the output of "
+                      "kafka-topics --describe for your own topics",
+                      facts.topics.begin()->first)};
     if (facts.knows_groups)
       return Error{
           "there is no topic to import, since no member of a group reads one; add the output of "
@@ -89,7 +109,7 @@ Result<std::size_t> select_topics(Facts& facts, const std::vector<std::string>& 
   std::int64_t partitions = 0;
   std::int32_t brokers = has_offsets ? 0 : number_of(config, "offsets.topic.replication.factor");
   for (auto& [name, topic] : facts.topics) {
-    settle_factor(name, topic, factor, facts.notes);
+    settle_factor(name, topic, factor, facts);
     partitions += topic.partitions;
     brokers = std::max(brokers, topic.replication_factor);
   }

@@ -9,9 +9,9 @@
 
 namespace logarium::importer {
 
-// Leaves the topics that fit one of the patterns (all without any) and __consumer_offsets, each
-// with a replication factor. Returns the number of brokers that they need. Error: a pattern fits
-// none, no topic is left, or there are too many partitions.
+// Leaves the topics that fit one of the patterns (all without any) and those of the coordinators,
+// each with a replication factor. Returns the number of brokers that they need. Error: a pattern
+// fits none, no topic is left, or there are too many partitions.
 [[nodiscard]] Result<std::size_t> select_topics(Facts& facts,
                                                 const std::vector<std::string>& patterns);
 

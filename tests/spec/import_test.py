@@ -7,6 +7,7 @@ import pathlib
 import re
 import subprocess
 import tempfile
+import textwrap
 import unittest
 
 PROGRAM = os.path.abspath(os.environ.get('LOGARIUM', 'build/release/bin/logarium'))
@@ -200,6 +201,17 @@ class Import(unittest.TestCase):
                 ]
                 self.assertEqual(self.imported('\n'.join([*rows, '$ exit'])), expected)
 
+    def test_a_mail_program_may_wrap_the_lines_at_blanks(self):
+        whole = FORMS['Kafka 4'].replace('=2', '=2,retention.ms=86400000')
+        expected = self.imported(whole)
+        for width in range(40, 160):
+            with self.subTest(width):
+                rows = [
+                    textwrap.fill(line, width, break_long_words=False, break_on_hyphens=False)
+                    for line in whole.splitlines()
+                ]
+                self.assertEqual(self.imported('\n'.join(rows)), expected)
+
     def test_a_remark_below_the_longest_line_is_not_its_rest(self):
         for remark in '...', 'and 2 rows follow':
             self.assertEqual(self.imported(f'{HEAD}{remark}\n{FIRST}{SECOND}')['topics'], [TOPIC])
@@ -254,6 +266,86 @@ class Import(unittest.TestCase):
         (self.folder / 'plan').write_text(reassignment(('pay_in', 0, [0, 7])))
         scenario = self.imported(CLEAN, '--describe', 'plan')
         self.assertEqual(scenario['topics'][0]['assignment'], [[0, 7], [7, 40]])
+
+    def test_the_assignment_that_the_tool_prints_for_a_rollback_is_no_plan(self):
+        plan = reassignment(('pay_in', 0, [0, 7]))
+        present = reassignment(('pay_in', 0, [40, 0]))
+        label = 'Current partition replica assignment\n\n'
+        execute = f'{label}{present}\n\nSave this to use during rollback\n'
+        proposed = f'\nProposed partition reassignment configuration\n{plan}'
+        for text, first in (
+            (f'$ cat plan.json\n{plan}\n{execute}', [0, 7]),
+            (execute + plan, [0, 7]),
+            (label + present + proposed, [0, 7]),
+            (f'{plan}\n{present}', [40, 0]),
+            (f'{reassignment(("pay_in", 0, [7, 0]))}\n{label}...{proposed}', [0, 7]),
+            (execute, [40, 0]),
+        ):
+            self.assertEqual(self.imported(CLEAN + text)['topics'][0]['assignment'][0], first, text)
+        self.assertIn('is no plan', self.notes)
+
+    def test_partitions_with_more_replicas_keep_their_racks(self):
+        longer = CLEAN + reassignment(('pay_in', 0, [40, 0, 7]))
+        for racks, first in (['a=40,0', 'b=7'], [40, 7]), (['a=40', 'b=0,7'], [40, 0]):
+            scenario = self.imported(longer, '--rack', racks[0], '--rack', racks[1])
+            self.assertEqual(scenario['topics'][0]['assignment'], [first, [7, 40]])
+
+    def test_the_topic_of_transactions_is_drilled_without_a_producer(self):
+        state = (
+            'Topic: __transaction_state PartitionCount: 1 ReplicationFactor: 1 Configs:\n'
+            'Topic: __transaction_state Partition: 0 Leader: 7 Replicas: 7 Isr: 7\n'
+        )
+        scenario = self.imported(CLEAN + state, '--topic', 'pay_in')
+        self.assertNotIn('__transaction_state', json.dumps(scenario['clients']))
+        self.assertEqual(self.runs()['verdict'], 'pass')
+        drill = self.logarium('drill', 'imported.json', '--only', 'consumer', '--no-advice').stdout
+        self.assertIn('__transaction_state: replication factor 1', drill)
+        self.refused('no topic to import but the internal __transaction_state', state)
+
+    def test_a_separate_controller_reads_only_its_own_file(self):
+        broker = 'node.id=7\nprocess.roles=broker\nbroker.session.timeout.ms=3000\n'
+        broker += 'replica.lag.time.max.ms=9000\n'
+        controller = 'node.id=1\nprocess.roles=controller\ncontroller.quorum.voters=1@a:1\n'
+        for servers, timeout, note in (
+            ([broker, controller], None, "only a broker's file has: broker.session.timeout.ms"),
+            ([controller, broker], None, "only a broker's file has: broker.session.timeout.ms"),
+            ([controller + 'broker.session.timeout.ms=20000', broker], 20000, ''),
+            ([broker], 3000, 'controllers have the configs of the brokers'),
+        ):
+            cluster = self.imported(CLEAN, servers=servers)['cluster']
+            self.assertEqual(cluster['config'].get('broker.session.timeout.ms'), timeout)
+            self.assertEqual(cluster['config']['replica.lag.time.max.ms'], 9000)
+            self.assertNotIn('per broker', cluster)
+            self.assertIn(note, self.notes)
+
+    def groups(self, text):
+        found = [one['consumer'] for one in self.imported(text)['clients'] if 'consumer' in one]
+        return [(one['group'], one.get('count', 1), one['topics']) for one in found]
+
+    def test_ids_of_clients_and_groups_may_have_blanks(self):
+        offsets = OFFSETS.splitlines()[2] + '\n'
+        members = 'GROUP CONSUMER-ID HOST CLIENT-ID #PARTITIONS ASSIGNMENT\n'
+        for group in 'g', 'my g':
+            for client in 'c', 'Billing Service', 'pod 7 of 9', f'consumer-{group}-1':
+                of_offsets = offsets + ''.join(
+                    f'{group} pay_in {i} 1 2 1 {client}-{i}f /10.0.0.1 {client}\n' for i in (0, 1)
+                )
+                of_members = members + ''.join(
+                    f'{group} {client}-{i}f /10.0.0.1 {client} 1 pay_in({i})\n' for i in (0, 1)
+                )
+                for text in of_offsets, of_members, of_offsets + of_members:
+                    expected = [(group.replace(' ', '_'), 2, 'pay_in')]
+                    self.assertEqual(self.groups(CLEAN + text), expected, text)
+
+    def test_a_group_in_a_rebalance_has_members(self):
+        rows = CLEAN + OFFSETS.splitlines()[2] + '\ng pay_in 0 1 2 1 - - -\n'
+        warning = "Warning: Consumer group 'g' is rebalancing.\n"
+        state = 'GROUP COORDINATOR (ID) ASSIGNMENT-STRATEGY STATE #MEMBERS\n'
+        state += 'g n1:9092 (7) range PreparingRebalance 5\n'
+        self.assertEqual(self.groups(rows), [])
+        self.assertEqual(self.groups(warning + rows + state), [('g', 5, 'pay_in')])
+        self.assertEqual(self.groups(warning + rows), [('g', 2, 'pay_in')])
+        self.assertIn('groups that were rebalancing: g', self.notes)
 
     def test_a_cluster_on_zookeeper_keeps_its_mode(self):
         server = 'broker.id=7\nzookeeper.connect=z:2181\nzookeeper.session.timeout.ms=6000\n'
