@@ -518,8 +518,10 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     const bool summed = name.count->name != "seconds without reads";
     return whole_seconds(longest) * (summed ? std::ssize(run_.history().partitions()) : 1);
   }
-  if (name.count->name == "lag" || name.count->name == "undelivered")
-    return unclaimed_records(name);
+  if (name.count->name == "lag") return unclaimed_records(name);
+  if (name.count->name == "undelivered")
+    return unclaimed_records(name) + hidden_misses(name).undelivered;
+  if (name.count->name == "skipped") return hidden_misses(name).skipped;
   Counts counts = within(name);
   if (!name.count->doubtful.empty()) return counts[std::string(name.count->doubtful)];
   if (name.count != scenario::find_count("duplicates")) return 0;

@@ -15,6 +15,24 @@ bool Counter::any_producer(const Filter& filter) const {
   });
 }
 
+// The readers of a group answer for each other.
+Evidence::HiddenMisses Counter::hidden_misses(const Filter& filter) const {
+  const std::vector<history::Reader>& readers = run_.history().readers();
+  Evidence::HiddenMisses sum;
+  for (const Evidence::HiddenMisses& one : evidence_.hidden_misses) {
+    const auto is_peer = [&](const history::Reader& reader) {
+      return !one.group.empty() && reader.group == one.group && has_reader(filter, reader);
+    };
+    const bool wanted = filter.group.empty() ? has_reader(filter, readers[one.reader]) ||
+                                                   std::ranges::any_of(readers, is_peer)
+                                             : filter.group == one.group;
+    if (!wanted || !has_topic(filter, one.topic)) continue;
+    sum.skipped += one.skipped;
+    sum.undelivered += one.undelivered;
+  }
+  return sum;
+}
+
 bool Counter::any_consumer(const Filter& filter) const {
   const bool in_group = filter.count->has(scenario::Count::kOfGroups);
   for (const auto& [ref, partition] : run_.history().partitions()) {

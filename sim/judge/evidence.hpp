@@ -40,6 +40,15 @@ struct Evidence {
   // By group: for how long a client that may be one of its consumers had no coordinator.
   std::map<std::string, Duration> doubtful_reads;
   std::vector<Impact::UnseenRead> unseen_reads;
+  // Records of one partition that a reader may have missed, although they were sent to one of the
+  // consumers with its client.id.
+  struct HiddenMisses {
+    history::ClientId client = 0;
+    history::ReaderId reader = 0;
+    std::string group, topic;  // the group may be empty
+    std::int64_t skipped = 0, undelivered = 0;
+  };
+  std::vector<HiddenMisses> hidden_misses;
   // For how long a client could not reach its coordinator, and may have had something to commit.
   std::map<history::Committer, Duration> doubtful_commits;
   std::vector<std::string> doubts;  // each makes the run inconclusive

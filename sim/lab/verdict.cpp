@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -91,6 +92,24 @@ void add_timestamps(const Lab& lab, run::Evidence& evidence) {
   }
 }
 
+// Any observer that reads further than its namesake leaves `undelivered` in doubt, so that gets a
+// note only if there is a limit on it.
+void add_hidden_misses(const Lab& lab, const scenario::Expect& expect, run::Evidence& evidence) {
+  const bool limited = std::ranges::any_of(
+      expect.at_most, [](const auto& limit) { return limit.first.starts_with("undelivered"); });
+  evidence.hidden_misses = lab.feed().reads().namesakes().hidden_misses();
+  std::set<std::pair<history::ClientId, std::string>> noted;
+  for (const run::Evidence::HiddenMisses& one : evidence.hidden_misses) {
+    if ((one.skipped == 0 && !limited) || !evidence.covers(one.topic) ||
+        !noted.emplace(one.client, one.topic).second)
+      continue;
+    evidence.remarks.push_back(printable(fmt::format(
+        "several consumers read {} with the client.id \"{}\", so one may hide records that "
+        "another has missed; give each consumer its own client.id",
+        one.topic, run::client_name(lab.run(), one.client))));
+  }
+}
+
 // REQUIRES: the lab and the fates outlive the result.
 run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& fates) {
   run::Evidence evidence;
@@ -167,6 +186,8 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
     leave_out_unknowable(expect, evidence.remarks);
     add_silence(lab, fates, run::wants_no_writes(expect), evidence);
   }
+  // Kafka's own clients in a scenario have an id each.
+  if (evidence.clients.empty()) add_hidden_misses(lab, expect, evidence);
   add_left_undone(lab, evidence);
   if (const std::string why = unrest.empty() && !copy.over() ? lab.unrest() : ""; !why.empty()) {
     evidence.remarks.push_back("the cluster is degraded: " + why);

@@ -74,6 +74,7 @@ void WireReads::closed(Ledger::Line line, const Client& client,
   for (const auto& [key, fetching] : fetched) {
     const PartitionRef ref = key;
     const history::ReaderId reader = fetching.readers.front();
+    namesakes_.closed(line, ref, fetching.error == protocol::ErrorCode::kNone && gives_up(ref));
     if (history().readers()[reader].joins || fetching.error != protocol::ErrorCode::kNone) continue;
     const auto goes_on = [&](const auto& other) {
       return fetches(other.first, ref) == protocol::ErrorCode::kNone &&
@@ -321,8 +322,7 @@ void WireReads::position(history::ReaderId id, PartitionRef ref, Offset to, cons
   const bool anew = !reader.joins && new_line && hint.committed != to &&
                     hint.error != protocol::ErrorCode::kOffsetOutOfRange;
   if (first || anew) starts_[{id, ref}] = why;
-  if (hint.committed && (hint.committed == to || *hint.committed < Offset(0)))
-    reader.resumed = hint.group;
+  if (hint.resumes_at(to)) reader.resumed = hint.group;
   // The other readers of its group answer for the records that they have passed.
   const Offset passed = std::min(to, read_by_peers(id, ref));
   if (!first && passed > reading->reached)
@@ -372,6 +372,8 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
       if (to < run_.suite().state().find(*ref)->ghost_start && hint.committed != to) continue;
       for (const history::ReaderId reader : fetching.readers) {
         history().reader(reader).read_committed = request.isolation_level == 1;
+        namesakes_.moved(line, {client.node, broker, reader, *ref}, to,
+                         hint.resumes_at(to) ? hint.group : "");
         position(reader, *ref, to, hint, before < Offset(0));
       }
       run_.clients().skip_invisible(run_.suite().state(), *ref);
@@ -419,6 +421,7 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
     for (const history::Range& range : ranges)
       history().delivered(delivery, ref, range, run_.world().now());
     history().nothing_to_read(reader, ref, fetching.next);
+    namesakes_.got(line, reader, ref, fetching.asked, fetching.next);
   }
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/lab/ledger.hpp"
+#include "sim/lab/wire_namesakes.hpp"
 #include "sim/lab/wire_read_doubts.hpp"
 
 namespace logarium::protocol {
@@ -49,6 +50,7 @@ class WireReads {
   [[nodiscard]] protocol::ErrorCode last_error(NodeIndex client, PartitionRef ref) const;
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
+  [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
   // Client ids whose fetches fit more than one group.
   [[nodiscard]] const std::set<std::string>& ambiguous() const { return ambiguous_; }
   // By group: the longest that a client which was no member yet looked for the coordinator. Nothing
@@ -81,6 +83,10 @@ class WireReads {
     std::optional<Offset> committed;  // negative: its group has none
     std::string group;
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
+
+    [[nodiscard]] bool resumes_at(Offset offset) const {
+      return committed && (committed == offset || *committed < Offset(0));
+    }
   };
 
   // Older versions of a message have no topic id.
@@ -132,6 +138,7 @@ class WireReads {
 
   run::Run& run_;
   ReadDoubts doubts_;
+  Namesakes namesakes_{run_};
   std::map<Ledger::Line, std::map<PartitionRef, Fetching>> fetches_;
   std::map<NodeIndex, std::map<std::string, Membership>> memberships_;
   std::map<std::string, history::ReaderId> groups_;

@@ -86,6 +86,7 @@ void WireReads::hear_progress(const Client& client, const Request& request) {
       if (may_be_tool(request) && reader != alone_.at(client.node)) continue;
       history().reader(reader).commit_topics.emplace(request.group_id,
                                                      history().partitions().at(*ref).topic);
+      namesakes_.commits(reader, *ref, request.group_id);
       doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
     }
   }
@@ -144,6 +145,7 @@ void WireReads::hear_commit(const Client& client, const Request& request,
           std::min(Offset(one.committed_offset), history().partitions().at(*ref).end);
       const history::ReaderId reader = committer(client, request, *ref);
       continue_group(reader, *ref, offset);
+      namesakes_.committed(request.group_id, *ref, offset);
       const history::Reading* reading = history().reading(reader, *ref);
       const auto own = alone_.find(client.node);
       const bool ahead = reading != nullptr && offset > reading->next;
