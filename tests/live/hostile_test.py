@@ -1,34 +1,34 @@
 #!/usr/bin/env python3
-"""A thousand connections that send garbage, half frames or nothing: meanwhile a producer's 99th
-percentile is at most twice what it is without them; when they have gone, descriptors are
-what they were, and memory levels off. And connections that are silent for too long are closed.
+"""A thousand connections that send garbage, half frames or nothing: meanwhile a producer is served,
+and in its turn; when they have gone, descriptors are what they were, and memory levels off. And
+connections that are silent for too long are closed.
 
-Windows without and with the crowd alternate, and the quarter of each that the rest of the machine
-left most in peace is compared: a crowd is there in every one of its windows. When five pairs do not
-show it, more are measured, PAIRS_MAX (20) at most. All processes of the test are scheduled before
-those of others, where that is allowed; where it is not, and the windows without the crowd differ among
-themselves more than the crowd may make them, the machine is too busy to tell."""
+The producer's 99th percentile is printed and not judged. Windows without and with the crowd
+alternate, and the figure compares the lower quartiles of the two kinds. For its sake the test's
+processes are scheduled before those of others, where that is allowed."""
 
+import contextlib
 import gc
 import json
 import os
 import pathlib
+import signal
 import statistics
 import struct
 import subprocess
 import sys
 import time
 
-from serving import (Connection, Failure, Server, check, create_topic, eventually, main, metadata,
+from serving import (Connection, Server, check, create_topic, eventually, frame, main, metadata,
                      sanitised)
 
 CROWD = int(os.environ.get('CROWD', '1000'))
 SEED = int(os.environ.get('SEED', '1'))
-PAIRS_MIN = 5
-PAIRS_MAX = int(os.environ.get('PAIRS_MAX', '20'))
+PAIRS = 5
 WINDOW = 600  # requests
 PAUSE_S = 0.001  # between them
-RATIO_MAX = 2.0
+GREEDY, BACKLOG = 20, 100  # connections, and the requests that each sends at once
+TURNS_MAX = 10  # requests of each that may be served before the producer's
 # The program keeps freed memory, so its size follows the largest crowd so far. That depends on how
 # many garbage connections happen to be open at once, and levels off. A leak grows with every crowd.
 CROWDS_LEVEL = 4
@@ -79,9 +79,18 @@ class Producer:
         self.topic_length = len(topic)
 
     def send(self):
-        answer = self.connection.ask(0, 7, self.body)
-        error, = struct.unpack_from('>h', answer, 4 + 2 + self.topic_length + 4 + 4)
+        self.post()
+        return self.offset()
+
+    def post(self, requests=1):
+        self.connection.socket.sendall(frame(0, 7, 1, self.body) * requests)
+
+    def offset(self):
+        """That of the next response."""
+        answer = self.connection.response()
+        error, offset = struct.unpack_from('>hq', answer, 4 + 4 + 2 + self.topic_length + 4 + 4)
         check(error == 0, f'Produce: error {error}')
+        return offset
 
     def window(self):
         """The 99th percentile of a window, in ms."""
@@ -132,14 +141,26 @@ def quartile(windows):
     return statistics.quantiles(windows, n=4, method='inclusive')[0]
 
 
-def disturbs(without, with_them):
-    """How many times as long a request takes, by the lower quartiles of the windows."""
-    return quartile(with_them) / quartile(without)
-
-
-def is_peaceful(without):
-    low, _, high = statistics.quantiles(without, n=4, method='inclusive')
-    return high <= RATIO_MAX * low
+def served_before(server, port, producer):
+    """How many requests of greedy connections the server takes before one of the producer. All of
+    them arrive while it is stopped, so the answer does not depend on the machine's speed."""
+    with contextlib.ExitStack() as stack:
+        greedy = [Producer(port, 'orders') for _ in range(GREEDY)]
+        for one in greedy:
+            stack.enter_context(one.connection)
+            first = one.send() + 1
+        server.process.send_signal(signal.SIGSTOP)
+        try:
+            os.waitid(os.P_PID, server.process.pid, os.WSTOPPED)
+            for one in greedy:
+                one.post(BACKLOG)
+            producer.post()
+        finally:
+            server.process.send_signal(signal.SIGCONT)
+        served = producer.offset() - first
+        last = max(one.offset() for one in greedy for _ in range(BACKLOG))
+        check(max(last - first, served) == GREEDY * BACKLOG, f'offsets from {first} to {last}')
+        return served
 
 
 def goes_first():
@@ -167,14 +188,6 @@ def levels_off(sizes):
 
 # ---- tests --------------------------------------------------------------------------------------
 
-def the_judgement_sees_a_disturbance():
-    check(is_peaceful([1, 1.1, 1.9, 1, 9]) and not is_peaceful([1, 3, 9, 1, 2]), 'peace')
-    noise = [1, 1.1, 0.9, 9, 1, 1.2, 30, 1]
-    check(disturbs(noise, noise[::-1]) == 1, 'equal windows are equal')
-    check(disturbs(noise, [2.5 * n for n in noise[::-1]]) > RATIO_MAX,
-          'a slower server is seen through the noise')
-
-
 def the_judgement_sees_a_leak():
     check(levels_off([9000, 9500, 9400, 9500, 9600, 9500]), 'one step is no leak')
     leak = [9000 + 100 * crowd for crowd in range(CROWDS_MAX)]
@@ -194,16 +207,16 @@ def crowds_leave_no_memory_behind():
         print(f'  {before} kB, and after each crowd {sizes}')
 
 
-def a_crowd_disturbs_no_producer_and_leaves_nothing_behind():
+def a_crowd_starves_no_producer_and_leaves_nothing_behind():
     first = goes_first()
     try:
-        meet_a_crowd(first)
+        meet_a_crowd()
     finally:
         if first:
             goes_with_the_others()
 
 
-def meet_a_crowd(first):
+def meet_a_crowd():
     with Server('--port', '0').await_ready() as server:
         check(create_topic(server.ports()[0], 'orders', 1, 3) == 0, 'CreateTopics')
         leader = eventually(lambda: metadata(server.ports()[0], ['orders'])[1].get(('orders', 0)),
@@ -215,11 +228,13 @@ def meet_a_crowd(first):
         descriptors, before = server.descriptors(), memory_kb(server)
         without, with_them = [], []
         with Crowd(port) as crowd:
-            for pair in range(PAIRS_MIN if sanitised() else PAIRS_MAX):
+            for pair in range(PAIRS):
                 without.append(producer.window())
                 there = crowd.ask('open')
                 check(there['open'] == CROWD, f'{there}')
                 with_them.append(producer.window())
+                served = served_before(server, port, producer)
+                check(served <= GREEDY * TURNS_MAX, f'{served} requests came before the producer')
                 state = crowd.ask('counts')
                 if pair == 0:
                     eventually(lambda: len(crowd.ask('counts')['closed']) == there['shapes'],
@@ -230,17 +245,12 @@ def meet_a_crowd(first):
                 if pair == 0 and not sanitised():
                     memory = memory_kb(server)
                     check(memory <= before + CROWD * CONNECTION_KB, f'{before} kB, then {memory} kB')
-                if pair + 1 >= PAIRS_MIN and disturbs(without, with_them) <= RATIO_MAX:
-                    break
             closed = sum(state['closed'].values())
-        ratio = disturbs(without, with_them)
+        ratio = quartile(with_them) / quartile(without)
         print(f'  {len(without)} pairs of windows, {CROWD} connections, {closed} closed for garbage: '
               f'p99 {quartile(without):.2f} ms without, '
-              f'{quartile(with_them):.2f} ms with them, ratio {ratio:.2f}')
-        if not first and ratio > RATIO_MAX and not is_peaceful(without):
-            print('  not judged: the machine is too busy, and this process may not go first')
-        else:
-            check(sanitised() or ratio <= RATIO_MAX, f'{ratio} times: {without}, {with_them}')
+              f'{quartile(with_them):.2f} ms with them, ratio {ratio:.2f}; '
+              f'{served} of {GREEDY * BACKLOG} queued requests came before the producer')
 
         check(server.descriptors() == descriptors, f'{server.descriptors()}, not {descriptors}')
 
@@ -287,7 +297,6 @@ def an_answer_is_a_sign_of_life(server):
 
 
 if __name__ == '__main__':
-    sys.exit(main([the_judgement_sees_a_disturbance, the_judgement_sees_a_leak,
-                   crowds_leave_no_memory_behind,
-                   a_crowd_disturbs_no_producer_and_leaves_nothing_behind,
+    sys.exit(main([the_judgement_sees_a_leak, crowds_leave_no_memory_behind,
+                   a_crowd_starves_no_producer_and_leaves_nothing_behind,
                    who_is_silent_for_too_long_is_closed]))
