@@ -54,7 +54,7 @@ void Namesakes::moved(Ledger::Line line, const Source& source, Offset to,
   if (reading != nullptr && reading->start && std::ranges::none_of(all, of_reader))
     partition.starts[source.reader] = *reading->start;
   const auto known = std::ranges::find_if(
-      all, [&](const Consumer& one) { return one.line == line && of_reader(one); });
+      all, [&](const Consumer& one) { return one.brokers.contains(line) && of_reader(one); });
   Consumer* own = known != all.end() ? &*known : predecessor(source, to);
   if (own == nullptr || !resumed.empty()) {
     if (own == nullptr) own = &all.emplace_back();
@@ -64,6 +64,7 @@ void Namesakes::moved(Ledger::Line line, const Source& source, Offset to,
   }
   own->source = source;
   own->line = line;
+  own->brokers[line] = source.broker;
   own->open = true;
   own->finished = false;
   own->asked = to;
@@ -73,14 +74,17 @@ void Namesakes::moved(Ledger::Line line, const Source& source, Offset to,
 void Namesakes::got(Ledger::Line line, history::ReaderId reader, PartitionRef ref, Offset from,
                     Offset next) {
   for (Consumer& one : partitions_[ref].consumers) {
-    if (one.line != line || one.source.reader != reader) continue;
+    if (!one.brokers.contains(line) || one.source.reader != reader) continue;
+    one.line = line;
+    one.source.broker = one.brokers.at(line);
+    one.open = true;
     if (from > one.fetched.back().second) one.fetched.emplace_back(from, from);
     one.asked = from;
     one.fetched.back().second = std::max(one.fetched.back().second, next);
   }
 }
 
-void Namesakes::closed(Ledger::Line line, PartitionRef ref, bool by_choice) {
+void Namesakes::ended(Ledger::Line line, PartitionRef ref, bool by_choice) {
   for (Consumer& one : partitions_[ref].consumers) {
     if (one.line != line) continue;
     one.open = false;

@@ -29,8 +29,8 @@ class Namesakes {
   void moved(Ledger::Line line, const Source& source, Offset to, const std::string& resumed);
   // Its fetch from `from` has returned everything below `next`.
   void got(Ledger::Line line, history::ReaderId reader, PartitionRef ref, Offset from, Offset next);
-  // `by_choice`: no fault or timeout made it close the connection.
-  void closed(Ledger::Line line, PartitionRef ref, bool by_choice);
+  // The connection is closed, or has returned an error. `by_choice`: nothing forced it to close.
+  void ended(Ledger::Line line, PartitionRef ref, bool by_choice);
   // One of the reader's consumers sends a commit.
   void commits(history::ReaderId reader, PartitionRef ref, const std::string& group);
   // The coordinator has accepted an offset, which may be a tool's.
@@ -43,7 +43,8 @@ class Namesakes {
   // One consumer in one partition, followed over reconnects and leader changes.
   struct Consumer {
     Source source;
-    Ledger::Line line{};
+    Ledger::Line line{};                        // the last that it used
+    std::map<Ledger::Line, NodeIndex> brokers;  // of all that it has used
     bool open = true, finished = false;
     Offset asked;               // by the last fetch that returned records
     std::vector<Span> fetched;  // one for each position; never empty

@@ -74,7 +74,7 @@ void WireReads::closed(Ledger::Line line, const Client& client,
   for (const auto& [key, fetching] : fetched) {
     const PartitionRef ref = key;
     const history::ReaderId reader = fetching.readers.front();
-    namesakes_.closed(line, ref, fetching.error == protocol::ErrorCode::kNone && gives_up(ref));
+    namesakes_.ended(line, ref, fetching.error == protocol::ErrorCode::kNone && gives_up(ref));
     if (history().readers()[reader].joins || fetching.error != protocol::ErrorCode::kNone) continue;
     const auto goes_on = [&](const auto& other) {
       return fetches(other.first, ref) == protocol::ErrorCode::kNone &&
@@ -394,6 +394,7 @@ void WireReads::deliver(Ledger::Line line, const Client& client,
       Fetching& fetching = fetches_[line][*ref];
       if (fetching.readers.empty()) bind(client, *ref, fetching);
       fetching.error = hints_[{client.node, *ref}].error = partition.error_code;
+      if (fetching.error != protocol::ErrorCode::kNone) namesakes_.ended(line, *ref, false);
       if (!partition.records || partition.records->empty()) continue;
       for (const protocol::Batch& batch : *partition.records) {
         if (batch.readable()) deliver(line, client, *ref, batch);

@@ -119,6 +119,33 @@ def test_restarts_and_leader_changes_leave_no_doubt(start):
         decided(lab, 'skipped', 'undelivered')
 
 
+def test_consumer_that_returns_to_a_leader_or_rewinds_at_a_new_one_leaves_no_doubt():
+    with Lab() as lab:
+        worker, home = lab.client('app'), lab.leader()
+
+        def move(broker):
+            old = lab.leader()
+            lab.fault({'move leader': {'partition': 'orders-0', 'to': f'broker({broker})'}})
+            labs.eventually(lambda: lab.leader() == broker, 'another leader')
+            asked = [{'Topic': 'orders', 'Partitions': [{'FetchOffset': position}]}]
+            labs.eventually(lambda: labs.wire.errors_in(worker.ask(old, 'Fetch', 4, Topics=asked)),
+                            'a refusal')
+
+        position = 0
+        for rewind in 0, 0, 10:
+            if position:
+                move(home % 3 + 1)
+                if not rewind:
+                    worker.fetch(position)
+                    move(home)
+            worker.produce(labs.records(5, position))
+            worker.fetch(position - rewind, bytes_max=1 << 20)
+            position += 5
+            worker.fetch(position)
+            worker.commit(NO_MEMBER, position)
+        decided(lab, 'skipped', 'undelivered')
+
+
 def test_members_with_one_id_that_hand_partitions_over_leave_no_doubt():
     with Lab('--topic', 'orders:2') as lab:
         settings = {'auto_offset_reset': 'earliest', 'heartbeat_interval_ms': 200}
