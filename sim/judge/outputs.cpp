@@ -32,11 +32,13 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
     const auto outcome = ledger.outcome_at(partition, entry.base);
     const bool aborted = outcome == note::TransactionOutcome::kAborted;
     if (!aborted && outcome != note::TransactionOutcome::kCommitted) continue;
-    const auto batch = evidence.batch ? evidence.batch(partition, entry)
+    // The ledger keeps the batches of transactions, also those that the log has removed.
+    const checkers::LedgerBatch* kept = ledger.of(partition).at(entry.base);
+    const auto batch = kept != nullptr  ? std::optional(kept->batch)
+                       : evidence.batch ? evidence.batch(partition, entry)
                        : entry.next <= partition.ghost_start
                            ? std::nullopt
                            : checkers::stored_batch(run.world(), partition, entry);
-    if (!batch && aborted) continue;
     if (!batch) {
       out.undecided = fmt::format(
           "{}-{} cannot be read back completely: records were removed, or no replica is running",
