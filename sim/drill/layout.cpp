@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "sim/judge/experiments.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/plan.hpp"
 
@@ -23,23 +24,14 @@ std::int64_t real_id_in(const std::string& story, std::int64_t broker) {
 
 // The greatest value that a broker has.
 std::int64_t default_min_isr(const scenario::Cluster& cluster) {
-  const std::int64_t shared = config_number(cluster.config, "min.insync.replicas", 1);
+  const std::int64_t shared = run::config_number(cluster.config, "min.insync.replicas", 1);
   std::int64_t most = shared;
   for (const scenario::BrokerOverride& broker : cluster.per_broker)
-    most = std::max(most, config_number(broker.config, "min.insync.replicas", shared));
+    most = std::max(most, run::config_number(broker.config, "min.insync.replicas", shared));
   return most;
 }
 
 }  // namespace
-
-std::int64_t config_number(const scenario::ConfigMap& config, const std::string& name,
-                           std::int64_t otherwise) {
-  const auto found = config.find(name);
-  if (found == config.end()) return otherwise;
-  const std::string& text = found->second.text;
-  std::from_chars(text.data(), text.data() + text.size(), otherwise);
-  return otherwise;
-}
 
 bool Layout::Topic::depends_on(const std::vector<std::int64_t>& some) const {
   const auto is_among = [&some](std::int64_t id) { return std::ranges::count(some, id) > 0; };
@@ -92,7 +84,7 @@ Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed) {
   for (const scenario::Topic& topic : model.topics) {
     Layout::Topic& placed = out.topics[topic.name];
     placed.min_insync_replicas =
-        config_number(topic.config, "min.insync.replicas", default_min_isr(model.cluster));
+        run::config_number(topic.config, "min.insync.replicas", default_min_isr(model.cluster));
     for (std::int32_t index = 0; index < topic.partitions.value(); ++index) {
       const auto* partition = driver.watch().find(topic.name, index);
       if (partition == nullptr) return Error{fmt::format("topic {} was not created", topic.name)};

@@ -44,8 +44,4 @@ struct Layout {
 // REQUIRES: a resolved model. Error: the cluster does not become ready.
 [[nodiscard]] Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed);
 
-// A config's value as a number. REQUIRES: the configs are resolved.
-[[nodiscard]] std::int64_t config_number(const scenario::ConfigMap& config, const std::string& name,
-                                         std::int64_t otherwise);
-
 }  // namespace logarium::drill

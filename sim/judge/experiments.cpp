@@ -37,20 +37,22 @@ struct Claim {
   const Impact::Reason* reason = nullptr;
 };
 
-// Empty if the scenario draws it at random.
-std::optional<std::int64_t> brokers_value(const scenario::Model& model, std::string_view name) {
-  const auto own = model.cluster.config.find(std::string(name));
-  if (own != model.cluster.config.end()) return whole_number(own->second.text);
-  return whole_number(scenario::find_config(scenario::ConfigKind::kServer, name)->default_value);
+// REQUIRES: the configs are resolved, and the kind has this one.
+std::int64_t value_in(const scenario::ConfigMap& config, scenario::ConfigKind kind,
+                      const std::string& name) {
+  return config_number(config, name,
+                       whole_number(scenario::find_config(kind, name)->default_value).value_or(0));
 }
 
-std::vector<std::string> settings_for(const scenario::Model& model, const Advice& advice,
+std::vector<std::string> settings_for(const scenario::Model& resolved, const Advice& advice,
                                       std::int64_t value) {
   constexpr std::array<std::string_view, 3> kScopes = {"broker", "topic", "client"};
   std::vector<std::string> out = {fmt::format("{}:{}={}",
                                               kScopes[static_cast<std::size_t>(advice.scope)],
                                               advice.setting, value_text(advice, value))};
-  if (!advice.bound.empty() && value < brokers_value(model, advice.bound).value_or(advice.value))
+  if (!advice.bound.empty() &&
+      value < value_in(resolved.cluster.config, scenario::ConfigKind::kServer,
+                       std::string(advice.bound)))
     out.push_back(fmt::format("broker:{}={}", advice.bound, value));
   return out;
 }
@@ -75,41 +77,68 @@ bool waits(const scenario::Client& client, const Impact::Wait& wait) {
   return client.group == who || scenario::client_name(client) == who.substr(0, who.rfind('-'));
 }
 
-// Whether the client's own value goes further than the one to try.
-bool is_beyond(const scenario::Client& client, const Advice& advice, std::int64_t value) {
-  return std::ranges::any_of(
-      std::array{&client.config, &client.producer_config}, [&](auto* config) {
-        const auto own = config->find(std::string(advice.setting));
-        const auto number = own == config->end() ? std::nullopt : whole_number(own->second.text);
-        return number && *number != value && (*number < value) == (value < advice.value);
-      });
+// What an experiment does to the clients' values, their own or the defaults.
+struct Changes {
+  bool blamed = false;     // one had the value that the report names
+  bool wrong_way = false;  // one went further already
+};
+Changes changes_in(const scenario::Model& resolved, const scenario::Model& changed,
+                   const Advice& advice, std::int64_t value) {
+  using scenario::ConfigKind;
+  const std::string name(advice.setting);
+  Changes out;
+  const auto add = [&](const auto& before, const auto& after, ConfigKind kind) {
+    if (!after.contains(name) || after.at(name).text != value_text(advice, value)) return;
+    const std::int64_t own = value_in(before, kind, name);
+    out.blamed = out.blamed || own == advice.value;
+    out.wrong_way = out.wrong_way || (own != value && (own < value) == (value < advice.value));
+  };
+  for (std::size_t i = 0; i < changed.clients.size(); ++i) {
+    const scenario::Client &before = resolved.clients.at(i), &after = changed.clients[i];
+    const bool produces = before.kind == scenario::ClientKind::kProducer;
+    add(before.config, after.config, produces ? ConfigKind::kProducer : ConfigKind::kConsumer);
+    add(before.producer_config, after.producer_config, ConfigKind::kProducer);
+  }
+  return out;
 }
 
-// A client keeps its value if that goes further, or if its config forbids the new one.
-Result<scenario::Model> changed_model(const scenario::Model& model, const Claim& claim,
-                                      std::int64_t value, Experiment& experiment) {
+// A client keeps its value if that goes further, or if its config forbids the new one. A setting
+// applies to all clients of a name, and to both halves of a copier.
+Result<scenario::Model> changed_model(const scenario::Model& model, const scenario::Model& resolved,
+                                      const Claim& claim, std::int64_t value,
+                                      Experiment& experiment) {
   const Advice& advice = claim.reason->cause.advice;
   const auto apply = [&](const std::vector<std::string>& settings) {
     return scenario::with_settings(with_changed_faults(model, experiment), settings,
                                    scenario::SameValue::kFine);
   };
-  const auto keeps = [&](const auto& client) { return is_beyond(client, advice, value); };
   Result<scenario::Model> everywhere = apply(experiment.settings);
   if (advice.scope != Advice::Scope::kClient ||
-      (everywhere && std::ranges::none_of(model.clients, keeps)))
+      (everywhere && !changes_in(resolved, everywhere.value(), advice, value).wrong_way))
     return everywhere;
   std::vector<std::string> each, one = experiment.settings;
+  std::string kept;
+  bool changes_blamed = false;
   for (const scenario::Client& client : model.clients) {
-    one.front() = fmt::format("client:{}:{}={}", scenario::client_name(client), experiment.setting,
-                              experiment.to);
-    if (keeps(client) || std::ranges::count(each, one.front()) > 0) continue;
-    if (apply(one)) {
-      each.push_back(one.front());
-    } else if (!everywhere && waits(client, *claim.wait)) {
-      return everywhere;
+    const std::string name = scenario::client_name(client);
+    one.front() = fmt::format("client:{}:{}={}", name, experiment.setting, experiment.to);
+    const Result<scenario::Model> alone = apply(one);
+    if (!alone) {
+      if (!everywhere && waits(client, *claim.wait)) return everywhere;
+      continue;
     }
+    const Changes changes = changes_in(resolved, alone.value(), advice, value);
+    if (changes.wrong_way && changes.blamed && waits(client, *claim.wait)) kept = name;
+    if (changes.wrong_way || std::ranges::count(each, one.front()) > 0) continue;
+    changes_blamed = changes_blamed || changes.blamed;
+    each.push_back(one.front());
   }
-  if (each.empty()) return everywhere;
+  if (!everywhere && each.empty()) return everywhere;
+  if (!kept.empty() || (everywhere && !changes_blamed)) {
+    return Error{fmt::format("that would also {} the value of another consumer or producer {}",
+                             value < advice.value ? "raise" : "lower",
+                             kept.empty() ? "of the same name" : "named " + kept)};
+  }
   each.insert(each.end(), one.begin() + 1, one.end());
   experiment.settings = each;
   return apply(each);
@@ -152,12 +181,13 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
   out.setting = advice.setting;
   out.from = value_text(advice, advice.value);
   out.to = value_text(advice, value);
-  out.settings = settings_for(model, advice, value);
+  const scenario::Model resolved = scenario::resolve(model, before.seed).model;
+  out.settings = settings_for(resolved, advice, value);
   out.subject =
       fmt::format(fmt::runtime(claim.list->subject), fmt::arg("who", wait.who),
                   fmt::arg("partition", fmt::format("{}-{}", wait.topic, wait.partition)));
   out.before = wait.total;
-  const Result<scenario::Model> changed = changed_model(model, claim, value, out);
+  const Result<scenario::Model> changed = changed_model(model, resolved, claim, value, out);
   if (!changed) {
     out.problem = changed.error().message;
     return out;
@@ -216,6 +246,12 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
     if (longer->effect) out.push_back(*std::move(longer));
   }
   return out;
+}
+
+std::int64_t config_number(const scenario::ConfigMap& config, const std::string& name,
+                           std::int64_t otherwise) {
+  const auto found = config.find(name);
+  return found == config.end() ? otherwise : whole_number(found->second.text).value_or(otherwise);
 }
 
 std::string bound_text(const std::vector<std::string>& settings) {
