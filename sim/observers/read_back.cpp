@@ -100,19 +100,24 @@ std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state
     for (const checkers::GroupPartition& one : known.partitions) out[one.ref] += lag_in(state, one);
   }
   // A client.id may also read topics that have nothing to do with its group.
-  std::set<std::pair<std::string, std::string>> topics;
+  std::set<std::pair<std::string, std::string>> committed;  // groups and topics
   for (const history::Reader& reader : history.readers())
-    topics.insert(reader.commit_topics.begin(), reader.commit_topics.end());
-  for (const auto& [ref, partition] : history.partitions()) {
-    std::set<GroupRef> counted;
-    for (const auto& [id, reading] : partition.readings) {
-      const history::Reader& reader = history.readers()[id];
-      const std::string& name = reader.group.empty() ? reader.resumed : reader.group;
-      if (!group.empty() && name != group) continue;
-      if (reader.joins ? !reading.wanted : !topics.contains({name, partition.topic})) continue;
-      const checkers::GroupState* known = state.groups().find(group_ref(name));
+    committed.insert(reader.commit_topics.begin(), reader.commit_topics.end());
+  std::set<std::pair<std::string, std::string>> wanted = committed;
+  for (const auto& [id, topics] : history.subscriptions()) {
+    for (const std::string& topic : topics) wanted.emplace(history.readers()[id].group, topic);
+  }
+  for (const auto& of : wanted) {
+    if (!group.empty() && of.first != group) continue;
+    const auto reads = [&](const auto& one) {
+      const history::Reader& reader = history.readers()[one.first];
+      return (reader.group.empty() ? reader.resumed : reader.group) == of.first &&
+             (reader.joins ? one.second.wanted : committed.contains(of));
+    };
+    const checkers::GroupState* known = state.groups().find(group_ref(of.first));
+    for (const PartitionRef ref : history.partitions_of(of.second)) {
       if ((known != nullptr && known->find(ref) != nullptr) ||
-          !counted.insert(group_ref(name)).second)
+          std::ranges::none_of(history.partitions().at(ref).readings, reads))
         continue;
       checkers::GroupPartition uncommitted;
       uncommitted.ref = ref;
