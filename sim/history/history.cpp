@@ -15,13 +15,6 @@ void end_wait(Reading& reading, Instant now) {
   if (now - *since > kStall) reading.stalls.push_back({{*since, now}});
 }
 
-void begin_wait(const Partition& partition, Reading& reading, Instant now) {
-  reading.backlog.keep(reading.next, partition.end);
-  if (!reading.wanted || reading.next >= partition.end) return;
-  reading.backlog.grow(partition.end, now);
-  if (!reading.waiting) reading.waiting = now;
-}
-
 void end_unreplicated(Partition& partition, Instant now) {
   const std::optional<Instant> since = std::exchange(partition.unreplicated_since, std::nullopt);
   if (since && now - *since > kStall) partition.unreplicated.push_back({*since, now});
@@ -55,6 +48,30 @@ Partition& History::partition_at(PartitionRef ref) {
   const auto [partition, fresh] = shortcuts_.to.get(ref);
   if (fresh) partition = &partitions_[ref];
   return *partition;
+}
+
+void History::begin_wait(PartitionRef ref, Partition& partition, Reading& reading, Instant now) {
+  reading.backlog.keep(reading.next, partition.end);
+  if (!reading.wanted || reading.next >= partition.end) return;
+  reading.backlog.grow(partition.end, now);
+  if (!reading.waiting) reading.waiting = now;
+  if (!std::exchange(partition.listed, true)) waiting_.push_back(ref);
+}
+
+void History::begin_unreplicated(PartitionRef ref, Partition& partition, Instant now) {
+  partition.unreplicated_since = now;
+  if (!std::exchange(partition.listed, true)) waiting_.push_back(ref);
+}
+
+const std::vector<PartitionRef>& History::waiting_partitions() {
+  std::erase_if(waiting_, [this](PartitionRef ref) {
+    Partition& partition = partition_at(ref);
+    const auto waits = [](const auto& one) { return one.second.waiting.has_value(); };
+    partition.listed =
+        partition.unreplicated_since || std::ranges::any_of(partition.readings, waits);
+    return !partition.listed;
+  });
+  return waiting_;
 }
 
 void History::created(PartitionRef ref, const std::string& topic, Instant now) {
@@ -115,13 +132,13 @@ void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
   partition.end = end;
   settle_uncommitted(partition, now);
   end_unreplicated(partition, now);
-  if (partition.written_end > end) partition.unreplicated_since = now;
+  if (partition.written_end > end) begin_unreplicated(ref, partition, now);
   for (auto& [reader, reading] : partition.readings) {
     reading.appended = true;
     // After a loss the log ends before the reader's position, and what comes next is new to it.
     reading.next = std::min(reading.next, end);
     if (reading.next == end) reading.waiting.reset();
-    begin_wait(partition, reading, now);
+    begin_wait(ref, partition, reading, now);
   }
 }
 
@@ -178,7 +195,7 @@ void History::written_to_leader(PartitionRef ref, Offset end, Instant now) {
   if (end <= partition.end || end > partition.leader_end || partition.deleted) return;
   partition.written_end = std::max(partition.written_end, end);
   partition.uncommitted.grow(partition.written_end, now);
-  if (!partition.unreplicated_since) partition.unreplicated_since = now;
+  if (!partition.unreplicated_since) begin_unreplicated(ref, partition, now);
 }
 
 void History::sent_without_acks(WriterId writer, PartitionRef ref, Instant since, Instant now) {
@@ -221,7 +238,7 @@ void History::assigned(ReaderId reader, PartitionRef ref, Instant now) {
   Reading& reading = partition.readings[reader];
   if (!reading.wanted) reading.end_when_wanted = partition.end;
   reading.wanted = !partition.deleted;
-  begin_wait(partition, reading, now);
+  begin_wait(ref, partition, reading, now);
 }
 
 void History::assigned(ReaderId reader, const TopicPartition& partition, Instant now) {
@@ -256,7 +273,7 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     reading.positioned_at = now;
   }
   reading.next = std::max(reading.next, std::min(to, partition.end));
-  if (reading.next < partition.end) return begin_wait(partition, reading, now);
+  if (reading.next < partition.end) return begin_wait(ref, partition, reading, now);
   // A reader that begins at the end has not waited for the records that were there before it.
   if (first && !reading.appended) reading.waiting.reset();
   end_wait(reading, now);
@@ -278,7 +295,7 @@ void History::delivered(const Delivery& delivery, PartitionRef ref, const Range&
   if (range.next <= reading.next) return;
   reading.next = range.next;
   end_wait(reading, now);
-  begin_wait(partition, reading, now);
+  begin_wait(ref, partition, reading, now);
 }
 
 void History::compacted(PartitionRef ref, Offset below) {
@@ -359,6 +376,13 @@ void History::offset_commit_succeeded(const Committer& who, Instant since, Insta
 void History::committer_stopped(const Committer& who) {
   commit_waiter(who).interrupt();
   refusals_.erase(who);
+}
+
+bool History::owes_commit(const Committer& who) const {
+  const Waiter& waiter = commit_waiters_.at(who);
+  const auto refused = refusals_.find(who);
+  return waiter.failing() ||
+         (refused != refusals_.end() && refused->second.first >= waiter.last_success());
 }
 
 // ---- questions ----------------------------------------------------------------------------------

@@ -163,6 +163,7 @@ struct Partition {
   Instant created{0}, deleted_at = kNever;
   std::optional<PartitionRef> predecessor;  // in the topic that had its name before
   bool deleted = false, truncated = false;
+  bool listed = false;  // for History::waiting_partitions()
   std::uint32_t leader_changes = 0;
   archive::PackedVector<Write> writes;
   std::map<WriterId, Waiter> waiters;
@@ -267,12 +268,20 @@ class History {
   // Offsets whose commit had failed have waited until now.
   void offset_commit_succeeded(const Committer& who, Instant since, Instant now);
   void committer_stopped(const Committer& who);
+  // Whether a commit has failed, and none has succeeded since.
+  [[nodiscard]] bool owes_commit(const Committer& who) const;
   [[nodiscard]] Latencies& end_to_end(PartitionRef ref) { return partition_at(ref).end_to_end; }
 
   // ---- questions --------------------------------------------------------------------------------
   [[nodiscard]] const std::vector<Writer>& writers() const { return writers_; }
   [[nodiscard]] const std::vector<Reader>& readers() const { return readers_; }
   [[nodiscard]] const std::map<PartitionRef, Partition>& partitions() const { return partitions_; }
+  // Those with a waiting reader or unreplicated records, in no order. Linear in the number that
+  // have had either since the last call.
+  [[nodiscard]] const std::vector<PartitionRef>& waiting_partitions();
+  [[nodiscard]] const std::map<ReaderId, std::set<std::string>>& subscriptions() const {
+    return subscriptions_;
+  }
   [[nodiscard]] bool has(PartitionRef ref) const {
     return shortcuts_.to.find(ref) != nullptr || partitions_.contains(ref);
   }
@@ -306,12 +315,15 @@ class History {
   };
   // Made when it is new.
   Partition& partition_at(PartitionRef ref);
+  void begin_wait(PartitionRef ref, Partition& partition, Reading& reading, Instant now);
+  void begin_unreplicated(PartitionRef ref, Partition& partition, Instant now);
   // Why the reader's group has committed an offset that the reader has not reached.
   [[nodiscard]] Skip why_committed(ReaderId reader, PartitionRef ref, Offset offset) const;
 
   Shortcuts shortcuts_;
   std::vector<Touched> touched_;
-  std::uint64_t round_ = 1;  // of take_touched()
+  std::vector<PartitionRef> waiting_;  // those that are `listed`
+  std::uint64_t round_ = 1;            // of take_touched()
   std::vector<Writer> writers_;
   std::map<std::pair<ClientId, std::string>, WriterId> writer_ids_;
   std::vector<Reader> readers_;

@@ -37,7 +37,9 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   const Advice& advice = reason.cause.advice;
   // A long outage often ends with a moment in which replicas or members come together again.
   const bool tail = reason.lasted < kStall * 3 && reason.lasted * 5 < wait;
-  if (tail && (reason.cause.why == Why::kUnderMinIsr || reason.cause.why == Why::kRebalance))
+  const Why why = reason.cause.why;
+  if (tail &&
+      (why == Why::kUnderMinIsr || why == Why::kThrottledOutOfIsr || why == Why::kRebalance))
     return false;
   if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
     return reason.lasted >= kStall || reason.lasted * 2 >= wait;
@@ -61,7 +63,6 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
   // A crash loop can cost two sessions, and a slow follower may catch up once before it leaves the
   // ISR.
-  const Why why = reason.cause.why;
   const bool twice = why == Why::kMemberDied || why == Why::kSlowDisk || why == Why::kSlowProcess;
   return reason.lasted >= std::min(least, timeout * 3 / 4) &&
          reason.lasted <= timeout * (twice ? 6 : 3) / 2 + late;
@@ -119,6 +120,12 @@ void join_throttled(std::vector<Phase>& phases) {
     if (cause.why == Why::kReplicationThrottle) throttled = cause.node;
     if (cause.why == Why::kCatchingUp && cause.node == throttled)
       cause.why = Why::kReplicationThrottle;
+  }
+  for (std::size_t i = 1; i < phases.size(); ++i) {
+    const Cause& before = phases[i - 1].cause;
+    if (before.why == Why::kThrottledOutOfIsr && phases[i].cause.why == Why::kUnderMinIsr &&
+        phases[i].cause.via == before.via && phases[i].to - phases[i].from <= kStall * 2)
+      phases[i].cause = before;
   }
 }
 

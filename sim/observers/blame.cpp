@@ -170,7 +170,9 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   if (!replicated || in_sync >= wanted) return std::nullopt;
   const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;
-  return Cause{Why::kUnderMinIsr, leader,
+  const std::optional<NodeIndex> held_back = throttled_out_of_isr(partition, *leader);
+  return Cause{held_back ? Why::kThrottledOutOfIsr : Why::kUnderMinIsr,
+               held_back ? held_back : leader,
                Advice{of_transactions ? "transaction.state.log.min.isr" : "min.insync.replicas",
                       of_transactions || of_groups ? Advice::Scope::kBroker : Advice::Scope::kTopic,
                       partition.promise.min_insync_replicas, in_sync}};

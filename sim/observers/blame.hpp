@@ -139,6 +139,10 @@ class Blame {
                                                    NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> rejoining(const PartitionState& partition,
                                                NodeIndex leader) const;
+  [[nodiscard]] bool throttled(const PartitionState& partition, NodeIndex leader,
+                               NodeIndex follower) const;
+  [[nodiscard]] std::optional<NodeIndex> throttled_out_of_isr(const PartitionState& partition,
+                                                              NodeIndex leader) const;
   [[nodiscard]] Cause lagging(const PartitionState& partition, NodeIndex leader,
                               NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;
@@ -172,6 +176,7 @@ class Blame {
   [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
   [[nodiscard]] Cause open_transaction(Why why, const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> unfinished_transaction(NodeIndex producer) const;
+  [[nodiscard]] Cause without_idle_advice(NodeIndex producer, Cause cause) const;
   [[nodiscard]] const PartitionState* home(std::string_view topic, const std::string& key) const;
   [[nodiscard]] const ConsumerConfig* consumer_config(NodeIndex client) const;
   [[nodiscard]] std::optional<Cause> unverified(const Request& request,

@@ -78,8 +78,45 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
     cause = {Why::kNoCoordinator, {}, more_copies};
   }
   const bool of_home = down || cause.why == Why::kMetadataLost || cause.why == Why::kUnderMinIsr ||
-                       cause.why == Why::kFollower;
+                       cause.why == Why::kThrottledOutOfIsr || cause.why == Why::kFollower;
   if (of_home && !cause.via) cause.via = request.partition->ref;
+  return without_idle_advice(request.client, cause);
+}
+
+// A lower transaction.state.log.min.isr helps only if the transaction's other partitions take its
+// records and markers, and the producer and their leaders reach the coordinator.
+Cause Blame::without_idle_advice(NodeIndex producer, Cause cause) const {
+  if (cause.advice.setting != "transaction.state.log.min.isr" || !cause.via) return cause;
+  const NodeIndex coordinator = *leader_of(*scene_.state.find(*cause.via));
+  const auto blocks = [&](const PartitionState* partition) {
+    if (partition == nullptr) return false;
+    if (unserved(*partition, true)) return true;
+    const NodeIndex leader = *leader_of(*partition);
+    return silent(producer, leader) || (leader != coordinator && silent(leader, coordinator));
+  };
+  const ConsumerConfig* member = consumer_config(producer);
+  // Until a transaction has records, it may need any partition of its topic.
+  std::vector<const PartitionState*> needed, possible;
+  const auto is_own = [&](const auto& open) {
+    const auto known = clues_.producers.find(open.first);
+    return known != clues_.producers.end() && known->second.node == producer;
+  };
+  for (history::WriterId id = 0; id < history_.writers().size(); ++id) {
+    if (history_.writers()[id].client != producer.value()) continue;
+    for (const PartitionRef ref : history_.partitions_of(history_.writers()[id].topic)) {
+      const PartitionState* partition = possible.emplace_back(scene_.state.find(ref));
+      const auto& waiters = history_.partitions().at(ref).waiters;
+      if ((waiters.contains(id) && waiters.at(id).waited_after(scene_.world.now() - kUnusual)) ||
+          (partition &&
+           std::ranges::any_of(scene_.state.transactions().of(*partition).open, is_own)))
+        needed.push_back(partition);
+    }
+  }
+  const bool idle = silent(producer, coordinator) ||
+                    std::ranges::any_of(needed.empty() ? possible : needed, blocks) ||
+                    (member != nullptr && !member->group_id.empty() &&
+                     blocks(home(group::kOffsetsTopic, member->group_id)));
+  if (idle) cause.advice = {};
   return cause;
 }
 
@@ -90,7 +127,8 @@ std::optional<Cause> Blame::unfinished_transaction(NodeIndex producer) const {
   const workload::Application* application = scene_.world.application(producer);
   const auto* made = application == nullptr ? nullptr : application->transaction_history();
   if (made == nullptr) return std::nullopt;
-  if (auto cause = unwritable(home(txn::kStateTopic, made->transactional_id()))) return cause;
+  if (auto cause = unwritable(home(txn::kStateTopic, made->transactional_id())))
+    return without_idle_advice(producer, *cause);
   for (const PartitionRef ref : application->history()->partitions()) {
     const PartitionState* partition = scene_.state.find(ref);
     if (partition == nullptr || scene_.state.transactions().of(*partition).open.empty()) continue;
@@ -305,7 +343,11 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
   const checkers::GroupState* state = scene_.state.groups().find(group_ref(group));
   // The commit queues behind the member's JoinGroup.
   const bool joins = is_vague(cause) && state != nullptr && note::rebalances(state->state);
-  return joins ? Cause{Why::kRebalance} : cause;
+  if (joins) return {Why::kRebalance};
+  const bool idle = request.config != nullptr && !library(member)->commits_offsets();
+  return idle && (cause.why == Why::kUnknown || cause.why == Why::kRetryBackoff)
+             ? Cause{Why::kNextCommit}
+             : cause;
 }
 
 Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
@@ -371,7 +413,7 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
   // A request that takes its usual time is part of the work.
   const bool stalled = writes && std::ranges::count(clues_.stalled, client) > 0;
   const bool usual = (work.why == Why::kUnknown && !stalled) || work.why == Why::kLinger;
-  if (!usual && !work.advice.setting.empty()) return work;
+  if (work.why == Why::kUnderMinIsr || (!usual && !work.advice.setting.empty())) return work;
   // Work on other partitions does not interrupt a wait for records that no poll would return.
   if (const Cause cause = assigned ? of_assigned(id, request) : Cause{}; withholds(cause, client))
     return cause;

@@ -1,5 +1,6 @@
 // Blame: which follower holds a leader's high watermark back.
 #include <algorithm>
+#include <array>
 
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
@@ -84,14 +85,37 @@ std::optional<Cause> Blame::rejoining(const PartitionState& partition, NodeIndex
     in_sync = remote.last_caught_up;
   }
   if (!node || std::ssize(led->committed_isr()) < led->effective_min_isr()) return std::nullopt;
-  const auto throttles = [&](NodeIndex one) {
+  const Why why =
+      throttled(partition, leader, *node) ? Why::kReplicationThrottle : Why::kCatchingUp;
+  return slow(*node).value_or(Cause{why, node, replica_lag()});
+}
+
+bool Blame::throttled(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
+  return std::ranges::any_of(std::array{leader, follower}, [&](NodeIndex one) {
     const replica::Manager* replicas = replicas_at(scene_, one);
     return replicas != nullptr &&
            replicas->throttles(partition.ref, scene_.world.clock(one).monotonic);
-  };
-  const bool throttled = throttles(leader) || throttles(*node);
-  return slow(*node).value_or(
-      Cause{throttled ? Why::kReplicationThrottle : Why::kCatchingUp, node, replica_lag()});
+  });
+}
+
+// A throttled replica that lacks committed records, if the ISR would be large enough with those
+// that are catching up.
+std::optional<NodeIndex> Blame::throttled_out_of_isr(const PartitionState& partition,
+                                                     NodeIndex leader) const {
+  const checkers::ReplicaState* leading = partition.replica(*partition.leader);
+  std::optional<NodeIndex> found;
+  std::int64_t possible = 0;
+  for (const NodeId id : partition.replicas) {
+    const checkers::ReplicaState* replica = partition.replica(id);
+    if (leading == nullptr || replica == nullptr || !runs(replica->node)) continue;
+    const bool in_isr = partition.in(partition.isr, id);
+    if (!in_isr && silent(leader, replica->node)) continue;
+    ++possible;
+    if (!found && !in_isr && replica->log_end < leading->high_watermark &&
+        throttled(partition, leader, replica->node))
+      found = replica->node;
+  }
+  return possible >= partition.effective_min_isr() ? found : std::nullopt;
 }
 
 Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {

@@ -106,6 +106,11 @@ constexpr WhyRow kWhyRows[] = {
      "the leader waits for {node}, which left the ISR recently and is throttled", kHides},
     {Why::kLeaderCutOff, "leader not ready",
      "{node} does not know yet that it leads: its link to the controller is slow or cut", kHides},
+    {Why::kThrottledOutOfIsr, "replication throttle",
+     "too few replicas are in sync, and a replication throttle keeps {node} from catching up",
+     kHides},
+    {Why::kNextCommit, "next commit",
+     "a commit failed, and the consumer has not sent the next one yet", kAdds},
 };
 
 }  // namespace

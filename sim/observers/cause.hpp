@@ -77,6 +77,8 @@ enum class Why : std::uint8_t {
   kCatchingUp,
   kReplicationThrottle,
   kLeaderCutOff,
+  kThrottledOutOfIsr,
+  kNextCommit,
 };
 
 struct WhyRow {

@@ -305,7 +305,8 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     if (cause.why != Why::kUnknown || (known != nullptr && known->back().cause != cause))
       add(party, cause, now);
   }
-  for (const auto& [ref, partition] : history.partitions()) {
+  for (const PartitionRef ref : history.waiting_partitions()) {
+    const history::Partition& partition = history.partitions().at(ref);
     for (const auto& [reader, reading] : partition.readings) {
       if (!reading.waiting || now - *reading.waiting < kWorthBlaming) continue;
       add({Kind::kReader, reader, ref}, blame.of_read(reader, ref), now);
@@ -317,7 +318,14 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
   for (const auto& [who, waiter] : history.commit_waiters()) {
     // A real client's next attempt will show whether its transaction is waiting now.
     const bool may_wait = who.kind == history::Committer::Kind::kTransactions && waiter.failing();
-    if (may_wait || waiter.waited_after(last_look_)) add(party_of(who), blame.of_commit(who), now);
+    if (may_wait || waiter.waited_after(last_look_)) {
+      add(party_of(who), blame.of_commit(who), now);
+    } else if (scene.world.application(NodeIndex(who.client)) && history.owes_commit(who)) {
+      // Its next commit will show whether this time counts. That is no reason to look more often.
+      const Instant next = next_look_;
+      add(party_of(who), blame.of_commit(who), now);
+      next_look_ = next;
+    }
   }
   for (const NodeIndex client : feed.transactions().waiting_before(now - kWorthBlaming)) {
     add({Kind::kTransaction, client.value()}, blame.of_transaction(client), now);

@@ -143,6 +143,22 @@ class Followers(Case):
         self.wait(result, 'without_writes', 8, 11, 'follower catching up',
                   'replica.lag.time.max.ms')
 
+    def test_a_throttle_keeps_a_partition_under_min_isr(self):
+        """The wiped broker has to copy 10 MB, which takes 20 s at 500 KB/s."""
+        topic = {'name': 't', 'assignment': [[1, 2]], 'config': {'min.insync.replicas': 2}}
+
+        def outage(limit, fault):
+            return run(duration='90s', topics=[topic], clients=[producer(**{'value size': 10000})],
+                       faults=[{'at': '1s', 'throttle replication': {'topic': 't', 'limit': limit}},
+                               {'at': '10s', 'stop': 'broker(2)'}, *fault])
+        wipe = [{'at': '12s', 'for': '1s', 'wipe': 'broker(2)'}]
+        cause = self.wait(outage('500KB/s', wipe), 'without_writes', 15, 35,
+                          'replication throttle', 'min.insync.replicas')
+        self.assertEqual(cause['node'], 'broker-2')
+        for result in outage('1GB/s', wipe), outage('500KB/s', []):
+            self.assertIn('under min ISR', str(result['availability']))
+            self.assertNotIn('throttle', str(result['availability']))
+
     def test_a_follower_with_a_slow_disk_leaves_the_isr_sooner(self):
         slow = {'at': '10s', 'for': '100s', 'disk slow': {'target': 'broker(3)', 'by': '2s'}}
         trial = experiment('replica.lag.time.max.ms', duration='160s', clients=[producer()],
@@ -232,8 +248,79 @@ class Advice(Case):
         self.assertEqual((trial['set'], trial['effect']),
                          (['client:c:request.timeout.ms=5000'], True))
 
+    def test_the_min_isr_of_the_transaction_log_is_named_only_if_nothing_else_blocks(self):
+        name = 'transaction.state.log.min.isr'
+        trial = experiment(name, duration='60s', cluster={'brokers': 2},
+                           topics=[{'name': 'bank', 'assignment': [[1]]}],
+                           clients=[{'transfers': {'topic': 'bank'}}],
+                           faults=[{'at': '10s', 'for': '15s', 'stop': 'broker(2)'}])
+        self.assertLess(trial['after_s'], trial['before_s'] / 2)
+        # A partition of the transaction has no leader, or is under its own min ISR.
+        for number in 714, 1402, 2119, 2355:
+            waits = str(run(**Generator(number).scenario())['availability'])
+            self.assertIn('__transaction_state: under min ISR', waits)
+            self.assertNotIn(name, waits)
+
+    def test_an_experiment_raises_no_default(self):
+        """120 s become 20 s, and the other producer's default of 10 s must stay."""
+        name = 'socket.connection.setup.timeout.ms'
+        slow = producer(name='slow', start='6s', config={
+            name: 120000, 'socket.connection.setup.timeout.max.ms': 120000,
+            'delivery.timeout.ms': 300000, 'max.block.ms': 300000})
+        for config, changed in ({}, 'client:slow'), ({name: 25000}, 'client'):
+            trial = experiment(name, duration='200s', clients=[slow, producer(config=config)],
+                               topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                               faults=[{'at': '5s', 'power loss': 'broker(1)'}])
+            self.assertEqual(trial['set'], [f'{changed}:{name}=20000'])
+
+    def test_an_experiment_raises_no_value_of_a_namesake(self):
+        def trial(timeout, **name):
+            other = {'assign': 't', 'config': {'request.timeout.ms': timeout}, **name}
+            clients = [producer(config={'request.timeout.ms': 2000}),
+                       {'consumer': {'assign': 't'}}, {'consumer': other}]
+            return experiment('request.timeout.ms', duration='70s', clients=clients,
+                              faults=[{'at': '5s', 'power loss': 'leader(t-0)'}])
+        self.assertIn('would also raise the value of another', trial(2000)['problem'])
+        for fine in trial(2000, name='other'), trial(8000):
+            self.assertEqual((fine['set'], fine['effect']),
+                             (['client:consumer:request.timeout.ms=5000'], True))
+
+
+class Commits(Case):
+    def test_the_time_between_two_commits_has_a_cause(self):
+        for number, why in (82, 'next commit'), (181, 'group rebalancing'):
+            waits = run(**Generator(number).scenario())['availability']['without_offset_commits']
+            lasted = {one['why']: one['lasted_s'] for one in waits[0]['causes']}
+            self.assertGreater(lasted.get(why, 0), 1.5, waits)
+            self.assertLess(lasted.get('unknown', 0), 0.5, waits)
+
+    def test_a_commit_that_is_on_its_way_does_not_wait_for_the_next(self):
+        result = run(duration='60s', clients=[WRITER, member()],
+                     faults=[{'at': '10s', 'for': '12s', 'pause': 'brokers'}])
+        self.assertGreater(result['counts']['seconds without offset commits'], 5)
+        self.assertNotIn('next commit', str(result['availability']))
+
 
 class Outputs(Case):
+    def test_an_aborted_input_is_recognised_after_its_removal(self):
+        """DeleteRecords removes the records of the first transaction before it times out."""
+        source = copier(name='source', group='source', to='mid',
+                        **{'from': 'in', 'producer config': {'transaction.timeout.ms': 8000}})
+        drop = {'api': 'EndTxn', 'messages': 'request', 'silent': True}
+        five = {'records': 5, 'keys': {'uniform': [0, 999999]}}
+        for level, clean in ('read_uncommitted', False), ('read_committed', True):
+            worker = copier(guarantee='at least once',
+                            **{'from': 'mid', 'consumer config': {'isolation.level': level}})
+            result = run(duration='90s', topics=[{'name': name} for name in ('in', 'mid', 'out')],
+                         clients=[producer('in', **five), source, worker,
+                                  producer('in', name='late', start='30s', **five)],
+                         faults=[{'at': '0s', 'for': '25s', 'filter': drop},
+                                 {'at': '6s', 'delete records': 'in-0'},
+                                 {'at': '6s', 'delete records': 'mid-0'}],
+                         expect={'outputs': [{'from': 'mid', 'to': 'out'}]})
+            found = result['outputs'][0]
+            self.assertEqual((found['of_aborted'] == 0, result['as_expected']), (clean, clean))
+
     def test_a_copy_of_an_aborted_input_is_one_output_too_many(self):
         source = {'transfers': {'topic': 'in', 'accounts': 1000, 'rate': '1/s', 'aborts': '50%'}}
         for level, clean in ('read_uncommitted', False), ('read_committed', True):
