@@ -66,8 +66,8 @@ def batch(value):
 
 def produce_body(topic, records):
     """Produce v7 to partition 0 with acks=all."""
-    return (struct.pack('>hhii', -1, -1, 30000, 1) + struct.pack('>h', len(topic)) + topic.encode() +
-            struct.pack('>iii', 1, 0, len(records)) + records)
+    return (struct.pack('>hhii', -1, -1, 30000, 1) + struct.pack('>h', len(topic)) +
+            topic.encode() + struct.pack('>iii', 1, 0, len(records)) + records)
 
 
 class Producer:
@@ -244,10 +244,11 @@ def meet_a_crowd():
                 leaves(server, crowd, descriptors)
                 if pair == 0 and not sanitised():
                     memory = memory_kb(server)
-                    check(memory <= before + CROWD * CONNECTION_KB, f'{before} kB, then {memory} kB')
+                    check(memory <= before + CROWD * CONNECTION_KB,
+                          f'{before} kB, then {memory} kB')
             closed = sum(state['closed'].values())
         ratio = quartile(with_them) / quartile(without)
-        print(f'  {len(without)} pairs of windows, {CROWD} connections, {closed} closed for garbage: '
+        print(f'  {PAIRS} pairs of windows, {CROWD} connections, {closed} closed for garbage: '
               f'p99 {quartile(without):.2f} ms without, '
               f'{quartile(with_them):.2f} ms with them, ratio {ratio:.2f}; '
               f'{served} of {GREEDY * BACKLOG} queued requests came before the producer')
@@ -287,7 +288,8 @@ def who_is_silent_for_too_long_is_closed():
 def an_answer_is_a_sign_of_life(server):
     leader = metadata(server.ports()[0], ['orders'])[1][('orders', 0)][0]
     name = b'orders'
-    fetch = struct.pack('>iiiibih6siiqi', -1, 1000, 1, 1 << 20, 0, 1, len(name), name, 1, 0, 0, 1 << 20)
+    fetch = struct.pack('>iiiibih6siiqi', -1, 1000, 1, 1 << 20, 0, 1, len(name), name,
+                        1, 0, 0, 1 << 20)
     with Connection(server.ports()[leader - 1]) as patient:
         asked = time.monotonic()
         patient.ask(1, 4, fetch)

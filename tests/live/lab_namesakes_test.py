@@ -111,7 +111,8 @@ def test_restarts_and_leader_changes_leave_no_doubt(start):
         read(worker, 10)
         for _ in range(2):
             before = lab.leader()
-            lab.fault({'move leader': {'partition': 'orders-0', 'to': 'random(follower(orders-0))'}})
+            lab.fault({'move leader': {'partition': 'orders-0',
+                                       'to': 'random(follower(orders-0))'}})
             labs.eventually(lambda old=before: lab.leader() != old, 'another leader')
             place(lab, range(5))
             read(worker, 5)

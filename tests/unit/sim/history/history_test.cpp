@@ -136,3 +136,20 @@ TEST_CASE("each record that a reader was not given has one reason") {
   CHECK(reader.skipped_by[static_cast<std::size_t>(Skip::kCommittedEarly)] == 1);
   CHECK(reader.pending == 3);
 }
+
+TEST_CASE("Only partitions with a waiting reader or unreplicated records are listed") {
+  Story story;
+  History& history = story.history;
+  const std::vector<PartitionRef> orders{kOrders};
+  CHECK(history.waiting_partitions().empty());
+  history.committed_up_to(kOrders, Offset(1), at_s(1));
+  history.committed_up_to(kOrders, Offset(2), at_s(2));
+  CHECK(history.waiting_partitions() == orders);
+  history.delivered({}, kOrders, offsets(0, 2), at_s(3));
+  CHECK(history.waiting_partitions().empty());
+  history.leader_has(kOrders, Offset(3), at_s(4));
+  history.written_to_leader(kOrders, Offset(3), at_s(4));
+  CHECK(history.waiting_partitions() == orders);
+  history.leader_has(kOrders, Offset(2), at_s(5));
+  CHECK(history.waiting_partitions().empty());
+}
