@@ -138,10 +138,11 @@ class FailureList {
     for (const auto& entry : layout_.topics) {
       const Layout::Topic& topic = entry.second;
       const auto hits = [&](const Failure& one) { return topic.depends_on(one.without_power); };
-      if (!topic.written || topic.assignment.front().size() > 1 || std::ranges::any_of(out_, hits))
-        continue;
-      add_lost_broker(topic.assignment.front().front(),
-                      fmt::format("the only replica of {}-0", entry.first));
+      if (topic.in_use.empty() || std::ranges::any_of(out_, hits)) continue;
+      const std::size_t index = *topic.in_use.begin();
+      if (topic.assignment[index].size() > 1) continue;
+      add_lost_broker(topic.assignment[index].front(),
+                      fmt::format("the only replica of {}-{}", entry.first, index));
     }
   }
 

@@ -7,8 +7,11 @@
 #include <memory>
 #include <utility>
 
+#include "engine/group/coordinator.hpp"
+#include "engine/txn/records.hpp"
 #include "sim/judge/experiments.hpp"
 #include "sim/judge/judge.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::drill {
@@ -31,12 +34,35 @@ std::int64_t default_min_isr(const scenario::Cluster& cluster) {
   return most;
 }
 
+void add_traffic(const scenario::Model& model, Layout& layout) {
+  const auto add_coordinator = [&layout](std::string_view name, const std::string& key) {
+    const auto topic = layout.topics.find(std::string(name));
+    if (topic == layout.topics.end()) return;
+    const auto partitions = static_cast<std::int32_t>(topic->second.assignment.size());
+    topic->second.in_use.insert(
+        static_cast<std::size_t>(coordinator::partition_for(key, partitions).value()));
+  };
+  for (const std::string& id : scenario::transactional_ids(model))
+    add_coordinator(txn::kStateTopic, id);
+  for (const scenario::Client& client : model.clients) {
+    if (!client.group.empty()) add_coordinator(group::kOffsetsTopic, client.group);
+    const auto found = layout.topics.find(client.topic);
+    if (found == layout.topics.end()) continue;
+    Layout::Topic& topic = found->second;
+    for (std::size_t i = topic.in_use.size(); i < topic.assignment.size(); ++i)
+      topic.in_use.insert(i);
+    topic.written = true;
+    topic.bytes_per_hour +=
+        static_cast<double>(client.rate.value()) * static_cast<double>(client.value_size.value());
+  }
+}
+
 }  // namespace
 
 bool Layout::Topic::depends_on(const std::vector<std::int64_t>& some) const {
   const auto is_among = [&some](std::int64_t id) { return std::ranges::count(some, id) > 0; };
   return std::ranges::any_of(
-      assignment, [&](const auto& replicas) { return std::ranges::all_of(replicas, is_among); });
+      in_use, [&](std::size_t index) { return std::ranges::all_of(assignment[index], is_among); });
 }
 
 std::int64_t Layout::busiest_broker() const {
@@ -92,13 +118,7 @@ Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed) {
       for (const NodeId id : partition->replicas) replicas.push_back(id.value());
     }
   }
-  for (const scenario::Client& client : model.clients) {
-    const auto topic = out.topics.find(client.topic);
-    if (topic == out.topics.end()) continue;
-    topic->second.written = true;
-    topic->second.bytes_per_hour +=
-        static_cast<double>(client.rate.value()) * static_cast<double>(client.value_size.value());
-  }
+  add_traffic(model, out);
   return out;
 }
 

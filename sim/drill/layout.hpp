@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,8 +26,10 @@ struct Layout {
     std::int64_t min_insync_replicas = 1;  // as configured; Kafka caps it at the replication factor
     double bytes_per_hour = 0;
     bool written = false;
+    // All partitions if it is written; of an internal topic, those of the clients' coordinators.
+    std::set<std::size_t> in_use;
 
-    // Whether these brokers have all replicas of one of its partitions.
+    // Whether these brokers have all replicas of a partition in use.
     [[nodiscard]] bool depends_on(const std::vector<std::int64_t>& some) const;
   };
   std::map<std::int64_t, Server> brokers;

@@ -86,6 +86,9 @@ ClientNames client_names(const scenario::Model& model) {
 std::string setting_owner(const ClientNames& clients, const Impact::Wait& wait,
                           const Impact::Reason& reason) {
   const run::Advice& advice = reason.cause.advice;
+  // A value on the brokers would apply to every topic that has none of its own.
+  if (advice.setting == "min.insync.replicas" && advice.scope == run::Advice::Scope::kBroker)
+    return fmt::format("topic {}", group::kOffsetsTopic);
   if (advice.scope == run::Advice::Scope::kBroker) {
     const bool of_controllers = advice.setting == "broker.session.timeout.ms" ||
                                 advice.setting.starts_with("controller.quorum.");

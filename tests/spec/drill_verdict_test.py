@@ -48,6 +48,19 @@ class Drill(Case):
         self.assertEqual(worst['name'], 'broker-3')
         self.assertGreater(worst['writes_s'], 59)
 
+    def test_the_only_replica_of_a_groups_offsets_is_lost(self):
+        offsets = {'name': '__consumer_offsets', 'partitions': 1, 'assignment': [[3]]}
+        scenario = {'topics': [{'name': 't', 'assignment': [[1, 2]]}, offsets],
+                    'clients': [WRITER, member()]}
+        done = call(['drill'], scenario, '--json', '--no-advice', '--only', 'broker')
+        failures = {one['name']: one for one in json.loads(done.stdout)['failures']}
+        self.assertGreater(failures['broker-3']['commits_s'], 50)
+
+    def test_the_min_isr_of_the_offsets_topic_is_set_on_the_topic(self):
+        cluster = {'config': {'min.insync.replicas': 3}}
+        text = report('broker', cluster=cluster, clients=[KEYED, member()])
+        self.assertRegex(text, r'min.insync.replicas=2 .*\n +set on topic __consumer_offsets')
+
     def test_two_racks_need_four_replicas(self):
         result = json.loads(report('rack', '--json', cluster={'brokers': 4, 'racks': ['a', 'b']}))
         (risk,) = result['topics_at_risk']
