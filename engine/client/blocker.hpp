@@ -39,6 +39,8 @@ struct Blocker {
   // Set while a JoinGroup is unanswered, which has its own timeout; other requests queue behind it.
   std::optional<std::int64_t> rebalance_timeout_ms = {};
   bool connects_again = false;  // an earlier attempt failed, so the timeout of this one is longer
+  // The broker that has not answered its Metadata request.
+  std::optional<NodeId> metadata_from = {};
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

@@ -186,8 +186,9 @@ void OneClient::on_command(StepContext& step, const CommandInput& input) {
 }
 
 // A wait for metadata, a producer id or a coordinator names no node: any broker could end it.
-Blocker with_refused_login(Blocker blocker, const rpc::Outbound& outbound) {
-  const rpc::AuthenticationFailure* failure = outbound.authentication_failure();
+Blocker with_shared_causes(Blocker blocker, const Outlook& view) {
+  blocker.metadata_from = view.metadata.asked_broker();
+  const rpc::AuthenticationFailure* failure = view.outbound.authentication_failure();
   if (failure != nullptr && !blocker.node && blocker.kind != Blocker::Kind::kNothing) {
     blocker.error = static_cast<ErrorCode>(failure->error);
   }
@@ -346,17 +347,16 @@ Blocker ClientNode::write_blocker(std::optional<PartitionRef> partition, Instant
   const OneClient& one = state_->writer();
   const auto* producer = std::get_if<Producer>(&one.machine);
   if (producer == nullptr) return {};
-  return with_refused_login(producer->blocker({one.outbound, one.metadata, now}, partition),
-                            one.outbound);
+  const Outlook view{one.outbound, one.metadata, now};
+  return with_shared_causes(producer->blocker(view, partition), view);
 }
 
 Blocker ClientNode::read_blocker(std::optional<PartitionRef> partition, Instant now) const {
   const auto* consumer = std::get_if<Consumer>(&state_->main.machine);
   if (consumer == nullptr) return {};
   const Outlook view{state_->main.outbound, state_->main.metadata, now};
-  return with_refused_login(
-      partition ? consumer->blocker(view, *partition) : consumer->coordinator_blocker(view),
-      view.outbound);
+  return with_shared_causes(
+      partition ? consumer->blocker(view, *partition) : consumer->coordinator_blocker(view), view);
 }
 
 bool ClientNode::buffer_is_full() const {

@@ -62,7 +62,7 @@ void Metadata::want_all(rpc::Port& port) {
 void Metadata::hurry(rpc::Port& port) {
   allowed_at_ = port.step.now();
   repeats_ = 0;
-  asked_again_ = in_flight_;
+  asked_again_ = in_flight_.has_value();
   request_update(port);
 }
 
@@ -121,7 +121,7 @@ void Metadata::send(rpc::Port& port, rpc::Peer to) {
     for (const std::string& topic : wanted_) request->topics->push_back({kZeroUuid, topic});
   }
   request->allow_auto_topic_creation = options_.auto_create == AutoCreate::kYes;
-  in_flight_ = true;
+  in_flight_ = to.node;
   asked_again_ = false;
   wait_until(port, kNever);
   port.send(to, std::move(request), Cookie{options_.machine, kRequest, 0, 0},
@@ -219,7 +219,7 @@ void Metadata::failed(rpc::Port& port) {
 
 bool Metadata::on_reply(rpc::Port& port, const rpc::Reply& reply) {
   if (reply.cookie.what != kRequest) return false;
-  in_flight_ = false;
+  in_flight_.reset();
   const Instant now = port.step.now();
   // A broker that has just started may know of nobody yet, itself included: such an answer says
   // nothing (Kafka: NetworkClient.handleSuccessfulResponse).
@@ -418,7 +418,7 @@ void Metadata::describe(StateVisitor& v) const {
   if (listed_) visit(v, "listed", *listed_);
   visit(v, "version", version_);
   visit(v, "needed", needed_);
-  visit(v, "in flight", in_flight_);
+  visit(v, "in flight", in_flight_.has_value());
   visit(v, "asked again", asked_again_);
   visit(v, "failures", failures_);
   visit(v, "repeats", repeats_);

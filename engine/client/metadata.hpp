@@ -100,6 +100,8 @@ class Metadata {
   void learn_leader(const std::string& topic, PartitionIndex partition, NodeId leader,
                     LeaderEpoch epoch);
   [[nodiscard]] std::optional<NodeId> controller() const { return controller_; }
+  // The broker with the unanswered request; negative for a bootstrap server.
+  [[nodiscard]] std::optional<NodeId> asked_broker() const { return in_flight_; }
   [[nodiscard]] const std::vector<NodeId>& brokers() const { return brokers_; }
   // A broker for requests that any can serve (Kafka: leastLoadedNode): the connected one with the
   // fewest requests in flight, else one that is being connected to, else the one whose last failure
@@ -147,12 +149,12 @@ class Metadata {
   std::vector<TopicInfo> topics_;  // ascending names
   std::uint64_t version_ = 0;
   bool needed_ = true;
-  bool in_flight_ = false;
-  bool asked_again_ = false;       // a new wish arrived while a request was in flight
-  std::int32_t failures_ = 0;      // in a row
-  std::int32_t repeats_ = 0;       // answers in a row that named no newer leader epoch
-  Instant trying_since_ = kNever;  // to get an answer
-  Instant allowed_at_{0};          // not before: backoff after the last answer or failure
+  std::optional<NodeId> in_flight_;  // to this broker
+  bool asked_again_ = false;         // a new wish arrived while a request was in flight
+  std::int32_t failures_ = 0;        // in a row
+  std::int32_t repeats_ = 0;         // answers in a row that named no newer leader epoch
+  Instant trying_since_ = kNever;    // to get an answer
+  Instant allowed_at_{0};            // not before: backoff after the last answer or failure
   Instant refreshed_at_{0};
   TimerHandle timer_;
 };

@@ -102,8 +102,25 @@ Changes changes_in(const scenario::Model& resolved, const scenario::Model& chang
   return out;
 }
 
-// A client keeps its value if that goes further, or if its config forbids the new one. A setting
-// applies to all clients of a name, and to both halves of a copier.
+// Empty unless a topic has a lower value already, which a setting for all topics would raise.
+std::vector<std::string> for_some_topics(const scenario::Model& model,
+                                         const scenario::Model& resolved, const Claim& claim,
+                                         std::int64_t value) {
+  const std::string name(claim.reason->cause.advice.setting);
+  const std::int64_t shared = value_in(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
+  std::vector<std::string> out;
+  bool raises = false;
+  for (const scenario::Topic& topic : resolved.topics) {
+    if (std::ranges::count(model.topics, topic.name, &scenario::Topic::name) == 0) continue;
+    const std::int64_t own = config_number(topic.config, name, shared);
+    raises = raises || own < value;
+    if (own > value) out.push_back(fmt::format("topic:{}:{}={}", topic.name, name, value));
+  }
+  return raises ? out : std::vector<std::string>{};
+}
+
+// A topic or client keeps its value if that goes further, a client also if its config forbids the
+// new one. A setting applies to all clients of a name, and to both halves of a copier.
 Result<scenario::Model> changed_model(const scenario::Model& model, const scenario::Model& resolved,
                                       const Claim& claim, std::int64_t value,
                                       Experiment& experiment) {
@@ -112,6 +129,10 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
     return scenario::with_settings(with_changed_faults(model, experiment), settings,
                                    scenario::SameValue::kFine);
   };
+  if (advice.scope == Advice::Scope::kTopic) {
+    if (auto some = for_some_topics(model, resolved, claim, value); !some.empty())
+      experiment.settings = std::move(some);
+  }
   Result<scenario::Model> everywhere = apply(experiment.settings);
   if (advice.scope != Advice::Scope::kClient ||
       (everywhere && !changes_in(resolved, everywhere.value(), advice, value).wrong_way))

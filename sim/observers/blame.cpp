@@ -5,6 +5,8 @@
 #include <bit>
 
 #include "engine/client/client_node.hpp"
+#include "engine/replica/manager.hpp"
+#include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
@@ -31,6 +33,17 @@ std::optional<NodeIndex> awaited_follower(const checkers::PartitionState* partit
       return replica->node;
   }
   return std::nullopt;
+}
+
+// Brokers may have different defaults, and the leader's applies.
+std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
+                        const checkers::PartitionState& partition) {
+  const server::ServerNode* server = checkers::server_at(world, leader);
+  const replica::Manager* replicas = server != nullptr ? server->replicas() : nullptr;
+  const replica::Partition* own = replicas != nullptr ? replicas->find(partition.ref) : nullptr;
+  if (own == nullptr || own->effective_min_isr() == partition.effective_min_isr())
+    return partition.promise.min_insync_replicas;
+  return own->effective_min_isr();
 }
 
 }  // namespace
@@ -165,9 +178,10 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
         });
     return Cause{Why::kLeaderDown, leader, successor ? session_timeout() : Advice{}};
   }
-  const std::int64_t wanted = partition.effective_min_isr();
   const std::int64_t in_sync = std::popcount(partition.isr.value());
-  if (!replicated || in_sync >= wanted) return std::nullopt;
+  if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
+  const std::int64_t min_isr = min_isr_at(scene_.world, *leader, partition);
+  if (in_sync >= min_isr) return std::nullopt;
   const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;
   const std::optional<NodeIndex> held_back = throttled_out_of_isr(partition, *leader);
@@ -175,7 +189,7 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
                held_back ? held_back : leader,
                Advice{of_transactions ? "transaction.state.log.min.isr" : "min.insync.replicas",
                       of_transactions || of_groups ? Advice::Scope::kBroker : Advice::Scope::kTopic,
-                      partition.promise.min_insync_replicas, in_sync}};
+                      min_isr, in_sync}};
 }
 
 std::optional<Cause> Blame::silent(NodeIndex client, NodeIndex broker) const {
@@ -273,6 +287,7 @@ Cause Blame::follow(const Request& request) const {
     if (outlasts || (stuck && request.config == nullptr)) down->advice = {};
     return *down;
   }
+  if (auto cause = unanswered_metadata(request, broker)) return *cause;
   if (stuck) {
     const bool leads = partition != nullptr && leader_of(*partition) == broker;
     if (!leads || stuck->why != Why::kPartitioned) {
@@ -291,6 +306,26 @@ Cause Blame::follow(const Request& request) const {
   }
   if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
   return or_setback(request.client, at_client(request, broker));
+}
+
+// A client sends one Metadata request at a time. Until that times out, it keeps connecting to the
+// former leader, and a shorter connection timeout does not help.
+std::optional<Cause> Blame::unanswered_metadata(const Request& request,
+                                                std::optional<NodeIndex> broker) const {
+  const client::Blocker& blocker = request.blocker;
+  if (!blocker.metadata_from || request.config == nullptr) return std::nullopt;
+  const bool connects =
+      blocker.kind == BlockerKind::kConnection || blocker.kind == BlockerKind::kReconnectBackoff;
+  const bool outdated =
+      connects && request.partition != nullptr && leader_of(*request.partition) != broker;
+  if (!outdated && blocker.kind != BlockerKind::kMetadata) return std::nullopt;
+  const std::optional<NodeIndex> asked = scene_.state.server_index(*blocker.metadata_from);
+  std::optional<Cause> cause = asked ? silent(request.client, *asked) : std::nullopt;
+  if (cause) {
+    cause->advice = shorter("request.timeout.ms", Advice::Scope::kClient,
+                            request.config->request_timeout_ms, 2000);
+  }
+  return cause;
 }
 
 // A client that reaches no broker cannot learn their new addresses until it bootstraps again.

@@ -146,6 +146,8 @@ class Blame {
   [[nodiscard]] Cause lagging(const PartitionState& partition, NodeIndex leader,
                               NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> unwritable(const PartitionState* partition) const;
+  [[nodiscard]] std::optional<Cause> unanswered_metadata(const Request& request,
+                                                         std::optional<NodeIndex> broker) const;
   [[nodiscard]] std::optional<Cause> stranded(const Request& request) const;
   [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Cause at_client(const Request& request, std::optional<NodeIndex> broker) const;

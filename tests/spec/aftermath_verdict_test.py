@@ -239,6 +239,42 @@ class Advice(Case):
                            faults=[{'at': '10s', 'for': '20s', 'stop': 'broker(1)'}])
         self.assertEqual((trial['problem'], trial['effect']), ('', True))
 
+    def test_a_topic_with_a_lower_min_isr_keeps_it(self):
+        topics = [{'name': 't', 'config': {'min.insync.replicas': 3}},
+                  {'name': 'u', 'assignment': [[2, 1]]}]
+        trial = experiment('min.insync.replicas', duration='60s', topics=topics,
+                           clients=[WRITER, producer(name='other', topic='u')],
+                           faults=[{'at': '10s', 'for': '20s', 'stop': 'broker(1)'}])
+        self.assertEqual((trial['effect'], trial['side_effects']), (True, []), trial)
+        self.assertIn('topic:t:min.insync.replicas=2', str(trial))
+
+    def test_the_min_isr_of_the_leader_applies(self):
+        cluster = {'per broker': [{'broker': 3, 'config': {'min.insync.replicas': 2}}],
+                   'elr': False}
+        result = run(duration='70s', cluster=cluster, clients=[WRITER],
+                     topics=[{'name': 't', 'assignment': [[3, 1]]}],
+                     faults=[{'at': '10s', 'for': '20s', 'stop': 'broker(1)'}])
+        self.wait(result, 'without_writes', 19, 31, 'under min ISR', 'min.insync.replicas')
+
+    def test_a_metadata_request_to_a_dead_broker_waits_for_its_timeout(self):
+        """The producer asks the other broker that lost power for the new leader."""
+        topic = {'name': 't', 'partitions': 2, 'replication.factor': 4,
+                 'assignment': [[1, 2, 3, 4], [3, 4, 1, 2]]}
+        seen = 0
+        for seed in range(1, 7):
+            result = run('--explain', seed=seed, duration='120s', cluster={'brokers': 4},
+                         topics=[topic], clients=[producer(rate='4/s', keys={'uniform': [0, 99]})],
+                         phases=[{'chaos': '100s'}],
+                         faults=[{'at': '15s', 'for': '80s',
+                                  'power loss': ['broker(3)', 'broker(4)']}])
+            if result['availability']['without_writes'][0]['total_s'] > 55:
+                seen += 1
+                self.wait(result, 'without_writes', 55, 62, 'no response', 'request.timeout.ms')
+                trial = next(one for one in result['experiments']
+                             if one['setting'] == 'request.timeout.ms')
+                self.assertTrue(trial['effect'], trial)
+        self.assertGreater(seen, 0)
+
     def test_a_consumers_timeout_is_tried_although_a_producer_forbids_it(self):
         config = {'request.timeout.ms': 2000, 'delivery.timeout.ms': 5000}
         trial = experiment('request.timeout.ms', duration='70s',
