@@ -56,6 +56,7 @@ class Shrinker {
   ShrinkResult run() {
     if (!look_at_original() || !begin()) return std::move(result_);
     percent_ = kFirstPartPercent;
+    drop_limits_that_hold();
     reduce();
     const bool is_small = !time_is_up();
     percent_ = 100;
@@ -155,7 +156,7 @@ class Shrinker {
 
   [[nodiscard]] bool fails_without_faults(scenario::Model model) {
     model.faults.clear();
-    return trials_->first({std::move(model)}, {.seeds = {seed_}}).has_value();
+    return trials_->count({std::move(model)}, {.seeds = {seed_}})[0].failures > 0;
   }
 
   // The first that has the failure with its signature, which smaller ones must keep from then on.
@@ -163,7 +164,7 @@ class Shrinker {
   std::optional<Found> first_of(const std::vector<scenario::Model>& starts,
                                 const SeedResult& wanted) {
     percent_ = 1000;
-    signature_ = kind_ == FailureKind::kViolation ? wanted.signature : std::string();
+    signature_ = wanted.signature;
     trials_.emplace(TrialOptions{wanted.failure, signature_, kind_, options_.jobs,
                                  [this] { return time_is_up(); }});
     const std::optional<Found> found = trials_->first(starts, {.seeds = {seed_}});
@@ -356,6 +357,17 @@ class Shrinker {
     failures_ = std::clamp<std::size_t>(most, 1, 1 + kMostSeeds);
   }
 
+  // A limit that holds may be on a topic or client that is no longer needed.
+  void drop_limits_that_hold() {
+    SeedResult whole;
+    if (kind_ == FailureKind::kViolation || !run_to_end(model_, seed_, whole)) return;
+    std::vector<scenario::Model> candidates{model_};
+    const auto holds = [&whole](const auto& limit) { return !exceeds(whole.counts, limit); };
+    if (std::erase_if(candidates[0].expect.at_most, holds) == 0) return;
+    if (const std::optional<Found> found = trials_->first(candidates, trial_plan()))
+      adopt(candidates[0], found->result);
+  }
+
   void finish() {
     result_.time_was_up = time_is_up();
     percent_ = kWithLastLookPercent;
@@ -380,7 +392,7 @@ class Shrinker {
   FailureKind kind_ = FailureKind::kViolation;
   bool keeps_clients_ = false;
   bool needs_faults_ = false;  // an expectation is met without them
-  std::string signature_;      // of the failure, when a property is violated
+  std::string signature_;      // of the failure
   std::optional<Trials> trials_;
   int percent_ = 100;  // of the time may be used now
   // The smallest one that fails, with which seed, and how its run ended.

@@ -114,9 +114,9 @@ std::string to_text(const ShrinkResult& result, const std::string& path) {
         "so the scenario keeps them.\n";
   }
   if (!result.other_way.empty()) {
-    out +=
-        fmt::format("  The minimised scenario violates the same property in a different way: {}\n",
-                    result.other_way);
+    out += fmt::format("  The minimised scenario {} in a different way: {}\n",
+                       result.original.property.empty() ? "fails" : "violates the same property",
+                       result.other_way);
   }
   const ScenarioSize &before = result.before, &after = result.after;
   out += row("faults", before.faults, after.faults) +

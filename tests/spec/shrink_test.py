@@ -159,11 +159,36 @@ def keeps_the_cause_of_an_exceeded_limit(folder):
     must(code == 0 and "crash" in str(json.loads(out).get("faults")), out + err)
 
 
+def keeps_the_cause_of_a_wait(folder):
+    """With the default session timeout one crash would exceed the limit, too."""
+    quick = {"broker.session.timeout.ms": 2000, "broker.heartbeat.interval.ms": 500}
+    scenario = {
+        "name": "wait",
+        "duration": "45s",
+        "cluster": {"controllers": 1, "config": quick},
+        "topics": [{"name": "t", "config": {"min.insync.replicas": 2}}],
+        "clients": [{"producer": {"topic": "t", "rate": "10/s"}}],
+        "faults": [
+            {"at": "2s", "for": "12s", "crash": "broker(1)"},
+            {"at": "3s", "for": "12s", "crash": "broker(2)"},
+        ],
+        "expect": {"at most": {"seconds without writes": 6, "explained losses": 0}},
+    }
+    code, out, err = run("shrink", write(folder, "wait.json", scenario))
+    must(code == 0, out + err)
+    small = json.loads(out)
+    must(list(small["expect"]["at most"]) == ["seconds without writes"], out)
+    code, out, _ = run("run", write(folder, "small-wait.json", small), "--json")
+    cause = json.loads(out)["availability"]["without_writes"][0]["causes"][0]
+    must(code == 1 and cause["why"] == "under min ISR", str(cause))
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder:
         outage = write(folder, "outage.json", OUTAGE)
         refuses(folder, outage)
         keeps_the_cause_of_an_exceeded_limit(folder)
+        keeps_the_cause_of_a_wait(folder)
         seed, violated = failing_seed(outage)
         prints_json(outage, seed, violated)
         shrinks(folder, outage, seed, violated)
