@@ -1,7 +1,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <optional>
+#include <set>
 
 #include "sim/cli/progress.hpp"
 #include "sim/cli/varied.hpp"
@@ -39,6 +41,33 @@ std::vector<explore::Variant> variants_of(const std::vector<std::string>& paths)
   return out;
 }
 
+std::vector<std::string> settings_of(const Choice& choice) {
+  std::vector<std::string> out;
+  for (const auto& [name, value] : choice) out.push_back(fmt::format("{}={}", name, value));
+  return out;
+}
+
+// The setting whose values a later one overwrites, so that it would seem to make no difference.
+// REQUIRES: `base` accepts every choice.
+const Varied* overridden(const scenario::Model& base, const std::vector<Varied>& varied) {
+  const Choice first = choices_of(varied, Combine::kEachAlone).front();
+  const auto matters = [&](std::size_t index, std::size_t settings) {
+    std::set<std::string> files;
+    Choice choice = first;
+    choice.resize(settings);
+    for (const std::string& value : varied[index].values) {
+      choice[index].second = value;
+      const auto model = with_settings(base, settings_of(choice), scenario::SameValue::kFine);
+      if (model) files.insert(scenario::write(model.value()));
+    }
+    return files.size() > 1;
+  };
+  for (std::size_t i = 0; i + 1 < varied.size(); ++i) {
+    if (matters(i, i + 1) && !matters(i, varied.size())) return &varied[i];
+  }
+  return nullptr;
+}
+
 // Each scenario with each choice of what is varied. Empty, and complained of, when one is refused.
 std::vector<explore::Variant> with_choices(const CompareVerb& verb,
                                            const std::vector<explore::Variant>& scenarios) {
@@ -69,8 +98,7 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
       return {};
     }
     for (const Choice& choice : choices_of(varied, combine)) {
-      std::vector<std::string> settings;
-      for (const auto& [name, value] : choice) settings.push_back(name + "=" + value);
+      const std::vector<std::string> settings = settings_of(choice);
       Result<scenario::Model> model =
           with_settings(base.value(), settings, scenario::SameValue::kFine);
       if (!model) {
@@ -80,6 +108,10 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
       const std::string path =
           shell_word(scenario.path) + set_arguments(verb.settings) + set_arguments(settings);
       out.push_back({scenario.name, path, std::move(model).value(), choice});
+    }
+    if (const Varied* lost = overridden(base.value(), varied)) {
+      complain(fmt::format("compare: --vary {}: a later --vary overrides it", lost->name));
+      return {};
     }
   }
   return out;
@@ -143,6 +175,7 @@ ExitCode compare(const CompareVerb& verb) {
   const explore::Comparison comparison = explore::compare(variants, options);
   progress.end(so_far);
   if (!comparison.complete) complain("compare: cannot start worker processes");
+  if (verb.format == Format::kCsv) std::fputs(unexpected_text(comparison).c_str(), stderr);
   if (!print(comparison_text(comparison, verb.format)) || !comparison.complete)
     return ExitCode::kOwnFailure;
   if (so_far.failed > 0) return ExitCode::kNotAsExpected;

@@ -66,6 +66,19 @@ class Gathered {
 
 }  // namespace
 
+std::vector<std::pair<const SeedResult*, std::size_t>> VariantResult::unexpected_groups() const {
+  std::vector<std::pair<const SeedResult*, std::size_t>> out;
+  std::map<std::pair<bool, std::string_view>, std::size_t> places;
+  for (const SeedResult& one : unexpected) {
+    const auto [place, fresh] = places.try_emplace({one.failed(), one.signature}, out.size());
+    if (fresh) out.emplace_back(&one, 0);
+    ++out[place->second].second;
+  }
+  std::stable_partition(out.begin(), out.end(),
+                        [](const auto& group) { return group.first->failed(); });
+  return out;
+}
+
 Spread VariantResult::spread(std::string_view count) const {
   const auto found = counts.find(std::string(count));
   return found == counts.end() ? Spread{} : found->second;

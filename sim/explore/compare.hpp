@@ -42,6 +42,8 @@ struct VariantResult {
   std::optional<std::uint64_t> digest, digest_of_counts;
   // Zeros for a count that it does not have.
   [[nodiscard]] Spread spread(std::string_view count) const;
+  // The first seed and the number of seeds of each signature in `unexpected`; failures first.
+  [[nodiscard]] std::vector<std::pair<const SeedResult*, std::size_t>> unexpected_groups() const;
 };
 
 struct Comparison {
@@ -87,5 +89,7 @@ struct CompareOptions {
 // One table for a person: a column for each variant, a row for each count that is above 0 in one of
 // them. With several seeds it has the median and, in brackets, the worst.
 [[nodiscard]] std::string to_text(const Comparison& comparison);
+// The end of that text: why runs were not as expected, and how to repeat them.
+[[nodiscard]] std::string unexpected_text(const Comparison& comparison);
 
 }  // namespace logarium::explore

@@ -212,6 +212,27 @@ std::string range_words(const FeltCount& felt, const std::vector<std::int64_t>& 
   return least == greatest ? words : felt_words(felt, least) + " to " + words;
 }
 
+// A variant with acks=0 counts no loss and no failed send, so it is not the best by these counts.
+std::optional<Finding> without_acks(const Comparison& comparison, const FeltCount& felt,
+                                    const std::vector<std::int64_t>& worsts) {
+  if (felt.count != "explained losses" && felt.count != "failed") return std::nullopt;
+  std::vector<std::size_t> blind, others;
+  for (std::size_t i = 0; i < worsts.size(); ++i)
+    (comparison.variants[i].spread("sent with acks=0").greatest > 0 ? blind : others).push_back(i);
+  if (blind.empty() || others.empty()) return std::nullopt;
+  Finding out{fmt::format("At worst {} with {}. With {}, records are sent with acks=0, and this "
+                          "count does not show their loss.",
+                          range_words(felt, worsts, others), words_for(comparison, others),
+                          words_for(comparison, blind)),
+              {}};
+  std::int64_t least = worsts[others.front()];
+  for (const std::size_t one : others) least = std::min(least, worsts[one]);
+  for (const std::size_t one : others) {
+    if (!is_above(worsts[one], least)) out.best.push_back(one);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string short_name(const Comparison& comparison, std::size_t setting) {
@@ -318,6 +339,7 @@ Finding find_best(const Comparison& comparison, const FeltCount& felt) {
   }
   std::vector<std::size_t> everyone(medians.size());
   for (std::size_t i = 0; i < everyone.size(); ++i) everyone[i] = i;
+  if (auto finding = without_acks(comparison, felt, worsts)) return *std::move(finding);
   const std::vector<std::int64_t>* by = &medians;
   Ranked ranked = rank(medians);
   std::string sentence;

@@ -160,11 +160,10 @@ std::string what_clients_felt(const Comparison& comparison) {
                         run::markup_text(sentence));
   };
   for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
-    const VariantResult& one = comparison.variants[i];
-    if (one.unexpected.empty()) continue;
-    tell(fmt::format("{} of {} runs with {} did not end as the scenario expects: {}",
-                     one.unexpected.size(), comparison.seeds.size(), words_for(comparison, {i}),
-                     one.unexpected.front().reason));
+    for (const auto& [first, seeds] : comparison.variants[i].unexpected_groups()) {
+      tell(fmt::format("{} of {} runs with {} did not end as the scenario expects: {}", seeds,
+                       comparison.seeds.size(), words_for(comparison, {i}), first->reason));
+    }
   }
   for (const FeltCount& felt : felt_counts()) {
     if (!comparison.differs(felt.count)) continue;

@@ -85,13 +85,14 @@ std::vector<std::string> entries_of(const Comparison& comparison, Each&& each) {
 
 // What went wrong, and how to see it.
 std::string unexpected_text(const VariantResult& one) {
-  if (one.unexpected.empty()) return {};
-  const SeedResult& first = one.unexpected.front();
-  const std::size_t more = one.unexpected.size() - 1;
-  return fmt::format("\n{} is not as expected with seed {}{}: {}\n{} run {} --seed {}\n",
-                     printable(one.name), first.seed,
-                     more == 0 ? "" : fmt::format(" and {} more", more), first.reason,
-                     scenario::program_command(), one.path, first.seed);
+  std::string out;
+  for (const auto& [first, seeds] : one.unexpected_groups()) {
+    out += fmt::format("\n{} is not as expected with seed {}{}: {}\n{} run {} --seed {}\n",
+                       printable(one.name), first->seed,
+                       seeds == 1 ? "" : fmt::format(" and {} more", seeds - 1), first->reason,
+                       scenario::program_command(), one.path, first->seed);
+  }
+  return out;
 }
 
 CompareJson variant_json(const VariantResult& one) {
@@ -187,6 +188,11 @@ std::string to_text(const Comparison& comparison) {
     out += fmt::format("interrupted: {} of {} seeds are done\n", comparison.seeds.size(),
                        *comparison.interrupted);
   }
+  return out + unexpected_text(comparison);
+}
+
+std::string unexpected_text(const Comparison& comparison) {
+  std::string out;
   for (const VariantResult& one : comparison.variants) out += unexpected_text(one);
   return out;
 }

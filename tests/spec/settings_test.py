@@ -44,6 +44,16 @@ class Settings(unittest.TestCase):
         self.scenario = pathlib.Path(folder.name) / 'small.json'
         self.scenario.write_text(json.dumps(SMALL))
 
+    def test_a_varied_setting_that_a_later_one_overrides_is_refused(self):
+        wide, narrow = 'client:linger.ms=1,200', 'linger.ms=5,50'
+        done = run('compare', self.scenario, '--vary', wide, '--vary', narrow, code=BAD_INPUT)
+        self.assertIn('client:linger.ms: a later --vary overrides it', done.stderr)
+
+    def test_a_spreadsheet_is_accompanied_by_the_reasons(self):
+        self.scenario.write_text(json.dumps(SMALL | {'expect': {'at most': {'acked': 1}}}))
+        done = run('compare', self.scenario, '--vary', 'linger.ms=1,2', '--csv', code=1)
+        self.assertEqual(done.stderr.count('is not as expected with seed 1: expected at most'), 2)
+
     def test_a_run_with_a_setting_is_another_run_and_can_be_recorded(self):
         plain = json.loads(run('run', self.scenario, '--json').stdout)
         recorded = self.scenario.with_suffix('.run')

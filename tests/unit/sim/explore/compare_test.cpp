@@ -70,6 +70,39 @@ TEST_CASE("with many seeds a comparison has the median and the worst, with any n
   CHECK(text.ends_with("./logarium run b.json --seed 3\n"));
 }
 
+TEST_CASE("a failure is not reported under the reason of an earlier inconclusive seed") {
+  VariantResult one;
+  one.name = "a";
+  for (const auto verdict :
+       {run::Verdict::kInconclusive, run::Verdict::kFail, run::Verdict::kInconclusive}) {
+    SeedResult& seed = one.unexpected.emplace_back();
+    seed.seed = one.unexpected.size();
+    seed.verdict = verdict;
+    seed.as_expected = false;
+    seed.reason = seed.signature = to_string(verdict);
+  }
+  Comparison comparison;
+  comparison.variants = {one};
+  const std::string text = unexpected_text(comparison);
+  CHECK(text.starts_with("\na is not as expected with seed 2: fail\n"));
+  CHECK(text.find("with seed 1 and 1 more: inconclusive\n") != std::string::npos);
+}
+
+TEST_CASE("a variant with acks=0 is not the best by lost records") {
+  Comparison comparison;
+  comparison.seeds = {1, 1};
+  for (const auto& [acks, lost] : {std::pair{"0", 0}, {"1", 40}}) {
+    VariantResult& one = comparison.variants.emplace_back();
+    one.settings = {{"acks", acks}};
+    one.counts["explained losses"] = {lost, lost, lost};
+  }
+  CHECK(to_html(comparison).find("Best is acks 0") != std::string::npos);
+  comparison.variants[0].counts["sent with acks=0"] = {9, 9, 9};
+  const std::string page = to_html(comparison);
+  CHECK(page.find("Best is") == std::string::npos);
+  CHECK(page.find("At worst 40 records with acks 1.") != std::string::npos);
+}
+
 TEST_CASE("a comparison as a page and for spreadsheets keeps users' text as text") {
   Variant one = variant("one", "50/s", "{}");
   one.model.story = "<i>Slow</i> & fast.";
