@@ -44,15 +44,20 @@ std::uint64_t count_up_to(const std::vector<SeedRange>& ranges, std::uint64_t la
 
 // Which parts of a divided sweep no file has, or have not come to their end; empty when they all
 // ended as they were to.
-std::string missing_parts(const std::vector<Part>& parts) {
+std::string missing_parts(const std::vector<Part>& parts, const std::vector<std::uint64_t>& seeds) {
   std::map<std::tuple<std::uint64_t, std::uint64_t, std::uint32_t>, std::set<std::uint32_t>> found;
   std::string out;
   const auto tell = [&out](const std::string& what) { out += (out.empty() ? "" : ", ") + what; };
   for (const Part& part : parts) {
     found[{part.first, part.last, part.shards}].insert(part.shard);
-    if (!part.ended.empty()) continue;
-    tell(fmt::format("part {}/{} of seeds {}..{} was killed or is still running", part.shard,
-                     part.shards, part.first, part.last));
+    const SeedRange range{part.first, part.last};
+    const Shard shard{part.shard, part.shards};
+    const bool began =
+        shard.size(range) == 0 || std::ranges::binary_search(seeds, shard.seed(range, 0));
+    if (began && !part.ended.empty()) continue;
+    tell(fmt::format("part {}/{} of seeds {}..{} {}", part.shard, part.shards, part.first,
+                     part.last,
+                     part.ended.empty() ? "was killed or is still running" : "ran no seed"));
   }
   for (const auto& [of, shards] : found) {
     const auto [first, last, count] = of;
@@ -180,7 +185,7 @@ Result<SweepResult> merge(std::vector<KeptResults>& files) {
   out.missing = lost_results(parts.value(), seeds.value());
   if (parts.value().empty()) out.missing = "the sweep was killed before its first seed";
   if (out.missing.empty() && out.seeds < wanted) {
-    out.missing = missing_parts(parts.value());
+    out.missing = missing_parts(parts.value(), seeds.value());
     out.stopped = Stopped::kTime;
   }
   if (!out.missing.empty()) {

@@ -78,6 +78,16 @@ class Coverage(unittest.TestCase):
                          {"all": 2, "under-replicated": 2, "ISR change in flight": 2})
         self.assertEqual(fired["wipe"], {})
 
+    def test_an_action_that_is_refused_or_needless_has_no_effect(self):
+        faults = [{"at": "1s", "move leader": "orders-0"},
+                  {"at": "1s", "delete records": {"partition": "orders-0", "before": 99999}},
+                  {"at": "2s", "add partitions": {"topic": "orders", "partitions": 2}}]
+        self.write(OUTAGE | {"faults": faults})
+        done = subprocess.run([PROGRAM, "sweep", "outage.json", "--seeds", "1..1", "--coverage",
+                               "--json"], cwd=self.folder, capture_output=True, check=False)
+        idle = json.loads(done.stdout)["coverage"]["faults_without_effect"]
+        self.assertEqual([one["index"] for one in idle], [0, 1])
+
     def test_jobs_shards_and_a_resumed_sweep_give_one_report(self):
         whole = self.sweep("--coverage", "--jobs", "2")
         self.assertIn("\n  faults[2], waits: its trigger never came\n", whole)

@@ -165,6 +165,14 @@ class Sweeps(unittest.TestCase):
         self.assertEqual(result["ended"], "time over")
         self.assertIn(f"{result['seeds']} of 100000 seeds", done.stderr)
 
+    def test_a_part_that_ran_no_seed_is_missing(self):
+        calm, other = self.write("calm.json", CALM), self.folder / "other.results"
+        sweep = ("sweep", calm, "--seeds", "1..4", "--shard")
+        self.run_program(*sweep, "1/2", "--results", self.kept, code=0)
+        self.run_program(*sweep, "2/2", "--results", other, "--time", "1ns", code=2)
+        done = self.run_program("sweep", "merge", self.kept, other, code=2)
+        self.assertIn("part 2/2 of seeds 1..4 ran no seed", done.stderr)
+
     def test_an_interrupted_sweep_reports_what_it_has(self):
         with subprocess.Popen(
             [PROGRAM, "sweep", self.mixed, "--seeds", "1..100000", "--results", self.kept],
@@ -259,6 +267,8 @@ class Sweeps(unittest.TestCase):
             ("expected a time above 0", (calm, *seeds, "--time", "0s")),
             ("--shrink cannot be used with --shard", (calm, *seeds, "--shard", "1/2", "--shrink")),
             ("--seeds is required", (calm,)),
+            ("would overwrite", (calm, *seeds, "--results", none, "--junit", none)),
+            ("would overwrite", ("merge", self.kept, "--junit", self.kept)),
             ("SCENARIO is required", seeds),
             ("holds results of the scenario calm", (self.mixed, *seeds, "--results", self.kept)),
             (
