@@ -41,7 +41,8 @@ bool is_rest_of_line(const TextLines& lines, std::size_t i) {
   if (joined.find("Configs:") != std::string::npos && rest.find("Partition:") != std::string::npos)
     return false;
   // Mail programs wrap at blanks, too, and such lines need no joining.
-  if (begins_with_label(rest)) return false;
+  const bool after_label = lines[i].ends_with(':') && !rest.starts_with(' ');
+  if (begins_with_label(rest) || (after_label && count_labels(rest) > 0)) return false;
   if (count_labels(joined) > count_labels(lines[i])) return true;
   const auto is_alnum = [](char one) { return std::isalnum(static_cast<unsigned char>(one)) != 0; };
   const std::string_view word = rest.substr(0, rest.find_last_not_of(" \t") + 1);
