@@ -112,6 +112,7 @@ TEST_CASE("a limit that a run passes is a failure to shrink, and stays in the sc
 
 TEST_CASE("a shrunk scenario that keeps only the property says how it fails") {
   ShrinkResult result;
+  result.original.property = "R5";
   result.original.reason = "R5: broker-3 lacks committed records";
   CHECK(to_text(result, "small.json").find("violates the same property") == std::string::npos);
   CHECK(to_json(result, 1).find("other_way") == std::string::npos);
