@@ -3,16 +3,19 @@
 #include <lz4.h>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <string_view>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/hash.hpp"
 #include "sim/archive/stored.hpp"
 
 namespace logarium::archive {
 namespace {
 
 constexpr std::size_t kBlockBytesMax = std::size_t{1} << 30;
+constexpr std::size_t kRecentBlocks = 1024;
 
 std::span<char> scratch(std::size_t size) {
   thread_local std::vector<char> buffer;
@@ -39,11 +42,19 @@ Block::Block(ByteView bytes) {
       LZ4_compress_default(text_of(bytes).data(), room.data(), size, static_cast<int>(room.size()));
   ENSURE(packed_size > 0);
   const std::string_view packed(room.data(), static_cast<std::size_t>(packed_size));
+
+  thread_local std::array<std::weak_ptr<const Stored>, kRecentBlocks> recent;
+  std::weak_ptr<const Stored>& alike = recent[hash_text(packed) % kRecentBlocks];
+  stored_ = alike.lock();
+  if (stored_ != nullptr &&
+      packed == std::string_view(stored_->resident.data(), stored_->resident.size())) {
+    return;
+  }
   const auto fresh = std::make_shared<Stored>();
   fresh->resident.assign(packed.begin(), packed.end());
   fresh->packed_size = static_cast<std::uint32_t>(packed_size);
   fresh->size = static_cast<std::uint32_t>(size);
-  stored_ = fresh;
+  alike = stored_ = fresh;
   queue_for_spill(fresh);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Block: immutable bytes that are kept compressed, in memory or in the spill file (spill.hpp).
-// Copies share them.
+// Copies share them, and so do equal blocks that are made soon after one another, as those of a
+// partition's replicas are.
 
 #include <cstddef>
 #include <memory>

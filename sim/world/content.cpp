@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <deque>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
@@ -119,44 +118,11 @@ Bytes Content::read(std::int64_t position, std::int64_t length) const {
   return Bytes(std::move(out));
 }
 
-bool Content::Extent::is_same_write(const Extent& other) const {
-  return position == other.position && bytes.body.view().data() == other.bytes.body.view().data() &&
-         bytes.body.size() == other.bytes.body.size() &&
-         text_of(bytes.head_view()) == text_of(other.bytes.head_view());
-}
-
-// The replicas of a log write the same shared bodies one soon after the other, so they share the
-// block that the first of them has made. An entry keeps its bodies alive: equal addresses mean
-// equal bytes.
-archive::Block Content::next_block() const {
-  constexpr std::size_t kRecentMax = 8;
-  struct Recent {
-    Extents extents;
-    archive::Block block;
-  };
-  thread_local std::deque<Recent> recent;
-  const auto is_same = [this](const Extents& other) {
-    if (other.size() != extents_.size()) return false;
-    for (std::size_t i = 0; i < other.size(); ++i) {
-      if (!other[i].is_same_write(extents_[i])) return false;
-    }
-    return true;
-  };
-  for (const Recent& one : recent) {
-    if (is_same(one.extents)) return one.block;
-  }
-  archive::Block block(read(packed_size_, kBlockBytes).view());
-  if (size_ - packed_size_ > 2 * kBlockBytes) return block;  // it would keep too much alive
-  if (recent.size() == kRecentMax) recent.pop_back();
-  recent.push_front({extents_, block});
-  return block;
-}
-
 void Content::pack_block() {
-  blocks_.push_back(next_block());
+  blocks_.push_back(archive::Block(read(packed_size_, kBlockBytes).view()));
   packed_size_ += kBlockBytes;
   // A new sequence, since the old one would hold on to the bytes of a whole chunk.
-  const Extents before = std::exchange(extents_, {});
+  const ChunkedVector<Extent, 64> before = std::exchange(extents_, {});
   for (const Extent& extent : before) {
     if (extent.end() <= packed_size_) continue;
     const std::int64_t from = std::max(extent.position, packed_size_);

@@ -36,19 +36,16 @@ class Content {
     std::int64_t position = 0;
     FileBytes bytes;
     [[nodiscard]] std::int64_t end() const { return position + bytes.size(); }
-    [[nodiscard]] bool is_same_write(const Extent& other) const;
   };
-  using Extents = ChunkedVector<Extent, 64>;
 
   // Index of the extent that holds `position`, or the number of extents.
   [[nodiscard]] std::size_t find(std::int64_t position) const;
   [[nodiscard]] std::vector<std::byte> unpacked(std::int64_t block) const;
-  [[nodiscard]] archive::Block next_block() const;
   void pack_block();
 
   std::int64_t size_ = 0;
-  std::int64_t packed_size_ = 0;  // a multiple of kBlockBytes
-  Extents extents_;               // without gaps, from packed_size_ on
+  std::int64_t packed_size_ = 0;       // a multiple of kBlockBytes
+  ChunkedVector<Extent, 64> extents_;  // without gaps, from packed_size_ on
   ChunkedVector<archive::Block, 64> blocks_;
 };
 

@@ -35,32 +35,6 @@ struct PlainFile {
   }
 };
 
-TEST_CASE("files share a block only if all of its writes are the same") {
-  Random random(1);
-  std::vector<FileBytes> writes;
-  while (writes.size() < 5) writes.push_back(bytes_of(random, Content::kBlockBytes / 4));
-  writes[1].head_size = 61;
-  const auto check = [](const std::vector<FileBytes>& own) {
-    File file;
-    std::string expected;
-    for (const FileBytes& bytes : own) {
-      file.write(file.size(), bytes);
-      file.pack();
-      expected += text_in(bytes);
-    }
-    const bool reads_back = all(file) == expected;
-    CHECK(reads_back);
-  };
-  check(writes);
-  check(writes);
-  writes[1].head[7] ^= std::byte{1};
-  check(writes);
-  writes[2].body = Bytes::copy_of(std::string(writes[2].body.size(), 'x'));
-  check(writes);
-  writes[0].body = writes[0].body.slice(0, writes[0].body.size() - 1);
-  check(writes);
-}
-
 TEST_CASE("a packed file reads as one that is not, after any operations and power losses") {
   constexpr std::int64_t kBlock = Content::kBlockBytes;
   Random random(1);
