@@ -1,7 +1,7 @@
 #pragma once
 // Namesakes: real consumers that share a client.id, such as a worker and a test's observer. The
 // history has them as one reader, so what one of them fetched hides what the other missed. Here
-// they are told apart by their connections, and records that only a possible observer got are in
+// their connections distinguish them, and records that only a possible observer got are in
 // doubt.
 
 #include <cstdint>
