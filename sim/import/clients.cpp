@@ -116,17 +116,19 @@ void configure_members(const std::string& id, Facts& facts, scenario::Client& cl
 
 // Why the scenario cannot have the group; empty when it can.
 std::string_view without_members(Facts& facts, const std::string& id, GroupFacts& group) {
-  if (group.members.empty() && group.member_count == 0) {
-    if (!group.rebalancing) return "groups without members";
-    group.member_count = 2;
-    facts.notes.add(Notes::Kind::kAssumed, "2 members in groups that were rebalancing", id);
-  }
+  const bool empty = group.members.empty() && group.member_count == 0;
+  if (empty && !group.rebalancing) return "groups without members";
   // No member has a partition during a rebalance.
   if (group.topics.empty()) group.topics = group.committed;
   std::erase_if(group.topics, [&facts](const std::string& topic) {
     return metadata::is_internal(topic) || !facts.topics.contains(topic);
   });
-  return group.topics.empty() ? "groups that are not known to read an imported topic" : "";
+  if (group.topics.empty()) return "groups that are not known to read an imported topic";
+  if (empty) {
+    group.member_count = 2;
+    facts.notes.add(Notes::Kind::kAssumed, "2 members in groups that were rebalancing", id);
+  }
+  return {};
 }
 
 void add_groups(Facts& facts, std::set<std::string>& names, std::vector<scenario::Client>& out) {

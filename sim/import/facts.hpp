@@ -80,6 +80,7 @@ struct Facts {
   std::optional<Properties> controller_config;  // from the files of separate controllers
   std::set<std::string> in_broker_files;        // names of configs
   std::map<std::string, TopicFacts> topics;
+  bool has_rollback = false;  // a source has the JSON that undoes a reassignment
   bool knows_groups = false;  // a source has listed them, even if there are none
   std::map<std::string, GroupFacts> groups;
   std::optional<Properties> producer_config;

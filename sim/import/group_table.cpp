@@ -157,8 +157,8 @@ bool GroupTable::take_member(const Words& words) {
   if (has("current-epoch") && epoch < words.size() && to_index(words[epoch]))
     set_assignor(facts, GroupProtocol::kConsumer, "", facts_.notes);
   for (std::size_t i = count + 1; i < words.size(); ++i) {
-    for (const std::string_view part : split(words[i], ";")) {
-      const Words pieces = split(part, "():,");
+    for (const std::string_view part : split(words[i], ";)")) {
+      const Words pieces = split(part, "(:,");
       if (pieces.size() < 2 || !is_legal_name(pieces.front())) continue;
       for (const std::string_view piece : Words(pieces.begin() + 1, pieces.end())) {
         if (const auto partition = to_index(piece)) subscribe(facts, pieces.front(), *partition);

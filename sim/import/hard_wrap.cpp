@@ -10,19 +10,6 @@
 namespace logarium::importer {
 namespace {
 
-using TextLines = std::vector<std::string_view>;
-
-TextLines lines_with_empty_ones(std::string_view text) {
-  TextLines out;
-  for (std::size_t at = 0; at < text.size();) {
-    std::string_view line = text.substr(at, text.find('\n', at) - at);
-    at += line.size() + 1;
-    if (line.ends_with('\r')) line.remove_suffix(1);
-    out.push_back(line);
-  }
-  return out;
-}
-
 std::size_t columns_of(std::string_view line) {
   constexpr std::size_t kTab = 8;
   std::size_t columns = 0;
@@ -54,8 +41,37 @@ bool is_rest_of_line(const TextLines& lines, std::size_t i) {
 
 }  // namespace
 
+TextLines lines_with_empty_ones(std::string_view text) {
+  TextLines out;
+  for (std::size_t at = 0; at < text.size();) {
+    std::string_view line = text.substr(at, text.find('\n', at) - at);
+    at += line.size() + 1;
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    out.push_back(line);
+  }
+  return out;
+}
+
+std::string without_quote_marks(std::string_view text) {
+  std::string out;
+  for (std::string_view line : lines_with_empty_ones(text)) {
+    while (line.starts_with('>')) line.remove_prefix(line.starts_with("> ") ? 2 : 1);
+    out.append(line).push_back('\n');
+  }
+  return out;
+}
+
+std::string without_long_line_ends(std::string_view text) {
+  std::string out;
+  for (const std::string_view line : lines_with_empty_ones(text)) {
+    // The first line may have had a command before it.
+    const bool joins = out.empty() || line.size() >= kWrapWidthMin;
+    out.append(line).append(joins ? "" : "\n");
+  }
+  return out;
+}
+
 std::string without_hard_wraps(std::string_view text) {
-  constexpr std::size_t kWidthMin = 40;
   const TextLines lines = lines_with_empty_ones(text);
   std::size_t width = 0;
   for (const std::string_view line : lines) {
@@ -66,7 +82,7 @@ std::string without_hard_wraps(std::string_view text) {
            !begins_row(lines[i + 1]);
   };
   bool wrapped = false;
-  for (std::size_t i = 0; i < lines.size() && !wrapped && width >= kWidthMin; ++i)
+  for (std::size_t i = 0; i < lines.size() && !wrapped && width >= kWrapWidthMin; ++i)
     wrapped = full(i) && count_labels(lines[i]) > 0 && is_rest_of_line(lines, i);
   if (!wrapped) return std::string(text);
   std::string out;

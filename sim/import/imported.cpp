@@ -67,6 +67,12 @@ std::string summary_of(const scenario::Model& model) {
 Result<Imported> imported(Facts facts, const ImportOptions& options) {
   constexpr std::size_t kClientsMax = 20'000, kFileBytesMax = std::size_t{16} << 20;
   assume_voters(facts);
+  const auto is_planned = [](const auto& topic) { return !topic.second.reassigned.empty(); };
+  if (facts.has_rollback && std::ranges::none_of(facts.topics, is_planned)) {
+    facts.notes.add(Notes::Kind::kAssumed,
+                    "JSON below \"Current partition replica assignment\" is no plan; give the plan "
+                    "to import the cluster after the reassignment");
+  }
   if (const Result<> set = set_racks(facts, options.racks); !set) return set.error();
   const Result<std::size_t> brokers = select_topics(facts, options.topics);
   if (!brokers) return brokers.error();

@@ -10,6 +10,7 @@
 #include "sim/import/group_table.hpp"
 #include "sim/import/hard_wrap.hpp"
 #include "sim/import/topic_lines.hpp"
+#include "sim/import/wrapped_tables.hpp"
 #include "sim/scenario/json.hpp"
 
 namespace logarium::importer {
@@ -83,7 +84,11 @@ Result<> read_reassignment(std::string_view text, std::size_t line, Assignment k
   const auto wrong = [line](json::Place place, std::string_view what) {
     return Error{fmt::format("{}: {}", line + static_cast<std::size_t>(place.line) - 1, what)};
   };
-  const json::Parsed parsed = json::parse(text);
+  json::Parsed parsed = json::parse(text);
+  if (!parsed.ok) {
+    if (json::Parsed joined = json::parse(without_long_line_ends(text)); joined.ok)
+      parsed = std::move(joined);
+  }
   if (!parsed.ok) return wrong(parsed.place, "the reassignment is not valid JSON: " + parsed.error);
   const auto member = [](const json::Value& object, std::string_view key) {
     const json::Member* found = object.find(key);
@@ -131,10 +136,7 @@ Result<bool> read_lines(std::string_view text, std::set<std::size_t>& skipped, F
     if (!object.empty()) line = line.substr(0, brace);
     if (lower_case(line).find("current partition replica assignment") != std::string::npos) {
       next = Assignment::kPresent;
-      facts.notes.add(
-          Notes::Kind::kAssumed,
-          "JSON below \"Current partition replica assignment\" is no plan; give the plan "
-          "to import the cluster after the reassignment");
+      facts.has_rollback = true;
     } else if (has_words(line)) {
       if (object.empty()) next = Assignment::kPlanned;
       Result<bool> taken = groups.take(line, number);
@@ -163,7 +165,10 @@ Result<bool> read_lines(std::string_view text, std::set<std::size_t>& skipped, F
 
 Result<> read_pasted(std::string_view text, const std::string& file, Facts& facts) {
   std::set<std::size_t> skipped;
-  const Result<bool> found = read_lines(plain_text(without_hard_wraps(text)), skipped, facts);
+  std::string whole = without_hard_wraps(with_joined_rows(without_quote_marks(text)));
+  // An error at the end names the last line.
+  if (!text.ends_with('\n') && whole.ends_with('\n')) whole.pop_back();
+  const Result<bool> found = read_lines(plain_text(whole), skipped, facts);
   if (!found) return Error{file + ":" + found.error().message};
   if (!found.value()) {
     return Error{file +

@@ -283,6 +283,8 @@ class Import(unittest.TestCase):
         ):
             self.assertEqual(self.imported(CLEAN + text)['topics'][0]['assignment'][0], first, text)
         self.assertIn('is no plan', self.notes)
+        self.imported(CLEAN + label + present + proposed)
+        self.assertNotIn('is no plan', self.notes)
 
     def test_partitions_with_more_replicas_keep_their_racks(self):
         longer = CLEAN + reassignment(('pay_in', 0, [40, 0, 7]))
