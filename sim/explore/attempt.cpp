@@ -4,10 +4,10 @@
 #include <memory>
 #include <utility>
 
+#include "sim/explore/failure_causes.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/judge/finding_names.hpp"
 #include "sim/judge/judge.hpp"
-#include "sim/scenario/counts.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::explore {
@@ -44,25 +44,6 @@ run::Outcome outcome_of(const run::Run& run, FailureKind kind) {
   return {};
 }
 
-// A limit on a time can be exceeded for many causes, and the reason names none. Empty for other
-// failures.
-std::string cause_of_delay(const run::Outcome& outcome, const scenario::Expect& expect) {
-  using scenario::Count;
-  const bool late = std::ranges::any_of(expect.at_most, [&outcome](const auto& limit) {
-    const Count& count = *scenario::parse_count_name(limit.first).value().count;
-    return count.has(Count::kOfWaits | Count::kOfLatency) && exceeds(outcome.counts, limit);
-  });
-  if (!late) return {};
-  const run::Impact& impact = outcome.impact;
-  const run::Impact::Wait* longest = nullptr;
-  for (const auto* waits : {&impact.unwritable, &impact.unacknowledged, &impact.unreadable,
-                            &impact.uncommitted, &impact.unreplicated}) {
-    if (!waits->empty() && (longest == nullptr || waits->front().total > longest->total))
-      longest = &waits->front();
-  }
-  return longest != nullptr ? "; " + longest->why() : "";
-}
-
 // Whether the violation that counts has come.
 class ViolationWatch {
  public:
@@ -84,12 +65,6 @@ class ViolationWatch {
 };
 
 }  // namespace
-
-bool exceeds(const std::map<std::string, std::int64_t>& counts,
-             const std::pair<const std::string, std::int64_t>& limit) {
-  const auto seen = counts.find(limit.first);
-  return seen != counts.end() && seen->second > limit.second;
-}
 
 SeedResult attempt(run::Run& run, const AttemptLimits& limits) {
   SeedResult result;
@@ -115,7 +90,7 @@ SeedResult attempt(run::Run& run, const AttemptLimits& limits) {
   const bool violated = !outcome.violations.empty();
   const bool counts = limits.kind == FailureKind::kAny && run.over() && !outcome.as_expected;
   if (violated || counts) name_failure(outcome, result);
-  if (counts && !violated) result.signature += cause_of_delay(outcome, run.plan().model.expect);
+  if (counts && !violated) result.signature += causes_of_failure(outcome, run.plan().model.expect);
   return result;
 }
 

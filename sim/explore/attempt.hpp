@@ -4,9 +4,7 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
-#include <utility>
 
 #include "sim/explore/seed_result.hpp"
 #include "sim/run/run.hpp"
@@ -26,10 +24,6 @@ struct AttemptLimits {
   // Asked now and then; when it says so, the run is given up.
   std::function<bool()> given_up;
 };
-
-// Whether a run with these counts is above one of its "at most" limits.
-[[nodiscard]] bool exceeds(const std::map<std::string, std::int64_t>& counts,
-                           const std::pair<const std::string, std::int64_t>& limit);
 
 // `signature` is empty when the run did not fail or was given up; `events` and `simulated_ns` tell
 // when it ended. Counts are not taken.

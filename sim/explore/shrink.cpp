@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/explore/failure_causes.hpp"
 #include "sim/explore/pool.hpp"
 #include "sim/explore/shrink_words.hpp"
 #include "sim/explore/simplify.hpp"

@@ -183,12 +183,53 @@ def keeps_the_cause_of_a_wait(folder):
     must(code == 1 and cause["why"] == "under min ISR", str(cause))
 
 
+def shrunk_report(folder, scenario):
+    code, out, err = run("shrink", write(folder, "large.json", scenario))
+    must(code == 0, out + err)
+    return json.loads(run("run", write(folder, "less.json", json.loads(out)), "--json")[1])
+
+
+def keeps_the_cause_of_failed_sends(folder):
+    """Records would time out without any leader, too."""
+    config = {"delivery.timeout.ms": 15000, "request.timeout.ms": 5000}
+    scenario = {
+        "name": "failed",
+        "duration": "70s",
+        "topics": [{"name": "t", "partitions": 3, "config": {"min.insync.replicas": 2}}],
+        "clients": [{"producer": {"topic": "t", "rate": "20/s", "config": config}}],
+        "faults": [{"at": "5s", "for": "25s", "stop": ["broker(2)", "broker(3)"]}],
+        "expect": {"at most": {"failed": 0}},
+    }
+    wait = shrunk_report(folder, scenario)["availability"]["without_writes"][0]
+    must(wait["why"] == "under min ISR", str(wait))
+
+
+def keeps_a_run_that_converges(folder):
+    """With the default session timeout the group would miss the deadline."""
+    group = {"name": "w", "group": "g", "topics": "t", "count": 2}
+    scenario = {
+        "name": "late",
+        "duration": "70s",
+        "topics": [{"name": "t", "partitions": 3}],
+        "clients": [
+            {"producer": {"topic": "t", "rate": "20/s", "keys": {"uniform": [0, 99]}}},
+            {"consumer": group | {"config": {"session.timeout.ms": 25000}}},
+        ],
+        "faults": [{"at": "10s", "for": "35s", "crash": "client(w-1)"}],
+        "expect": {"at most": {"seconds without reads": 20}},
+    }
+    report = shrunk_report(folder, scenario)
+    must(report["verdict"] == "pass" and not report["as_expected"], str(report["reasons"]))
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder:
         outage = write(folder, "outage.json", OUTAGE)
         refuses(folder, outage)
         keeps_the_cause_of_an_exceeded_limit(folder)
         keeps_the_cause_of_a_wait(folder)
+        keeps_the_cause_of_failed_sends(folder)
+        keeps_a_run_that_converges(folder)
         seed, violated = failing_seed(outage)
         prints_json(outage, seed, violated)
         shrinks(folder, outage, seed, violated)

@@ -1,0 +1,109 @@
+#include "sim/explore/failure_causes.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "engine/protocol/error_code.hpp"
+#include "sim/scenario/counts.hpp"
+
+namespace logarium::explore {
+namespace {
+
+using run::Impact;
+using scenario::Count;
+using scenario::CountName;
+using WaitLists = std::vector<const std::vector<Impact::Wait>*>;
+
+bool is_in(const CountName& name, const std::string& topic) {
+  return name.topic.empty() || name.topic == topic;
+}
+
+template <class Wanted>
+std::string longest_cause(const WaitLists& lists, const Wanted& wanted) {
+  const Impact::Wait* longest = nullptr;
+  for (const std::vector<Impact::Wait>* waits : lists) {
+    const auto first = std::ranges::find_if(*waits, wanted);
+    if (first != waits->end() && (longest == nullptr || first->total > longest->total))
+      longest = &*first;
+  }
+  return longest != nullptr ? "; " + longest->why() : "";
+}
+
+template <class Key>
+Key most_frequent(const std::map<Key, std::int64_t>& records) {
+  return std::ranges::max_element(records, {}, [](const auto& one) { return one.second; })->first;
+}
+
+// The waits that can raise the count.
+WaitLists waits_behind(const Count& count, const Impact& impact) {
+  if (count.name == "seconds without commits") return {&impact.uncommitted};
+  if (count.name == "seconds without offset commits") return {&impact.offset_commits};
+  if (count.name == "seconds without replication" || count.name == "longest unreplicated")
+    return {&impact.unreplicated};
+  if (count.name.ends_with("end-to-end latency"))
+    return {&impact.unwritable, &impact.unacknowledged, &impact.unreplicated, &impact.unreadable};
+  if (count.name.find("lag") != std::string_view::npos)
+    return {&impact.unreadable, &impact.offset_commits};
+  if (!count.has(Count::kOfWaits | Count::kOfLatency)) return {};
+  if (count.has(Count::kOfProducers)) return {&impact.unwritable, &impact.unacknowledged};
+  return {&impact.unreadable};
+}
+
+std::string cause_of_failed_sends(const run::Outcome& outcome, const CountName& name) {
+  std::map<std::int16_t, std::int64_t> errors;
+  for (const run::Records::Producer& one : outcome.records.producers) {
+    if (!is_in(name, one.sent.topic)) continue;
+    for (const auto& [error, records] : one.sent.errors) errors[error] += records;
+  }
+  if (errors.empty()) return {};
+  const auto error = static_cast<protocol::ErrorCode>(most_frequent(errors));
+  const std::string text = "; " + std::string(protocol::name_of(error));
+  if (error != protocol::ErrorCode::kRequestTimedOut) return text;
+  return text + longest_cause({&outcome.impact.unwritable, &outcome.impact.unacknowledged},
+                              [&](const Impact::Wait& wait) { return is_in(name, wait.topic); });
+}
+
+std::string cause_of_skips(const run::Outcome& outcome, const CountName& name) {
+  std::map<history::Skip, std::int64_t> skips;
+  for (const run::Records::Consumer& one : outcome.records.consumers) {
+    if (!is_in(name, one.account.topic)) continue;
+    for (std::size_t i = 0; i < history::kSkipReasons; ++i)
+      skips[static_cast<history::Skip>(i)] += one.account.skipped_by[i];
+  }
+  return skips.empty() ? "" : "; " + std::string(run::to_string(most_frequent(skips)));
+}
+
+std::string cause_of_excess(const run::Outcome& outcome, const CountName& name) {
+  const Count& count = *name.count;
+  if (count.name.starts_with("failed") || count.name == "unknown")
+    return cause_of_failed_sends(outcome, name);
+  if (count.name == "skipped") return cause_of_skips(outcome, name);
+  return longest_cause(waits_behind(count, outcome.impact), [&](const Impact::Wait& wait) {
+    return wait.topic.empty() || is_in(name, wait.topic);
+  });
+}
+
+}  // namespace
+
+bool exceeds(const std::map<std::string, std::int64_t>& counts,
+             const std::pair<const std::string, std::int64_t>& limit) {
+  const auto seen = counts.find(limit.first);
+  return seen != counts.end() && seen->second > limit.second;
+}
+
+std::string causes_of_failure(const run::Outcome& outcome, const scenario::Expect& expect) {
+  std::string out;
+  for (const auto& limit : expect.at_most) {
+    if (exceeds(outcome.counts, limit))
+      out +=
+          "; exceeded" + cause_of_excess(outcome, scenario::parse_count_name(limit.first).value());
+  }
+  if (outcome.verdict != run::Verdict::kInconclusive) return out;
+  const Impact& impact = outcome.impact;
+  return out + "; inconclusive" +
+         longest_cause({&impact.unwritable, &impact.unacknowledged, &impact.unreadable,
+                        &impact.uncommitted, &impact.offset_commits},
+                       [](const Impact::Wait& wait) { return wait.stretches.back().open; });
+}
+
+}  // namespace logarium::explore
