@@ -38,6 +38,12 @@ void let_go(Costs::Group& group, NodeIndex node, PartitionRef ref, Instant now) 
   ++group.without_owner;
 }
 
+void begin_counting(Costs::Group& group, Costs::Partition& partition, Instant now) {
+  if (std::exchange(partition.counts, true)) return;
+  add_up(group, now);
+  ++group.without_owner;
+}
+
 // Nobody is to have the partition any more.
 void stop_counting(Costs::Group& group, Costs::Partition& partition, Instant now) {
   if (partition.counts && partition.owners == 0) {
@@ -66,7 +72,7 @@ struct GroupCosts::Folder {
   GroupCosts& self;
   const checkers::ClusterState& state;
   const world::EventView& event;
-  const Reads& reads;
+  const Subscribed& subscribed;
 
   // Another broker may believe that it still coordinates the group.
   [[nodiscard]] bool coordinates(GroupRef group) const {
@@ -85,14 +91,28 @@ struct GroupCosts::Folder {
     if (!coordinates(n.group)) return;
     if (puts_out(n.reason)) self.put_out(n.member, event.time);
     group(n.group).rebalances.apply(at(), n);
+    count_partitions(group(n.group), subscribed(n.group));
   }
   void operator()(const note::RebalanceCompleted& n) const {
     if (!coordinates(n.group)) return;
     Group& of = group(n.group);
     of.rebalances.apply(at(), n);
+    const std::set<Uuid> topics = subscribed(n.group);
     for (auto& [ref, partition] : of.partitions) {
-      const bool unwanted = partition.counts && partition.owners == 0 && !reads(n.group, ref.topic);
+      const bool unwanted =
+          partition.counts && partition.owners == 0 && !topics.contains(ref.topic);
       if (unwanted) stop_counting(of, partition, event.time);
+    }
+    count_partitions(of, topics);
+  }
+  // A partition needs an owner even if no member ever receives it.
+  void count_partitions(Group& of, const std::set<Uuid>& topics) const {
+    for (const Uuid topic : topics) {
+      for (PartitionRef ref{topic, PartitionIndex(0)};; ref.partition = ref.partition.next()) {
+        const checkers::PartitionState* partition = state.find(ref);
+        if (partition == nullptr || partition->deleted || partition->replicas.empty()) break;
+        begin_counting(of, of.partitions[ref], event.time);
+      }
     }
   }
   void operator()(const note::GroupStateChanged& n) const {
@@ -138,12 +158,6 @@ struct GroupCosts::Folder {
       add_up(of, event.time);
       --of.without_owner;
     }
-    if (!partition.counts && of.rebalances.all().size() == 1) {
-      // The group's first: nobody has read the partition since its first member came.
-      const Duration waited = event.time - of.rebalances.all().front().began;
-      of.partition_time = of.partition_time + waited;
-      of.any_time = std::max(of.any_time, waited);
-    }
     partition.counts = true;
     ++partition.owners;
     if (partition.last && partition.last != event.node) {
@@ -160,10 +174,7 @@ struct GroupCosts::Folder {
       const auto first = of.partitions.find({n.partition.topic, PartitionIndex(0)});
       if (first == of.partitions.end() || !first->second.counts) continue;
       const auto [added, fresh] = of.partitions.try_emplace(n.partition);
-      if (!fresh) continue;
-      add_up(of, event.time);
-      ++of.without_owner;
-      added->second.counts = true;
+      if (fresh) begin_counting(of, added->second, event.time);
     }
   }
   void operator()(const note::ProcessEnded&) const { self.let_go_all(event.node, event.time); }
@@ -186,11 +197,11 @@ struct GroupCosts::Folder {
 };
 
 void GroupCosts::on_event(const world::World& world, const checkers::ClusterState& state,
-                          const world::EventView& event, const Reads& reads) {
+                          const world::EventView& event, const Subscribed& subscribed) {
   const auto* received = std::get_if<Received>(event.input);
   if (received != nullptr && received->frame.body) on_request(world, event, received->frame);
   for (const Note& note : event.effects->notes) {
-    if (kOfGroups.has(note.index())) visit_note(Folder{*this, state, event, reads}, note);
+    if (kOfGroups.has(note.index())) visit_note(Folder{*this, state, event, subscribed}, note);
   }
 }
 

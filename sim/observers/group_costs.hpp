@@ -30,7 +30,7 @@ using world::NodeIndex;
 class GroupCosts {
  public:
   struct Partition {
-    bool counts = false;              // somebody has had it, or it was added
+    bool counts = false;              // a member subscribes to it, or has had it
     std::uint32_t owners = 0;         // members that have it
     std::optional<NodeIndex> last;    // who got it last
     std::optional<Offset> committed;  // or where the group began to read
@@ -61,11 +61,11 @@ class GroupCosts {
     }
     [[nodiscard]] std::int64_t moved() const;
   };
-  // Whether a member of the group reads the topic now. What nobody wants needs no owner.
-  using Reads = std::function<bool(GroupRef, Uuid topic)>;
+  // The topics that simulated members of the group read now. What nobody wants needs no owner.
+  using Subscribed = std::function<std::set<Uuid>(GroupRef)>;
   // `state` has the event already.
   void on_event(const world::World& world, const checkers::ClusterState& state,
-                const world::EventView& event, const Reads& reads);
+                const world::EventView& event, const Subscribed& subscribed);
 
   [[nodiscard]] const std::map<GroupRef, Group>& groups() const { return groups_; }
   // The client that joined or asked to join with this member id, if it had done so by then.

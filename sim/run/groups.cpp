@@ -230,20 +230,18 @@ std::string groups_missing(const world::World& world, const scenario::Driver& dr
   return {};
 }
 
-bool group_reads(const world::World& world, const scenario::Driver& driver,
-                 const checkers::ClusterState& state, GroupRef group, Uuid topic) {
-  const checkers::GroupState* known = state.groups().find(group);
-  const std::string* name = driver.watch().name_of(topic);
-  if (known == nullptr || name == nullptr) return true;
-  const auto members = driver.roster().members.find(known->name);
-  if (members == driver.roster().members.end()) return true;
-  return std::any_of(members->second.begin(), members->second.end(), [&](world::NodeIndex node) {
+std::set<Uuid> subscribed_topics(const world::World& world, const scenario::Driver& driver,
+                                 const std::vector<world::NodeIndex>& members) {
+  std::set<Uuid> out;
+  for (const world::NodeIndex node : members) {
     const GroupConsumerApplication* member = member_at(world, node);
     // One that is down may come back; one that never came wants nothing.
-    if (member == nullptr || world.incarnation(node) == Incarnation(0)) return false;
-    const std::vector<std::string>& topics = member->topics();
-    return std::find(topics.begin(), topics.end(), *name) != topics.end();
-  });
+    if (member == nullptr || world.incarnation(node) == Incarnation(0)) continue;
+    for (const std::string& topic : member->topics()) {
+      if (const std::optional<Uuid> id = driver.watch().topic_id(topic)) out.insert(*id);
+    }
+  }
+  return out;
 }
 
 std::vector<std::string> members_that_stopped(const world::World& world,

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,9 +29,10 @@ using Excused = std::function<bool(const checkers::PartitionState&)>;
                                          const checkers::ClusterState& state,
                                          const Excused& excused);
 
-// Whether a member of the group is subscribed to the topic, as its application has it.
-[[nodiscard]] bool group_reads(const world::World& world, const scenario::Driver& driver,
-                               const checkers::ClusterState& state, GroupRef group, Uuid topic);
+// The topics to which these members of a group subscribe, as their applications have it.
+[[nodiscard]] std::set<Uuid> subscribed_topics(const world::World& world,
+                                               const scenario::Driver& driver,
+                                               const std::vector<world::NodeIndex>& members);
 
 // "worker-1 is no member of billing any more: FENCED_INSTANCE_ID", of each that gave up.
 [[nodiscard]] std::vector<std::string> members_that_stopped(const world::World& world,

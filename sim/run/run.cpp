@@ -74,7 +74,7 @@ void Run::State::on_event(const world::EventView& event) {
   const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
   const bool has_notes = !event.effects->notes.empty();
   if (has_notes || hindrances.watches_quotas()) hindrances.on_event(event);
-  group_costs.on_event(world, suite.state(), event, reads);
+  group_costs.on_event(world, suite.state(), event, subscribed);
   feed.on_event(scene, event);
   causes.on_event(scene, event, hindrances.watches_quotas());
   if (has_notes) milestones.on_event(scene, event);
@@ -90,8 +90,13 @@ void Run::State::look_at_waits() {
 
 // The checkers see an event first, then the driver, which may plan a fault because of it.
 void Run::State::watch() {
-  reads = [this](GroupRef group, Uuid topic) {
-    return group_reads(world, driver, suite.state(), group, topic);
+  subscribed = [this, names = std::map<GroupRef, std::string>()](GroupRef group) mutable {
+    const auto& members = driver.roster().members;
+    if (names.size() != members.size()) {
+      for (const auto& [name, nodes] : members) names.emplace(group_ref(name), name);
+    }
+    return names.contains(group) ? subscribed_topics(world, driver, members.at(names.at(group)))
+                                 : std::set<Uuid>();
   };
   world.add_observer(*this);
   world.add_observer(driver);

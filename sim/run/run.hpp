@@ -103,7 +103,7 @@ class Run {
     checkers::Suite suite;
     Hindrances hindrances;
     GroupCosts group_costs;
-    GroupCosts::Reads reads;  // refers to this state
+    GroupCosts::Subscribed subscribed;  // refers to this state
     ClientFeed feed;
     CauseLog causes;
     Milestones milestones;
