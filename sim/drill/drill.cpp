@@ -12,6 +12,7 @@
 #include "engine/metadata/partition.hpp"
 #include "sim/explore/pool.hpp"
 #include "sim/judge/experiments.hpp"
+#include "sim/scenario/config_names.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::drill {
@@ -178,7 +179,7 @@ std::string problem_of(const scenario::Model& model) {
 void note_weak_acks(Drill& drill) {
   std::set<std::int64_t> acks;
   for (const scenario::Client& client : drill.steady.clients)
-    acks.insert(run::config_number(client.config, "acks", -1));
+    acks.insert(scenario::config_number(client.config, "acks", -1));
   if (acks.contains(0))
     drill.notes.emplace_back(
         "records with acks=0 show as \"not stored\", neither in \"lost\" nor in \"writes\"");
@@ -206,7 +207,7 @@ void note_idle_topics(Drill& drill, Duration failure) {
     const bool sticky = !client.keys && drill.layout.topics.contains(client.topic) &&
                         drill.layout.topics.at(client.topic).assignment.size() > 1;
     const std::int64_t together =
-        sticky ? run::config_number(client.config, "batch.size", ProducerConfig{}.batch_size) /
+        sticky ? scenario::config_number(client.config, "batch.size", ProducerConfig{}.batch_size) /
                      client.value_size.value()
                : 1;
     choices[client.topic] += static_cast<double>(client.rate.value()) *

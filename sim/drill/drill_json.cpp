@@ -44,6 +44,7 @@ Json risk_json(const Drill& drill, const Risk& risk, const Findings& findings) {
   Json out = {{"topic", risk.topic},
               {"risks", risk.kinds},
               {"advice", risk.fix},
+              {"remark", risk.remark},
               {"remaining_risks", risk.remaining},
               {"test", nullptr}};
   if (const auto found = findings.fixes.find(risk.topic); found != findings.fixes.end()) {

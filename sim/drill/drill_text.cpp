@@ -132,6 +132,10 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
     const auto& [kinds, fix, remaining, result] = key;
     out += fmt::format("  {}: {}\n", some_of(topics), fmt::join(kinds, "; "));
     out += fmt::format("    advice   {}\n", fix.empty() ? "add brokers or racks" : fix);
+    for (const Risk& risk : drill.risks.topics) {
+      if (!risk.remark.empty() && std::ranges::count(topics, risk.topic) > 0)
+        out += fmt::format("             {}\n", risk.remark);
+    }
     if (!fix.empty() && !remaining.empty()) {
       out += fmt::format("             still at risk without more brokers or racks: {}\n",
                          fmt::join(remaining, "; "));

@@ -9,7 +9,7 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/config/broker_config.hpp"
-#include "sim/judge/experiments.hpp"
+#include "sim/scenario/config_names.hpp"
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/notices.hpp"
@@ -214,8 +214,8 @@ class FailureList {
     const Duration start_time = model_.cluster.start_time.duration();
     const Duration step =
         start_time + kCatchUp +
-        milliseconds(run::config_number(model_.cluster.config, "broker.session.timeout.ms",
-                                        BrokerConfig{}.broker_session_timeout_ms));
+        milliseconds(scenario::config_number(model_.cluster.config, "broker.session.timeout.ms",
+                                             BrokerConfig{}.broker_session_timeout_ms));
     Failure failure{"restart",
                     "restart",
                     "rolling restart",

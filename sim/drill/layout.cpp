@@ -9,9 +9,9 @@
 
 #include "engine/group/coordinator.hpp"
 #include "engine/txn/records.hpp"
-#include "sim/judge/experiments.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/config_names.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::drill {
@@ -27,10 +27,10 @@ std::int64_t real_id_in(const std::string& story, std::int64_t broker) {
 
 // The greatest value that a broker has.
 std::int64_t default_min_isr(const scenario::Cluster& cluster) {
-  const std::int64_t shared = run::config_number(cluster.config, "min.insync.replicas", 1);
+  const std::int64_t shared = scenario::config_number(cluster.config, "min.insync.replicas", 1);
   std::int64_t most = shared;
   for (const scenario::BrokerOverride& broker : cluster.per_broker)
-    most = std::max(most, run::config_number(broker.config, "min.insync.replicas", shared));
+    most = std::max(most, scenario::config_number(broker.config, "min.insync.replicas", shared));
   return most;
 }
 
@@ -109,8 +109,8 @@ Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed) {
     out.quorum_racks.push_back(roster.racks.contains(node) ? roster.racks.at(node) : "");
   for (const scenario::Topic& topic : model.topics) {
     Layout::Topic& placed = out.topics[topic.name];
-    placed.min_insync_replicas =
-        run::config_number(topic.config, "min.insync.replicas", default_min_isr(model.cluster));
+    placed.min_insync_replicas = scenario::config_number(topic.config, "min.insync.replicas",
+                                                         default_min_isr(model.cluster));
     for (std::int32_t index = 0; index < topic.partitions.value(); ++index) {
       const auto* partition = driver.watch().find(topic.name, index);
       if (partition == nullptr) return Error{fmt::format("topic {} was not created", topic.name)};

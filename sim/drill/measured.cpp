@@ -195,8 +195,6 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   out.digest = outcome.digest;
   out.failed = outcome.counts["failed"];
   out.errors = run::failed_sends(outcome);
-  for (const auto& producer : outcome.records.producers)
-    outcome.counts[kNotStored] += producer.stored.unstored;
   using Names = std::span<const char* const>;
   for (const Names names : {Names(kMissed), Names(kDisordered)}) {
     for (const char* name : names) {

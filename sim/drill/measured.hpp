@@ -38,10 +38,8 @@ struct Trial {
   std::vector<std::string> side_effects = {};
 };
 
-// Records with acks=0 that are in no log.
-inline constexpr const char* kNotStored = "not stored";
 // Counts of records that an application missed, and of those that it gets twice or late.
-inline constexpr std::array kMissed = {kNotStored, "skipped", "never processed", "inputs lost",
+inline constexpr std::array kMissed = {"not stored", "skipped", "never processed", "inputs lost",
                                        "missed deletions"};
 inline constexpr std::array kDisordered = {"stored twice", "reordered", "delivered twice",
                                            "inputs doubled"};

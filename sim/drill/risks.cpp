@@ -7,6 +7,9 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/group/coordinator.hpp"
+#include "engine/txn/records.hpp"
+
 namespace logarium::drill {
 namespace {
 
@@ -108,6 +111,25 @@ class RiskFinder {
   std::map<std::int64_t, std::int64_t> load_;  // replicas by broker
 };
 
+// The brokers' configs for these topics apply only when Kafka creates them.
+std::string remark_on_fix(const std::string& topic, const Layout::Topic& before,
+                          const Layout::Topic& after) {
+  const bool of_groups = topic == group::kOffsetsTopic;
+  if (!of_groups && topic != txn::kStateTopic) return {};
+  std::vector<std::string> steps, configs;
+  if (after.assignment != before.assignment) steps.emplace_back("reassign the partitions of");
+  if (after.assignment.front().size() != before.assignment.front().size())
+    configs.push_back(std::string(of_groups ? "offsets.topic" : "transaction.state.log") +
+                      ".replication.factor");
+  if (after.min_insync_replicas != before.min_insync_replicas) {
+    steps.emplace_back("set min.insync.replicas on");
+    if (!of_groups) configs.emplace_back("transaction.state.log.min.isr");
+  }
+  if (configs.empty()) return {};
+  return fmt::format("{} {}; {} {} only when Kafka creates it", fmt::join(steps, " and "), topic,
+                     fmt::join(configs, " and "), configs.size() == 1 ? "applies" : "apply");
+}
+
 }  // namespace
 
 Risks risks_of(const scenario::Model& steady, const Layout& layout) {
@@ -118,8 +140,8 @@ Risks risks_of(const scenario::Model& steady, const Layout& layout) {
     Layout::Topic after = before;
     if (std::vector<std::string> kinds = finder.kinds(before); !kinds.empty()) {
       std::string fix = finder.fix(after);
-      out.topics.push_back(
-          {topic.name, std::move(kinds), std::move(fix), after, finder.kinds(after)});
+      out.topics.push_back({topic.name, std::move(kinds), std::move(fix), after,
+                            finder.kinds(after), remark_on_fix(topic.name, before, after)});
     }
     topic.replication_factor = scenario::Number::constant(std::ssize(after.assignment.front()));
     topic.assignment = std::move(after.assignment);

@@ -17,6 +17,7 @@ struct Risk {
   std::string fix;  // "replication factor 3"; empty: the cluster has too few brokers or racks
   Layout::Topic fixed;
   std::vector<std::string> remaining;  // the kinds that the fix leaves
+  std::string remark = {};             // how to apply the fix to an internal topic
 };
 
 struct Risks {

@@ -190,10 +190,11 @@ struct Ranked {
   std::vector<std::size_t> bests, worsts;
   [[nodiscard]] bool is_clear() const { return is_above(worst, best); }
 };
-Ranked rank(const std::vector<std::int64_t>& values) {
-  const auto [least, greatest] = std::minmax_element(values.begin(), values.end());
-  Ranked out{*least, *greatest, {}, {}};
-  for (std::size_t i = 0; i < values.size(); ++i) {
+Ranked rank(const std::vector<std::int64_t>& values, const std::vector<std::size_t>& among) {
+  const auto [least, greatest] =
+      std::ranges::minmax(among, {}, [&values](std::size_t i) { return values[i]; });
+  Ranked out{values[least], values[greatest], {}, {}};
+  for (const std::size_t i : among) {
     if (!is_above(values[i], out.best)) out.bests.push_back(i);
     if (!is_above(out.worst, values[i])) out.worsts.push_back(i);
   }
@@ -212,24 +213,13 @@ std::string range_words(const FeltCount& felt, const std::vector<std::int64_t>& 
   return least == greatest ? words : felt_words(felt, least) + " to " + words;
 }
 
-// A variant with acks=0 counts no loss and no failed send, so it is not the best by these counts.
-std::optional<Finding> without_acks(const Comparison& comparison, const FeltCount& felt,
-                                    const std::vector<std::int64_t>& worsts) {
-  if (felt.count != "explained losses" && felt.count != "failed") return std::nullopt;
-  std::vector<std::size_t> blind, others;
-  for (std::size_t i = 0; i < worsts.size(); ++i)
-    (comparison.variants[i].spread("sent with acks=0").greatest > 0 ? blind : others).push_back(i);
-  if (blind.empty() || others.empty()) return std::nullopt;
-  Finding out{fmt::format("At worst {} with {}. With {}, records are sent with acks=0, and this "
-                          "count does not show their loss.",
-                          range_words(felt, worsts, others), words_for(comparison, others),
-                          words_for(comparison, blind)),
-              {}};
-  std::int64_t least = worsts[others.front()];
-  for (const std::size_t one : others) least = std::min(least, worsts[one]);
-  for (const std::size_t one : others) {
-    if (!is_above(worsts[one], least)) out.best.push_back(one);
+// The variants that send records with acks=0, unless all do.
+std::vector<std::size_t> without_acks(const Comparison& comparison) {
+  std::vector<std::size_t> out;
+  for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
+    if (comparison.variants[i].spread("sent with acks=0").greatest > 0) out.push_back(i);
   }
+  if (out.size() == comparison.variants.size()) out.clear();
   return out;
 }
 
@@ -293,8 +283,12 @@ std::vector<std::string> without_difference(const Comparison& comparison) {
 
 const std::vector<FeltCount>& felt_counts() {
   using enum FeltCount::Kind;
+  constexpr bool kNeedsAcks = true;
   static const std::vector<FeltCount> all = {
-      {"explained losses", "Lost records", "Acknowledged records that were lost.", kRecords},
+      {"explained losses", "Lost records", "Acknowledged records that were lost.", kRecords,
+       kNeedsAcks},
+      {"not stored", "Records not stored", "They were sent with acks=0, and are in no log.",
+       kRecords},
       {"never processed", "Records never processed",
        "A consumer group had already committed past them when the member that fetched them died.",
        kRecords},
@@ -302,15 +296,16 @@ const std::vector<FeltCount>& felt_counts() {
        "A copier received them, but read_committed consumers saw no output for them.", kRecords},
       {"inputs doubled", "Inputs with several outputs",
        "Inputs for which read_committed consumers saw more than one output of a copier.", kRecords},
-      {"failed", "Failed sends", "The producer returned an error for these records.", kRecords},
+      {"failed", "Failed sends", "The producer returned an error for these records.", kRecords,
+       kNeedsAcks},
       {"seconds without writes", "Writes unavailable",
-       "How long clients could not write to the worst affected partition.", kSeconds},
+       "How long clients could not write to the worst affected partition.", kSeconds, kNeedsAcks},
       {"seconds without reads", "Reads stalled",
        "How long clients could not read from the worst affected partition.", kSeconds},
       {"seconds without commits", "Transaction commits stalled",
        "How long the worst affected transactional id could not commit.", kSeconds},
       {"p99 write latency", "Produce latency (p99)",
-       "The time from sending a record to its acknowledgement.", kMilliseconds},
+       "The time from sending a record to its acknowledgement.", kMilliseconds, kNeedsAcks},
       {"p99 end-to-end latency", "End-to-end latency (p99)",
        "The time from sending a record until a consumer reads it.", kMilliseconds},
       {"duplicates", "Records read more than once",
@@ -331,35 +326,55 @@ std::string felt_words(const FeltCount& felt, std::int64_t value) {
 }
 
 Finding find_best(const Comparison& comparison, const FeltCount& felt) {
+  Finding out;
+  if (felt.needs_acks) out.unmeasured = without_acks(comparison);
   std::vector<std::int64_t> medians, worsts;
+  std::vector<std::size_t> measured;
   for (const VariantResult& one : comparison.variants) {
+    if (std::ranges::count(out.unmeasured, medians.size()) == 0) measured.push_back(medians.size());
     const Spread spread = one.spread(felt.count);
     medians.push_back(rounded(felt, spread.median));
     worsts.push_back(rounded(felt, spread.greatest));
   }
-  std::vector<std::size_t> everyone(medians.size());
-  for (std::size_t i = 0; i < everyone.size(); ++i) everyone[i] = i;
-  if (auto finding = without_acks(comparison, felt, worsts)) return *std::move(finding);
+  const std::string end =
+      out.unmeasured.empty()
+          ? "."
+          : fmt::format(". Not measured with {}.", words_for(comparison, out.unmeasured));
   const std::vector<std::int64_t>* by = &medians;
-  Ranked ranked = rank(medians);
-  std::string sentence;
+  Ranked ranked = rank(medians, measured);
   if (!ranked.is_clear()) {
-    const std::string usual = range_words(felt, medians, everyone);
+    const std::string usual = range_words(felt, medians, measured);
     by = &worsts;
-    ranked = rank(worsts);
-    if (comparison.seeds.size() == 1 || !ranked.is_clear()) return {usual, {}};
-    sentence = fmt::format("Hardly any difference in the median ({}). In the worst runs: ", usual);
+    ranked = rank(worsts, measured);
+    if (comparison.seeds.size() == 1 || !ranked.is_clear()) {
+      out.sentence =
+          out.unmeasured.empty() ? usual : usual + " with " + words_for(comparison, measured) + end;
+      return out;
+    }
+    out.sentence =
+        fmt::format("Hardly any difference in the median ({}). In the worst runs: ", usual);
   }
-  sentence +=
+  out.sentence +=
       fmt::format("Best is {}, with {}; worst is {}, with {}", words_for(comparison, ranked.bests),
                   range_words(felt, *by, ranked.bests), words_for(comparison, ranked.worsts),
                   range_words(felt, *by, ranked.worsts));
   if (ranked.best > 0) {
     const double times = static_cast<double>(ranked.worst) / static_cast<double>(ranked.best);
-    sentence += fmt::format(", {:.{}f} times as {}", times, times < 10 ? 1 : 0,
-                            felt.kind == FeltCount::Kind::kRecords ? "many" : "long");
+    out.sentence += fmt::format(", {:.{}f} times as {}", times, times < 10 ? 1 : 0,
+                                felt.kind == FeltCount::Kind::kRecords ? "many" : "long");
   }
-  return {sentence + ".", std::move(ranked.bests)};
+  out.sentence += end;
+  out.best = std::move(ranked.bests);
+  return out;
+}
+
+std::vector<std::string> caveats(const Comparison& comparison) {
+  const std::vector<std::size_t> variants = without_acks(comparison);
+  if (variants.empty()) return {};
+  return {fmt::format(
+      "With {}, records are sent with acks=0. Lost records, failed sends, the time without writes "
+      "and produce latency do not cover them; \"not stored\" counts those that are in no log.",
+      words_for(comparison, variants))};
 }
 
 }  // namespace logarium::explore

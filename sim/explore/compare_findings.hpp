@@ -24,6 +24,9 @@ namespace logarium::explore {
 // Each is a sentence.
 [[nodiscard]] std::vector<std::string> without_difference(const Comparison& comparison);
 
+// Sentences about counts that look better for some variants than they are.
+[[nodiscard]] std::vector<std::string> caveats(const Comparison& comparison);
+
 // A count that clients feel. Fewer are better for all of them.
 struct FeltCount {
   enum class Kind : std::uint8_t { kMilliseconds, kSeconds, kRecords };
@@ -31,6 +34,7 @@ struct FeltCount {
   std::string_view title;    // "Time without writes"
   std::string_view meaning;  // a sentence
   Kind kind = Kind::kMilliseconds;
+  bool needs_acks = false;  // records with acks=0 are not in it
 };
 // What matters most comes first.
 [[nodiscard]] const std::vector<FeltCount>& felt_counts();
@@ -40,6 +44,7 @@ struct FeltCount {
 struct Finding {
   std::string sentence;           // who did best, and by how much
   std::vector<std::size_t> best;  // empty: hardly a difference, and `sentence` is "33 s to 34 s"
+  std::vector<std::size_t> unmeasured;  // the count misses their records, so they are not ranked
 };
 // By the medians; where these are alike by the worst seeds.
 [[nodiscard]] Finding find_best(const Comparison& comparison, const FeltCount& felt);

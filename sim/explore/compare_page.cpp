@@ -127,6 +127,10 @@ std::string bars(const Comparison& comparison, const FeltCount& felt, const Find
                     "<th></th><th class=\"value\"></th></tr>\n";
   for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
     const VariantResult& one = comparison.variants[i];
+    if (std::ranges::count(finding.unmeasured, i) > 0) {
+      out += "<tr>" + name_cells(comparison, one) + "<td></td><td>not measured</td></tr>\n";
+      continue;
+    }
     const Spread spread = one.spread(felt.count);
     const bool best = std::find(finding.best.begin(), finding.best.end(), i) != finding.best.end();
     out += fmt::format(
@@ -165,10 +169,11 @@ std::string what_clients_felt(const Comparison& comparison) {
                        comparison.seeds.size(), words_for(comparison, {i}), first->reason));
     }
   }
+  for (const std::string& sentence : caveats(comparison)) tell(sentence);
   for (const FeltCount& felt : felt_counts()) {
     if (!comparison.differs(felt.count)) continue;
     const Finding finding = find_best(comparison, felt);
-    if (finding.best.empty()) {
+    if (finding.best.empty() && finding.unmeasured.empty()) {
       alike += fmt::format("{}{} ({})", alike.empty() ? "" : ", ", felt.title, finding.sentence);
       continue;
     }

@@ -131,6 +131,7 @@ std::string to_json(const Comparison& comparison) {
                    {"scenarios", CompareJson::array()},
                    {"differ", CompareJson::array()},
                    {"without_difference", without_difference(comparison)},
+                   {"caveats", caveats(comparison)},
                    {"interrupted", comparison.interrupted.has_value()}};
   for (const VariantResult& one : comparison.variants) {
     json["scenarios"].push_back(variant_json(one));
@@ -181,6 +182,7 @@ std::string to_text(const Comparison& comparison) {
   }
   std::string out = table.text();
   if (any) out += many ? "* differs; the median and (the worst) of all seeds\n" : "* differs\n";
+  for (const std::string& sentence : caveats(comparison)) out += printable(sentence) + "\n";
   for (const std::string& sentence : without_difference(comparison)) {
     out += printable(sentence) + "\n";
   }

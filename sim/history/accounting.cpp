@@ -81,9 +81,10 @@ class Matcher {
       } else if (write->outcome == Outcome::kAcked) {
         const auto before = dropped.find(write->identity);
         missing(*write, before == dropped.end() ? nullptr : before->second);
-      } else if (write->outcome == Outcome::kUnanswered && log_.start == Offset(0) &&
-                 !partition_.deleted) {
-        out_.writers[write->writer].unstored += write->records;
+      } else if (write->outcome == Outcome::kUnanswered) {
+        WriterAccount& account = out_.writers[write->writer];
+        const bool whole = log_.start == Offset(0) && !partition_.deleted;
+        (whole ? account.unstored : account.possibly_unstored) += write->records;
       }
     }
   }

@@ -44,6 +44,7 @@ struct WriterAccount {
   std::int64_t stored_twice = 0, possibly_stored_twice = 0;  // each further copy counts
   std::int64_t reordered = 0;  // stored behind a record that was sent later
   std::int64_t unstored = 0;   // sent with acks=0, and not in a log from which nothing was removed
+  std::int64_t possibly_unstored = 0;  // the same where records or the topic were deleted
 };
 
 // One reader in one topic. `acked` and `unacked` together equal the sum of all fates.

@@ -114,6 +114,7 @@ void Counter::add_writes(const Filter& filter, Counts& out) const {
     if (!has_topic(filter, one.sent.topic) || !has_client(filter, one.sent.client)) continue;
     out["acked"] += one.sent.acked;
     out["sent with acks=0"] += one.sent.unanswered;
+    out["not stored"] += one.stored.unstored;
     out["unknown"] += one.sent.unknown;
     for (const auto& [error, records] : one.sent.errors) out["failed"] += records;
     out["lost"] += one.stored.lost;
@@ -429,6 +430,15 @@ std::int64_t Counter::unclaimed_records(const Filter& filter) const {
   return records;
 }
 
+std::int64_t Counter::untraced_records(const Filter& filter) const {
+  std::int64_t records = 0;
+  for (const Records::Producer& one : outcome_.records.producers) {
+    if (has_topic(filter, one.sent.topic) && has_client(filter, one.sent.client))
+      records += one.stored.possibly_unstored;
+  }
+  return records;
+}
+
 // A producer with acks=0 does not wait, even if nothing that it sends is stored.
 Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
   WaitSum in_vain;
@@ -500,6 +510,7 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     return whole_seconds(doubt_of_writes(name));
   if (name.count->name == "inputs lost" || name.count->name == "inputs doubled")
     return unread_outputs(name);
+  if (name.count->name == "not stored") return untraced_records(name);
   if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
   if (!evidence_.real_clients) return 0;
   if (name.count->name.ends_with("write latency")) {

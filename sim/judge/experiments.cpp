@@ -40,8 +40,8 @@ struct Claim {
 // REQUIRES: the configs are resolved, and the kind has this one.
 std::int64_t value_in(const scenario::ConfigMap& config, scenario::ConfigKind kind,
                       const std::string& name) {
-  return config_number(config, name,
-                       whole_number(scenario::find_config(kind, name)->default_value).value_or(0));
+  return scenario::config_number(
+      config, name, whole_number(scenario::find_config(kind, name)->default_value).value_or(0));
 }
 
 std::vector<std::string> settings_for(const scenario::Model& resolved, const Advice& advice,
@@ -112,7 +112,7 @@ std::vector<std::string> for_some_topics(const scenario::Model& model,
   bool raises = false;
   for (const scenario::Topic& topic : resolved.topics) {
     if (std::ranges::count(model.topics, topic.name, &scenario::Topic::name) == 0) continue;
-    const std::int64_t own = config_number(topic.config, name, shared);
+    const std::int64_t own = scenario::config_number(topic.config, name, shared);
     raises = raises || own < value;
     if (own > value) out.push_back(fmt::format("topic:{}:{}={}", topic.name, name, value));
   }
@@ -267,12 +267,6 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
     if (longer->effect) out.push_back(*std::move(longer));
   }
   return out;
-}
-
-std::int64_t config_number(const scenario::ConfigMap& config, const std::string& name,
-                           std::int64_t otherwise) {
-  const auto found = config.find(name);
-  return found == config.end() ? otherwise : whole_number(found->second.text).value_or(otherwise);
 }
 
 std::string bound_text(const std::vector<std::string>& settings) {

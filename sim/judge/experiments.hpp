@@ -22,10 +22,6 @@ using Finisher = std::function<bool(Run&)>;
                                                  const Outcome& outcome, const RunOptions& options,
                                                  const Finisher& finish = nullptr);
 
-// A config's value as a number. REQUIRES: the configs are resolved.
-[[nodiscard]] std::int64_t config_number(const scenario::ConfigMap& config, const std::string& name,
-                                         std::int64_t otherwise);
-
 // A line about the brokers' lower bound, if Experiment::settings had to lower it too.
 [[nodiscard]] std::string bound_text(const std::vector<std::string>& settings);
 // What the advised value costs in durability; empty if nothing.

@@ -74,13 +74,15 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   std::vector<Duration> hidden;   // `hiding` behind each of them
   std::vector<Duration> advised;  // for how long its advice applied
   Duration hiding;  // how long the causes after the present one lasted that end at their own time
+  Duration timed_out;  // the part of that which request.timeout.ms ends, so it does not hide that
   for (auto phase = phases.rbegin(); phase != phases.rend(); ++phase) {
+    const bool of_request = phase->cause.advice.setting == "request.timeout.ms";
     auto known = std::find_if(out.begin(), out.end(),
                               [&](const auto& one) { return same_cause(one.cause, phase->cause); });
     if (known == out.end()) {
       known = out.insert(out.end(), Impact::Reason{});
       known->cause = phase->cause;
-      hidden.push_back(hiding);
+      hidden.push_back(of_request ? hiding - timed_out : hiding);
       advised.emplace_back();
     }
     known->lasted = known->lasted + (phase->to - phase->from);
@@ -95,10 +97,12 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     const Advice& advice = phase->cause.advice;
     const Duration whole = phases.back().to - phases.front().from;
     const bool rounds =
-        (advice.setting == "request.timeout.ms" && milliseconds(advice.value) * 2 <= whole) ||
+        (of_request && milliseconds(advice.value) * 2 <= whole) ||
         (phase->cause.why == Why::kSlowMember && (phase->to - phase->from) * 10 <= whole);
-    if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds)
+    if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds) {
       hiding = hiding + (phase->to - phase->from);
+      if (of_request) timed_out = timed_out + (phase->to - phase->from);
+    }
   }
   for (std::size_t i = 0; i < out.size(); ++i) {
     const bool is_hidden = hidden[i] > std::min(kStall, out[i].lasted / 2);

@@ -84,10 +84,10 @@ void weigh_records(Outcome& outcome) {
     if (parsed && parsed.value().count->has(scenario::Count::kOfRecords)) value *= factor;
   }
   for (auto& [client, sent, stored] : outcome.records.producers) {
-    multiply(factor,
-             {&sent.sent, &sent.acked, &sent.failed, &sent.unknown, &sent.unanswered, &sent.resent,
-              &sent.blocked, &stored.lost, &stored.deleted, &stored.stored_twice,
-              &stored.possibly_stored_twice, &stored.reordered, &stored.unstored});
+    multiply(factor, {&sent.sent, &sent.acked, &sent.failed, &sent.unknown, &sent.unanswered,
+                      &sent.resent, &sent.blocked, &stored.lost, &stored.deleted,
+                      &stored.stored_twice, &stored.possibly_stored_twice, &stored.reordered,
+                      &stored.unstored, &stored.possibly_unstored});
     for (auto& [error, records] : sent.errors) records *= factor;
   }
   for (Records::Consumer& consumer : outcome.records.consumers) {

@@ -185,4 +185,10 @@ std::string unit_problem(std::string_view name, const std::string& value) {
   return read.ok ? "" : fmt::format("\"{}\" is not {}", value, read.error);
 }
 
+std::int64_t config_number(const ConfigMap& config, const std::string& name,
+                           std::int64_t otherwise) {
+  const auto found = config.find(name);
+  return found == config.end() ? otherwise : whole_number(found->second.text).value_or(otherwise);
+}
+
 }  // namespace logarium::scenario

@@ -52,4 +52,8 @@ struct ConfigOwner {
 // Why plain_value() cannot read the value of a config that is a number; else empty.
 [[nodiscard]] std::string unit_problem(std::string_view name, const std::string& value);
 
+// A config's value as a number. REQUIRES: the configs are resolved.
+[[nodiscard]] std::int64_t config_number(const ConfigMap& config, const std::string& name,
+                                         std::int64_t otherwise);
+
 }  // namespace logarium::scenario

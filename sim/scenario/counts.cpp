@@ -36,6 +36,8 @@ constexpr Count::Unit kMs = Count::kMilliseconds;
 constexpr Count kOwnCounts[] = {
     {"acked", "acked", "acked", kRecords | kByWriter},
     {"sent with acks=0", "sent with acks=0", "sent with acks=0", kRecords | kOfWriters},
+    {"not stored", "record sent with acks=0 and not stored",
+     "records sent with acks=0 and not stored", kRecords | kOfWriters | kSimulated},
     {"failed", "failed", "failed", kRecords | kOfWriters | Count::kMayFallInLab},
     {"unknown", "with an unknown outcome", "with an unknown outcome",
      kRecords | kOfWriters | Count::kMayFallInLab},

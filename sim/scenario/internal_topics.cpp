@@ -1,24 +1,16 @@
 #include "sim/scenario/internal_topics.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "engine/config/broker_config.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/txn/records.hpp"
+#include "sim/scenario/config_names.hpp"
 
 namespace logarium::scenario {
 namespace {
 
 constexpr std::string_view kMinInsyncReplicas = "min.insync.replicas";
-
-std::int64_t number_in(const ConfigMap& config, const std::string& name, std::int64_t otherwise) {
-  const auto found = config.find(name);
-  if (found == config.end()) return otherwise;
-  const std::string& text = found->second.text;
-  std::from_chars(text.data(), text.data() + text.size(), otherwise);
-  return otherwise;
-}
 
 struct InternalTopic {
   std::string_view name;
@@ -32,7 +24,7 @@ void set_unless_given(Topic& topic, std::string_view name, std::string text) {
 
 Topic& internal_topic(Model& model, const InternalTopic& usual) {
   const auto number = [&](const char* name, std::int64_t otherwise) {
-    return number_in(model.cluster.config, usual.configs + name, otherwise);
+    return config_number(model.cluster.config, usual.configs + name, otherwise);
   };
   auto topic = std::find_if(model.topics.begin(), model.topics.end(),
                             [&usual](const Topic& one) { return one.name == usual.name; });
@@ -82,9 +74,9 @@ void add_transaction_topic(Model& model) {
       model,
       {txn::kStateTopic, "transaction.state.log.", usual.transaction_state_log_num_partitions,
        usual.transaction_state_log_replication_factor, usual.transaction_state_log_segment_bytes});
-  const std::int64_t min_isr =
-      number_in(model.cluster.config, "transaction.state.log.min.isr",
-                std::min(usual.transaction_state_log_min_isr, topic.replication_factor.value()));
+  const std::int64_t min_isr = config_number(
+      model.cluster.config, "transaction.state.log.min.isr",
+      std::min(usual.transaction_state_log_min_isr, topic.replication_factor.value()));
   set_unless_given(topic, kMinInsyncReplicas, std::to_string(min_isr));
   set_unless_given(topic, "unclean.leader.election.enable", "false");
   leave_out_if_too_few_brokers(model, txn::kStateTopic);

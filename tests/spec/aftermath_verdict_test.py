@@ -80,6 +80,19 @@ class Kip848(Case):
 
 
 class Classic(Case):
+    def test_a_partition_whose_first_owner_died_before_it_learned_so_has_no_owner(self):
+        for dead in 'w-1', 'w-2':
+            result = group_of(2, [{'at': '1s', 'for': '50s', 'crash': f'client({dead})'}],
+                              {'session.timeout.ms': 20000})
+            # The first rebalance takes 6 s, then the session runs out, and a heartbeat follows.
+            self.assertAlmostEqual(result['counts']['time without owner'], 27000, delta=1500)
+
+    def test_a_group_that_never_forms_has_no_owners(self):
+        result = run(topics=[{'name': 't', 'partitions': 2}], clients=[WRITER, member(name='w')],
+                     faults=[{'at': '1s', 'crash': 'client(w-1)'}],
+                     phases=[{'chaos': '3s'}, {'heal': 'all'}, {'quiesce': {'within': '20s'}}])
+        self.assertAlmostEqual(result['counts']['partition-seconds without owner'], 2 * 23, delta=1)
+
     def test_the_only_survivor_is_waited_for(self):
         clients = [WRITER, member(name='w'), member(name='slow', processing={'per poll': '30s'})]
         result = run(duration='90s', topics=[{'name': 't', 'partitions': 2}], clients=clients,
@@ -187,6 +200,15 @@ class Controllers(Case):
 
 
 class Advice(Case):
+    def test_a_connection_that_the_outage_broke_does_not_hide_the_request_timeout(self):
+        trial = experiment(
+            'request.timeout.ms', cluster={'brokers': 5}, duration='80s',
+            topics=[{'name': 'orders', 'partitions': 3,
+                     'assignment': [[1, 2, 3], [3, 1, 2], [4, 5, 1]]}],
+            clients=[producer('orders', name='porders', rate='20/s')],
+            faults=[{'at': '5s', 'for': '50s', 'power loss': ['broker(1)', 'broker(2)']}])
+        self.assertTrue(trial['effect'], trial)
+
     def test_the_lower_bound_of_the_brokers_is_never_raised(self):
         clients = [WRITER, member(name='a', config={'session.timeout.ms': 6000}),
                    member(name='b', config={'session.timeout.ms': 42000})]
@@ -379,6 +401,22 @@ class Outputs(Case):
 
 
 class Losses(Case):
+    def test_records_with_acks_0_that_are_not_stored_have_a_count(self):
+        def sent(*faults):
+            return run(duration='50s', clients=[producer(rate='20/s', config={'acks': 0}), member()],
+                       faults=list(faults), expect={'at most': {'not stored': 0}})
+
+        self.assertTrue(sent()['as_expected'])
+        cut = {'at': '5s', 'for': '15s', 'power loss': 'leader(t-0)'}
+        result = sent(cut)
+        counts = result['counts']
+        self.assertFalse(result['as_expected'])
+        self.assertGreater(counts['not stored'], 7 * 20)
+        # The consumer has read all the others.
+        self.assertEqual(counts['not stored'], counts['sent with acks=0'] - counts['consumed'])
+        later = sent(cut, {'at': '25s', 'delete records': {'partition': 't-0', 'before': 5}})
+        self.assertFalse(later['as_expected'])
+
     def test_a_run_goes_on_until_a_consumer_learns_of_a_truncation(self):
         """The producer writes as many records again as were lost, so the offsets agree."""
         for reader in {'consumer': {'assign': 't'}}, member():

@@ -82,11 +82,16 @@ class Coverage(unittest.TestCase):
         faults = [{"at": "1s", "move leader": "orders-0"},
                   {"at": "1s", "delete records": {"partition": "orders-0", "before": 99999}},
                   {"at": "2s", "add partitions": {"topic": "orders", "partitions": 2}}]
+        for at, rate in (2400, "1MiB/s"), (2900, "1MiB/s"), (3400, "2MiB/s"):
+            faults += [{"at": f"{at}ms", "set quota": {"client.id": "<default>",
+                                                      "producer_byte_rate": rate}},
+                       {"at": f"{at + 200}ms", "throttle replication": {"topic": "orders",
+                                                                          "limit": rate}}]
         self.write(OUTAGE | {"faults": faults})
         done = subprocess.run([PROGRAM, "sweep", "outage.json", "--seeds", "1..1", "--coverage",
                                "--json"], cwd=self.folder, capture_output=True, check=False)
         idle = json.loads(done.stdout)["coverage"]["faults_without_effect"]
-        self.assertEqual([one["index"] for one in idle], [0, 1])
+        self.assertEqual([one["index"] for one in idle], [0, 1, 5, 6])
 
     def test_jobs_shards_and_a_resumed_sweep_give_one_report(self):
         whole = self.sweep("--coverage", "--jobs", "2")

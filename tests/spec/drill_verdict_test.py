@@ -35,6 +35,15 @@ class Drill(Case):
         # At least until the leader is fenced.
         self.assertGreater(worst['records']['not stored'], 7 * 20)
 
+    def test_the_advice_for_an_internal_topic_says_how_to_change_it(self):
+        config = {'offsets.topic.replication.factor': 1, 'transaction.state.log.min.isr': 3}
+        text = report('broker', '--no-advice', cluster={'config': config},
+                      clients=[{'transfers': {'topic': 't', 'rate': '5/s'}}, member()])
+        self.assertIn('reassign the partitions of __consumer_offsets; '
+                      'offsets.topic.replication.factor applies only when', text)
+        self.assertIn('set min.insync.replicas on __transaction_state; '
+                      'transaction.state.log.min.isr applies only when', text)
+
     def test_a_rolling_restart_waits_for_slow_starts(self):
         topic = {'name': 't', 'config': {'min.insync.replicas': 2}}
         scenario = {'cluster': {'start time': '40s'}, 'topics': [topic], 'clients': [WRITER]}

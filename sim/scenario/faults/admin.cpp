@@ -145,16 +145,50 @@ void SetQuota::validate(const Validation& check) const {
   }
 }
 
-bool SetQuota::apply(Injection& in) const {
-  std::map<std::string, std::int64_t> quotas;
-  const auto add = [&quotas](const char* key, const std::optional<Number>& value) {
-    if (value) quotas[key] = value->value();
+std::map<std::string, std::int64_t> SetQuota::quotas() const {
+  std::map<std::string, std::int64_t> out;
+  const auto add = [&out](const char* key, const std::optional<Number>& value) {
+    if (value) out[key] = value->value();
   };
   add("producer_byte_rate", producer_byte_rate);
   add("consumer_byte_rate", consumer_byte_rate);
   add("request_percentage", request_percentage);
   add("controller_mutation_rate", controller_mutation_rate);
-  return in.backend.request(workload::alter_client_quotas({user, client_id}, quotas), nullptr);
+  return out;
+}
+
+bool SetQuota::apply(Injection& in) const {
+  return in.backend.request(workload::alter_client_quotas({user, client_id}, quotas()), nullptr);
+}
+
+bool SetQuota::changes_nothing(const metadata::Image& image, const world::World&) const {
+  using Part = metadata::QuotaEntity::Part;
+  const auto part = [](const std::string& name) {
+    if (name.empty()) return Part{};
+    return name == "<default>" ? Part{Part::Kind::kDefault} : Part{Part::Kind::kNamed, name};
+  };
+  const auto* found = image.quotas().find({part(user), part(client_id)});
+  const metadata::QuotaValues now = found != nullptr ? **found : metadata::QuotaValues();
+  return std::ranges::all_of(quotas(), [&now](const auto& quota) {
+    const auto& [name, value] = quota;
+    return now.contains(name) ? now.at(name) == protocol::float64_of(value) : value == 0;
+  });
+}
+
+bool ThrottleReplication::changes_nothing(const metadata::Image& image, const world::World&) const {
+  const std::int64_t rate = limit.value();
+  const Properties& of_topic = image.config(metadata::ResourceType::kTopic, topic);
+  const Properties& of_brokers = image.config(metadata::ResourceType::kBroker, "");
+  const auto is = [](const Properties& config, const std::string& name, const std::string& value) {
+    return config.contains(name) && config.at(name) == value;
+  };
+  const auto is_set = [&](const std::string& side) {
+    const std::string stem = side + ".replication.throttled.";
+    if (rate == 0) return !of_topic.contains(stem + "replicas");
+    return is(of_topic, stem + "replicas", "*") &&
+           is(of_brokers, stem + "rate", std::to_string(rate));
+  };
+  return image.topic(topic) != nullptr && is_set("leader") && is_set("follower");
 }
 
 // The rates are those of all brokers; the topic lists all its replicas, or none.

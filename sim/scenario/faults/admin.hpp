@@ -230,6 +230,12 @@ struct SetQuota final : Described<SetQuota, AdminFault> {
   void fields(Visitor& v) override;
   void validate(const Validation& check) const override;
   bool apply(Injection& in) const override;
+  [[nodiscard]] bool changes_nothing(const metadata::Image& image,
+                                     const world::World& world) const override;
+
+ private:
+  // By Kafka's name of the quota; 0 removes it.
+  [[nodiscard]] std::map<std::string, std::int64_t> quotas() const;
 };
 
 struct ThrottleReplication final : Described<ThrottleReplication, TopicOperation> {
@@ -245,6 +251,8 @@ struct ThrottleReplication final : Described<ThrottleReplication, TopicOperation
              limit, {Unit::kByteRate, 0, std::int64_t{1} << 40});
   }
   bool apply(Injection& in) const override;
+  [[nodiscard]] bool changes_nothing(const metadata::Image& image,
+                                     const world::World& world) const override;
 };
 
 }  // namespace logarium::scenario::faults

@@ -88,19 +88,28 @@ TEST_CASE("a failure is not reported under the reason of an earlier inconclusive
   CHECK(text.find("with seed 1 and 1 more: inconclusive\n") != std::string::npos);
 }
 
-TEST_CASE("a variant with acks=0 is not the best by lost records") {
+TEST_CASE("a variant with acks=0 is not ranked by counts that need acknowledgements") {
   Comparison comparison;
   comparison.seeds = {1, 1};
   for (const auto& [acks, lost] : {std::pair{"0", 0}, {"1", 40}}) {
     VariantResult& one = comparison.variants.emplace_back();
     one.settings = {{"acks", acks}};
-    one.counts["explained losses"] = {lost, lost, lost};
+    for (const char* count :
+         {"explained losses", "failed", "seconds without writes", "p99 write latency"})
+      one.counts[count] = {lost, lost, lost};
   }
   CHECK(to_html(comparison).find("Best is acks 0") != std::string::npos);
+  CHECK(to_text(comparison).find("acks=0") == std::string::npos);
   comparison.variants[0].counts["sent with acks=0"] = {9, 9, 9};
   const std::string page = to_html(comparison);
   CHECK(page.find("Best is") == std::string::npos);
-  CHECK(page.find("At worst 40 records with acks 1.") != std::string::npos);
+  CHECK(page.find("40 records with acks 1. Not measured with acks 0.") != std::string::npos);
+  for (const std::string& text : {page, to_text(comparison), to_json(comparison)})
+    CHECK(text.find("With acks 0, records are sent with acks=0.") != std::string::npos);
+
+  VariantResult& all = comparison.variants.emplace_back();
+  all.settings = {{"acks", "all"}};
+  CHECK(to_html(comparison).find("Best is acks all, with 0 records;") != std::string::npos);
 }
 
 TEST_CASE("a comparison as a page and for spreadsheets keeps users' text as text") {
