@@ -96,7 +96,9 @@ void Coordinator::consumer_heartbeat(StepContext& step, const Call& call) {
                       (classic == nullptr ? " not found." : " is not a consumer group."));
   }
   if (group == nullptr && classic != nullptr && !is_idle(*classic)) {
-    if (const auto obstacle = upgrade_obstacle(now, *classic)) {
+    // A member that has only asked for its id has not named its protocol yet.
+    const bool has_members = !classic->members().empty();
+    if (const auto obstacle = has_members ? upgrade_obstacle(now, *classic) : std::nullopt) {
       return refuse(ErrorCode::kGroupIdNotFound,
                     "The classic group " + request.group_id +
                         " cannot be upgraded: " + std::string(*obstacle) + ".");

@@ -287,8 +287,6 @@ const std::vector<FeltCount>& felt_counts() {
   static const std::vector<FeltCount> all = {
       {"explained losses", "Lost records", "Acknowledged records that were lost.", kRecords,
        kNeedsAcks},
-      {"not stored", "Records not stored", "They were sent with acks=0, and are in no log.",
-       kRecords},
       {"never processed", "Records never processed",
        "A consumer group had already committed past them when the member that fetched them died.",
        kRecords},
@@ -371,10 +369,18 @@ Finding find_best(const Comparison& comparison, const FeltCount& felt) {
 std::vector<std::string> caveats(const Comparison& comparison) {
   const std::vector<std::size_t> variants = without_acks(comparison);
   if (variants.empty()) return {};
+  std::int64_t certain = 0, at_most = 0;
+  for (const std::size_t i : variants) {
+    const std::int64_t own = comparison.variants[i].spread("not stored").greatest;
+    certain = std::max(certain, own);
+    at_most =
+        std::max(at_most, own + comparison.variants[i].spread("possibly not stored").greatest);
+  }
   return {fmt::format(
       "With {}, records are sent with acks=0. Lost records, failed sends, the time without writes "
-      "and produce latency do not cover them; \"not stored\" counts those that are in no log.",
-      words_for(comparison, variants))};
+      "and produce latency do not cover them. In the worst run, {} of them were not stored.",
+      words_for(comparison, variants),
+      certain == at_most ? std::to_string(certain) : fmt::format("{} to {}", certain, at_most))};
 }
 
 }  // namespace logarium::explore

@@ -44,6 +44,7 @@ WaitLists waits_behind(const Count& count, const Impact& impact) {
     return {&impact.unwritable, &impact.unacknowledged, &impact.unreplicated, &impact.unreadable};
   if (count.name.find("lag") != std::string_view::npos)
     return {&impact.unreadable, &impact.offset_commits};
+  if (count.name.ends_with("without owner")) return {&impact.unreadable};
   if (!count.has(Count::kOfWaits | Count::kOfLatency)) return {};
   if (count.has(Count::kOfProducers)) return {&impact.unwritable, &impact.unacknowledged};
   return {&impact.unreadable};

@@ -152,6 +152,9 @@ class Shrinker {
     result_.before = size_of(plan.model, original);
     adopt(std::move(starts[found->candidate]), found->result);
     needs_faults_ = kind_ == FailureKind::kAny && !fails_without_faults(model_);
+    // A fault that the failure does not need could become its cause later.
+    if (kind_ == FailureKind::kAny && !needs_faults_)
+      take(fewer("faults", std::max<std::size_t>(model_.faults.size(), 1)));
     return true;
   }
 

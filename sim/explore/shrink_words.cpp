@@ -75,7 +75,7 @@ ScenarioSize size_of(const scenario::Model& model, const SeedResult& run) {
       static_cast<std::int64_t>(run.counts.empty() ? model.faults.size() : 0));
   for (const scenario::Client& client : model.clients) size.clients += client.count.greatest();
   size.brokers = model.cluster.brokers.greatest();
-  size.records = count_in(run, "acked");
+  size.records = count_in(run, "acked") + count_in(run, "sent with acks=0");
   size.simulated_ns = run.simulated_ns;
   return size;
 }

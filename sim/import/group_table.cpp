@@ -49,6 +49,22 @@ void GroupTable::subscribe(GroupFacts& group, std::string_view topic, std::int32
   partitions = std::max(partitions, std::min(partition, kPartitionsMax) + 1);
 }
 
+// A partition with a second owner shows that the table is a later snapshot of the group.
+void GroupTable::add_owner(const std::string& group, const std::string& partition,
+                           const std::string& member) {
+  GroupFacts& facts = facts_.groups[group];
+  std::set<std::string>& listed = listed_[group];
+  listed.insert(member);
+  facts.members.insert(member);
+  std::string& owner = facts.owners[partition];
+  if (partition != "- -" && !owner.empty() && owner != member) {
+    facts.members = listed;
+    facts_.notes.add(Notes::Kind::kAssumed,
+                     "of several tables of a group, the last has its members", group);
+  }
+  owner = member;
+}
+
 Result<bool> GroupTable::take(std::string_view line, std::size_t number) {
   if (const Words name = split(rebalancing_group(line), " "); !name.empty()) {
     group(name, name.size()).rebalancing = facts_.knows_groups = true;
@@ -85,6 +101,7 @@ bool GroupTable::take_head(const Words& words) {
   if (!offsets && !members && !(names("state") && names("#members"))) return false;
   margin_ = words.size() - head.size();
   head_ = std::move(head);
+  listed_.clear();
   return true;
 }
 
@@ -113,7 +130,8 @@ bool GroupTable::take_offset(const Words& words) {
     }
     if (named) {
       const auto host = std::find_if(at(member + 1), words.end(), is_host);
-      facts.members.insert(with_blanks(at(member), host == words.end() ? at(member + 1) : host));
+      add_owner(with_blanks(words.begin(), at(topic)), with_blanks(at(topic), at(topic + 2)),
+                with_blanks(at(member), host == words.end() ? at(member + 1) : host));
     } else {
       facts.member_count = std::max<std::size_t>(facts.member_count, 1);
       facts_.notes.add(Notes::Kind::kAssumed, "a group whose rows name no member has one");

@@ -2,6 +2,8 @@
 // GroupTable: reads the tables of kafka-consumer-groups --describe: offsets, --members and --state.
 // The latest head says what the columns are.
 
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,9 +33,11 @@ class GroupTable {
   // The group whose name is the first words of a row.
   [[nodiscard]] GroupFacts& group(const Words& words, std::size_t count);
   void subscribe(GroupFacts& group, std::string_view topic, std::int32_t partition);
+  void add_owner(const std::string& group, const std::string& partition, const std::string& member);
 
   Facts& facts_;
   std::vector<std::string> head_;
+  std::map<std::string, std::set<std::string>> listed_;  // members below this head, by group
   std::size_t margin_ = 0;  // words before the first column, such as "#" or ">"
   bool found_ = false;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <optional>
 #include <vector>
 
 #include "engine/config/value_text.hpp"
@@ -39,6 +40,73 @@ bool is_rest_of_line(const TextLines& lines, std::size_t i) {
          (i + 2 < lines.size() && begins_row(lines[i + 2]));
 }
 
+// A prompt or a sentence may follow a line that happens to fill the width.
+bool is_remark(std::string_view line, std::string_view next) {
+  const auto is_prose = [](char one) {
+    return std::islower(static_cast<unsigned char>(one)) != 0 || one == ' ';
+  };
+  const std::vector<std::string_view> words = split(next, " ");
+  return next.starts_with("$ ") ||
+         (words.size() >= 3 && next.find("  ") == std::string_view::npos &&
+          count_labels(line) > 0 && std::ranges::all_of(words[1], is_prose) &&
+          std::ranges::all_of(words[2], is_prose));
+}
+
+// Which lines belong to the output of kafka-topics: a topic's configs may have lines of their own.
+std::vector<bool> described_lines(const TextLines& lines) {
+  std::vector<bool> out(lines.size());
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const bool configs = i > 0 && without_blanks(lines[i - 1]).ends_with("Configs:") &&
+                         lines[i].find('=') != std::string_view::npos &&
+                         split(lines[i], " \t").size() == 1;
+    out[i] = configs || count_labels(lines[i]) > 0;
+  }
+  return out;
+}
+
+using LineWidth = std::size_t (*)(std::string_view);
+
+struct Widest {
+  std::size_t width = 0, lines = 0;
+};
+Widest widest_lines(const TextLines& lines, LineWidth measure) {
+  const std::vector<bool> described = described_lines(lines);
+  Widest out;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (described[i]) out.width = std::max(out.width, measure(lines[i]));
+  }
+  for (const std::string_view line : lines) out.lines += measure(line) == out.width ? 1U : 0U;
+  return out;
+}
+
+// Empty if nothing shows that the lines were wrapped.
+std::optional<std::string> joined_at_width(const TextLines& lines, LineWidth measure) {
+  const std::vector<bool> described = described_lines(lines);
+  const std::size_t width = widest_lines(lines, measure).width;
+  const auto has_more = [&](std::size_t i) {
+    return i + 1 < lines.size() && !lines[i + 1].empty() && !begins_row(lines[i + 1]);
+  };
+  const auto full = [&](std::size_t i) {
+    return has_more(i) && measure(lines[i]) == width && !is_remark(lines[i], lines[i + 1]);
+  };
+  bool wrapped = false;
+  for (std::size_t i = 0; i < lines.size() && !wrapped && width >= kWrapWidthMin; ++i)
+    wrapped = full(i) && described[i] && is_rest_of_line(lines, i);
+  if (!wrapped) return std::nullopt;
+  // `fold -s` also wraps behind blanks, and keeps them.
+  const auto folded = [&](std::size_t i) {
+    return has_more(i) && described[i + 1] && (lines[i].ends_with(' ') || lines[i].ends_with('\t'));
+  };
+  std::string out;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::size_t first = i;
+    out += lines[i];
+    while (described[first] && (full(i) || folded(i))) out += lines[++i];
+    out.append(i - first + 1, '\n');
+  }
+  return out;
+}
+
 }  // namespace
 
 TextLines lines_with_empty_ones(std::string_view text) {
@@ -53,10 +121,25 @@ TextLines lines_with_empty_ones(std::string_view text) {
 }
 
 std::string without_quote_marks(std::string_view text) {
+  const TextLines lines = lines_with_empty_ones(text);
+  std::size_t width = 0;
+  for (const std::string_view line : lines) {
+    if (line.starts_with('>')) width = std::max(width, columns_of(line));
+  }
+  // A terminal that wraps a quoted line does not repeat the mark.
+  const auto goes_on = [&](std::size_t i) {
+    return width >= kWrapWidthMin && columns_of(lines[i]) == width && i + 1 < lines.size() &&
+           !lines[i + 1].starts_with('>') && !lines[i + 1].empty() &&
+           !is_remark(lines[i], lines[i + 1]);
+  };
   std::string out;
-  for (std::string_view line : lines_with_empty_ones(text)) {
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::size_t first = i;
+    std::string_view line = lines[i];
     while (line.starts_with('>')) line.remove_prefix(line.starts_with("> ") ? 2 : 1);
-    out.append(line).push_back('\n');
+    out += line;
+    while (lines[first].starts_with('>') && goes_on(i)) out += lines[++i];
+    out.append(i - first + 1, '\n');
   }
   return out;
 }
@@ -73,26 +156,11 @@ std::string without_long_line_ends(std::string_view text) {
 
 std::string without_hard_wraps(std::string_view text) {
   const TextLines lines = lines_with_empty_ones(text);
-  std::size_t width = 0;
-  for (const std::string_view line : lines) {
-    if (count_labels(line) > 0) width = std::max(width, columns_of(line));
-  }
-  const auto full = [&](std::size_t i) {
-    return i + 1 < lines.size() && columns_of(lines[i]) == width && !lines[i + 1].empty() &&
-           !begins_row(lines[i + 1]);
-  };
-  bool wrapped = false;
-  for (std::size_t i = 0; i < lines.size() && !wrapped && width >= kWrapWidthMin; ++i)
-    wrapped = full(i) && count_labels(lines[i]) > 0 && is_rest_of_line(lines, i);
-  if (!wrapped) return std::string(text);
-  std::string out;
-  for (std::size_t i = 0; i < lines.size(); ++i) {
-    const std::size_t first = i;
-    out += lines[i];
-    while (count_labels(lines[first]) > 0 && full(i)) out += lines[++i];
-    out.append(i - first + 1, '\n');
-  }
-  return out;
+  // Some programs count a tab as one column.
+  const auto bytes_of = [](std::string_view line) { return line.size(); };
+  const bool by_bytes = widest_lines(lines, bytes_of).lines > widest_lines(lines, columns_of).lines;
+  return joined_at_width(lines, by_bytes ? LineWidth(bytes_of) : columns_of)
+      .value_or(std::string(text));
 }
 
 }  // namespace logarium::importer

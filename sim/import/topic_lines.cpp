@@ -219,7 +219,12 @@ std::string TopicLines::add_partition() {
   if (std::string problem = partition_problem(topic, partition, replicas); !problem.empty())
     return problem;
   const std::string name = fmt::format("{}-{}", topic, partition);
-  if (!has(Label::kIsr) && std::ssize(replicas) < facts_.topics[topic].replication_factor)
+  const auto is_replica = [&replicas](BrokerId id) {
+    return id < 0 || std::ranges::count(replicas, id) > 0;
+  };
+  const bool whole =
+      has(Label::kIsr) && std::ranges::all_of(ids_in(value(Label::kIsr)), is_replica);
+  if (!whole && std::ssize(replicas) < facts_.topics[topic].replication_factor)
     return fmt::format("the replicas of {} are cut off", name);
   const auto remove = [&](Label label, const char* note) {
     if (remove_replicas(replicas, ids_in(value(label))))

@@ -57,7 +57,14 @@ bool ends_table(std::string_view line) {
   const auto has = [line](std::string_view mark) { return line.find(mark) != line.npos; };
   constexpr std::array kMarks = {"onsumer group '", "kafka-consumer-groups", "$", "```", "{"};
   return first_word(line) == "GROUP" || count_labels(line) > 0 || (has("@") && has("#")) ||
-         line.starts_with("# ") || std::ranges::any_of(kMarks, has);
+         line.starts_with("# ") || line.starts_with('[') || std::ranges::any_of(kMarks, has);
+}
+
+// A part of "orders(0,1), refunds(0)" has blanks only behind commas.
+bool is_assignment(std::string_view line) {
+  const RowWords words = split(line, " ");
+  return !words.empty() && std::all_of(words.begin(), words.end() - 1,
+                                       [](std::string_view word) { return word.ends_with(','); });
 }
 
 // Reads one table as if it had been wrapped at `width`, or at blanks if that is 0.
@@ -149,12 +156,15 @@ class WrappedTable {
       ++rows_.back().lines;
     if (next_ == lines_.size() || ends_table(lines_[next_])) return false;
     if (!group_.empty() && !begins_row(lines_[next_])) return false;
+    const bool narrow = rows_.front().lines == 1;
+    if (narrow && !is_complete({std::string(lines_[next_])})) return false;
     group_ = first_word(lines_[next_]);
     Row row;
     append(row, lines_[next_++]);
     for (; next_ < lines_.size() && !ends_table(lines_[next_]); ++next_) {
       const bool may_end = without_blanks(lines_[next_]).empty() || begins_row(lines_[next_]);
       if (may_end && (row.lines >= 2 * kHeadLinesMax || is_complete(row))) break;
+      if (narrow && !is_assignment(lines_[next_])) break;
       append(row, lines_[next_]);
     }
     rows_.push_back(std::move(row));

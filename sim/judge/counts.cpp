@@ -15,6 +15,7 @@
 #include "engine/config/definition.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/run/groups.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/transaction_history.hpp"
 
@@ -38,15 +39,18 @@ void add_latency(Counter::Counts& out, std::string_view kind, const history::Lat
   out[fmt::format("longest {} latency", kind)] = latency.max.whole_ms();
 }
 
-// A run does not wait for a group without members. What it has not read waits until the deadline.
+// A run does not wait for a topic without running subscribers. Its records wait until the deadline.
 Duration lag_drain_time(const Run& run) {
   const std::optional<Instant> healed = run.driver().healed_at();
   if (!healed) return {};
   for (const auto& [ref, partition] : run.history().partitions()) {
     for (const auto& [id, reading] : partition.readings) {
       const history::Reader& reader = run.history().readers()[id];
-      const auto runs = [&run](history::ClientId client) {
-        return run.suite().state().node(NodeIndex(client)).up;
+      const auto runs = [&, topic = ref.topic](history::ClientId client) {
+        const NodeIndex node(client);
+        return run.suite().state().node(node).up &&
+               (!is_member(run.world(), node) ||
+                subscribed_topics(run.world(), run.driver(), {node}).contains(topic));
       };
       if (reader.joins && reading.waiting && std::ranges::none_of(reader.clients, runs))
         return run.driver().plan().quiesce_within;
@@ -115,6 +119,7 @@ void Counter::add_writes(const Filter& filter, Counts& out) const {
     out["acked"] += one.sent.acked;
     out["sent with acks=0"] += one.sent.unanswered;
     out["not stored"] += one.stored.unstored;
+    out["possibly not stored"] += one.stored.possibly_unstored;
     out["unknown"] += one.sent.unknown;
     for (const auto& [error, records] : one.sent.errors) out["failed"] += records;
     out["lost"] += one.stored.lost;
@@ -430,15 +435,6 @@ std::int64_t Counter::unclaimed_records(const Filter& filter) const {
   return records;
 }
 
-std::int64_t Counter::untraced_records(const Filter& filter) const {
-  std::int64_t records = 0;
-  for (const Records::Producer& one : outcome_.records.producers) {
-    if (has_topic(filter, one.sent.topic) && has_client(filter, one.sent.client))
-      records += one.stored.possibly_unstored;
-  }
-  return records;
-}
-
 // A producer with acks=0 does not wait, even if nothing that it sends is stored.
 Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
   WaitSum in_vain;
@@ -510,7 +506,7 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     return whole_seconds(doubt_of_writes(name));
   if (name.count->name == "inputs lost" || name.count->name == "inputs doubled")
     return unread_outputs(name);
-  if (name.count->name == "not stored") return untraced_records(name);
+  if (name.count->name == "not stored") return within(name)[std::string(name.count->doubtful)];
   if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
   if (!evidence_.real_clients) return 0;
   if (name.count->name.ends_with("write latency")) {

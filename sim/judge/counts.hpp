@@ -49,7 +49,6 @@ class Counter {
   [[nodiscard]] Duration longest_copier_wait(const Filter& filter) const;
   [[nodiscard]] Duration doubt_of_commits(const scenario::CountName& name) const;
   [[nodiscard]] std::int64_t unclaimed_records(const Filter& filter) const;
-  [[nodiscard]] std::int64_t untraced_records(const Filter& filter) const;
   [[nodiscard]] Evidence::HiddenMisses hidden_misses(const Filter& filter) const;
   [[nodiscard]] bool any_producer(const Filter& filter) const;
   [[nodiscard]] bool any_consumer(const Filter& filter) const;

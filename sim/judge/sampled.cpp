@@ -61,7 +61,7 @@ bool raised_by_overtaken_batch(const Outcome& outcome, const scenario::Count& co
          std::ranges::any_of(outcome.impact.unacknowledged, overtaken);
 }
 
-// What may have bounded the throughput, which then depends on the number of batches; else empty.
+// A fault or quota whose effect depends on the number of batches; else empty.
 std::string_view bottleneck_of(const Outcome& outcome) {
   const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
   const auto slow = [](const Impact::Wait& wait) {
@@ -70,6 +70,7 @@ std::string_view bottleneck_of(const Outcome& outcome) {
   if (had("disk slow") || std::ranges::any_of(outcome.impact.unacknowledged, slow))
     return "a disk was slow";
   if (had("disk full")) return "a disk was full";
+  if (had("loss") || had("filter") || had("connection reset")) return "messages were lost";
   if (had("delay") || had("bandwidth")) return "a link was slow";
   return had("throttled responses") ? "a client was throttled" : "";
 }

@@ -188,11 +188,12 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
       const bool has_members = group != nullptr && group->state != note::GroupState::kEmpty;
       any =
           any || (real_->connected(member) && has_members) || real_->joining(member, reader.group);
+    } else if (std::ranges::count(application->topics(), partition.promise.name) == 0) {
+      continue;
     } else if (scene_.state.node(member).up && application->group_error() != ErrorCode::kNone) {
       idle = {Why::kMemberStopped, member, {}, application->group_error()};
     } else if (scene_.state.node(member).up) {
-      const std::vector<std::string>& topics = application->topics();
-      any = any || std::find(topics.begin(), topics.end(), partition.promise.name) != topics.end();
+      any = true;
     } else if (end != clues_.ends.end() && !end->second.orderly &&
                (idle.why == Why::kNotRunning || !last || last == member)) {
       idle = {Why::kMemberDied, member};

@@ -4,6 +4,7 @@
 
 #include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
+#include "engine/client/client_node.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/join_group.hpp"
@@ -58,6 +59,19 @@ std::int64_t records_from(const checkers::ClusterState& state, PartitionRef ref,
   const checkers::PartitionState* partition = state.find(ref);
   if (partition == nullptr) return 0;
   return std::max<std::int64_t>(partition->ghost_end - offset, 0);
+}
+
+// The group of a simulated member that calls subscribe() in this event.
+std::optional<GroupRef> subscribing_group(const world::World& world,
+                                          const world::EventView& event) {
+  const auto* input = std::get_if<CommandInput>(event.input);
+  if (input == nullptr || world.application(event.node) == nullptr ||
+      static_cast<const client::ClientCommand&>(*input->command).kind !=
+          client::CommandKind::kSubscribe)
+    return std::nullopt;
+  const auto* setup = dynamic_cast<const client::ClientSetup*>(world.setup(event.node).get());
+  const auto* config = setup == nullptr ? nullptr : std::get_if<ConsumerConfig>(&setup->config);
+  return config == nullptr ? std::nullopt : std::optional(group_ref(config->group_id));
 }
 
 }  // namespace
@@ -168,14 +182,9 @@ struct GroupCosts::Folder {
   void operator()(const note::PartitionRevoked& n) const {
     let_go(group(n.group), event.node, n.partition, event.time);
   }
-  // A partition that is added to a topic has no owner until the group notices it.
+  // A new partition has no owner until the group notices it.
   void operator()(const note::ReplicaPlaced& n) const {
-    for (auto& [ref, of] : self.groups_) {
-      const auto first = of.partitions.find({n.partition.topic, PartitionIndex(0)});
-      if (first == of.partitions.end() || !first->second.counts) continue;
-      const auto [added, fresh] = of.partitions.try_emplace(n.partition);
-      if (fresh) begin_counting(of, added->second, event.time);
-    }
+    if (self.placed_.insert(n.partition).second) self.has_new_partitions_ = true;
   }
   void operator()(const note::ProcessEnded&) const { self.let_go_all(event.node, event.time); }
   void operator()(const note::TopicDeleted& n) const {
@@ -200,8 +209,16 @@ void GroupCosts::on_event(const world::World& world, const checkers::ClusterStat
                           const world::EventView& event, const Subscribed& subscribed) {
   const auto* received = std::get_if<Received>(event.input);
   if (received != nullptr && received->frame.body) on_request(world, event, received->frame);
+  const Folder folder{*this, state, event, subscribed};
+  // A new topic is known by its name one event later.
+  if (std::exchange(has_new_partitions_, false)) {
+    for (auto& [ref, group] : groups_) folder.count_partitions(group, subscribed(ref));
+  }
+  if (const std::optional<GroupRef> ref = subscribing_group(world, event);
+      ref && groups_.contains(*ref))
+    folder.count_partitions(groups_.at(*ref), subscribed(*ref));
   for (const Note& note : event.effects->notes) {
-    if (kOfGroups.has(note.index())) visit_note(Folder{*this, state, event, subscribed}, note);
+    if (kOfGroups.has(note.index())) visit_note(folder, note);
   }
 }
 

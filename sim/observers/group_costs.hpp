@@ -93,6 +93,8 @@ class GroupCosts {
   std::map<MemberRef, std::pair<NodeIndex, Instant>> nodes_;  // of every id, and since when
   std::map<NodeIndex, std::string> client_ids_;
   std::set<Uuid> deleted_;  // topics
+  std::set<PartitionRef> placed_;
+  bool has_new_partitions_ = false;
 };
 
 }  // namespace logarium::run

@@ -76,17 +76,17 @@ Holdings holdings_of(const world::World& world, const Members& members) {
   return out;
 }
 
+// A rebalance is not stored, so it ends with the coordinator that began it.
+bool is_current(const checkers::ClusterState& state, const checkers::GroupState& group) {
+  return group.coordinator && state.node(*group.coordinator).started <= group.changed &&
+         checkers::coordinates(state, group, *group.coordinator);
+}
+
 // Why nobody of the group has partitions; empty while it is not that.
 std::string waits_text(const world::World& world, const checkers::ClusterState& state,
                        const std::string& group) {
   const checkers::GroupState* found = state.groups().find(group_ref(group));
-  if (found == nullptr) return {};
-  // A rebalance is not stored, so it ends with the coordinator that began it.
-  const std::optional<world::NodeIndex> coordinator = found->coordinator;
-  if (!coordinator || state.node(*coordinator).started > found->changed ||
-      !checkers::coordinates(state, *found, *coordinator)) {
-    return {};
-  }
+  if (found == nullptr || !is_current(state, *found)) return {};
   const std::string waited = to_string(world.now() - found->changed);
   if (found->state == note::GroupState::kPreparingRebalance) {
     return fmt::format("; it has waited {} for members to rejoin", waited);
@@ -155,8 +155,16 @@ std::string group_missing(const world::World& world, const scenario::Driver& dri
     return member.application->group_error() != client::ErrorCode::kNone;
   });
   if (members.empty()) return all.empty() ? "" : stopped_text(world, group, all.front());
+  const std::vector<std::string> topics = topics_of(members);
+  for (const Member& member : all) {
+    const auto is_read = [&](const auto& topic) {
+      return std::ranges::binary_search(topics, topic);
+    };
+    if (!std::ranges::all_of(member.application->topics(), is_read))
+      return stopped_text(world, group, member);
+  }
   const Holdings holdings = holdings_of(world, members);
-  for (const std::string& topic : topics_of(members)) {
+  for (const std::string& topic : topics) {
     const auto id = driver.watch().topic_id(topic);
     for (const checkers::PartitionState& partition : state.partitions()) {
       if (!id || partition.ref.topic != *id || partition.deleted || excused(partition)) continue;
@@ -176,7 +184,11 @@ std::string group_missing(const world::World& world, const scenario::Driver& dri
     return fmt::format("{} has not learned that {} removed it",
                        world.name(holdings.owners.begin()->second), group);
   }
-  return former_owner(world, *known);
+  if (std::string former = former_owner(world, *known); !former.empty()) return former;
+  // Members keep their partitions during a cooperative rebalance.
+  if (note::rebalances(known->state) && is_current(state, *known))
+    return fmt::format("{} is rebalancing{}", group, waits_text(world, state, group));
+  return {};
 }
 
 }  // namespace

@@ -90,6 +90,38 @@ class Wrapped(unittest.TestCase):
             self.assertEqual(imported(text), expected)
             self.assertEqual(imported(quoted(text)), expected)
 
+    def test_a_quoted_text_in_a_terminal(self):
+        expected = imported(TOPICS + GROUPS)
+        for width in range(50, 130):
+            text = by_terminal(quoted((TOPICS + GROUPS).expandtabs()), width)
+            self.assertEqual(imported(text), expected, text)
+
+    def test_programs_that_keep_tabs(self):
+        topics = TOPICS.replace('=2', '=2,segment.bytes=1073741824,retention.ms=604800000')
+        expected = imported(topics)
+        for width in range(45, 130):
+            for flags in '-s', '-b':
+                text = subprocess.run(['fold', flags, f'-w{width}'], input=topics, text=True,
+                                      capture_output=True, check=True).stdout
+                with self.subTest(flags, width=width):
+                    self.assertEqual(imported(text), expected, text)
+
+    def test_a_sentence_below_a_full_line_is_not_its_rest(self):
+        for width in range(45, 100):
+            text = by_terminal(TOPICS, width) + 'Current partition replica assignment\n'
+            self.assertEqual(imported(text), imported(TOPICS), text)
+
+    def test_log_lines_between_rows_are_no_part_of_them(self):
+        rows = MEMBERS.splitlines(keepends=True)
+        for noise in '[2025-01-10 10:00:00,123] WARN slow\n', '10:00:00,123 WARN x\n', '--More--\n':
+            for at in range(2, len(rows) + 1):
+                text = ''.join([*rows[:at], noise, *rows[at:]])
+                self.assertEqual(imported(TOPICS + text), imported(TOPICS + MEMBERS), text)
+
+    def test_two_snapshots_of_a_group_do_not_add_up(self):
+        both = offsets('billing', 'old') + offsets('billing', 'new')
+        self.assertEqual(imported(TOPICS + both), imported(TOPICS + offsets('billing', 'new')))
+
     def test_a_reassignment(self):
         rows = [{'topic': name, 'partition': 0, 'replicas': [103, 104], 'log_dirs': ['any', 'any']}
                 for name in ('orders', 'refunds', 'audit')]

@@ -105,6 +105,8 @@ class Sampling(unittest.TestCase):
         for fault in ({'disk slow': {'target': 'brokers', 'by': '20ms'}},
                       {'disk full': 'leader(t-0)', 'for': '2s'},
                       {'latency': {'from': 'clients', 'by': '50ms'}},
+                      {'loss': {'from': 'clients', 'share': '20%'}},
+                      {'reset': {'from': 'clients'}},
                       {'set quota': {'client.id': '<default>', 'producer_byte_rate': '200KB/s'}}):
             for limit in {'lost': 5000}, {'longest unread': '10m'}:
                 model = scenario(faults=[{'at': '1s', **fault}], expect={'at most': limit})
