@@ -74,13 +74,17 @@ std::string cause_of_skips(const run::Outcome& outcome, const CountName& name) {
   return skips.empty() ? "" : "; " + std::string(run::to_string(most_frequent(skips)));
 }
 
-std::string cause_of_excess(const run::Outcome& outcome, const CountName& name) {
+std::string cause_of_excess(const run::Outcome& outcome, const std::string& limit) {
+  const CountName name = scenario::parse_count_name(limit).value();
   const Count& count = *name.count;
   if (count.name.starts_with("failed") || count.name == "unknown")
     return cause_of_failed_sends(outcome, name);
   if (count.name == "skipped") return cause_of_skips(outcome, name);
+  // A short wait does not explain a long time.
+  const Duration least =
+      milliseconds(count.unit == Count::kMilliseconds ? outcome.counts.at(limit) / 2 : 0);
   return longest_cause(waits_behind(count, outcome.impact), [&](const Impact::Wait& wait) {
-    return wait.topic.empty() || is_in(name, wait.topic);
+    return wait.total >= least && (wait.topic.empty() || is_in(name, wait.topic));
   });
 }
 
@@ -95,9 +99,7 @@ bool exceeds(const std::map<std::string, std::int64_t>& counts,
 std::string causes_of_failure(const run::Outcome& outcome, const scenario::Expect& expect) {
   std::string out;
   for (const auto& limit : expect.at_most) {
-    if (exceeds(outcome.counts, limit))
-      out +=
-          "; exceeded" + cause_of_excess(outcome, scenario::parse_count_name(limit.first).value());
+    if (exceeds(outcome.counts, limit)) out += "; exceeded" + cause_of_excess(outcome, limit.first);
   }
   if (outcome.verdict != run::Verdict::kInconclusive) return out;
   const Impact& impact = outcome.impact;

@@ -78,7 +78,7 @@ class GroupCounts(Case):
         slow = member(processing={'per record': '80ms'}, config={'max.poll.records': 10})
         done = call(['shrink'], {
             'duration': '100s', 'phases': phases('30s'), 'clients': [WRITERS[0], slow],
-            'faults': [{'at': '1s', 'move leader': {'partition': 't-0', 'to': 'followers(t-0)'}}],
+            'faults': [{'at': '1s', 'move leader': {'partition': 't-0', 'to': 'follower(t-0)[0]'}}],
             'expect': {'at most': {'lag drain time': '10s'}}})
         self.assertEqual(json.loads(done.stdout).get('faults', []), [], done.stderr)
 
