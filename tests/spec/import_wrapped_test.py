@@ -12,7 +12,8 @@ PROGRAM = os.environ.get('LOGARIUM', 'build/release/bin/logarium')
 TOPICS = ''.join(
     f'Topic: {name}\tPartitionCount: 1\tReplicationFactor: 2\tConfigs: min.insync.replicas=2\n'
     f'\tTopic: {name}\tPartition: 0\tLeader: 101\tReplicas: 101,102\tIsr: 101,102\n'
-    for name in ('orders', 'refunds', 'audit'))
+    for name in ('orders', 'refunds', 'audit')
+)
 UUID = '7f3a1c2e-1111-4222-8333-123456789ab'
 
 
@@ -21,43 +22,76 @@ def table(head, *rows):
     widths = [max(15, *map(len, column)) for column in zip(head, *rows)]
     return '\n' + ''.join(
         ' '.join(cell.ljust(width) for cell, width in zip(row, widths)) + '\n'
-        for row in (head, *rows))
+        for row in (head, *rows)
+    )
 
 
 def offsets(group, client):
     return table(
         'GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID'.split(),
-        [group, 'orders', '0', '120499', '147712', '27213', f'{client}-{UUID}c', '/10.0.1.1', client],
+        [
+            group,
+            'orders',
+            '0',
+            '120499',
+            '147712',
+            '27213',
+            f'{client}-{UUID}c',
+            '/10.0.1.1',
+            client,
+        ],
         [group, 'audit', '0', '5', '5', '0', '-', '-', '-'],
         [group, 'refunds', '0', '10', '12', '2', f'{client}-{UUID}d', '/10.0.1.22', client],
-        [group, '-', '-', '-', '-', '-', f'{client}-{UUID}e', '/10.0.1.3', client])
+        [group, '-', '-', '-', '-', '-', f'{client}-{UUID}e', '/10.0.1.3', client],
+    )
 
 
 MEMBERS = table(
     'GROUP CONSUMER-ID HOST CLIENT-ID #PARTITIONS ASSIGNMENT'.split(),
     ['ship', f'ship-{UUID}c', '/10.0.1.1', 'ship', '2', 'orders(0), refunds(0)'],
-    ['ship', f'ship-{UUID}d', '/10.0.1.2', 'ship', '1', 'audit(0)'])
+    ['ship', f'ship-{UUID}d', '/10.0.1.2', 'ship', '1', 'audit(0)'],
+)
 STATE = table(
     ['GROUP', 'COORDINATOR (ID)', 'ASSIGNMENT-STRATEGY', 'STATE', '#MEMBERS'],
-    ['ship', 'kafka-1.example.com:9092 (101)', 'cooperative-sticky', 'Stable', '12'])
-GROUPS = offsets('billing', 'consumer-billing-1') + offsets('app', 'Billing App 1') + MEMBERS + STATE
+    ['ship', 'kafka-1.example.com:9092 (101)', 'cooperative-sticky', 'Stable', '12'],
+)
+GROUPS = (
+    offsets('billing', 'consumer-billing-1') + offsets('app', 'Billing App 1') + MEMBERS + STATE
+)
 
 
 def imported(text):
-    done = subprocess.run([PROGRAM, 'scenario', 'import', '--describe', '-'], input=text,
-                          capture_output=True, text=True, timeout=60, check=False)
+    done = subprocess.run(
+        [PROGRAM, 'scenario', 'import', '--describe', '-'],
+        input=text,
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
     assert done.returncode == 0, done.stderr + text
     return json.loads(re.sub(r'^//.*\n', '', done.stdout, flags=re.M))
 
 
 def by_terminal(text, width):
-    return '\n'.join(line[at:at + width] for line in text.expandtabs().splitlines()
-                     for at in range(0, len(line) or 1, width)) + '\n'
+    return (
+        '\n'.join(
+            line[at : at + width]
+            for line in text.expandtabs().splitlines()
+            for at in range(0, len(line) or 1, width)
+        )
+        + '\n'
+    )
 
 
 def by_mail(text, width):
-    return '\n'.join(textwrap.fill(line, width, break_long_words=False, break_on_hyphens=False)
-                     for line in text.splitlines()) + '\n'
+    return (
+        '\n'.join(
+            textwrap.fill(line, width, break_long_words=False, break_on_hyphens=False)
+            for line in text.splitlines()
+        )
+        + '\n'
+    )
 
 
 def trimmed(text):
@@ -73,13 +107,18 @@ class Wrapped(unittest.TestCase):
 
     def test_the_tables_of_groups(self):
         expected = imported(TOPICS + GROUPS)
-        groups = {one['consumer']['group']: (one['consumer']['count'], len(one['consumer']['topics']))
-                  for one in expected['clients'] if 'consumer' in one}
+        groups = {
+            one['consumer']['group']: (one['consumer']['count'], len(one['consumer']['topics']))
+            for one in expected['clients']
+            if 'consumer' in one
+        }
         self.assertEqual(groups, {'billing': (3, 2), 'app': (3, 2), 'ship': (12, 3)})
         for width in range(40, 200):
-            for name, text in (('terminal', by_terminal(GROUPS, width)),
-                               ('trimmed', trimmed(by_terminal(GROUPS, width))),
-                               ('mail', by_mail(GROUPS, width))):
+            for name, text in (
+                ('terminal', by_terminal(GROUPS, width)),
+                ('trimmed', trimmed(by_terminal(GROUPS, width))),
+                ('mail', by_mail(GROUPS, width)),
+            ):
                 with self.subTest(name, width=width):
                     self.assertEqual(imported(f'{TOPICS}{text}$ exit\n'), expected, text)
 
@@ -101,8 +140,13 @@ class Wrapped(unittest.TestCase):
         expected = imported(topics)
         for width in range(45, 130):
             for flags in '-s', '-b':
-                text = subprocess.run(['fold', flags, f'-w{width}'], input=topics, text=True,
-                                      capture_output=True, check=True).stdout
+                text = subprocess.run(
+                    ['fold', flags, f'-w{width}'],
+                    input=topics,
+                    text=True,
+                    capture_output=True,
+                    check=True,
+                ).stdout
                 with self.subTest(flags, width=width):
                     self.assertEqual(imported(text), expected, text)
 
@@ -123,8 +167,10 @@ class Wrapped(unittest.TestCase):
         self.assertEqual(imported(TOPICS + both), imported(TOPICS + offsets('billing', 'new')))
 
     def test_a_reassignment(self):
-        rows = [{'topic': name, 'partition': 0, 'replicas': [103, 104], 'log_dirs': ['any', 'any']}
-                for name in ('orders', 'refunds', 'audit')]
+        rows = [
+            {'topic': name, 'partition': 0, 'replicas': [103, 104], 'log_dirs': ['any', 'any']}
+            for name in ('orders', 'refunds', 'audit')
+        ]
         plan = json.dumps({'version': 1, 'partitions': rows}, separators=(',', ':'))
         for width in range(40, 120):
             scenario = imported(TOPICS + by_terminal(plan, width))
