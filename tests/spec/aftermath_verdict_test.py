@@ -403,8 +403,9 @@ class Outputs(Case):
 class Losses(Case):
     def test_records_with_acks_0_that_are_not_stored_have_a_count(self):
         def sent(*faults):
-            return run(duration='50s', clients=[producer(rate='20/s', config={'acks': 0}), member()],
-                       faults=list(faults), expect={'at most': {'not stored': 0}})
+            return run(duration='50s', faults=list(faults),
+                       clients=[producer(rate='20/s', config={'acks': 0}), member()],
+                       expect={'at most': {'not stored': 0}})
 
         self.assertTrue(sent()['as_expected'])
         cut = {'at': '5s', 'for': '15s', 'power loss': 'leader(t-0)'}

@@ -14,6 +14,9 @@ TOPICS = ''.join(
     f'\tTopic: {name}\tPartition: 0\tLeader: 101\tReplicas: 101,102\tIsr: 101,102\n'
     for name in ('orders', 'refunds', 'audit')
 )
+OFFSET_COLUMNS = (
+    'GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID'
+)
 UUID = '7f3a1c2e-1111-4222-8333-123456789ab'
 
 
@@ -28,7 +31,7 @@ def table(head, *rows):
 
 def offsets(group, client):
     return table(
-        'GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID'.split(),
+        OFFSET_COLUMNS.split(),
         [
             group,
             'orders',
