@@ -114,20 +114,14 @@ class RiskFinder {
 // The brokers' configs for these topics apply only when Kafka creates them.
 std::string remark_on_fix(const std::string& topic, const Layout::Topic& before,
                           const Layout::Topic& after) {
-  const bool of_groups = topic == group::kOffsetsTopic;
-  if (!of_groups && topic != txn::kStateTopic) return {};
-  std::vector<std::string> steps, configs;
+  if (topic != group::kOffsetsTopic && topic != txn::kStateTopic) return {};
+  std::vector<std::string> steps;
   if (after.assignment != before.assignment) steps.emplace_back("reassign the partitions of");
-  if (after.assignment.front().size() != before.assignment.front().size())
-    configs.push_back(std::string(of_groups ? "offsets.topic" : "transaction.state.log") +
-                      ".replication.factor");
-  if (after.min_insync_replicas != before.min_insync_replicas) {
+  if (after.min_insync_replicas != before.min_insync_replicas)
     steps.emplace_back("set min.insync.replicas on");
-    if (!of_groups) configs.emplace_back("transaction.state.log.min.isr");
-  }
-  if (configs.empty()) return {};
-  return fmt::format("{} {}; {} {} only when Kafka creates it", fmt::join(steps, " and "), topic,
-                     fmt::join(configs, " and "), configs.size() == 1 ? "applies" : "apply");
+  if (steps.empty()) return {};
+  return fmt::format("{} {}; the brokers' own configs for it apply only when Kafka creates it",
+                     fmt::join(steps, " and "), topic);
 }
 
 }  // namespace

@@ -246,9 +246,7 @@ class Drill(unittest.TestCase):
         scenario['cluster']['config']['offsets.topic.replication.factor'] = 1
         text = self.drill(scenario, '--only', 'coordinator').stdout
         self.assertIn('tested (coordinator of g hangs): __consumer_offsets', text)
-        # The setting is no advice: only the remark that it comes too late names it.
-        self.assertEqual(text.count('offsets.topic.replication.factor'), 1)
-        self.assertIn('offsets.topic.replication.factor applies only when Kafka creates it', text)
+        self.assertNotIn('offsets.topic.replication.factor', text)
 
     def test_notes_name_weak_acks_and_properties_without_effect(self):
         scenario = cluster([SAFE])

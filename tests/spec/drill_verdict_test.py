@@ -40,9 +40,9 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster={'config': config},
                       clients=[{'transfers': {'topic': 't', 'rate': '5/s'}}, member()])
         self.assertIn('reassign the partitions of __consumer_offsets; '
-                      'offsets.topic.replication.factor applies only when', text)
+                      "the brokers' own configs for it apply only when", text)
         self.assertIn('set min.insync.replicas on __transaction_state; '
-                      'transaction.state.log.min.isr applies only when', text)
+                      "the brokers' own configs for it apply only when", text)
 
     def test_a_rolling_restart_waits_for_slow_starts(self):
         topic = {'name': 't', 'config': {'min.insync.replicas': 2}}
