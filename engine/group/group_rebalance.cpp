@@ -85,7 +85,9 @@ void Group::complete_join(const Scene& scene) {
   if (!members_.empty() && !members_.elect_joined_leader()) {
     MARK("group: only absent static members are left");
     // Only static members are left, and none is back yet.
-    scene.step.rearm(join_timer_, milliseconds(members_.rebalance_timeout_ms()),
+    // Their rebalance timeout may be 0, which must not keep the coordinator busy.
+    constexpr Duration kWaitMin = milliseconds(100);
+    scene.step.rearm(join_timer_, std::max(milliseconds(members_.rebalance_timeout_ms()), kWaitMin),
                      scene.cookie(GroupTimer::kJoin, number_));
     return;
   }

@@ -81,7 +81,12 @@ void Fetches::collect_error(Env& env, Session& session, const Finding& finding) 
   interest.told_high_watermark.reset();
   interest.told_log_start.reset();
   const Partition* partition = interest.slot ? env.replicas.at(*interest.slot) : nullptr;
-  if (finding.error == ErrorCode::kOffsetOutOfRange && partition != nullptr) {
+  // A consumer also gets this error for a LastFetchedEpoch that the log lacks, at any offset.
+  const auto made_up_epoch = [&] {
+    return !session.reader.replica && interest.last_fetched_epoch &&
+           !partition->log().end_offset_for(*interest.last_fetched_epoch);
+  };
+  if (finding.error == ErrorCode::kOffsetOutOfRange && partition != nullptr && !made_up_epoch()) {
     env.port.step.note(note::OutOfRange{partition->ref(), interest.fetch_offset,
                                         partition->log_start(), partition->log_end(),
                                         *partition->leader_epoch()});

@@ -153,6 +153,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     if (request.claims_instance()) ++step.broker.claims[{key.first, *request.instance}].open;
     if (request.kind == Kind::kLeave) {
       standing.left = true;
+      end_claim(step, request);
       return;
     }
     if (!request.member.empty()) learn_terms(step, request);
@@ -173,7 +174,6 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     terms.rebalance = std::min(terms.rebalance, *request.rebalance_timeout);
     if (request.session_timeout) terms.session = std::min(terms.session, *request.session_timeout);
     if (terms.newer) terms.session = std::min(terms.session, newer_session(step, request.group));
-    if (request.instance) terms.instance = request.instance;
   }
 
   // The time for SyncGroup counts from when the generation began.
@@ -213,10 +213,12 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
   }
 
   static void close(const Step& step, const Open& open) {
-    const Key key = key_of(open.request);
-    --step.broker.members[key].open;
-    if (!open.request.claims_instance()) return;
-    Claims& claims = step.broker.claims[{key.first, *open.request.instance}];
+    --step.broker.members[key_of(open.request)].open;
+    end_claim(step, open.request);
+  }
+  static void end_claim(const Step& step, const MemberRequest& request) {
+    if (!request.claims_instance()) return;
+    Claims& claims = step.broker.claims[{group_ref(request.group), *request.instance}];
     --claims.open;
     claims.last_ended = step.event.number;
   }
@@ -246,6 +248,9 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     }
     const Key key = key_of(open.request);
     Standing& standing = step.broker.members[key];
+    // A member that names an instance id which it does not hold is refused.
+    if (accepted && open.request.instance && terms_.contains(key))
+      terms_.at(key).instance = open.request.instance;
     if (accepted && open.request.kind == Kind::kJoin) owe_sync(step, key, open.arrived);
     if (accepted && open.request.kind == Kind::kSync) standing.owes_sync.reset();
     const bool clear = open.clear && standing.open == 0;

@@ -15,6 +15,7 @@
 #include "engine/config/definition.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/fuzz/fuzzer.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -350,6 +351,11 @@ void Counter::add_cluster(Counts& out) const {
   out["failed authentications"] =
       signed_count(driver.notes_seen(note_index<note::AuthenticationFailed>()));
   out["denied requests"] = signed_count(driver.notes_seen(note_index<note::RequestDenied>()));
+  for (const NodeIndex node : driver.roster().fuzzers) {
+    const auto& fuzzer = static_cast<const fuzz::Fuzzer&>(*world.application(node));
+    out["fuzzer requests accepted"] += fuzzer.accepted();
+    out["fuzzer requests refused"] += fuzzer.refused();
+  }
   out["messages"] = signed_count(world.counters().messages);
   out["events"] = signed_count(world.events());
   for (const auto& [kind, effects] : fault_effects_of(run_)) out[kind] = signed_count(effects);

@@ -118,6 +118,7 @@ void add_machines(const Model& model, Lines& out) {
          "clocks: Kafka's servers share the real clock");
   add_if(!scenario::rules_switched_off(model).empty(), "rules: Kafka's cannot be switched off");
   add_if(model.sample != 1, "sample: Kafka needs every record");
+  add_if(model.fuzzers > 0, "fuzzers: they need simulated servers");
 }
 
 void add_version(const Model& model, const Installation& installation, Lines& out) {

@@ -11,6 +11,7 @@
 #include "engine/server/server_node.hpp"
 #include "engine/server/setup.hpp"
 #include "engine/zk_mode/defaults.hpp"
+#include "sim/fuzz/fuzzer.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/faults/address.hpp"
 #include "sim/scenario/faults/members.hpp"
@@ -112,6 +113,7 @@ class Builder {
     for (std::size_t i = 0; i < model_.clients.size(); ++i) add_clients(i);
     for (std::size_t i = 0; i < model_.clients.size(); ++i) add_members_to_join(i);
     add_admin();
+    add_fuzzers();
     set_links();
     return {std::move(world_), std::make_shared<const Roster>(std::move(roster_))};
   }
@@ -493,6 +495,24 @@ class Builder {
     config.client.client_id = "admin";
     roster_.admin = add_client_node("admin", kClusterUser, config,
                                     std::make_unique<workload::AdminApplication>(load));
+  }
+
+  void add_fuzzers() {
+    if (model_.fuzzers == 0) return;
+    fuzz::FuzzerLoad load;
+    for (const std::int64_t id : broker_ids(model_.cluster))
+      load.brokers.emplace_back(static_cast<std::int32_t>(id));
+    load.stop_after = plan_.chaos;
+    for (const Topic& topic : model_.topics) load.topics.push_back(topic.name);
+    for (const auto& [group, members] : roster_.members) load.groups.push_back(group);
+    for (std::int64_t i = 1; i <= model_.fuzzers; ++i) {
+      const std::string name = fmt::format("{}-{}", kFuzzerName, i);
+      AdminConfig config;
+      config.client.client_id = name;
+      config.retries = 0;
+      roster_.fuzzers.push_back(add_client_node(
+          name, kFuzzerName, config, std::make_unique<fuzz::Fuzzer>(load, random_of(name))));
+    }
   }
 
   void set_links() {

@@ -29,6 +29,7 @@ struct Roster {
   std::vector<world::NodeIndex> servers;      // each process once
   std::vector<world::NodeIndex> clients;      // producers and consumers, without admin
   world::NodeIndex admin;
+  std::vector<world::NodeIndex> fuzzers;
   std::map<world::NodeIndex, std::size_t> client_of;             // index into the model's clients
   std::map<std::string, std::vector<world::NodeIndex>> members;  // of consumer groups
   std::set<world::NodeIndex> to_join;  // they start when a "join" or a failover asks for them

@@ -9,11 +9,14 @@
 #include "engine/base/note.hpp"
 #include "engine/config/client_config.hpp"
 #include "engine/config/definition.hpp"
+#include "sim/fuzz/knowledge.hpp"
 #include "sim/scenario/binding.hpp"
 #include "sim/scenario/check_expect.hpp"
 #include "sim/scenario/check_faults.hpp"
 #include "sim/scenario/check_transactions.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/scenario/counts.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/security.hpp"
 #include "sim/scenario/target.hpp"
@@ -169,6 +172,22 @@ void check_clients(const Model& model, const Names& names, Findings& findings) {
           path, fmt::format("the name \"{}\" is taken by {}", client.name, taken.at(client.name)));
     }
   }
+}
+
+// Fuzzers change and delete whatever has their prefix.
+void check_fuzzed_names(const Model& model, Findings& findings) {
+  const auto check_name = [&](const std::string& name) {
+    if (!name.starts_with(fuzz::kOwnPrefix) && name != kFuzzerName) return;
+    findings.add_at("fuzzers", fmt::format("the name \"{}\" is reserved for fuzzers", name));
+  };
+  for (const Topic& topic : model.topics) check_name(topic.name);
+  for (const Fault& fault : model.faults) {
+    if (const auto* create = fault.action.as<faults::CreateTopic>()) check_name(create->topic.name);
+  }
+  for (const Client& client : model.clients) {
+    for (const std::string& name : {client.name, client.user, client.group}) check_name(name);
+  }
+  for (const std::string& id : transactional_ids(model)) check_name(id);
 }
 
 void check_links(const Model& model, const Names& names, Findings& findings) {
@@ -332,6 +351,7 @@ void check(const Model& model, Naming naming, Findings& findings) {
   check_zookeeper(model, findings);
   check_topics(model, names, findings);
   check_clients(model, names, findings);
+  if (model.fuzzers > 0) check_fuzzed_names(model, findings);
   check_transactions(model, names, findings);
   check_links(model, names, findings);
   check_faults(model, Names(model, naming), findings);

@@ -9,6 +9,9 @@
 
 namespace logarium::scenario {
 
+// The user of all fuzzers; their nodes are fuzzer-1, fuzzer-2, ...
+inline constexpr std::string_view kFuzzerName = "fuzzer";
+
 // The name of its kind when the scenario gives none.
 [[nodiscard]] std::string client_name(const Client& client);
 // Empty for a consumer.

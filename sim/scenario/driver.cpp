@@ -163,6 +163,7 @@ void Driver::become_ready(world::World& world) {
     const Duration after = model.clients[roster_->client_of.at(client)].start.duration();
     if (!away_.contains(client)) plan_for(ready + after, StartNode{client});
   }
+  for (const world::NodeIndex fuzzer : roster_->fuzzers) plan_for(ready, StartNode{fuzzer});
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     const auto& at = model.faults[i].at;
     if (at && at->duration() < plan_->chaos) plan_for(ready + at->duration(), Fire{i});

@@ -281,6 +281,7 @@ std::string explain(const Model& model) {
     section("topic", topic_text(topic));
   }
   for (const Client& client : model.clients) section("client", client_text(client));
+  if (model.fuzzers > 0) section("client", fmt::format("{} x {}", model.fuzzers, kFuzzerName));
   for (const Fault& fault : model.faults) section("fault", fault_text(model, fault));
   if (model.budget == BudgetKind::kKeep) {
     section("budget", "faults that exceed the fault budget are skipped");

@@ -346,6 +346,7 @@ struct Model {
   RuleSwitches rules;
   std::vector<Topic> topics;
   std::vector<Client> clients;
+  std::int64_t fuzzers = 0;  // see sim/fuzz
   // Names of client properties that the file has and that have no effect; their values are dropped.
   std::vector<std::string> unused_client_configs;
   std::vector<Fault> faults;

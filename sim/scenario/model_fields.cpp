@@ -457,6 +457,8 @@ void Model::fields(Visitor& v) {
        "A fault that never fires makes the run inconclusive; one that is cut short is an error."},
       strict);
   cluster_fields(v);
+  v.integer({"fuzzers", "Clients that send random requests, valid and invalid, during chaos."},
+            fuzzers, {Unit::kCount, 0, 100});
   v.list({"phases", "chaos, heal, quiesce, in this order."}, bound(phases));
   v.object({"expect", "Expectations for the run."}, bound(expect));
 }

@@ -238,7 +238,7 @@ SampleLimit sample_limit(const Model& model) {
 
 std::string sample_problem(const Model& model) {
   if (model.sample == 1) return {};
-  std::string why;
+  std::string why = model.fuzzers > 0 ? "the records of fuzzers have no weight" : "";
   for (const Client& client : model.clients) {
     if (why.empty()) why = client_problem(client, model.sample);
   }

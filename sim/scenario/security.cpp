@@ -114,6 +114,7 @@ std::vector<std::string> users_of(const Model& model) {
   };
   for (const std::string& user : model.cluster.security.users) add(user);
   for (const Client& client : model.clients) add(user_of(client));
+  if (model.fuzzers > 0) add(std::string(kFuzzerName));
   return users;
 }
 

@@ -1,0 +1,191 @@
+#include "sim/fuzz/fuzzer.hpp"
+
+#include <algorithm>
+
+#include "engine/base/state_visitor.hpp"
+#include "engine/client/command.hpp"
+#include "sim/fuzz/request_writer.hpp"
+
+namespace logarium::fuzz {
+namespace {
+
+using protocol::ApiKey;
+using protocol::ErrorCode;
+using enum protocol::ApiKey;
+
+constexpr Duration kMeanPause = milliseconds(10);  // between a response and the next request
+constexpr Duration kCallTimeout = milliseconds(1500);
+
+// Left out: the APIs by which servers speak to each other, SASL, which belongs to the connection,
+// and UnregisterBroker, UpdateFeatures and WriteTxnMarkers, which cannot be confined to own names.
+constexpr ApiKey kClassicMember[] = {kJoinGroup,    kJoinGroup,   kSyncGroup,      kHeartbeat,
+                                     kOffsetCommit, kOffsetFetch, kDescribeGroups, kOffsetDelete,
+                                     kJoinGroup,    kSyncGroup,   kListGroups,     kLeaveGroup};
+constexpr ApiKey kNewerMember[] = {kConsumerGroupHeartbeat, kConsumerGroupHeartbeat, kOffsetCommit,
+                                   kConsumerGroupDescribe,  kConsumerGroupHeartbeat, kOffsetFetch,
+                                   kOffsetDelete,           kTxnOffsetCommit};
+constexpr ApiKey kGroupAdmin[] = {kFindCoordinator, kOffsetCommit, kOffsetFetch,
+                                  kOffsetDelete,    kLeaveGroup,   kDeleteGroups};
+constexpr ApiKey kTransaction[] = {kInitProducerId,
+                                   kAddPartitionsToTxn,
+                                   kProduce,
+                                   kAddOffsetsToTxn,
+                                   kTxnOffsetCommit,
+                                   kOffsetFetch,
+                                   kDescribeProducers,
+                                   kListTransactions,
+                                   kDescribeTransactions,
+                                   kEndTxn,
+                                   kProduce,
+                                   kEndTxn};
+constexpr ApiKey kRecords[] = {kMetadata,      kProduce,       kProduce,
+                               kProduce,       kFetch,         kFetch,
+                               kListOffsets,   kListOffsets,   kOffsetForLeaderEpoch,
+                               kDeleteRecords, kInitProducerId};
+constexpr ApiKey kTopicAdmin[] = {kCreateTopics,
+                                  kCreatePartitions,
+                                  kAlterPartitionReassignments,
+                                  kListPartitionReassignments,
+                                  kAlterPartitionReassignments,
+                                  kElectLeaders,
+                                  kDescribeTopicPartitions,
+                                  kDescribeLogDirs,
+                                  kAlterReplicaLogDirs,
+                                  kDeleteTopics,
+                                  kCreateTopics};
+constexpr ApiKey kConfigAdmin[] = {kIncrementalAlterConfigs, kDescribeConfigs,
+                                   kIncrementalAlterConfigs, kAlterConfigs, kListConfigResources};
+constexpr ApiKey kClusterAdmin[] = {kAlterClientQuotas,
+                                    kDescribeClientQuotas,
+                                    kCreateAcls,
+                                    kDescribeAcls,
+                                    kDeleteAcls,
+                                    kAlterUserScramCredentials,
+                                    kDescribeUserScramCredentials,
+                                    kAlterClientQuotas,
+                                    kDescribeCluster,
+                                    kDescribeQuorum};
+constexpr std::span<const ApiKey> kScripts[] = {kTopicAdmin, kClassicMember, kNewerMember,
+                                                kGroupAdmin, kTransaction,   kRecords,
+                                                kRecords,    kConfigAdmin,   kClusterAdmin};
+
+// These may name the scenario's own topics and groups.
+constexpr ApiKey kReadOnly[] = {kFetch,
+                                kListOffsets,
+                                kOffsetForLeaderEpoch,
+                                kOffsetFetch,
+                                kDescribeGroups,
+                                kConsumerGroupDescribe,
+                                kDescribeProducers,
+                                kDescribeConfigs,
+                                kDescribeLogDirs,
+                                kDescribeTopicPartitions};
+
+template <class Items>
+const auto& any_of(const Items& items, Random& random) {
+  return items[random.below(std::size(items))];
+}
+
+std::string route_of(const protocol::ApiEntry& api, const Subject& subject) {
+  if (api.on_broker == protocol::ApiOwner::kGroups) return "group " + subject.group;
+  if (api.on_broker == protocol::ApiOwner::kTransactions) return "id " + subject.transactional_id;
+  return subject.topic + "-" + std::to_string(subject.partition);
+}
+
+}  // namespace
+
+void Fuzzer::started(const Now& now, workload::Calls&) {
+  if (stop_at_ == kNever) stop_at_ = now.monotonic + load_.stop_after;
+  plan(now);
+}
+
+void Fuzzer::plan(const Now& now) {
+  next_at_ = now.monotonic + random_.exponential(kMeanPause);
+  if (next_at_ >= stop_at_) next_at_ = kNever;
+}
+
+// The first script creates a topic.
+void Fuzzer::begin_script() {
+  script_ = next_command_ == 1 ? 0 : random_.below(std::size(kScripts));
+  step_ = 0;
+  steps_left_ = random_.between(3, 30);
+  Subject next;
+  next.topic = own_name(random_);
+  next.partition = static_cast<std::int32_t>(random_.below(4) / 3);
+  next.group =
+      random_.below(2) == 0 && !subject_.group.empty() ? subject_.group : own_name(random_);
+  next.transactional_id = own_name(random_);
+  if (random_.below(4) == 0)
+    next.instance = "fuzz-instance-" + std::to_string(random_.between(1, 2));
+  next.transactional = kScripts[script_].data() == kTransaction;
+  if (next.group != subject_.group) known_.forget_member();
+  known_.producer = known_.producer_epoch = -1;
+  subject_ = std::move(next);
+}
+
+ApiKey Fuzzer::next_api() {
+  if (steps_left_-- <= 0) begin_script();
+  const std::span<const ApiKey> script = kScripts[script_];
+  const std::uint64_t departure = random_.below(20);
+  if (departure == 0) return any_of(any_of(kScripts, random_), random_);
+  if (departure < 3) step_ = random_.below(script.size());
+  return script[step_++ % script.size()];
+}
+
+Subject Fuzzer::subject_for(ApiKey api) {
+  Subject out = subject_;
+  if (std::ranges::count(kReadOnly, api) == 0 || random_.below(3) != 0) return out;
+  if (!load_.topics.empty()) out.topic = any_of(load_.topics, random_);
+  if (!load_.groups.empty()) out.group = any_of(load_.groups, random_);
+  return out;
+}
+
+void Fuzzer::wake(const Now& now, workload::Calls& out) {
+  constexpr std::int64_t kOddPpm[] = {0, 0, 30'000, 100'000, 300'000};
+  next_at_ = kNever;
+  const protocol::ApiEntry& api = *protocol::find_api(next_api());
+  const Subject subject = subject_for(api.key);
+  const protocol::VersionRange versions = api.versions.overlap(api.kafka);
+  version_ = static_cast<std::int16_t>(
+      random_.below(3) == 0 ? versions.max : random_.between(versions.min, versions.max));
+  route_ = route_of(api, subject);
+  auto call = std::make_shared<client::AdminCall>();
+  call->broker = load_.brokers[routes_[route_] % load_.brokers.size()];
+  call->version = version_;
+  call->timeout = kCallTimeout;
+  call->request = write_request({api, version_, subject, known_, load_.brokers, *call->broker,
+                                 now.wall.unix_ms(), any_of(kOddPpm, random_)},
+                                random_);
+  out.add(CommandId(next_command_++), std::move(call));
+}
+
+void Fuzzer::on_answer(const Now& now, CommandId, const CommandResultRef& result,
+                       workload::Calls&) {
+  const MessageRef& response = static_cast<const client::AdminResult&>(*result).response;
+  plan(now);
+  if (response == nullptr) {
+    ++routes_[route_];
+    return;
+  }
+  const ErrorCode error = known_.learn(*response, version_);
+  ++(error == ErrorCode::kNone ? accepted_ : refused_);
+  if (error != ErrorCode::kNotCoordinator && error != ErrorCode::kNotLeaderOrFollower) return;
+  ++routes_[route_];
+  if (step_ > 0) --step_;
+}
+
+std::unique_ptr<workload::Application> Fuzzer::clone() const {
+  return std::make_unique<Fuzzer>(*this);
+}
+
+void Fuzzer::describe(StateVisitor& v) const {
+  visit(v, "next at", next_at_);
+  visit(v, "topic", subject_.topic);
+  visit(v, "group", subject_.group);
+  visit(v, "member", known_.member);
+  visit(v, "producer", known_.producer);
+  visit(v, "accepted", accepted_);
+  visit(v, "refused", refused_);
+}
+
+}  // namespace logarium::fuzz
