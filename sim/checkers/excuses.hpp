@@ -33,6 +33,7 @@ enum class Excuse : std::uint8_t {
   kCorruptHeader,
   kLostTransactionState,
   kLostQuorum,
+  kUnstoredEmptyGroup,
 };
 
 struct ExcuseRow {

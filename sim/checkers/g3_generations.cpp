@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <set>
 
 #include "engine/base/note_group.hpp"
 #include "sim/checkers/base_checker.hpp"
@@ -23,9 +24,9 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
     if (const auto* completed = note.get_if<note::RebalanceCompleted>()) {
       findings.checked(kRisingGenerations);
       const auto [last, fresh] = completed_.try_emplace(completed->group, Last{at.event});
-      // A static member of the newer protocol comes and goes without a new epoch.
-      const GroupState* group = state.groups().find(completed->group);
-      const bool again = completed->generation == last->second.generation && !group->newer;
+      // In the newer protocol a member may come, go or change its protocol without a new epoch.
+      const bool classic = syncing_.erase({completed->group, at.node}) > 0;
+      const bool again = completed->generation == last->second.generation && classic;
       if (!fresh && (again || completed->generation < last->second.generation)) {
         check(state, at, completed->group, *last, completed->generation, findings);
       }
@@ -38,7 +39,11 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
       }
       last->second = {at.event, joined->generation};
     } else if (const auto& changed = note.get<note::GroupStateChanged>();
-               changed.state == note::GroupState::kDead) {
+               changed.state == note::GroupState::kCompletingRebalance) {
+      syncing_.insert({changed.group, at.node});
+    } else if (changed.state != note::GroupState::kStable) {
+      syncing_.erase({changed.group, at.node});
+      if (changed.state != note::GroupState::kDead) return;
       // The next group of that name counts anew.
       completed_.erase(changed.group);
       std::erase_if(joined_, [&](const auto& one) { return one.first.first == changed.group; });
@@ -65,6 +70,7 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
 
   std::map<GroupRef, Last> completed_;
   std::map<std::pair<GroupRef, NodeIndex>, Last> joined_;
+  std::set<std::pair<GroupRef, NodeIndex>> syncing_;  // classic groups, at their coordinators
 };
 
 }  // namespace

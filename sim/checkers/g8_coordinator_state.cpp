@@ -1,7 +1,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "engine/base/note_group.hpp"
@@ -22,10 +24,12 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
  public:
   [[nodiscard]] Property property() const override { return kCoordinatorState; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::GroupCoordinatorLoaded>();
+    return NoteSet::of<note::GroupCoordinatorLoaded, note::GroupStateChanged>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
+    if (const auto* changed = note.get_if<note::GroupStateChanged>())
+      return hear(state, at, *changed);
     const auto& loaded = note.get<note::GroupCoordinatorLoaded>();
     const auto [first, fresh] =
         coordinators_.try_emplace({loaded.partition, loaded.leader_epoch}, at.node);
@@ -44,11 +48,28 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
       findings.checked(kCoordinatorState);
       const group::Shard successor = read_again(world, one);
       check_offsets(one, successor, moment, findings);
-      check_groups(one, successor, moment, findings);
+      check_groups(state, one, successor, moment, findings);
     }
   }
 
  private:
+  // Like Kafka's, a coordinator does not repeat the write that says that a classic group is empty.
+  void hear(const ClusterState& state, const ClusterState::At& at,
+            const note::GroupStateChanged& changed) {
+    unstored_.erase({changed.group, at.node});
+    if (changed.state != note::GroupState::kEmpty) return;
+    const GroupState* group = state.groups().find(changed.group);
+    const PartitionState* home = group == nullptr ? nullptr : home_of(state, *group);
+    if (home != nullptr && std::popcount(home->isr.value()) < home->effective_min_isr())
+      unstored_.insert({changed.group, at.node});
+  }
+  bool excused(const ClusterState& state, const std::string& id, NodeIndex node,
+               const Moment& moment, Findings& findings) const {
+    return unstored_.contains({group_ref(id), node}) &&
+           findings.excuse(kCoordinatorState, Excuse::kUnstoredEmptyGroup,
+                           scope_of(state, *state.groups().find(group_ref(id)), moment.event));
+  }
+
   static group::Shard read_again(const world::World& world, const Coordinated& one) {
     group::Shard shard(one.replica.ref(), one.shard.epoch());
     group::GroupNumber number{1};
@@ -96,8 +117,8 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     differ(one, moment, findings, text(stored, known), text(known, stored));
   }
 
-  void check_groups(const Coordinated& one, const group::Shard& successor, const Moment& moment,
-                    Findings& findings) const {
+  void check_groups(const ClusterState& state, const Coordinated& one,
+                    const group::Shard& successor, const Moment& moment, Findings& findings) const {
     using State = group::Group::State;
     for (const auto& [id, group] : one.shard.groups()) {
       const auto found = successor.groups().find(id);
@@ -114,6 +135,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
           group.described() == found->second.described()) {
         continue;
       }
+      if (excused(state, id, one.node, moment, findings)) continue;
       differ(one, moment, findings, stored ? text(found->second) : "no group " + id, text(group));
       return;
     }
@@ -156,6 +178,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
   }
 
   std::map<std::pair<PartitionRef, LeaderEpoch>, NodeIndex> coordinators_;
+  std::set<std::pair<GroupRef, NodeIndex>> unstored_;
 };
 
 }  // namespace

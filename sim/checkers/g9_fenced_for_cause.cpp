@@ -170,10 +170,10 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     if (!request.rebalance_timeout) return;
     Terms& terms = terms_[key_of(request)];
     terms.group = request.group;
-    terms.newer = request.kind == Kind::kConsumerHeartbeat;
     terms.rebalance = std::min(terms.rebalance, *request.rebalance_timeout);
     if (request.session_timeout) terms.session = std::min(terms.session, *request.session_timeout);
-    if (terms.newer) terms.session = std::min(terms.session, newer_session(step, request.group));
+    if (request.kind == Kind::kConsumerHeartbeat)
+      terms.session = std::min(terms.session, newer_session(step, request.group));
   }
 
   // The time for SyncGroup counts from when the generation began.
@@ -248,9 +248,11 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     }
     const Key key = key_of(open.request);
     Standing& standing = step.broker.members[key];
-    // A member that names an instance id which it does not hold is refused.
-    if (accepted && open.request.instance && terms_.contains(key))
-      terms_.at(key).instance = open.request.instance;
+    // A member may be refused for another protocol, or for an instance id that it does not hold.
+    if (const auto terms = terms_.find(key); accepted && terms != terms_.end()) {
+      terms->second.newer = open.request.kind == Kind::kConsumerHeartbeat;
+      if (open.request.instance) terms->second.instance = open.request.instance;
+    }
     if (accepted && open.request.kind == Kind::kJoin) owe_sync(step, key, open.arrived);
     if (accepted && open.request.kind == Kind::kSync) standing.owes_sync.reset();
     const bool clear = open.clear && standing.open == 0;

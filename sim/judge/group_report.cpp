@@ -97,6 +97,11 @@ std::vector<GroupReport> group_reports(const Run& run, const ValuesRead& values)
   std::vector<GroupReport> out;
   for (const auto& [ref, group] : run.group_costs().groups()) {
     GroupReport& report = out.emplace_back(teller.report(ref, group, lags.at(ref)));
+    // No client of the scenario is in it.
+    if (report.group.empty() && run.plan().model.fuzzers > 0) {
+      out.pop_back();
+      continue;
+    }
     for (const ValuesRead::Repeated& one : values.repeated) {
       if (run.history().readers()[one.reader].group == report.group) report.repeated += one.records;
     }

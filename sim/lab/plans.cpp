@@ -107,7 +107,10 @@ Result<scenario::Plan> for_lab(scenario::Plan plan, OwnClients clients) {
     secured.users = users_of(drawn);
     if (secured.users.empty()) secured.users.emplace_back(tls::GeneratedSecurity::kUser);
   }
-  if (clients == OwnClients::kLeftOut) drawn.clients.clear();
+  if (clients == OwnClients::kLeftOut) {
+    drawn.clients.clear();
+    drawn.fuzzers = 0;
+  }
   for (const scenario::Fault& fault : drawn.faults) {
     const std::string why = only_simulated(fault.action, drawn);
     if (!why.empty())

@@ -107,7 +107,7 @@ void add_empty_selections(const Model& model, std::vector<std::string>& out) {
 void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
   const bool given = model.cluster.config.contains("default.replication.factor");
   const bool on_demand = model.cluster.config.contains("auto.create.topics.enable");
-  if (!given || on_demand || brokers_make_topics(model)) return;
+  if (!given || on_demand || model.fuzzers > 0 || brokers_make_topics(model)) return;
   out.emplace_back(
       "default.replication.factor has no effect: each topic sets its own \"replication.factor\"");
 }
