@@ -34,6 +34,33 @@ class Errors(Case):
         self.assertEqual(result['availability']['without_reads'], [])
 
 
+class PastErrors(Case):
+    MOVE = {'at': '4s', 'move leader': {'partition': 't-1', 'to': 'follower(t-1)[0]'}}
+
+    def reads(self, reader, *faults):
+        return run(cluster={'controllers': 1}, topics=[{'name': 't', 'partitions': 4}],
+                   clients=[producer(rate='10/s', keys={'uniform': [0, 999]}), reader],
+                   faults=list(faults), duration='90s', phases=[{'chaos': '30s'}])
+
+    def slow(self):
+        return member(config={'max.poll.records': 10}, processing={'per record': '150ms'})
+
+    def test_after_a_leader_move_a_slow_consumer_waits_only_for_its_own_polls(self):
+        self.assertEqual(self.reads(self.slow(), self.MOVE)['availability']['without_reads'], [])
+
+    def test_after_a_leader_move_a_held_fetch_is_the_cause(self):
+        reader = member(config={'fetch.min.bytes': 1_000_000, 'fetch.max.wait.ms': 4000})
+        move = {'at': '13s', 'move leader': {'partition': 't-0', 'to': 'follower(t-0)[0]'}}
+        result = run(clients=[producer(rate='10/s'), reader], faults=[move])
+        causes = result['availability']['without_reads'][0]['causes']
+        self.assertEqual({one['why'] for one in causes if one['lasted_s'] > 0.3}, {'fetch wait'})
+
+    def test_an_error_that_lasts_is_named_for_a_slow_consumer_too(self):
+        error = {'api': 'Fetch', 'partition': 't-1', 'error': 'FENCED_LEADER_EPOCH'}
+        result = self.reads(self.slow(), *during('error code', error))
+        self.wait(result, 'without_reads', 10, 30, error['error'])
+
+
 class Disks(Case):
     def test_a_followers_slow_disk_holds_the_high_watermark_back(self):
         slow = {'at': '4s', 'for': '14s', 'disk slow': {'target': 'broker(2)', 'by': '20ms'}}
