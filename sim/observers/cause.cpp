@@ -109,8 +109,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kThrottledOutOfIsr, "replication throttle",
      "too few replicas are in sync, and a replication throttle keeps {node} from catching up",
      kHides},
-    {Why::kNextCommit, "next commit",
-     "a commit failed, and the consumer has not sent the next one yet", kAdds},
+    {Why::kNextCommit, "next commit", "the consumer waits for its next commit after {error}",
+     kAdds},
 };
 
 }  // namespace

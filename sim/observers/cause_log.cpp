@@ -1,6 +1,7 @@
 #include "sim/observers/cause_log.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_cluster.hpp"
@@ -15,6 +16,7 @@
 #include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/messages/join_group.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
+#include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/sasl_authenticate.hpp"
 #include "engine/protocol/messages/sasl_handshake.hpp"
@@ -101,6 +103,43 @@ void CauseLog::on_producer_id(NodeIndex client, protocol::ErrorCode error, Insta
   producer_ids_[client] = {now, error};
 }
 
+// Only a success shows that the error was over: since its last failure, the consumer has waited for
+// nothing but its next commit.
+void CauseLog::on_offset_commit(const Scene& scene, NodeIndex client, const Message& response) {
+  const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(client));
+  const client::ClientSetup* setup = library == nullptr ? nullptr : library->setup();
+  const auto* config = setup == nullptr ? nullptr : std::get_if<ConsumerConfig>(&setup->config);
+  if (config == nullptr) return;
+  const Instant now = scene.world.now();
+  for (const auto& topic : protocol::as<protocol::OffsetCommitResponse>(response).topics) {
+    if (first_error_in(topic.partitions, {}) == protocol::ErrorCode::kNone) continue;
+    FailedCommits& failed = failed_commits_[client];
+    failed = {now, failed.in_a_row + 1};
+    return;
+  }
+  const auto entry = failed_commits_.extract(client);
+  const Party party{Party::Kind::kOffsetCommit, client.value()};
+  if (entry.empty() || seen_.find(party) == nullptr) return;
+  const auto [last, in_a_row] = entry.mapped();
+  // An error that lasts decides the wait, and so does an application that polls less often.
+  const Duration interval = milliseconds(config->auto_commit_interval_ms);
+  const bool by_interval = config->enable_auto_commit && in_a_row == 1 &&
+                           std::abs((now - last - interval).ns) < interval.ns / 4;
+  const Advice advice = by_interval ? shorter("auto.commit.interval.ms", Advice::Scope::kClient,
+                                              config->auto_commit_interval_ms, 100)
+                                    : Advice{};
+  std::vector<Phase>& phases = seen_.get(party).value;
+  for (std::size_t i = phases.size(); i-- > 0 && phases[i].to >= last;) {
+    const Phase whole = phases[i];
+    if (whole.cause.why != Why::kRefused && whole.cause.why != Why::kDenied) continue;
+    phases[i].from = std::max(whole.from, last);
+    phases[i].cause = {Why::kNextCommit, {}, advice, whole.cause.error};
+    if (whole.from < last)
+      phases.insert(phases.begin() + static_cast<std::ptrdiff_t>(i),
+                    {whole.from, last, whole.cause});
+  }
+}
+
 void CauseLog::on_injected(const world::EventView& event, const Note& note) {
   constexpr std::size_t kOnTheirWayMax = 10'000;
   const note::ErrorInjected& injected = *note.get_if<note::ErrorInjected>();
@@ -153,6 +192,9 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
     const auto api = static_cast<protocol::ApiKey>(message->api_key());
     if (api != protocol::ApiKey::kFetch && api != protocol::ApiKey::kProduce)
       on_response(event.node, *message, event.time);
+    if (api == protocol::ApiKey::kOffsetCommit &&
+        protocol::is<protocol::OffsetCommitResponse>(*message))
+      on_offset_commit(scene, event.node, *message);
     if (api == protocol::ApiKey::kInitProducerId &&
         protocol::is<protocol::InitProducerIdResponse>(*message) &&
         scene.world.application(event.node) == nullptr) {

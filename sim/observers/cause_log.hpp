@@ -54,6 +54,7 @@ class CauseLog {
  private:
   void on_response(NodeIndex client, const Message& response, Instant now);
   void on_producer_id(NodeIndex client, protocol::ErrorCode error, Instant now);
+  void on_offset_commit(const Scene& scene, NodeIndex client, const Message& response);
   void on_injected(const world::EventView& event, const Note& note);
   void on_secured(const world::EventView& event, const Received& received);
   void on_lost(const Scene& scene, const world::LostMessage& lost);
@@ -67,8 +68,13 @@ class CauseLog {
     std::int64_t session_timeout_ms = 0;
     bool is_static = false;
   };
+  struct FailedCommits {
+    Instant last;
+    std::int64_t in_a_row = 0;
+  };
   Clues clues_;
-  std::map<NodeIndex, Member> members_;      // simulated ones that run
+  std::map<NodeIndex, FailedCommits> failed_commits_;  // of simulated consumers, until one succeeds
+  std::map<NodeIndex, Member> members_;                // simulated ones that run
   FlatMap<Party, std::vector<Phase>> seen_;  // from the first to the last look with that cause
   // Authorization errors that faults have put into responses, by the sending event and the API.
   std::map<std::pair<std::uint64_t, std::int16_t>, protocol::ErrorCode> injected_;

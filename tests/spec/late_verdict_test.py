@@ -33,7 +33,26 @@ class Groups(Case):
         error = {'api': 'OffsetCommit', 'error': 'OFFSET_METADATA_TOO_LARGE'}
         result = run(clients=[WRITER, member(config={'auto.commit.interval.ms': 10000})],
                      faults=[{'at': '15s', 'for': '10s', 'error code': error}])
-        self.wait(result, 'without_offset_commits', 9.9, 10.2, error['error'])
+        cause = self.wait(result, 'without_offset_commits', 9.9, 10.2, 'next commit',
+                          'auto.commit.interval.ms')
+        self.assertEqual(cause['error'], error['error'])
+
+    def test_a_shorter_interval_shortens_the_wait_after_one_failed_commit(self):
+        error = {'api': 'OffsetCommit', 'error': 'OFFSET_METADATA_TOO_LARGE', 'count': 1}
+        result = run('--explain', duration='80s', faults=[{'at': '8s', 'error code': error}],
+                     clients=[WRITER, member(config={'auto.commit.interval.ms': 15000})])
+        self.wait(result, 'without_offset_commits', 14.9, 15.2, 'next commit',
+                  'auto.commit.interval.ms')
+        self.assertTrue(result['experiments'][0]['effect'])
+
+    def test_commits_that_keep_failing_wait_for_the_error_until_its_last_time(self):
+        """Those at 13, 18, 23 and 28 s fail."""
+        error = {'api': 'OffsetCommit', 'error': 'OFFSET_METADATA_TOO_LARGE'}
+        result = run(clients=[WRITER, member()],
+                     faults=[{'at': '10s', 'for': '20s', 'error code': error}])
+        causes = result['availability']['without_offset_commits'][0]['causes']
+        self.assertEqual([(one['why'], round(one['lasted_s']), one.get('setting', ''))
+                          for one in causes], [(error['error'], 15, ''), ('next commit', 5, '')])
 
     def test_the_only_member_waits_for_its_old_session(self):
         result = run('--explain', clients=[WRITER, member(name='w')],
