@@ -24,6 +24,7 @@ struct DrillJob {
   std::size_t failure = 0;
   bool fixed = false;  // with the topics at risk fixed
   Wanted wanted;
+  Duration extended_to = {};
 };
 
 // By job; those that did not run are missing.
@@ -36,8 +37,10 @@ std::map<std::size_t, Measured> run_round(const Drill& drill, const std::vector<
   };
   const auto work = [&](std::uint64_t number) {
     const DrillJob& job = jobs[number];
+    const Failure& failure = drill.failures[job.failure];
     const scenario::Model model =
-        with_failure(job.fixed ? drill.risks.fixed : drill.steady, drill.failures[job.failure]);
+        with_failure(job.fixed ? drill.risks.fixed : drill.steady,
+                     job.extended_to.ns > 0 ? lasting(failure, job.extended_to) : failure);
     return to_result(measure(model, drill.seed, drill.layout, job.wanted), number);
   };
   std::map<std::size_t, Measured> out;
@@ -136,6 +139,63 @@ std::vector<std::string> owners_of(const Trial& trial, const Findings& findings)
   return {out.begin(), out.end()};
 }
 
+void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measured,
+                   Findings::FixTest& test) {
+  test.after = impact_on(measured, risk.topic);
+  // A run that ends with an explained loss has still measured its waits.
+  if (measured.verdict != run::Verdict::kPass && measured.all.lost == 0) {
+    test.problem = measured.reason;
+  } else if (test.after.lost == 0) {
+    test.problem = sampling_doubt(drill, drill.failures[test.failure], risk.topic, risk.fixed);
+  }
+}
+
+// However well a topic is replicated, clients wait for a lost broker until its session and their
+// requests time out. A fix can show its gain only in a failure that lasts much longer.
+Duration length_to_show_gain(const scenario::Model& model) {
+  const auto value = [](const scenario::ConfigMap& config, const char* name) {
+    return milliseconds(scenario::config_number(config, name, 0));
+  };
+  Duration timeout = std::max(value(model.cluster.config, "broker.session.timeout.ms"),
+                              value(model.cluster.config, "zookeeper.session.timeout.ms"));
+  for (const scenario::Client& client : model.clients) {
+    timeout = std::max({timeout, value(client.config, "request.timeout.ms"),
+                        value(client.producer_config, "request.timeout.ms")});
+  }
+  return std::max(timeout, milliseconds(ClientConfig{}.request_timeout_ms)) * 2;
+}
+
+bool is_shorter(const Failure& failure, Duration length) {
+  return failure.lasts.ns > 0 && failure.lasts < length;
+}
+
+// Repeats the tests of fixes that showed no gain in a shorter failure, and keeps those that help.
+void extend_fix_tests(const Drill& drill, const DrillOptions& options, Findings& findings) {
+  const Duration length = length_to_show_gain(drill.steady);
+  std::vector<DrillJob> jobs;
+  std::map<std::size_t, std::size_t> job_before;  // by failure; the run with the fixes follows it
+  const auto too_short = [&](const Findings::FixTest& test) {
+    return is_shorter(drill.failures[test.failure], length) && !test.helps() &&
+           test.problem.empty() && test.after.lost <= test.before.lost;
+  };
+  for (const auto& [topic, test] : findings.fixes) {
+    if (!too_short(test) || !job_before.emplace(test.failure, jobs.size()).second) continue;
+    for (const bool fixed : {false, true}) jobs.push_back({test.failure, fixed, {}, length});
+  }
+  if (jobs.empty()) return;
+  const auto results = run_round(drill, jobs, "extended tests", options);
+  findings.complete = results.size() == jobs.size();
+  for (const Risk& risk : drill.risks.topics) {
+    const auto found = findings.fixes.find(risk.topic);
+    if (!findings.complete || found == findings.fixes.end() || !too_short(found->second)) continue;
+    const std::size_t job = job_before.at(found->second.failure);
+    Findings::FixTest test{
+        jobs[job].failure, impact_on(results.at(job), risk.topic), {}, {}, length};
+    add_fixed_run(drill, risk, results.at(job + 1), test);
+    if (test.helps()) found->second = std::move(test);
+  }
+}
+
 void test_advice(const Drill& drill, const DrillOptions& options, Findings& findings) {
   const std::map<std::string, Findings::FixTest> wanted = fixes_to_test(drill, findings);
   std::vector<DrillJob> jobs = settings_to_test(findings);
@@ -145,22 +205,19 @@ void test_advice(const Drill& drill, const DrillOptions& options, Findings& find
   }
   const auto results = run_round(drill, jobs, "tests of advice", options);
   findings.complete = results.size() == jobs.size();
+  const Duration length = length_to_show_gain(drill.steady);
   for (const auto& [number, measured] : results) {
     const DrillJob& job = jobs[number];
-    for (const Trial& trial : measured.trials)
-      findings.settings.push_back({job.failure, trial, owners_of(trial, findings)});
-    // A run that ends with an explained loss has still measured its waits.
-    const bool shows = measured.verdict == run::Verdict::kPass || measured.all.lost > 0;
+    for (const Trial& trial : measured.trials) {
+      const bool no_gain = !trial.helps && !trial.harmful && trial.problem.empty();
+      const bool in_doubt = no_gain && is_shorter(drill.failures[job.failure], length);
+      findings.settings.push_back(
+          {job.failure, trial, owners_of(trial, findings), in_doubt ? length : Duration{}});
+    }
     for (const Risk& risk : drill.risks.topics) {
       const auto found = wanted.find(risk.topic);
       if (!job.fixed || found == wanted.end() || found->second.failure != job.failure) continue;
-      Findings::FixTest& test = findings.fixes[risk.topic] = found->second;
-      test.after = impact_on(measured, risk.topic);
-      if (!shows) {
-        test.problem = measured.reason;
-      } else if (test.after.lost == 0) {
-        test.problem = sampling_doubt(drill, drill.failures[job.failure], risk.topic, risk.fixed);
-      }
+      add_fixed_run(drill, risk, measured, findings.fixes[risk.topic] = found->second);
     }
   }
   const auto gain = [](const Findings::SettingTest& one) {
@@ -286,6 +343,7 @@ Findings run_drill(const Drill& drill, const DrillOptions& options) {
            std::pair(severity(b.measured), b.failure != 0);
   });
   if (options.advice && findings.complete) test_advice(drill, options, findings);
+  if (findings.complete) extend_fix_tests(drill, options, findings);
   return findings;
 }
 

@@ -37,7 +37,8 @@ struct Findings {
   struct FixTest {
     std::size_t failure = 0;
     ClientImpact before, after;
-    std::string problem;  // why the run with the fixes shows nothing; else empty
+    std::string problem;        // why the run with the fixes shows nothing; else empty
+    Duration extended_to = {};  // the failure's length in both runs, if its own was too short
     // The longest waits or, if those are alike, the kind of wait that got shorter.
     struct Waits {
       std::string_view kind;
@@ -50,6 +51,7 @@ struct Findings {
     std::size_t failure = 0;
     Trial trial;
     std::vector<std::string> where;  // its owners in all failures; see Measured::owners
+    Duration needs = {};  // a longer failure than this test's, if it showed no gain in a short one
   };
   std::vector<Row> rows;                 // the worst first
   std::map<std::string, FixTest> fixes;  // by topic
@@ -61,7 +63,8 @@ struct DrillOptions {
   std::uint32_t jobs = 1;
   bool advice = true;
   bool plots = false;  // for to_html()
-  // Called before a round and after each of its jobs: "failures", then "tests of advice".
+  // Called before a round and after each of its jobs: "failures", "tests of advice", and
+  // "extended tests" if a failure was too short for one.
   std::function<void(std::string_view round, std::uint64_t done, std::uint64_t total)> progress;
   // Asked before each job: once it says true, none begins any more.
   std::function<bool()> stop;

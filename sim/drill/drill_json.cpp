@@ -54,6 +54,8 @@ Json risk_json(const Drill& drill, const Risk& risk, const Findings& findings) {
                    {"after", impact_json(test.after)},
                    {"helps", test.helps()},
                    {"problem", test.problem}};
+    if (test.extended_to.ns > 0)
+      out["test"]["extended_to_s"] = to_seconds(test.extended_to.whole_ms());
   }
   return out;
 }
@@ -86,8 +88,10 @@ std::string to_json(const Drill& drill, const Findings& findings) {
   for (const auto& [failure, measured] : findings.rows)
     failures.push_back(failure_json(drill.failures[failure], measured));
   for (const Risk& risk : drill.risks.topics) risks.push_back(risk_json(drill, risk, findings));
-  for (const auto& [failure, trial, where] : findings.settings)
+  for (const auto& [failure, trial, where, needs] : findings.settings) {
     settings.push_back(setting_json(drill.failures[failure], trial, where));
+    if (needs.ns > 0) settings.back()["needs_failure_s"] = to_seconds(needs.whole_ms());
+  }
   Json out = {{"scenario", drill.steady.name}, {"seed", drill.seed},
               {"complete", findings.complete}, {"brokers", brokers},
               {"failures", failures},          {"topics_at_risk", risks},

@@ -96,7 +96,8 @@ std::string details_text(const Drill& drill, const Findings& findings) {
 }
 
 std::string fix_text(const Drill& drill, const std::string& topic, const Findings::FixTest& test) {
-  const std::string title = printable(drill.failures[test.failure].title);
+  std::string title = printable(drill.failures[test.failure].title);
+  if (test.extended_to.ns > 0) title += ", extended to " + wait_text(test.extended_to.whole_ms());
   if (!test.problem.empty())
     return fmt::format("not tested ({}): {}", title, printable(test.problem));
   const bool loss = test.before.lost > 0 || test.after.lost > 0;
@@ -156,7 +157,7 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
 
 std::string settings_text(const Drill& drill, const Findings& findings) {
   std::string out;
-  for (const auto& [failure, trial, where] : findings.settings) {
+  for (const auto& [failure, trial, where, needs] : findings.settings) {
     const std::string_view cost = trial.helps ? cost_of(trial) : "";
     out += fmt::format("  {}={} instead of {}{}{}\n", trial.setting, trial.to, trial.from,
                        cost.empty() ? "" : "; ", cost);
@@ -167,9 +168,12 @@ std::string settings_text(const Drill& drill, const Findings& findings) {
                : fmt::format("    {} ({}): {} wait {} instead of {}\n",
                              trial.helps     ? "tested"
                              : trial.harmful ? "HARMFUL"
+                             : needs.ns > 0  ? "too short to tell"
                                              : "NO GAIN",
                              printable(drill.failures[failure].title), printable(trial.wait),
                              wait_text(trial.after_ms, "at most 1 s"), wait_text(trial.before_ms));
+    if (needs.ns > 0)
+      out += fmt::format("      test it with --for {}s\n", (needs.whole_ms() + 999) / 1000);
     for (const std::string& effect : trial.side_effects) out += "      but " + effect + '\n';
   }
   return out.empty() ? "" : "\nSettings, each changed alone\n" + out;

@@ -103,11 +103,10 @@ class FailureList {
   }
 
   void add(Failure failure, scenario::Fault fault) {
-    fault.lasts = Number::of(options_.lasts);
     failure.detail += " for " + seconds_text(options_.lasts);
     failure.faults = {std::move(fault)};
-    failure.chaos = at_ + options_.lasts + kRecovery;
-    out_.push_back(std::move(failure));
+    failure.chaos = at_ + kRecovery;
+    out_.push_back(lasting(std::move(failure), options_.lasts));
   }
 
   // A quorum of one or two needs each of them. REQUIRES: the last failure is that of `busiest`.
@@ -330,6 +329,13 @@ scenario::Model steady_model(const scenario::Model& model, std::uint64_t seed,
 std::vector<Failure> failures_of(const scenario::Model& steady, const Layout& layout,
                                  const FailureOptions& options, std::vector<std::string>& notes) {
   return FailureList(steady, layout, options, notes).list();
+}
+
+Failure lasting(Failure failure, Duration lasts) {
+  failure.faults.front().lasts = Number::of(lasts);
+  failure.chaos = failure.chaos + lasts - failure.lasts;
+  failure.lasts = lasts;
+  return failure;
 }
 
 scenario::Model with_failure(scenario::Model steady, const Failure& failure) {

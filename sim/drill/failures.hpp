@@ -26,6 +26,7 @@ struct Failure {
   Duration chaos;                                // from ready until the heal
   std::vector<std::int64_t> without_power = {};  // brokers
   bool loses_quorum = false;
+  Duration lasts = {};  // 0 unless FailureOptions::lasts applies to it
 };
 
 struct FailureOptions {
@@ -43,6 +44,9 @@ struct FailureOptions {
 [[nodiscard]] std::vector<Failure> failures_of(const scenario::Model& steady, const Layout& layout,
                                                const FailureOptions& options,
                                                std::vector<std::string>& notes);
+
+// The same failure with another length; `detail` stays. REQUIRES: it has one fault.
+[[nodiscard]] Failure lasting(Failure failure, Duration lasts);
 
 [[nodiscard]] scenario::Model with_failure(scenario::Model steady, const Failure& failure);
 

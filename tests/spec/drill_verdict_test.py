@@ -75,6 +75,27 @@ class Drill(Case):
         (risk,) = result['topics_at_risk']
         self.assertEqual((risk['advice'], risk['test']['helps']), ('replication factor 4', True))
 
+    def test_a_failure_that_is_too_short_to_show_a_gain_is_extended(self):
+        """With the fix a client still waits for request.timeout.ms if the lost broker led."""
+        cluster = {'racks': ['a', 'b', 'c'],
+                   'config': {'offsets.topic.num.partitions': 3, 'min.insync.replicas': 3}}
+        scenario = {'cluster': cluster, 'topics': [{'name': 't', 'partitions': 3}],
+                    'clients': [producer(rate='20/s', keys={'uniform': [0, 999]}),
+                                member(count=2)]}
+        for lasts in '20s', '30s':
+            text = report('rack', '--for', lasts, **scenario)
+            self.assertRegex(text, r'tested \(rack . lost, extended to 60.0 s\)')
+            self.assertNotIn('NO GAIN', text)
+        text = report('coordinator', '--for', '5s', **scenario)
+        self.assertRegex(text, r'too short to tell .*\n +test it with --for 60s')
+        self.assertNotIn('NO GAIN', text)
+        patient = producer(rate='10/s', keys={'uniform': [0, 999]},
+                           config={'request.timeout.ms': 70000, 'delivery.timeout.ms': 300000})
+        for client, length in (KEYED, None), (patient, 140):
+            result = json.loads(report('rack', '--json', **{**scenario, 'clients': [client]}))
+            test = result['topics_at_risk'][0]['test']
+            self.assertEqual((test['helps'], test.get('extended_to_s')), (True, length))
+
     def test_a_fix_that_helps_only_readers_helps(self):
         topic = {'name': 't', 'config': {'min.insync.replicas': 3}}
         clients = [producer(rate='10/s', config={'acks': 1}), member()]
