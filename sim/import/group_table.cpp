@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 
 #include "engine/config/value_text.hpp"
 #include "sim/import/configs.hpp"
@@ -33,6 +34,21 @@ std::string_view rebalancing_group(std::string_view line) {
 }
 
 }  // namespace
+
+bool is_log_line(std::string_view line) {
+  constexpr std::array kStarts = {"SLF4J", "log4j:", "--More--"};
+  constexpr std::array kLevels = {"TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"};
+  constexpr std::size_t kPrefixMax = 48;
+  line = without_blanks(line).substr(0, kPrefixMax);
+  // A time or a thread's name comes before the level; a group or topic may have a level's name.
+  const auto has_level = [line](std::string_view level) {
+    const std::size_t at = line.find(level);
+    return at != line.npos &&
+           (line.starts_with('[') || line.find(':') < std::min(at, line.find('/')));
+  };
+  return std::ranges::any_of(kStarts, [line](const char* one) { return line.starts_with(one); }) ||
+         (line.find_first_of("[0123456789") == 0 && std::ranges::any_of(kLevels, has_level));
+}
 
 std::size_t GroupTable::column(std::string_view name) const {
   return static_cast<std::size_t>(std::find(head_.begin(), head_.end(), name) - head_.begin());
@@ -77,7 +93,7 @@ Result<bool> GroupTable::take(std::string_view line, std::size_t number) {
         "{}: this table has no column GROUP; use kafka-consumer-groups of Kafka 2.4 or later",
         number)};
   }
-  if (head_.empty() || words.size() <= margin_) return false;
+  if (head_.empty() || words.size() <= margin_ || is_log_line(line)) return false;
   words.erase(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(margin_));
   const bool row = has("current-offset") ? take_offset(words)
                    : has("#partitions")  ? take_member(words)

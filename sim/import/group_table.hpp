@@ -13,6 +13,9 @@
 
 namespace logarium::importer {
 
+// A line of a logger or a pager, which may stand anywhere in a tool's output.
+[[nodiscard]] bool is_log_line(std::string_view line);
+
 class GroupTable {
  public:
   // REQUIRES: the facts outlive it.

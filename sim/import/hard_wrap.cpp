@@ -64,6 +64,20 @@ std::vector<bool> described_lines(const TextLines& lines) {
   return out;
 }
 
+// Joins line `i` with the next one while `goes_on(first, i)`, where `first` began the whole line.
+// Empty lines take the place of the parts.
+template <class GoesOn>
+std::string joined_while(const TextLines& lines, const GoesOn& goes_on) {
+  std::string out;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::size_t first = i;
+    out += lines[i];
+    while (i + 1 < lines.size() && !lines[i + 1].empty() && goes_on(first, i)) out += lines[++i];
+    out.append(i - first + 1, '\n');
+  }
+  return out;
+}
+
 using LineWidth = std::size_t (*)(std::string_view);
 
 struct Widest {
@@ -97,14 +111,9 @@ std::optional<std::string> joined_at_width(const TextLines& lines, LineWidth mea
   const auto folded = [&](std::size_t i) {
     return has_more(i) && described[i + 1] && (lines[i].ends_with(' ') || lines[i].ends_with('\t'));
   };
-  std::string out;
-  for (std::size_t i = 0; i < lines.size(); ++i) {
-    const std::size_t first = i;
-    out += lines[i];
-    while (described[first] && (full(i) || folded(i))) out += lines[++i];
-    out.append(i - first + 1, '\n');
-  }
-  return out;
+  return joined_while(lines, [&](std::size_t first, std::size_t i) {
+    return described[first] && (full(i) || folded(i));
+  });
 }
 
 }  // namespace
@@ -122,26 +131,18 @@ TextLines lines_with_empty_ones(std::string_view text) {
 
 std::string without_quote_marks(std::string_view text) {
   const TextLines lines = lines_with_empty_ones(text);
+  TextLines unquoted = lines;
   std::size_t width = 0;
-  for (const std::string_view line : lines) {
+  for (std::string_view& line : unquoted) {
     if (line.starts_with('>')) width = std::max(width, columns_of(line));
+    while (line.starts_with('>')) line.remove_prefix(line.starts_with("> ") ? 2 : 1);
   }
   // A terminal that wraps a quoted line does not repeat the mark.
-  const auto goes_on = [&](std::size_t i) {
-    return width >= kWrapWidthMin && columns_of(lines[i]) == width && i + 1 < lines.size() &&
-           !lines[i + 1].starts_with('>') && !lines[i + 1].empty() &&
+  return joined_while(unquoted, [&](std::size_t first, std::size_t i) {
+    return lines[first].starts_with('>') && !lines[i + 1].starts_with('>') &&
+           width >= kWrapWidthMin && columns_of(lines[i]) == width &&
            !is_remark(lines[i], lines[i + 1]);
-  };
-  std::string out;
-  for (std::size_t i = 0; i < lines.size(); ++i) {
-    const std::size_t first = i;
-    std::string_view line = lines[i];
-    while (line.starts_with('>')) line.remove_prefix(line.starts_with("> ") ? 2 : 1);
-    out += line;
-    while (lines[first].starts_with('>') && goes_on(i)) out += lines[++i];
-    out.append(i - first + 1, '\n');
-  }
-  return out;
+  });
 }
 
 std::string without_long_line_ends(std::string_view text) {

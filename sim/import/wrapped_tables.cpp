@@ -1,5 +1,8 @@
 #include "sim/import/wrapped_tables.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -8,6 +11,7 @@
 
 #include "engine/config/value_text.hpp"
 #include "sim/import/facts.hpp"
+#include "sim/import/group_table.hpp"
 #include "sim/import/hard_wrap.hpp"
 #include "sim/import/topic_lines.hpp"
 
@@ -18,6 +22,7 @@ using LineSpan = std::span<const std::string_view>;
 using RowWords = std::vector<std::string_view>;
 
 constexpr std::size_t kHeadLinesMax = 16;
+constexpr std::string_view kGroup = "GROUP";  // the first column
 
 bool is_column_name(std::string_view word) {
   constexpr std::array<std::string_view, 24> kNames = {"GROUP",
@@ -56,8 +61,16 @@ std::string_view first_word(std::string_view line) {
 bool ends_table(std::string_view line) {
   const auto has = [line](std::string_view mark) { return line.find(mark) != line.npos; };
   constexpr std::array kMarks = {"onsumer group '", "kafka-consumer-groups", "$", "```", "{"};
-  return first_word(line) == "GROUP" || count_labels(line) > 0 || (has("@") && has("#")) ||
+  return first_word(line) == kGroup || count_labels(line) > 0 || (has("@") && has("#")) ||
          line.starts_with("# ") || line.starts_with('[') || std::ranges::any_of(kMarks, has);
+}
+
+bool is_padded(std::string_view line) { return without_blanks(line).find("  ") != line.npos; }
+
+bool ends_with_uuid(std::string_view word) {
+  constexpr std::size_t kSize = 36;
+  return word.size() > kSize &&
+         word.find_first_not_of("0123456789abcdef-", word.size() - kSize) == word.npos;
 }
 
 // A part of "orders(0,1), refunds(0)" has blanks only behind commas.
@@ -72,7 +85,7 @@ class WrappedTable {
  public:
   struct Row {
     std::string text;
-    std::size_t lines = 0;
+    std::vector<std::size_t> parts = {};  // its lines
   };
 
   // REQUIRES: the first line begins the head.
@@ -81,7 +94,7 @@ class WrappedTable {
     read_head();
     // A member's partitions may need more lines than the name of their column.
     const bool wrapped =
-        rows_.front().lines > 1 || without_blanks(lines.front()).ends_with("ASSIGNMENT");
+        rows_.front().parts.size() > 1 || without_blanks(lines.front()).ends_with("ASSIGNMENT");
     while (wrapped && read_row()) {
     }
   }
@@ -109,23 +122,26 @@ class WrappedTable {
 
  private:
   // A terminal does not copy the blanks at the end of a line.
-  void append(Row& row, std::string_view line) const {
-    if (width_ > 0) row.text.resize(row.lines * (width_ - indent_), ' ');
-    if (width_ == 0 && row.lines > 0) row.text += ' ';
+  void append(Row& row, std::size_t part) const {
+    const std::string_view line = lines_[part];
+    if (width_ > 0) row.text.resize(row.parts.size() * (width_ - indent_), ' ');
+    if (width_ == 0 && !row.parts.empty()) row.text += ' ';
     row.text += line.substr(std::min({indent_, line.find_first_not_of(' '), line.size()}));
-    ++row.lines;
+    row.parts.push_back(part);
   }
 
   // The head is as long as its words are names of columns.
   void read_head() {
     Row head, so_far;
-    for (const std::string_view line : lines_.first(std::min(lines_.size(), kHeadLinesMax))) {
-      if (so_far.lines > 0 && first_word(line) == "GROUP" && width_ == 0) break;
-      append(so_far, line);
+    for (std::size_t i = 0; i < std::min(lines_.size(), kHeadLinesMax); ++i) {
+      const std::string_view line = lines_[i];
+      if (i > 0 && first_word(line) == kGroup && width_ == 0) break;
+      if (is_log_line(line)) continue;
+      append(so_far, i);
       const bool blank = without_blanks(line).empty();
       if (!blank && std::ranges::all_of(split(so_far.text, " \t"), is_column_name)) head = so_far;
     }
-    next_ = head.lines;
+    next_ = head.parts.empty() ? 0 : head.parts.back() + 1;
     const RowWords names = split(head.text, " \t");
     columns_ = names.size();
     from_host_ = static_cast<std::size_t>(names.end() - std::ranges::find(names, "HOST"));
@@ -144,28 +160,48 @@ class WrappedTable {
 
   // Kafka prints a table for each group, but people merge them.
   [[nodiscard]] bool begins_row(std::string_view line) const {
-    const bool padded = without_blanks(line).find("  ") != std::string_view::npos;
     const bool of_members = rows_.front().text.find("#PARTITIONS") != std::string::npos;
-    return first_word(line) == group_ || (padded && !of_members) ||
+    return first_word(line) == group_ || (is_padded(line) && !of_members) ||
            is_complete({std::string(line)});
+  }
+
+  // Goes to the row behind a log message, which may be wrapped itself or have a stack trace. False:
+  // there is none.
+  bool skip_log_message() {
+    const std::size_t name_size = rows_.front().text.find_first_not_of(' ', kGroup.size()) - 1;
+    for (; next_ < lines_.size(); ++next_) {
+      const std::string_view line = lines_[next_], word = first_word(line);
+      if (is_log_line(line)) continue;
+      if (word.empty() || word == kGroup || count_labels(line) > 0) return false;
+      // The group's name is padded, fills its column, or stands alone above a long member id.
+      const std::string_view below = next_ + 1 < lines_.size() ? first_word(lines_[next_ + 1]) : "";
+      const bool above_id =
+          word == without_blanks(line) && below.size() != name_size && ends_with_uuid(below);
+      const bool is_name = group_.empty() ? word.size() == name_size || above_id : word == group_;
+      if (is_name || is_padded(line)) return true;
+    }
+    return false;
   }
 
   bool read_row() {
     // The blanks that fill the last column may have lines of their own.
     for (; next_ < lines_.size() && without_blanks(lines_[next_]).empty(); ++next_)
-      ++rows_.back().lines;
+      rows_.back().parts.push_back(next_);
+    if (next_ < lines_.size() && is_log_line(lines_[next_]) && !skip_log_message()) return false;
     if (next_ == lines_.size() || ends_table(lines_[next_])) return false;
     if (!group_.empty() && !begins_row(lines_[next_])) return false;
-    const bool narrow = rows_.front().lines == 1;
+    const bool narrow = rows_.front().parts.size() == 1;
     if (narrow && !is_complete({std::string(lines_[next_])})) return false;
     group_ = first_word(lines_[next_]);
     Row row;
-    append(row, lines_[next_++]);
-    for (; next_ < lines_.size() && !ends_table(lines_[next_]); ++next_) {
+    append(row, next_++);
+    for (; next_ < lines_.size(); ++next_) {
+      if (is_log_line(lines_[next_]) && !is_complete(row)) continue;
+      if (is_log_line(lines_[next_]) || ends_table(lines_[next_])) break;
       const bool may_end = without_blanks(lines_[next_]).empty() || begins_row(lines_[next_]);
-      if (may_end && (row.lines >= 2 * kHeadLinesMax || is_complete(row))) break;
+      if (may_end && (row.parts.size() >= 2 * kHeadLinesMax || is_complete(row))) break;
       if (narrow && !is_assignment(lines_[next_])) break;
-      append(row, lines_[next_]);
+      append(row, next_);
     }
     rows_.push_back(std::move(row));
     return true;
@@ -181,9 +217,10 @@ class WrappedTable {
 
 // Empty if the lines do not begin with a wrapped table.
 std::vector<WrappedTable::Row> rows_at(LineSpan lines) {
-  if (first_word(lines.front()) != "GROUP") return {};
+  if (first_word(lines.front()) != kGroup) return {};
   std::size_t width = 0;
   for (std::size_t i = 0; i < std::min(lines.size(), 4 * kHeadLinesMax); ++i) {
+    if (is_log_line(lines[i])) continue;
     if (i > 0 && ends_table(lines[i])) break;
     width = std::max(width, lines[i].size());
   }
@@ -199,16 +236,17 @@ std::vector<WrappedTable::Row> rows_at(LineSpan lines) {
 
 std::string with_joined_rows(std::string_view text) {
   const TextLines lines = lines_with_empty_ones(text);
-  std::string out;
-  for (std::size_t i = 0; i < lines.size();) {
-    const std::vector<WrappedTable::Row> rows = rows_at(LineSpan(lines).subspan(i));
-    if (rows.empty()) out.append(lines[i++]).push_back('\n');
-    for (const WrappedTable::Row& row : rows) {
-      out.append(row.text).append(row.lines, '\n');
-      i += row.lines;
+  std::vector<std::string> out(lines.begin(), lines.end());
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::size_t head = i;
+    for (const WrappedTable::Row& row : rows_at(LineSpan(lines).subspan(head))) {
+      for (const std::size_t part : row.parts) {
+        i = head + part;
+        out[i] = part == row.parts.front() ? row.text : "";
+      }
     }
   }
-  return out;
+  return fmt::format("{}\n", fmt::join(out, "\n"));
 }
 
 }  // namespace logarium::importer

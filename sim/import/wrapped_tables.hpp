@@ -8,7 +8,7 @@
 namespace logarium::importer {
 
 // Puts the head and each row of such a table on one line again. Empty lines take the place of their
-// parts, so that all other lines keep their numbers.
+// parts, so that all other lines keep their numbers. Log messages do not end a table.
 [[nodiscard]] std::string with_joined_rows(std::string_view text);
 
 }  // namespace logarium::importer

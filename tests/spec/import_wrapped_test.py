@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`scenario import` from text that a terminal or mail program wrapped. Runs $LOGARIUM."""
 
+import itertools
 import json
 import os
 import re
@@ -164,6 +165,33 @@ class Wrapped(unittest.TestCase):
             for at in range(2, len(rows) + 1):
                 text = ''.join([*rows[:at], noise, *rows[at:]])
                 self.assertEqual(imported(TOPICS + text), imported(TOPICS + MEMBERS), text)
+
+    def test_a_log_message_does_not_end_a_wrapped_table(self):
+        messages = (
+            '[2025-01-10 10:00:00,123] WARN slow\n',
+            '10:00:00,123 WARN x\n',
+            '[2025-01-10 10:00:00,123] WARN [AdminClient clientId=adminclient-1] Connection to '
+            'node 2 (kafka-2/10.0.0.2:9092) could not be established. Node may not be available. '
+            '(org.apache.kafka.clients.NetworkClient)\njava.net.UnknownHostException: kafka-2\n'
+            '\tat java.base/java.net.InetAddress$CachedAddresses.get(InetAddress.java:797)\n',
+        )
+        groups = offsets('billing', 'b') + offsets('billing-of-the-shop', 'c') + MEMBERS + STATE
+        expected = imported(TOPICS + groups)
+        rows = groups.splitlines(keepends=True)
+        for message, width, wrap in itertools.product(
+            messages, (50, 80, 120), (by_terminal, by_mail)
+        ):
+            for at in range(len(rows) + 1):
+                text = wrap(''.join([*rows[:at], message, *rows[at:]]), width)
+                self.assertEqual(imported(TOPICS + text), expected, text)
+
+    def test_a_log_line_may_stand_between_the_parts_of_a_row(self):
+        groups = offsets('billing', 'consumer-billing-1')
+        for wrap in by_terminal, by_mail:
+            parts = wrap(groups, 80).splitlines(keepends=True)
+            for at in range(len(parts) + 1):
+                text = ''.join([*parts[:at], '[2025-01-10 10:00:00,123] WARN slow\n', *parts[at:]])
+                self.assertEqual(imported(TOPICS + text), imported(TOPICS + groups), text)
 
     def test_two_snapshots_of_a_group_do_not_add_up(self):
         both = offsets('billing', 'old') + offsets('billing', 'new')
