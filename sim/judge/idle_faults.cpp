@@ -1,5 +1,4 @@
 #include "sim/judge/idle_faults.hpp"
-#include "sim/scenario/faults/network.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -7,6 +6,8 @@
 #include <string>
 
 #include "sim/judge/refusals.hpp"
+#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/network.hpp"
 
 namespace logarium::run {
 namespace {
@@ -33,6 +34,14 @@ std::uint64_t hits_of(const Run& run, std::size_t fault) {
              : run.driver().progress(run.world(), fault).tally.hits;
 }
 
+IdleFault::Kind why_idle(const scenario::Action& action, const scenario::FaultOutcome& outcome) {
+  using Kind = IdleFault::Kind;
+  if (outcome.applied > 0) return Kind::kHitNothing;
+  if (outcome.fired == 0) return Kind::kNeverFired;
+  if (outcome.leads_already == outcome.fired) return Kind::kLeadsAlready;
+  return action.as<scenario::faults::Election>() != nullptr ? Kind::kNoFollower : Kind::kNoTarget;
+}
+
 }  // namespace
 
 std::string name_of(const scenario::Fault& fault) {
@@ -54,10 +63,7 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     if (outcome.over_budget > 0 || hits_of(run, i) > 0) continue;
     if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
     const std::optional<Kind> not_done = never_done(run, i);
-    const IdleFault idle{name_of(fault),
-                         not_done.value_or(outcome.applied > 0 ? Kind::kHitNothing
-                                           : outcome.fired > 0 ? Kind::kNoTarget
-                                                               : Kind::kNeverFired),
+    const IdleFault idle{name_of(fault), not_done.value_or(why_idle(fault.action, outcome)),
                          model.strict && !fault.optional};
     const bool vague = idle.kind == Kind::kHitNothing && !names_what_it_hits(fault.action);
     if ((vague || not_done) && effective.contains(idle.name)) continue;

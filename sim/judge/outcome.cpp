@@ -39,6 +39,10 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "the cluster refused it";
     case IdleFault::Kind::kNotNeeded:
       return "the cluster was in that state already";
+    case IdleFault::Kind::kLeadsAlready:
+      return "the broker that it names was the leader already";
+    case IdleFault::Kind::kNoFollower:
+      return "the ISR had no matching broker other than the leader";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }

@@ -51,7 +51,15 @@ struct Refusal {
 [[nodiscard]] std::string to_string(const Refusal& refusal);
 
 struct IdleFault {
-  enum class Kind : std::uint8_t { kNeverFired, kNoTarget, kHitNothing, kRefused, kNotNeeded };
+  enum class Kind : std::uint8_t {
+    kNeverFired,
+    kNoTarget,
+    kHitNothing,
+    kRefused,
+    kNotNeeded,
+    kLeadsAlready,
+    kNoFollower
+  };
   std::string name;
   Kind kind = Kind::kNeverFired;
   bool required = false;  // the run is inconclusive without it

@@ -52,6 +52,7 @@ struct FaultOutcome {
   std::uint64_t applied = 0;        // took effect
   std::uint64_t not_applied = 0;    // its target named nothing, or was in no state for it
   std::uint64_t over_budget = 0;    // left out to keep the budget
+  std::uint64_t leads_already = 0;  // not applied, with Hit::leads_already
   std::uint64_t needless = 0;       // applied, but AdminFault::changes_nothing()
   std::vector<CommandId> commands;  // given to the admin client, in this order
   world::Tally tally;               // with Fires::kOnEachHit: of the times that it has ended

@@ -184,6 +184,7 @@ void Driver::fire(world::World& world, std::size_t index) {
                           injector.requests().end());
   if (!done) {
     ++outcome.not_applied;
+    if (hit.leads_already) ++outcome.leads_already;
     return;
   }
   for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);

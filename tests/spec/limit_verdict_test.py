@@ -150,6 +150,18 @@ class NothingMeasured(Limits):
         self.between(run(**scenario, **phases(30, 60)), 'seconds without writes', 14, 15)
         self.undecided('not judged', '--sample', '100', **scenario)
 
+    def test_an_election_that_does_not_happen_says_why(self):
+        topics = [{'name': 't', 'assignment': [[1, 2]]}]
+        for to, why in (('broker(1)', 'the broker that it names was the leader already'),
+                        ('broker(3)', 'the ISR had no matching broker other than the leader')):
+            self.undecided(why, topics=topics, clients=[STEADY], strict=True,
+                           faults=[{'at': '5s', 'move leader': {'partition': 't-0', 'to': to}}])
+
+    def test_a_deleted_topic_has_a_number_once_it_is_re_created(self):
+        move = {'at': '3s', 'move leader': {'partition': 't-0', 'to': 'follower(t-0)[0]'}}
+        done = call(['run'], {'clients': [STEADY], 'faults': [move, *recreated('t', '8s', '9s')]})
+        self.assertIn('leads t#1-0', done.stdout)
+
     def test_a_strict_scenario_needs_its_operations_to_be_done(self):
         topics = [{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}]
         for fault in ({'move leader': 't-0'}, {'create topic': {'name': 't'}},

@@ -28,11 +28,16 @@ bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) co
   if (found == watch.partitions().end()) return false;
   const Watch::Partition& partition = found->second;
   const std::vector<NodeId> isr = partition.members(partition.isr);
+  const auto named_by_to = [&](NodeId id) {
+    return std::ranges::count(in.hit.to, roster.by_id.at(id)) > 0;
+  };
   const auto chosen = std::find_if(isr.begin(), isr.end(), [&](NodeId id) {
-    const bool named = std::count(in.hit.to.begin(), in.hit.to.end(), roster.by_id.at(id)) > 0;
-    return (named || to.empty()) && id != partition.leader;
+    return (named_by_to(id) || to.empty()) && id != partition.leader;
   });
-  if (chosen == isr.end()) return false;
+  if (chosen == isr.end()) {
+    in.hit.leads_already = partition.leader && named_by_to(*partition.leader);
+    return false;
+  }
   in.hit.nodes = in.hit.to = {roster.by_id.at(*chosen)};
   std::vector<NodeId> replicas = partition.replicas;
   std::stable_partition(replicas.begin(), replicas.end(), [&](NodeId id) { return id == *chosen; });

@@ -19,6 +19,7 @@ struct Hit {
   std::vector<world::NodeIndex> from, to;  // of links
   std::vector<world::FaultId> running;     // in the backend
   std::optional<world::FaultKind> effect;  // its hits are the backend's count of this effect
+  bool leads_already = false;              // an election did nothing, since `to` names the leader
 };
 
 // A result of type bool says whether the call took effect: a process that is down cannot crash.
