@@ -36,18 +36,13 @@ Key most_frequent(const std::map<Key, std::int64_t>& records) {
 
 // The waits that can raise the count.
 WaitLists waits_behind(const Count& count, const Impact& impact) {
-  if (count.name == "seconds without commits") return {&impact.uncommitted};
-  if (count.name == "seconds without offset commits") return {&impact.offset_commits};
-  if (count.name == "seconds without replication" || count.name == "longest unreplicated")
-    return {&impact.unreplicated};
-  if (count.name.ends_with("end-to-end latency"))
-    return {&impact.unwritable, &impact.unacknowledged, &impact.unreplicated, &impact.unreadable};
-  if (count.name.find("lag") != std::string_view::npos)
-    return {&impact.unreadable, &impact.offset_commits};
-  if (count.name.ends_with("without owner")) return {&impact.unreadable};
-  if (!count.has(Count::kOfWaits | Count::kOfLatency)) return {};
-  if (count.has(Count::kOfProducers)) return {&impact.unwritable, &impact.unacknowledged};
-  return {&impact.unreadable};
+  WaitLists out;
+  if (count.has(Count::kAfterWriteWaits)) out = {&impact.unwritable, &impact.unacknowledged};
+  if (count.has(Count::kAfterReplicationWaits)) out.push_back(&impact.unreplicated);
+  if (count.has(Count::kAfterReadWaits)) out.push_back(&impact.unreadable);
+  if (count.has(Count::kAfterOffsetCommitWaits)) out.push_back(&impact.offset_commits);
+  if (count.has(Count::kAfterTransactionWaits)) out.push_back(&impact.uncommitted);
+  return out;
 }
 
 std::string cause_of_failed_sends(const run::Outcome& outcome, const CountName& name) {
@@ -77,9 +72,8 @@ std::string cause_of_skips(const run::Outcome& outcome, const CountName& name) {
 std::string cause_of_excess(const run::Outcome& outcome, const std::string& limit) {
   const CountName name = scenario::parse_count_name(limit).value();
   const Count& count = *name.count;
-  if (count.name.starts_with("failed") || count.name == "unknown")
-    return cause_of_failed_sends(outcome, name);
-  if (count.name == "skipped") return cause_of_skips(outcome, name);
+  if (count.has(Count::kAfterFailedSends)) return cause_of_failed_sends(outcome, name);
+  if (count.has(Count::kAfterSkips)) return cause_of_skips(outcome, name);
   // A short wait does not explain a long time.
   const Duration least =
       milliseconds(count.unit == Count::kMilliseconds ? outcome.counts.at(limit) / 2 : 0);

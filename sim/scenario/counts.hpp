@@ -38,6 +38,14 @@ struct Count {
     kOfRequests = 1U << 18,  // a sampled run has fewer
     kOfLatency = 1U << 19,
     kOfSites = 1U << 20,  // of a scenario with several sites as a whole
+    // What can raise it: waits of one kind, or records with a reason of their own.
+    kAfterWriteWaits = 1U << 21,
+    kAfterReplicationWaits = 1U << 22,
+    kAfterReadWaits = 1U << 23,
+    kAfterOffsetCommitWaits = 1U << 24,
+    kAfterTransactionWaits = 1U << 25,
+    kAfterFailedSends = 1U << 26,
+    kAfterSkips = 1U << 27,
   };
   std::string_view name;
   std::string_view one, many;  // what follows the number in a sentence; empty for times in ms

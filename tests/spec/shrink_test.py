@@ -222,6 +222,93 @@ def keeps_a_run_that_converges(folder):
     must(report["verdict"] == "pass" and not report["as_expected"], str(report["reasons"]))
 
 
+def keeps_the_reason_of_skips(folder):
+    """Either group alone would exceed the limit. The one with the faster producer skips more."""
+    quick = {"log.retention.check.interval.ms": 500, "log.initial.task.delay.ms": 0}
+    latest = {"auto.offset.reset": "latest", "auto.commit.interval.ms": 60000}
+    reasons = set()
+    for short, kept in ("20/s", "2/s"), ("2/s", "20/s"):
+        scenario = {
+            "name": "skips",
+            "duration": "90s",
+            "cluster": {"config": quick | {"offsets.topic.num.partitions": 1}},
+            "topics": [
+                {"name": "short", "config": {"retention.ms": 5000, "segment.ms": 500}},
+                {"name": "kept"},
+            ],
+            "clients": [
+                {"producer": {"topic": "short", "rate": short}},
+                {"producer": {"topic": "kept", "rate": kept}},
+                {"consumer": {"name": "a", "assign": "short"}},
+                {"consumer": {"name": "b", "group": "g", "topics": "kept", "static": True,
+                              "config": latest}},
+            ],
+            "faults": [
+                {"at": "8s", "for": "20s", "pause": "client(a-1)"},
+                {"at": "8s", "for": "15s", "crash": "client(b-1)"},
+            ],
+            "expect": {"at most": {"skipped": 0}},
+        }
+        large = json.loads(run("run", write(folder, "skips.json", scenario), "--json")[1])
+        reason, after = main_skip(large), main_skip(shrunk_report(folder, scenario))
+        must(after == reason, f"records are skipped for {after}, not for {reason}")
+        reasons.add(reason)
+    must(len(reasons) == 2, f"both scenarios skip for {reasons}")
+
+
+def main_skip(report):
+    return max(
+        (records, why)
+        for one in report["records"]["consumers"]
+        for why, records in one["skip_reasons"].items()
+    )[1]
+
+
+def keeps_the_cause_of_a_missed_deadline(folder):
+    """Either fault alone would miss the deadline. The earlier one begins the longest wait."""
+    backoff = {"reconnect.backoff.ms": 60000, "reconnect.backoff.max.ms": 60000}
+    for crash, reset, why in ("6s", "12s", "member died"), ("12s", "6s", "reconnect backoff"):
+        scenario = {
+            "name": "deadline",
+            "duration": "40s",
+            "cluster": {"config": {"offsets.topic.num.partitions": 1}},
+            "topics": [{"name": "t"}],
+            "clients": [
+                {"producer": {"name": "p", "topic": "t", "rate": "5/s"}},
+                {"consumer": {"name": "w", "group": "g", "topics": "t"}},
+                {"consumer": {"name": "c", "assign": "t", "config": backoff}},
+            ],
+            "faults": [
+                {"at": crash, "for": "2s", "crash": "client(w-1)"},
+                {"at": reset, "reset": {"from": "client(c-1)", "to": "brokers"}},
+            ],
+            "phases": [{"chaos": "15s"}, {"heal": "all"}, {"quiesce": {"within": "10s"}}],
+        }
+        report = shrunk_report(folder, scenario)
+        wait = report["availability"]["without_reads"][0]
+        must(report["verdict"] == "inconclusive" and wait["why"] == why, str(wait))
+
+
+def drops_failed_sends_for_failed_authentications(folder):
+    """The producer's errors have nothing to do with the limit."""
+    scenario = {
+        "name": "login",
+        "cluster": {"security": {"protocol": "sasl-ssl"}},
+        "topics": [{"name": "t"}],
+        "clients": [
+            {"producer": {"topic": "t", "rate": "5/s"}},
+            {"consumer": {"name": "c", "assign": "t", "start": "3s"}},
+        ],
+        "faults": [
+            {"at": "1s", "for": "5s", "revoke credentials": "c"},
+            {"at": "2s", "error code": {"api": "Produce", "error": "INVALID_RECORD", "count": 1}},
+        ],
+        "expect": {"at most": {"failed authentications": 0}},
+    }
+    counts = shrunk_report(folder, scenario)["counts"]
+    must(counts["failed authentications"] > 0 and counts["failed"] == 0, str(counts))
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder:
         outage = write(folder, "outage.json", OUTAGE)
@@ -230,6 +317,9 @@ def main():
         keeps_the_cause_of_a_wait(folder)
         keeps_the_cause_of_failed_sends(folder)
         keeps_a_run_that_converges(folder)
+        keeps_the_reason_of_skips(folder)
+        drops_failed_sends_for_failed_authentications(folder)
+        keeps_the_cause_of_a_missed_deadline(folder)
         seed, violated = failing_seed(outage)
         prints_json(outage, seed, violated)
         shrinks(folder, outage, seed, violated)
