@@ -418,6 +418,29 @@ class Losses(Case):
         later = sent(cut, {'at': '25s', 'delete records': {'partition': 't-0', 'before': 5}})
         self.assertFalse(later['as_expected'])
 
+    def test_a_deletion_of_the_topic_leaves_records_with_acks_0_in_doubt(self):
+        faults = [{'at': '5s', 'for': '15s', 'power loss': 'leader(t-0)'},
+                  {'at': '30s', 'delete topic': 't'}, {'at': '31s', 'create topic': {'name': 't'}}]
+        result = run(duration='60s', clients=[producer(rate='20/s', config={'acks': 0})],
+                     faults=faults, expect={'at most': {'not stored': 0}})
+        self.assertEqual(result['verdict'], 'inconclusive')
+        self.assertIn('cannot decide', str(result['reasons']))
+        self.assertGreater(result['counts']['possibly not stored'], 7 * 20)
+
+    def test_compaction_does_not_put_records_with_acks_0_in_doubt(self):
+        config = {'cleanup.policy': 'compact', 'segment.ms': 2000,
+                  'min.cleanable.dirty.ratio': 0.01}
+        result = run(duration='60s', topics=[{'name': 't', 'config': config}],
+                     cluster={'config': {'log.cleaner.backoff.ms': 500}},
+                     clients=[producer(rate='20/s', keys={'uniform': [0, 3]}, config={'acks': 0}),
+                              member(start='30s')],
+                     expect={'at most': {'not stored': 0}})
+        counts = result['counts']
+        self.assertEqual((result['verdict'], result['as_expected']), ('pass', True))
+        self.assertEqual(counts['possibly not stored'], 0)
+        # The late consumer shows that compaction has removed records.
+        self.assertLess(counts['consumed'], counts['sent with acks=0'] / 2)
+
     def test_a_run_goes_on_until_a_consumer_learns_of_a_truncation(self):
         """The producer writes as many records again as were lost, so the offsets agree."""
         for reader in {'consumer': {'assign': 't'}}, member():
