@@ -122,17 +122,9 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   const Partition& p = partitions_[*slot];
   if (holds_back() || (p.state == State::kFailed && !policy()))
     return {.kind = Blocker::Kind::kPosition};
-  // An error is over once the position is valid at a new leader, also before the first fetch there.
-  // A damaged batch and an error of a whole fetch are not counted in `failures`.
-  const bool session_fails = std::ranges::any_of(sessions_, [&p](const FetchSession& one) {
-    return one.node == p.session && one.full() && one.retry_at > Instant{0};
-  });
-  const bool recovered = p.state == State::kFetching && p.failures == 0 && !session_fails &&
-                         p.last_error != ErrorCode::kCorruptMessage;
-  const ErrorCode error = recovered ? ErrorCode::kNone : p.last_error;
   // The next fetch from a broker waits until the application has taken all of the last one.
   for (const Fetched& one : fetched_) {
-    const bool ahead = one.from == p.session && error == ErrorCode::kNone;
+    const bool ahead = one.from == p.session && p.last_error == ErrorCode::kNone;
     if (p.state == State::kFetching && (one.slot == *slot || ahead))
       return {.kind = Blocker::Kind::kPoll};
   }
@@ -147,7 +139,7 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   } else if (info != nullptr && info->leader) {
     out = Blocker::on(view.outbound, {*info->leader}, view.now);
   }
-  add_error(out, error);
+  add_error(out, p.last_error);
   if (p.retry_at > view.now && out.kind == Blocker::Kind::kNothing) {
     out.kind = Blocker::Kind::kRetryBackoff;
   }

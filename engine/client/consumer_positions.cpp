@@ -127,7 +127,8 @@ void Consumer::check_leader(Context& c, std::uint32_t slot) {
     return;
   }
   p.preferred.reset();
-  // The backoff after the old leader's error does not apply to the new one.
+  // The old leader's error, and the backoff after it, do not apply to the new one.
+  if (p.state == State::kFetching) p.last_error = ErrorCode::kNone;
   if (p.state == State::kFetching && p.retry_at > c.now()) {
     p.retry_at = c.now();
     p.failures = 0;
@@ -330,6 +331,7 @@ void Consumer::epoch_answered(Context& c, const Question::About& about, Offset e
   Partition& p = partitions_[slot];
   const PartitionInfo* info = c.metadata.find(p.name.topic, p.name.partition);
   if (info == nullptr || info->leader_epoch != about.leader_epoch) return;  // asked again
+  p.last_error = ErrorCode::kNone;
   const PartitionRef ref{p.topic_id, p.name.partition};
   const bool unknown = end < Offset(0) || !epoch;
   if (unknown || end < *p.position) {

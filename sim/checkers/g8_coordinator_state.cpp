@@ -31,6 +31,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     if (const auto* changed = note.get_if<note::GroupStateChanged>())
       return hear(state, at, *changed);
     const auto& loaded = note.get<note::GroupCoordinatorLoaded>();
+    homes_.insert(loaded.partition);
     const auto [first, fresh] =
         coordinators_.try_emplace({loaded.partition, loaded.leader_epoch}, at.node);
     if (fresh || first->second == at.node) return;
@@ -58,14 +59,17 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
             const note::GroupStateChanged& changed) {
     unstored_.erase({changed.group, at.node});
     if (changed.state != note::GroupState::kEmpty) return;
-    const GroupState* group = state.groups().find(changed.group);
-    const PartitionState* home = group == nullptr ? nullptr : home_of(state, *group);
-    if (home != nullptr && std::popcount(home->isr.value()) < home->effective_min_isr())
-      unstored_.insert({changed.group, at.node});
+    // The note does not say which partition keeps the group.
+    for (const PartitionRef ref : homes_) {
+      const PartitionState* home = state.find(ref);
+      if (home != nullptr && std::popcount(home->isr.value()) < home->effective_min_isr())
+        unstored_[{changed.group, at.node}].insert(ref);
+    }
   }
-  bool excused(const ClusterState& state, const std::string& id, NodeIndex node,
+  bool excused(const ClusterState& state, const std::string& id, const Coordinated& one,
                const Moment& moment, Findings& findings) const {
-    return unstored_.contains({group_ref(id), node}) &&
+    const auto found = unstored_.find({group_ref(id), one.node});
+    return found != unstored_.end() && found->second.contains(one.replica.ref()) &&
            findings.excuse(kCoordinatorState, Excuse::kUnstoredEmptyGroup,
                            scope_of(state, *state.groups().find(group_ref(id)), moment.event));
   }
@@ -135,7 +139,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
           group.described() == found->second.described()) {
         continue;
       }
-      if (excused(state, id, one.node, moment, findings)) continue;
+      if (excused(state, id, one, moment, findings)) continue;
       differ(one, moment, findings, stored ? text(found->second) : "no group " + id, text(group));
       return;
     }
@@ -178,7 +182,9 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
   }
 
   std::map<std::pair<PartitionRef, LeaderEpoch>, NodeIndex> coordinators_;
-  std::set<std::pair<GroupRef, NodeIndex>> unstored_;
+  std::set<PartitionRef> homes_;
+  // For an empty group at a coordinator: the homes that were under min ISR when it became empty.
+  std::map<std::pair<GroupRef, NodeIndex>, std::set<PartitionRef>> unstored_;
 };
 
 }  // namespace

@@ -260,6 +260,21 @@ TEST_CASE("requests that can never be right are refused at once") {
 
 // ---- static members -----------------------------------------------------------------------------
 
+TEST_CASE("an absent static member with a rebalance timeout of 0 does not stop time") {
+  House house;
+  const CallId joined = house.join({.instance = "i-1", .rebalance_ms = 0});
+  house.pass(seconds(3));
+  const auto* first = house.answer<JoinGroupResponse>(joined);
+  REQUIRE(first != nullptr);
+  house.sync(first->member_id, 1, {{first->member_id, "all"}});
+  const House::Member other = house.enter({.rebalance_ms = 0});
+  REQUIRE(house.leave(other.id) == ErrorCode::kNone);
+  house.pass(seconds(1));
+  CHECK(house.state() == "PreparingRebalance");
+  house.pass(seconds(10));
+  CHECK(house.state() == "Empty");
+}
+
 TEST_CASE("a restarted static member takes its place without a rebalance") {
   House house;
   const CallId joined = house.join({.instance = "i-1"});

@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""The scenario key "fuzzers". Runs $LOGARIUM."""
+
+import contextlib
+import json
+import pathlib
+import sqlite3
+import subprocess
+import tempfile
+import unittest
+
+from verdict_test import PROGRAM, SCENARIOS, call, member, producer, reader_in, run
+
+SAFE = {'config': {'min.insync.replicas': 2, 'default.replication.factor': 3}}
+NOT_FUZZED = {
+    # Between servers.
+    'LeaderAndIsr', 'StopReplica', 'UpdateMetadata', 'ControlledShutdown', 'Vote', 'Envelope',
+    'BeginQuorumEpoch', 'EndQuorumEpoch', 'FetchSnapshot', 'AlterPartition', 'BrokerRegistration',
+    'BrokerHeartbeat', 'AllocateProducerIds', 'ControllerRegistration', 'AssignReplicasToDirs',
+    # Of the connection, or not confined to the fuzzers' names.
+    'SaslHandshake', 'SaslAuthenticate', 'UnregisterBroker', 'UpdateFeatures', 'WriteTxnMarkers',
+}
+
+
+def fuzzed(*options, **more):
+    phases = [{'chaos': '15s'}, {'heal': 'all'}, {'quiesce': '60s'}]
+    return run(*options, **{'fuzzers': 4, 'cluster': SAFE, 'duration': '75s', 'phases': phases,
+                            **more})
+
+
+def printed(*arguments):
+    return subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, timeout=300,
+                          check=True).stdout
+
+
+class Fuzzers(unittest.TestCase):
+    def test_they_send_every_client_api_and_the_counts_match_the_responses(self):
+        with tempfile.TemporaryDirectory() as folder:
+            recorded, exported = pathlib.Path(folder, 'a.run'), pathlib.Path(folder, 'a.db')
+            counts = fuzzed('--record', recorded)['counts']
+            printed('trace', 'export', recorded, '--out', exported)
+            with contextlib.closing(sqlite3.connect(exported)) as database:
+                answered = dict(database.execute(
+                    "SELECT api_key, count(*) FROM event JOIN node ON node.number = event.node "
+                    "WHERE name LIKE 'fuzzer-%' AND direction = 'response' GROUP BY api_key"))
+        apis = {one['name']: one['key'] for one in json.loads(printed('protocol', '--json'))}
+        self.assertEqual({name for name, key in apis.items() if key not in answered}, NOT_FUZZED)
+        # The client library sends ApiVersions and Metadata of its own.
+        counted = counts['fuzzer requests accepted'] + counts['fuzzer requests refused']
+        most = sum(answered.values()) - answered[apis['ApiVersions']]
+        self.assertLessEqual(most - answered[apis['Metadata']], counted)
+        self.assertLessEqual(counted, most)
+        self.assertGreater(counts['fuzzer requests accepted'], counted / 4)
+        self.assertGreater(counts['fuzzer requests refused'], counted / 4)
+
+    def test_they_leave_the_scenarios_topics_and_groups_alone(self):
+        for seed in '123':
+            result = fuzzed('--seed', seed, clients=[producer(), member()],
+                            expect={'at most': {'leader changes of t': 0, 'isr changes of t': 0}})
+            self.assertEqual(result['verdict'], 'pass')
+            self.assertEqual(result['counts']['acked'], 1499)
+            self.assertEqual(reader_in(result)['delivered'], 1499)
+            self.assertEqual(result['availability']['without_writes'], [])
+            self.assertEqual([(one['group'], len(one['rebalances'])) for one in result['groups']],
+                             [('g', 1)])
+
+    def test_a_seed_repeats_its_run(self):
+        digests = [fuzzed('--seed', seed)['digest'] for seed in '112']
+        self.assertEqual(digests[0], digests[1])
+        self.assertNotEqual(digests[0], digests[2])
+
+    def test_they_expose_a_missing_check_that_correct_clients_do_not_need(self):
+        rules = {'off': ['fence-old-producer-epoch']}
+        self.assertEqual(fuzzed(rules=rules, fuzzers=0, clients=[producer()])['verdict'], 'pass')
+        verdicts = (fuzzed('--seed', str(seed), rules=rules)['verdict'] for seed in range(1, 9))
+        self.assertIn('fail', verdicts)
+
+    def test_the_shipped_scenario_passes(self):
+        printed('sweep', SCENARIOS / 'chaos/fuzzed.json', '--seeds', '1..10', '--jobs', '1')
+
+    def test_their_names_are_reserved(self):
+        for name, more in (('fuzz-1', {'topics': [{'name': 'fuzz-1'}]}),
+                           ('fuzz-g', {'clients': [member(group='fuzz-g')]}),
+                           ('fuzzer', {'clients': [producer(name='fuzzer')]})):
+            self.assertEqual(call(['scenario', 'validate'], more).returncode, 0)
+            done = call(['run'], {'fuzzers': 1, **more})
+            self.assertIn(f'the name "{name}" is reserved for fuzzers', done.stderr)
+
+    def test_sampling_refuses_them(self):
+        done = call(['run'], {'fuzzers': 1, 'clients': [producer()]}, '--sample', '10')
+        self.assertIn('the records of fuzzers have no weight', done.stderr)
+
+
+if __name__ == '__main__':
+    unittest.main()
