@@ -148,6 +148,10 @@ void ConsumerGroup::take(MemberRecord record, const metadata::Image* image) {
   interests_.add_member(interest);
   interests_.drop_member(member.interest);
   member.interest = interest;
+  // It may join again under another instance id.
+  const std::string* holder = holder_of(member.about.instance_id);
+  if (holder != nullptr && *holder == record.key.member)
+    instances_.erase(*member.about.instance_id);
   member.about = *std::move(record.value);
   if (member.about.instance_id) instances_[*member.about.instance_id] = record.key.member;
   changed_.push_back(member.number);

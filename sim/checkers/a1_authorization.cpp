@@ -126,6 +126,19 @@ class ServedTopics final : public protocol::FieldVisitor {
   bool served_ = false;
 };
 
+// As in Kafka, a Produce without a transactional batch needs no permission for the id that it
+// names.
+bool is_plain_produce(const Message& request) {
+  if (!protocol::is<protocol::ProduceRequest>(request)) return false;
+  for (const auto& topic : protocol::as<protocol::ProduceRequest>(request).topic_data) {
+    for (const auto& part : topic.partition_data) {
+      if (part.records && std::ranges::any_of(*part.records, &protocol::Batch::is_transactional))
+        return false;
+    }
+  }
+  return true;
+}
+
 // Property A1. A request is judged by all ACLs that its broker had between its arrival and its
 // response, and by the principal that the broker gave the connection.
 class Authorization final : public CheckerOf<Authorization> {
@@ -238,6 +251,7 @@ class Authorization final : public CheckerOf<Authorization> {
     };
     check("topic", ResourceType::kTopic, needed.topic, topics);
     check("group", ResourceType::kGroup, needed.group, touched.groups);
+    if (is_plain_produce(request)) return;
     check("transactional id", ResourceType::kTransactionalId, needed.transactional_id,
           touched.transactional_ids);
   }

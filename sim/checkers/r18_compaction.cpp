@@ -213,8 +213,8 @@ class Compaction final : public CheckerOf<Compaction> {
         return;
       }
       if (!record.key || record.value) continue;
-      Instant& met = met_.try_emplace({one.partition, offset}, began).first->second;
-      met = std::min(met, began);
+      Met& met = met_.try_emplace({one.partition, offset}, Met{began, retention_ms}).first->second;
+      met = {std::min(met.at, began), std::min(met.retention_ms, retention_ms)};
     }
     for (const auto& [offset, record] : before) {
       if (after.contains(offset) || !record.key || newest[*record.key] > offset) continue;
@@ -225,18 +225,21 @@ class Compaction final : public CheckerOf<Compaction> {
         return;
       }
       const auto met = met_.find({one.partition, offset});
-      const Duration age = met == met_.end() ? Duration{} : at.time - met->second;
+      const Duration age = met == met_.end() ? Duration{} : at.time - met->second.at;
+      // A later, longer delete.retention.ms does not move a batch's delete horizon.
+      const std::int64_t kept_ms =
+          met == met_.end() ? retention_ms : std::min(retention_ms, met->second.retention_ms);
       gone_.insert({one.partition, *record.key});
       versions_[{one.partition, *record.key}][offset].gone = true;
       // Clocks go a little wrong.
-      const bool old_enough = age.ns / 1'000'000 >= retention_ms - retention_ms / 50;
+      const bool old_enough = age.ns / 1'000'000 >= kept_ms - kept_ms / 50;
       if (old_enough) continue;
       if (disturbed(state.node(at.node), at.time, retention_ms)) {
         findings.excuse(kCompaction, Excuse::kPausedProcess, {at.event, one.partition, offset});
         continue;
       }
       tell(one, at, findings,
-           fmt::format("tombstones that stay for delete.retention.ms = {}", retention_ms),
+           fmt::format("tombstones that stay for delete.retention.ms = {}", kept_ms),
            fmt::format("the tombstone at offset {} was removed {} after the first compaction that "
                        "covered it",
                        offset.value(), to_string(age)));
@@ -353,7 +356,12 @@ class Compaction final : public CheckerOf<Compaction> {
   std::set<std::pair<PartitionRef, std::uint64_t>> gone_;
   std::map<std::pair<PartitionRef, std::uint64_t>, Versions> versions_;  // by key
   // When any cleaner first met a tombstone.
-  std::map<std::pair<PartitionRef, Offset>, Instant> met_;
+  // By the first compaction that kept a tombstone.
+  struct Met {
+    Instant at;
+    std::int64_t retention_ms = 0;
+  };
+  std::map<std::pair<PartitionRef, Offset>, Met> met_;
 };
 
 }  // namespace

@@ -11,6 +11,7 @@ namespace {
 using protocol::Batch;
 using protocol::BatchHeader;
 
+// None sets a delete horizon: a broker would obey it, and remove tombstones sooner than R18 allows.
 constexpr auto kHeaderDefects = std::to_array<void (*)(BatchHeader&)>({
     [](BatchHeader& h) { h.base_offset = Offset(7); },
     [](BatchHeader& h) { h.record_count = 0; },
@@ -21,7 +22,6 @@ constexpr auto kHeaderDefects = std::to_array<void (*)(BatchHeader&)>({
     [](BatchHeader& h) { h.attributes |= Batch::kControlBit; },
     [](BatchHeader& h) { h.attributes ^= Batch::kTransactionalBit; },
     [](BatchHeader& h) { h.attributes |= Batch::kAppendTimeBit; },
-    [](BatchHeader& h) { h.attributes |= Batch::kDeleteHorizonBit; },
     [](BatchHeader& h) { h.attributes ^= 1; },
     [](BatchHeader& h) { h.attributes |= Batch::kCodecMask; },
     [](BatchHeader& h) { h.max_timestamp = 0; },

@@ -117,6 +117,7 @@ void Fuzzer::begin_script() {
   next.transactional_id = own_name(random_);
   if (random_.below(4) == 0)
     next.instance = "fuzz-instance-" + std::to_string(random_.between(1, 2));
+  next.connect = random_.below(8) == 0;
   next.transactional = kScripts[script_].data() == kTransaction;
   if (next.group != subject_.group) known_.forget_member();
   known_.producer = known_.producer_epoch = -1;

@@ -27,6 +27,7 @@ struct Subject {
   std::string group;
   std::string transactional_id;
   std::optional<std::string> instance;  // of a static member
+  bool connect = false;                 // its classic group is not one of consumers
   bool transactional = false;           // whether its records are
 };
 

@@ -29,7 +29,9 @@ class RequestWriter final : public protocol::FieldVisitor {
     if (field.type == FieldType::kFloat64 && value >= 0)
       value = static_cast<std::int64_t>(protocol::float64_of(value));
     if (field.name == "ResourceType") resource_ = static_cast<Resource>(value);
-    if (field.name == "ResourceType" && resource_ == Resource::kBroker) dry_ = true;
+    // AlterConfigs would remove the configs that it does not name.
+    if (resource_ == Resource::kBroker && wish_.api.key == protocol::ApiKey::kAlterConfigs)
+      dry_ = true;
   }
   void text(const FieldInfo& field, std::string& value) override {
     value = (drawn_ ? std::exchange(drawn_, {}) : draw_text(field)).value_or("");
@@ -129,6 +131,7 @@ class RequestWriter final : public protocol::FieldVisitor {
     if (choice == "$other member") return known.other_member;
     if (choice == "$own member")
       return known.member.empty() ? to_string(random_.uuid()) : known.member;
+    if (choice == "$protocol type") return subject.connect ? "connect" : "consumer";
     if (choice == "$instance") return subject.instance;
     if (choice == "$transactional id") return subject.transactional_id;
     if (choice == "$transaction")
@@ -144,7 +147,7 @@ class RequestWriter final : public protocol::FieldVisitor {
     if (choice == "$config") {
       const std::span<const ConfigRow> rows = config_rows(resource_);
       config_ = &rows[random_.below(rows.size())];
-      return std::string(config_->name);
+      return std::string(pick(config_->name));
     }
     ENSURE(choice == "$config value" || choice == "$odd config value");
     if (config_ == nullptr) return "1";

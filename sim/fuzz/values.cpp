@@ -11,13 +11,13 @@ struct FieldRow {
 };
 
 // No odd name of a topic, a group or a transactional id may be valid and belong to a scenario.
-constexpr Choices kTopicName{"$topic", "|.|..|fuzz/a|fuzz-none|fuzz-a_b|fuzz-a.b|$long|$any name"};
+constexpr Choices kTopicName{"$topic", "|.|..|fuzz/a|fuzz-none|fuzz-A_b|fuzz-A.b|$long|$any name"};
 constexpr Choices kGroupName{"$group", "|fuzz-none|$any name"};
 
 constexpr FieldRow kValues[] = {
     // Names that are no topic's.
     {"Configs.Name|ConfigurationKeys", {"$config", "|fuzz.unknown"}},
-    {"Configs.Value", {"$config value", "$odd config value|null||x"}},
+    {"Configs.Value", {"$config value", "$odd config value|$odd config value|null||x|$long"}},
     {"Protocols.Name|ProtocolName", {"range|range|range|roundrobin", "null||sticky"}},
     {"Deletions.Name|Upsertions.Name|Users.Name", {"fuzz-user-1|fuzz-user-2", "|"}},
     {"Ops.Key",
@@ -25,14 +25,18 @@ constexpr FieldRow kValues[] = {
       "request_percentage|fuzz"}},
     {"Dirs.Path", {"logs", "|/"}},
     // Topics and partitions.
-    {"Metadata:Name|DeleteTopics:Name", {"$topic", "null||fuzz-none|fuzz/a|$any name"}},
+    {"Metadata:Name", {"$topic", "null||fuzz-none|fuzz/a|$any name"}},
+    {"DeleteTopics:Name", {"$topic|null", "|fuzz-none|fuzz/a|$any name"}},
+    {"TopicData.Name", {"$topic", "|fuzz-none|__consumer_offsets"}},
+    {"CreateTopics:Name", {"$topic", "|..|fuzz~|fuzz-A_b|fuzz-A.b|$long|__cluster_metadata"}},
     {"Name|Topic|TopicName|TopicNames|Topics|SubscribedTopicNames", kTopicName},
-    {"DeleteTopics:TopicId|Metadata:TopicId", {"0", "$topic id"}},
+    {"DeleteTopics:TopicId", {"0|$topic id", "$random"}},
+    {"Metadata:TopicId", {"0", "$topic id"}},
     {"TopicId", {"$topic id", "0|$random"}},
     {"Assignments.PartitionIndex", {"$index", "-1|0|2"}},
     {"Index|Partition|PartitionIndex|Partitions|PartitionIndexes", {"$partition", "0|1|7|$limit"}},
-    {"NumPartitions", {"1|2|2|-1", "0|-2|2147483647"}},
-    {"ReplicationFactor", {"3|3|-1", "0|-2|100|32767"}},
+    {"NumPartitions", {"1|2|-1|-1", "0|-2|2147483647"}},
+    {"ReplicationFactor", {"3|-1", "0|-2|100|32767"}},
     {"Count", {"2|3", "1|0|-1|2147483647"}},
     {"BrokerIds|Replicas", {"$replica", "$broker|-1|9999"}},
     // An unclean election would lose records.
@@ -69,8 +73,8 @@ constexpr FieldRow kValues[] = {
     {"GenerationId|GenerationIdOrMemberEpoch|MemberEpoch",
      {"$generation", "-1|-1|0|$previous generation|$limit"}},
     {"SessionTimeoutMs", {"6000", "0|$limit"}},
-    {"RebalanceTimeoutMs", {"300|1000", "-1|0"}},
-    {"ProtocolType", {"consumer", "null||connect"}},
+    {"RebalanceTimeoutMs", {"300|1000", "-1|-1|0"}},
+    {"ProtocolType", {"$protocol type", "null||connect"}},
     {"SubscribedTopicRegex", {"null|null|fuzz-.*|fuzz-[12]", "|("}},
     {"ServerAssignor", {"null|uniform|range", "fuzz"}},
     // Any other offset might go back or lie beyond the log's end, which G5 holds against a client.
@@ -94,9 +98,9 @@ constexpr FieldRow kValues[] = {
     {"Enable2Pc|KeepPreparedTxn|VerifyOnly|Remove", {"0", "1"}},
     // Configs, quotas, users and ACLs.
     {"CreateAcls:ResourceType|ResourceTypeFilter", {"2|3|5", "0|1|4|7|8"}},
-    {"CreateAcls:ResourceName", {"fuzz-1|fuzz-2", "|"}},
+    {"CreateAcls:ResourceName", {"fuzz-1|fuzz-2", "|kafka-cluster"}},
     {"ResourceType|ResourceTypes", {"2|2|4|32", "0|8|16|-1"}},
-    {"ResourceName", {"$resource", "|fuzz-none|fuzz/a|9999|01"}},
+    {"ResourceName", {"$resource", "|||fuzz-none|fuzz/a|9999|01|9999999999"}},
     {"ConfigOperation", {"0|0|0|1|2|3", "4|-1"}},
     {"EntityType", {"client-id|client-id|user|ip", "fuzz"}},
     {"EntityName|Match", {"fuzzer-1|fuzz-user-1|192.0.2.1", "!null|"}},
@@ -118,14 +122,16 @@ constexpr FieldRow kValues[] = {
 constexpr FieldRow kLengths[] = {
     // Without a list, ElectLeaders is about every partition.
     {"ElectLeaders:TopicPartitions", {"1|2", "0"}},
-    {"ConsumerGroupHeartbeat:TopicPartitions", {"0", "null|1"}},
-    {"CreateTopics:Assignments", {"0", "1|2"}},
+    {"ConsumerGroupHeartbeat:TopicPartitions", {"0|0|null", "1"}},
+    {"SubscribedTopicNames", {"1|2|null", "0"}},
+    {"DeleteTopics:Topics", {"1|2", "0|3"}},
+    {"CreateTopics:Assignments", {"0|0|0|2", "1|3"}},
     {"CreatePartitions:Assignments", {"null", "0|1|2"}},
-    {"AlterPartitionReassignments:Replicas", {"3|3|null", "0|4"}},
+    {"AlterPartitionReassignments:Replicas", {"3|3|null", "0|4|40"}},
     {"BrokerIds", {"3", "0|4"}},
     {"ForgottenTopicsData|OwnedPartitions", {"0", "1"}},
     {"StatesFilter|TypesFilter|StateFilters|ProducerIdFilters|Deletions", {"0|1", "2"}},
-    {"ConfigurationKeys", {"1|2|2|null", "0"}},
+    {"ConfigurationKeys", {"1|3|null", "0"}},
     {"OffsetFetch:Topics|ListPartitionReassignments:Topics|DescribeLogDirs:Topics|Users",
      {"1|null", "0|2"}},
     {"Configs|Protocols|SyncGroup:Assignments", {"1|2", "0|3"}},
@@ -133,7 +139,7 @@ constexpr FieldRow kLengths[] = {
 constexpr Choices kLength{"1|1|1|1|2", "null|0|3"};
 
 constexpr ConfigRow kTopicConfigs[] = {
-    {"cleanup.policy", {"delete|compact|compact,delete", "compact, delete ,"}},
+    {"cleanup.policy", {"delete|compact|compact,delete", "compact , delete ,"}},
     {"compression.type", {"producer|uncompressed|gzip|zstd|lz4|snappy", "zip"}},
     {"message.timestamp.type", {"CreateTime|LogAppendTime", "Now"}},
     {"message.timestamp.before.max.ms", {"1000|100000", "-1"}},
@@ -155,14 +161,18 @@ constexpr ConfigRow kTopicConfigs[] = {
     {"follower.replication.throttled.replicas", {"*|0:1,0:2,0:3", "a:b"}},
     {"remote.storage.enable", {"false", "!true"}},
 };
+// Those without a mark have no effect on a simulated broker.
 constexpr ConfigRow kBrokerConfigs[] = {
-    {"log.cleanup.policy", {"delete|compact", "none"}},
-    {"log.retention.ms", {"1000", "-2"}},
-    {"min.insync.replicas", {"1|2", "0"}},
-    {"leader.replication.throttled.rate", {"100000", "-1"}},
+    {"!log.cleanup.policy", {"delete|compact", "none"}},
+    {"!log.retention.ms", {"1000", "-2"}},
+    {"!min.insync.replicas", {"1|2", "0"}},
+    {"!leader.replication.throttled.rate", {"100000", "-1"}},
     {"num.io.threads", {"8", "0|1000"}},
-    {"node.id", {"1", "-1"}},
-    {"ssl.keystore.password", {"secret", "$long"}},
+    {"!log.retention.hours", {"1", "-2"}},
+    {"!log.cleaner.min.compaction.lag.ms", {"1000", "-1"}},
+    {"!log.cleaner.max.compaction.lag.ms", {"1", "0"}},
+    {"!node.id", {"1", "-1"}},
+    {"listener.name.fuzz.ssl.keystore.password", {"secret", "$long"}},
     {"listener.name.fuzz.ssl.keystore.location", {"fuzz.jks", "$long"}},
 };
 constexpr ConfigRow kGroupConfigs[] = {

@@ -56,7 +56,7 @@ class Fuzzers(unittest.TestCase):
     def test_they_leave_the_scenarios_topics_and_groups_alone(self):
         for seed in '123':
             result = fuzzed('--seed', seed, clients=[producer(), member()],
-                            expect={'at most': {'leader changes of t': 0, 'isr changes of t': 0}})
+                            expect={'at most': {'leader changes in t': 0, 'isr changes in t': 0}})
             self.assertEqual(result['verdict'], 'pass')
             self.assertEqual(result['counts']['acked'], 1499)
             self.assertEqual(reader_in(result)['delivered'], 1499)
@@ -70,13 +70,16 @@ class Fuzzers(unittest.TestCase):
         self.assertNotEqual(digests[0], digests[2])
 
     def test_they_expose_a_missing_check_that_correct_clients_do_not_need(self):
-        rules = {'off': ['fence-old-producer-epoch']}
-        self.assertEqual(fuzzed(rules=rules, fuzzers=0, clients=[producer()])['verdict'], 'pass')
-        verdicts = (fuzzed('--seed', str(seed), rules=rules)['verdict'] for seed in range(1, 9))
-        self.assertIn('fail', verdicts)
+        rules = {'off': ['verify-transactions']}
+        correct = fuzzed(rules=rules, fuzzers=0, clients=[{'transfers': {'topic': 't'}}])
+        self.assertEqual(correct['verdict'], 'pass')
+        violated = (violation['id'] for seed in '12345678'
+                    for violation in fuzzed('--seed', seed, rules=rules)['violations'])
+        self.assertIn('T3', violated)
 
-    def test_the_shipped_scenario_passes(self):
-        printed('sweep', SCENARIOS / 'chaos/fuzzed.json', '--seeds', '1..10', '--jobs', '1')
+    def test_the_shipped_scenarios_pass(self):
+        for name in ('fuzzed', 'fuzzed-logs', 'fuzzed-secured'):
+            printed('sweep', SCENARIOS / f'chaos/{name}.json', '--seeds', '1..8', '--jobs', '1')
 
     def test_their_names_are_reserved(self):
         for name, more in (('fuzz-1', {'topics': [{'name': 'fuzz-1'}]}),

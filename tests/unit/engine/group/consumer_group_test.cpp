@@ -221,6 +221,19 @@ TEST_CASE("a static consumer that is restarted finds its partitions again") {
   CHECK(state(house) == "Stable");
 }
 
+TEST_CASE("a member that joins again under another instance id releases the first") {
+  House house;
+  Reader a(house, "a"), b(house, "b");
+  a.instance = "left";
+  REQUIRE(a.join() == ErrorCode::kNone);
+  a.instance = "right";
+  REQUIRE(a.join() == ErrorCode::kNone);
+  REQUIRE(a.leave() == ErrorCode::kNone);
+  b.instance = "left";
+  CHECK(b.join() == ErrorCode::kNone);
+  CHECK(described(house).members.size() == 1);
+}
+
 TEST_CASE("a new coordinator knows the group as it was") {
   House house;
   house.grow("orders", 4);
