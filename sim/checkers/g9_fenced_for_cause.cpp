@@ -66,6 +66,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     std::uint64_t event = 0;         // it was a member then
     std::optional<std::int32_t> epoch, previous_epoch;
     std::optional<std::set<PartitionRef>> assigned;
+    std::optional<std::string> instance;  // that its last request named
   };
   struct Standing {
     Told told;
@@ -264,6 +265,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     const Kind kind = open.request.kind;
     if (kind == Kind::kHeartbeat || kind == Kind::kConsumerHeartbeat) told.renewed = open.arrived;
     told.event = open.event;
+    told.instance = open.request.instance;
     if (kind != Kind::kConsumerHeartbeat) return told;
     const bool moved = told.epoch == open.request.epoch && response.epoch > open.request.epoch;
     told.previous_epoch = moved ? told.epoch : std::nullopt;
@@ -332,6 +334,9 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
   static std::string why_still_member(const Step& step, const Open& open, const Standing& standing,
                                       const Terms& terms) {
     const GroupRef group = group_ref(open.request.group);
+    // It may have come back under its old member id, but without its instance id.
+    if (!open.waits && open.request.instance && open.request.instance != standing.told.instance)
+      return {};
     if (terms.instance) {
       const Claims& claims = step.broker.claims[{group, *terms.instance}];
       const std::uint64_t known = open.waits ? open.event : standing.told.event;
