@@ -355,8 +355,7 @@ class Compaction final : public CheckerOf<Compaction> {
   // learns of such a deletion: Kafka's replicas differ then, too.
   std::set<std::pair<PartitionRef, std::uint64_t>> gone_;
   std::map<std::pair<PartitionRef, std::uint64_t>, Versions> versions_;  // by key
-  // When any cleaner first met a tombstone.
-  // By the first compaction that kept a tombstone.
+  // When any cleaner first met a tombstone, and with which delete.retention.ms.
   struct Met {
     Instant at;
     std::int64_t retention_ms = 0;

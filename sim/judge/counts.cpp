@@ -16,6 +16,7 @@
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/fuzz/fuzzer.hpp"
+#include "sim/judge/fuzzed.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -263,6 +264,7 @@ void Counter::add_partitions(const Filter& filter, Counts& out) const {
   for (const checkers::PartitionState& partition : run_.suite().state().partitions()) {
     const std::string& topic = partition.promise.name;
     if (filter.topic.empty() ? metadata::is_internal(topic) : filter.topic != topic) continue;
+    if (is_fuzzed_topic(run_, topic)) continue;
     out["leader changes"] += partition.leader_changes;
     out["isr changes"] += partition.isr_changes;
   }
@@ -271,8 +273,8 @@ void Counter::add_partitions(const Filter& filter, Counts& out) const {
 void Counter::add_groups(const Filter& filter, Counts& out) const {
   const checkers::ClusterState& state = run_.suite().state();
   const Instant now = run_.world().now();
-  const auto wanted = [&filter](GroupRef ref) {
-    return filter.group.empty() || group_ref(filter.group) == ref;
+  const auto wanted = [&](GroupRef ref) {
+    return filter.group.empty() ? !is_fuzzed_group(run_, ref) : group_ref(filter.group) == ref;
   };
   Duration any_time, longest;
   for (const auto& [ref, group] : run_.group_costs().groups()) {
@@ -291,7 +293,8 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
   out["longest rebalance"] = longest.whole_ms();
   out["time without owner"] = any_time.whole_ms();
   for (const auto& [ref, lag] : lags_of(state, run_.history(), filter.group)) {
-    if (has_topic(filter, topic_of(ref.topic))) out["lag"] += lag;
+    const std::string topic(topic_of(ref.topic));
+    if (has_topic(filter, topic) && !is_fuzzed_topic(run_, topic)) out["lag"] += lag;
   }
   std::set<PartitionRef> homes;
   for (const checkers::GroupState& group : state.groups().all()) {
@@ -336,7 +339,8 @@ void Counter::add_cluster(Counts& out) const {
   // These include applications that read only to restore their state, and coordinators that were
   // replaced without knowing it.
   if (evidence_.topics.empty()) out["consumed"] = signed_count(seen.consumed);
-  out["rebalances"] = signed_count(driver.notes_seen(note_index<note::RebalanceCompleted>()));
+  if (driver.roster().fuzzers.empty())
+    out["rebalances"] = signed_count(driver.notes_seen(note_index<note::RebalanceCompleted>()));
   out["lag drain time"] = lag_drain_time(run_).whole_ms();
   out["faults"] = signed_count(driver.faults_applied());
   out["elections"] = signed_count(seen.elections);

@@ -7,6 +7,8 @@
 #include <map>
 #include <string>
 
+#include "sim/judge/fuzzed.hpp"
+
 namespace logarium::run {
 namespace {
 
@@ -81,8 +83,13 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
     if (faults[i].lasted)
       out.push_back({at + *faults[i].lasted, "end of " + text, Happening::Kind::kFault});
   }
-  for (const Milestones::Entry& entry : run.milestones().entries())
+  for (Milestones::Entry entry : run.milestones().entries()) {
+    const auto fuzzed = [&](PartitionRef ref) {
+      return is_fuzzed_topic(run, topic_name(outcome, ref.topic));
+    };
+    if (std::erase_if(entry.partitions, fuzzed) > 0 && entry.partitions.empty()) continue;
     out.push_back({entry.at, text_of(entry, run, outcome)});
+  }
   const std::optional<Instant> healed = run.driver().healed_at();
   if (healed && !faults.empty())
     out.push_back({*healed, "all faults end, and producers stop", Happening::Kind::kHeal});

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/note_host.hpp"
+#include "sim/fuzz/knowledge.hpp"
 #include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::scenario {
@@ -45,6 +46,9 @@ Budget::Budget(const Plan& plan)
     : keeps_(plan.model.budget == BudgetKind::kKeep),
       has_elr_(plan.model.cluster.elr && !plan.model.cluster.has_zookeeper()) {
   const std::int64_t otherwise = min_isr_of(plan.model.cluster.config, 1);
+  // One entry stands for all topics that fuzzers bring about. They may set the config to 2.
+  if (plan.model.fuzzers > 0)
+    min_isr_[std::string(fuzz::kOwnPrefix)] = std::min<std::int64_t>(otherwise, 2);
   for (const Topic& topic : plan.model.topics) {
     min_isr_[topic.name] = min_isr_of(topic.config, otherwise);
   }
@@ -71,7 +75,8 @@ Budget::Budget(const Plan& plan)
 std::int64_t Budget::min_isr(PartitionRef partition, std::size_t replicas,
                              const Watch& watch) const {
   const std::string* name = watch.name_of(partition.topic);
-  const auto found = name == nullptr ? min_isr_.end() : min_isr_.find(*name);
+  auto found = name == nullptr ? min_isr_.end() : min_isr_.find(*name);
+  if (found == min_isr_.end()) found = min_isr_.find(std::string(fuzz::kOwnPrefix));
   if (found == min_isr_.end()) return 1;
   return std::min(found->second, static_cast<std::int64_t>(replicas));
 }

@@ -17,6 +17,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/security.hpp"
 #include "sim/scenario/target.hpp"
@@ -174,20 +175,35 @@ void check_clients(const Model& model, const Names& names, Findings& findings) {
   }
 }
 
-// Fuzzers change and delete whatever has their prefix.
-void check_fuzzed_names(const Model& model, Findings& findings) {
-  const auto check_name = [&](const std::string& name) {
-    if (!name.starts_with(fuzz::kOwnPrefix) && name != kFuzzerName) return;
-    findings.add_at("fuzzers", fmt::format("the name \"{}\" is reserved for fuzzers", name));
+// Fuzzers change and delete whatever has their prefix, and their requests match faults.
+void check_fuzzers(const Model& model, Findings& findings) {
+  const auto check_name = [&](const std::string& name, const std::string& at) {
+    if (!name.starts_with(fuzz::kOwnPrefix) && name != kFuzzerName && name != "fuzzer-1") return;
+    findings.add_at(at, fmt::format("the name \"{}\" is reserved for fuzzers", name));
   };
-  for (const Topic& topic : model.topics) check_name(topic.name);
-  for (const Fault& fault : model.faults) {
-    if (const auto* create = fault.action.as<faults::CreateTopic>()) check_name(create->topic.name);
+  for (std::size_t i = 0; i < model.topics.size(); ++i)
+    check_name(model.topics[i].name, fmt::format("topics[{}].name", i));
+  for (std::size_t i = 0; i < model.faults.size(); ++i) {
+    const Action& action = model.faults[i].action;
+    const std::string at = fmt::format("faults[{}]", i);
+    if (const auto* create = action.as<faults::CreateTopic>()) check_name(create->topic.name, at);
+    const auto* some = action.as<faults::MessageSelection>();
+    if (some != nullptr && action->from.empty() &&
+        (some->count.greatest() > 0 || some->nth.greatest() > 1)) {
+      findings.add_at(at, "requests of fuzzers would count towards this fault; add \"from\"");
+    }
   }
-  for (const Client& client : model.clients) {
-    for (const std::string& name : {client.name, client.user, client.group}) check_name(name);
+  for (std::size_t i = 0; i < model.clients.size(); ++i) {
+    const Client& client = model.clients[i];
+    const std::string at = fmt::format("clients[{}]", i);
+    for (const std::string& name : {client.name, client.user, client.group}) check_name(name, at);
+    if (client.name == "fuzz") check_name("fuzz-1", at);
+    for (const ConfigMap* config : {&client.config, &client.producer_config}) {
+      for (const char* name : {"client.id", "transactional.id"}) {
+        if (config->contains(name)) check_name(config->at(name).text, at);
+      }
+    }
   }
-  for (const std::string& id : transactional_ids(model)) check_name(id);
 }
 
 void check_links(const Model& model, const Names& names, Findings& findings) {
@@ -351,7 +367,7 @@ void check(const Model& model, Naming naming, Findings& findings) {
   check_zookeeper(model, findings);
   check_topics(model, names, findings);
   check_clients(model, names, findings);
-  if (model.fuzzers > 0) check_fuzzed_names(model, findings);
+  if (model.fuzzers > 0) check_fuzzers(model, findings);
   check_transactions(model, names, findings);
   check_links(model, names, findings);
   check_faults(model, Names(model, naming), findings);

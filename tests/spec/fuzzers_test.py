@@ -56,10 +56,12 @@ class Fuzzers(unittest.TestCase):
     def test_they_leave_the_scenarios_topics_and_groups_alone(self):
         for seed in '123':
             result = fuzzed('--seed', seed, clients=[producer(), member()],
-                            expect={'at most': {'leader changes in t': 0, 'isr changes in t': 0}})
+                            expect={'at most': {'leader changes': 0, 'isr changes': 0, 'lag': 0,
+                                                'rebalances': 1, 'longest rebalance': '4s'}})
             self.assertEqual(result['verdict'], 'pass')
             self.assertEqual(result['counts']['acked'], 1499)
             self.assertEqual(reader_in(result)['delivered'], 1499)
+            self.assertEqual(result['timeline'], [])
             self.assertEqual(result['availability']['without_writes'], [])
             self.assertEqual([(one['group'], len(one['rebalances'])) for one in result['groups']],
                              [('g', 1)])
@@ -84,10 +86,24 @@ class Fuzzers(unittest.TestCase):
     def test_their_names_are_reserved(self):
         for name, more in (('fuzz-1', {'topics': [{'name': 'fuzz-1'}]}),
                            ('fuzz-g', {'clients': [member(group='fuzz-g')]}),
+                           ('fuzzer-1', {'clients': [producer(config={'client.id': 'fuzzer-1'})]}),
                            ('fuzzer', {'clients': [producer(name='fuzzer')]})):
             self.assertEqual(call(['scenario', 'validate'], more).returncode, 0)
             done = call(['run'], {'fuzzers': 1, **more})
             self.assertIn(f'the name "{name}" is reserved for fuzzers', done.stderr)
+
+    def test_the_fault_budget_still_allows_a_power_loss(self):
+        fault = {'at': '9s', 'for': '1s', 'power loss': 'broker(1)'}
+        result = fuzzed(budget='keep', faults=[fault])
+        self.assertEqual((result['verdict'], result['counts']['faults']), ('pass', 1))
+
+    def test_they_cannot_use_up_a_counted_fault(self):
+        error = {'api': 'Produce', 'error': 'INVALID_RECORD', 'count': 3}
+        done = call(['run'], {'fuzzers': 1, 'faults': [{'at': '1s', 'error code': error}]})
+        self.assertIn('would count towards this fault', done.stderr)
+        result = fuzzed(clients=[producer(rate='2/s')],
+                        faults=[{'at': '1s', 'error code': {**error, 'from': 'clients'}}])
+        self.assertEqual(result['counts']['failed'], 3)
 
     def test_sampling_refuses_them(self):
         done = call(['run'], {'fuzzers': 1, 'clients': [producer()]}, '--sample', '10')
