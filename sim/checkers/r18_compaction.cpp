@@ -226,7 +226,6 @@ class Compaction final : public CheckerOf<Compaction> {
       }
       const auto met = met_.find({one.partition, offset});
       const Duration age = met == met_.end() ? Duration{} : at.time - met->second.at;
-      // A later, longer delete.retention.ms does not move a batch's delete horizon.
       const std::int64_t kept_ms =
           met == met_.end() ? retention_ms : std::min(retention_ms, met->second.retention_ms);
       gone_.insert({one.partition, *record.key});
@@ -355,7 +354,8 @@ class Compaction final : public CheckerOf<Compaction> {
   // learns of such a deletion: Kafka's replicas differ then, too.
   std::set<std::pair<PartitionRef, std::uint64_t>> gone_;
   std::map<std::pair<PartitionRef, std::uint64_t>, Versions> versions_;  // by key
-  // When any cleaner first met a tombstone, and with which delete.retention.ms.
+  // When any cleaner first met a tombstone, and with which delete.retention.ms: a later, longer one
+  // does not move the batch's delete horizon.
   struct Met {
     Instant at;
     std::int64_t retention_ms = 0;
