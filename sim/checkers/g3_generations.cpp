@@ -24,7 +24,7 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
     if (const auto* completed = note.get_if<note::RebalanceCompleted>()) {
       findings.checked(kRisingGenerations);
       const auto [last, fresh] = completed_.try_emplace(completed->group, Last{at.event});
-      // In the newer protocol a member may come, go or change its protocol without a new epoch.
+      // With KIP-848 a member may come, go or change its protocol without a new epoch.
       const bool classic = syncing_.erase({completed->group, at.node}) > 0;
       const bool again = completed->generation == last->second.generation && classic;
       if (!fresh && (again || completed->generation < last->second.generation)) {
