@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/checkers/cluster_state.hpp"
+#include "sim/fuzz/names.hpp"
 
 namespace logarium::checkers {
 
@@ -13,6 +14,14 @@ void ClusterState::add_node(NodeIndex node, NodeId id, world::NodeKind kind) {
   state.kind = kind;
   if (state.is_broker() || state.votes()) servers_[id] = node;
   has_zookeeper_ = has_zookeeper_ || kind == world::NodeKind::kZooKeeper;
+}
+
+bool ClusterState::is_fuzzed(std::string_view topic) const {
+  return has_fuzzers_ && topic.starts_with(fuzz::kOwnPrefix);
+}
+
+bool ClusterState::is_fuzzed(GroupRef group) const {
+  return has_fuzzers_ && fuzz::is_own_group(group);
 }
 
 const PartitionState* ClusterState::search(PartitionRef ref) const {

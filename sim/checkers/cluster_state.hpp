@@ -437,6 +437,7 @@ class ClusterState {
     nodes_[node.value()].rot = rot;
   }
   void set_elr(bool enabled) { has_elr_ = enabled; }
+  void add_fuzzer() { has_fuzzers_ = true; }
   // A failure of every replica on the broker, whose name replaces "{}" in the text.
   void loss_on(const At& at, NodeId broker, LossEvent::Kind kind, std::string_view text);
   void member_stopped(NodeIndex node) { groups_.process_ended(node); }
@@ -453,6 +454,9 @@ class ClusterState {
   [[nodiscard]] const NodeState* server(NodeId id) const;
   [[nodiscard]] std::optional<NodeIndex> server_index(NodeId id) const;
   [[nodiscard]] bool has_zookeeper() const { return has_zookeeper_; }
+  // Whether it belongs to the run's fuzzers. Reports and most counts leave that out.
+  [[nodiscard]] bool is_fuzzed(std::string_view topic) const;
+  [[nodiscard]] bool is_fuzzed(GroupRef group) const;
   // The ISR has one member, which without an ELR stays in it whatever it loses.
   [[nodiscard]] bool last_standing(const PartitionState& partition) const;
   [[nodiscard]] const cluster::Controllers& controllers() const { return controllers_; }
@@ -496,6 +500,7 @@ class ClusterState {
   cluster::Controllers controllers_;
   bool has_elr_ = true;  // as the cluster is configured, even if the rule is off
   bool has_zookeeper_ = false;
+  bool has_fuzzers_ = false;
   Counts counts_;
   Sends sends_;
   GroupStates groups_;

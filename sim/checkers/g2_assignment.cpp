@@ -15,7 +15,6 @@
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
-#include "sim/fuzz/fuzzer.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
@@ -66,15 +65,6 @@ Readers readers_of(const group::ConsumerGroup& group, const metadata::Image& ima
   return readers;
 }
 
-// The leader of such a classic group is a fuzzer, which assigns at random.
-bool is_fuzzed(const world::World& world, const std::string& group) {
-  if (!group.starts_with(fuzz::kOwnPrefix)) return false;
-  for (std::uint32_t i = 0; i < world.size(); ++i) {
-    if (dynamic_cast<const fuzz::Fuzzer*>(world.application(NodeIndex(i))) != nullptr) return true;
-  }
-  return false;
-}
-
 // Property G2, read from the coordinator. In a stable group no partition has two owners, and each
 // owner subscribes to it. That each has one, and that members have equally many, is so when the
 // rebalances that follow each other (KIP-429) are over, and the leader has heard of new partitions.
@@ -89,7 +79,7 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
       if (image == nullptr) continue;
       for (const auto& [id, group] : one.shard.groups()) {
         if (group.state() != group::Group::State::kStable || !group.is_of_consumers()) continue;
-        if (is_fuzzed(world, id)) continue;
+        if (state.is_fuzzed(group_ref(id))) continue;  // its leader assigns at random
         if (auto readers = readers_of(group)) {
           check_group(state, world, moment, one.node, *std::move(readers), findings);
         }

@@ -11,8 +11,10 @@
 #include "engine/log/paths.hpp"
 #include "engine/protocol/control.hpp"
 #include "engine/protocol/records.hpp"
+#include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/client_view.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/workload/application.hpp"
@@ -94,15 +96,19 @@ Offset committed_in(const ClusterState& state, NodeIndex node, const log::Log& l
 class Compaction final : public CheckerOf<Compaction> {
  public:
   [[nodiscard]] Property property() const override { return kCompaction; }
-  [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::SegmentCompacted>(); }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::SegmentCompacted, note::MetadataApplied>();
+  }
   void on_note(const ClusterState&, const ClusterState::At&, const Note& note, Findings&) override {
-    compacted_.push_back(note.get<note::SegmentCompacted>());
+    if (const auto* compacted = note.get_if<note::SegmentCompacted>())
+      compacted_.push_back(*compacted);
   }
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
             Findings& findings) override {
+    if (const server::ServerNode* server = server_at(world, at.node)) follow_configs(*server, at);
     for (const note::SegmentCompacted& one : std::exchange(compacted_, {})) {
       const log::Log* log = log_of(world, at.node, one.partition);
-      if (log != nullptr) compare(state, world.files(at.node), *log, one, at, findings);
+      if (log != nullptr) compare(state, world, *log, one, at, findings);
     }
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
@@ -129,6 +135,31 @@ class Compaction final : public CheckerOf<Compaction> {
     std::map<PartitionRef, Offset> reached;
   };
 
+  // A broker's metadata, and the images with earlier configs, by when they were replaced.
+  struct Configs {
+    metadata::ImageRef current;
+    std::vector<std::pair<Instant, metadata::ImageRef>> replaced;
+  };
+
+  void follow_configs(const server::ServerNode& server, const ClusterState::At& at) {
+    const metadata::ImageRef image = server.image();
+    if (image == nullptr) return;
+    Configs& configs = configs_[at.node];
+    if (configs.current != nullptr && !configs.current->configs().same_object(image->configs()))
+      configs.replaced.emplace_back(at.time, configs.current);
+    configs.current = image;
+  }
+  // The config may change during a pass. The cleaner uses it whenever it reads a tombstone.
+  std::int64_t least_retention_ms(const server::ServerNode& server, const log::Log& log,
+                                  const std::string& topic, NodeIndex node, Instant since) {
+    std::int64_t least = log.identity().config->delete_retention_ms;
+    for (const auto& [until, image] : configs_[node].replaced) {
+      if (until < since) continue;
+      const TopicConfig config = image->topic_config(server.setup()->config.topic_defaults, topic);
+      least = std::min(least, config.delete_retention_ms);
+    }
+    return least;
+  }
   void remember_versions(PartitionRef partition, const KeptRecords& records) {
     for (const auto& [offset, record] : records) {
       if (!record.key) continue;
@@ -175,8 +206,9 @@ class Compaction final : public CheckerOf<Compaction> {
     }
   }
 
-  void compare(const ClusterState& state, const world::FileSystem& files, const log::Log& log,
+  void compare(const ClusterState& state, const world::World& world, const log::Log& log,
                const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings) {
+    const world::FileSystem& files = world.files(at.node);
     const std::string& directory = log.identity().directory;
     KeptRecords before, later, after;
     KeptMarkers markers;
@@ -202,9 +234,10 @@ class Compaction final : public CheckerOf<Compaction> {
       }
     }
     remember_versions(one.partition, before);
-    const std::int64_t retention_ms = log.identity().config->delete_retention_ms;
     // KIP-534: a tombstone's time runs from the start of the pass that met it.
     const Instant began = at.time - (at.clocks.monotonic - log.compaction_began());
+    const std::int64_t retention_ms = least_retention_ms(
+        *server_at(world, at.node), log, state.find(one.partition)->promise.name, at.node, began);
     for (const auto& [offset, record] : after) {
       const auto old = before.find(offset);
       if (old == before.end() || old->second != record) {
@@ -361,6 +394,7 @@ class Compaction final : public CheckerOf<Compaction> {
     std::int64_t retention_ms = 0;
   };
   std::map<std::pair<PartitionRef, Offset>, Met> met_;
+  std::map<NodeIndex, Configs> configs_;
 };
 
 }  // namespace

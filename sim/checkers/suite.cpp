@@ -15,6 +15,7 @@
 #include "sim/checkers/catalogue.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
+#include "sim/fuzz/fuzzer.hpp"
 
 namespace logarium::checkers {
 
@@ -62,6 +63,7 @@ void Suite::start(const world::World& world) {
   for (auto i = static_cast<std::uint32_t>(state_.nodes().size()); i < world.size(); ++i) {
     const world::NodeIndex node(i);
     state_.add_node(node, world.node_id(node), world.kind(node));
+    if (dynamic_cast<const fuzz::Fuzzer*>(world.application(node)) != nullptr) state_.add_fuzzer();
   }
 }
 

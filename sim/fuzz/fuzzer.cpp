@@ -4,6 +4,7 @@
 
 #include "engine/base/state_visitor.hpp"
 #include "engine/client/command.hpp"
+#include "sim/fuzz/names.hpp"
 #include "sim/fuzz/request_writer.hpp"
 
 namespace logarium::fuzz {

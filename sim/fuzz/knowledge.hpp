@@ -15,12 +15,6 @@
 
 namespace logarium::fuzz {
 
-// A fuzzer changes only topics, groups and transactional ids with this prefix.
-inline constexpr std::string_view kOwnPrefix = "fuzz-";
-
-// All groups that it changes, with the odd names of values.cpp.
-inline constexpr const char* kOwnGroups[] = {"fuzz-1", "fuzz-2", "fuzz-3", "fuzz-none", ""};
-
 inline constexpr std::int32_t kRecordsPerBatch = 2;
 
 // What a series of requests is about.

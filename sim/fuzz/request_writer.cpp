@@ -9,6 +9,7 @@
 #include "engine/protocol/field_visitor.hpp"
 #include "engine/protocol/float64.hpp"
 #include "sim/fuzz/batches.hpp"
+#include "sim/fuzz/names.hpp"
 #include "sim/fuzz/values.hpp"
 
 namespace logarium::fuzz {
@@ -211,10 +212,6 @@ MessageRef write_request(const RequestWish& wish, Random& random) {
   RequestWriter writer(wish, random);
   request->fill(writer, wish.version);
   return request;
-}
-
-std::string own_name(Random& random) {
-  return std::string(kOwnPrefix) + std::to_string(random.between(1, 3));
 }
 
 }  // namespace logarium::fuzz

@@ -24,7 +24,4 @@ struct RequestWish {
 
 [[nodiscard]] MessageRef write_request(const RequestWish& wish, Random& random);
 
-// One of the few names that all fuzzers share, so that they meet.
-[[nodiscard]] std::string own_name(Random& random);
-
 }  // namespace logarium::fuzz

@@ -1,5 +1,7 @@
 #include "sim/fuzz/values.hpp"
 
+#include "sim/fuzz/names.hpp"
+
 namespace logarium::fuzz {
 namespace {
 
@@ -12,7 +14,7 @@ struct FieldRow {
 
 // No odd name of a topic, a group or a transactional id may be valid and belong to a scenario.
 constexpr Choices kTopicName{"$topic", "|.|..|fuzz/a|fuzz-none|fuzz-A_b|fuzz-A.b|$long|$any name"};
-constexpr Choices kGroupName{"$group", "|fuzz-none|$any name"};
+constexpr Choices kGroupName{"$group", kOddGroups};
 
 constexpr FieldRow kValues[] = {
     // Names that are no topic's.

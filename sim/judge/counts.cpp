@@ -16,7 +16,6 @@
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/fuzz/fuzzer.hpp"
-#include "sim/judge/fuzzed.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -264,7 +263,7 @@ void Counter::add_partitions(const Filter& filter, Counts& out) const {
   for (const checkers::PartitionState& partition : run_.suite().state().partitions()) {
     const std::string& topic = partition.promise.name;
     if (filter.topic.empty() ? metadata::is_internal(topic) : filter.topic != topic) continue;
-    if (is_fuzzed_topic(run_, topic)) continue;
+    if (run_.suite().state().is_fuzzed(topic)) continue;
     out["leader changes"] += partition.leader_changes;
     out["isr changes"] += partition.isr_changes;
   }
@@ -274,7 +273,7 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
   const checkers::ClusterState& state = run_.suite().state();
   const Instant now = run_.world().now();
   const auto wanted = [&](GroupRef ref) {
-    return filter.group.empty() ? !is_fuzzed_group(run_, ref) : group_ref(filter.group) == ref;
+    return filter.group.empty() ? !state.is_fuzzed(ref) : group_ref(filter.group) == ref;
   };
   Duration any_time, longest;
   for (const auto& [ref, group] : run_.group_costs().groups()) {
@@ -294,7 +293,7 @@ void Counter::add_groups(const Filter& filter, Counts& out) const {
   out["time without owner"] = any_time.whole_ms();
   for (const auto& [ref, lag] : lags_of(state, run_.history(), filter.group)) {
     const std::string topic(topic_of(ref.topic));
-    if (has_topic(filter, topic) && !is_fuzzed_topic(run_, topic)) out["lag"] += lag;
+    if (has_topic(filter, topic) && !state.is_fuzzed(topic)) out["lag"] += lag;
   }
   std::set<PartitionRef> homes;
   for (const checkers::GroupState& group : state.groups().all()) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "engine/base/note_group.hpp"
-#include "sim/judge/fuzzed.hpp"
 #include "sim/judge/values_read.hpp"
 #include "sim/observers/note_word.hpp"
 #include "sim/run/run.hpp"
@@ -97,7 +96,7 @@ std::vector<GroupReport> group_reports(const Run& run, const ValuesRead& values)
   const auto lags = run.group_costs().greatest_lags(run.suite().state(), run.history());
   std::vector<GroupReport> out;
   for (const auto& [ref, group] : run.group_costs().groups()) {
-    if (is_fuzzed_group(run, ref)) continue;
+    if (run.suite().state().is_fuzzed(ref)) continue;
     GroupReport& report = out.emplace_back(teller.report(ref, group, lags.at(ref)));
     for (const ValuesRead::Repeated& one : values.repeated) {
       if (run.history().readers()[one.reader].group == report.group) report.repeated += one.records;

@@ -7,8 +7,6 @@
 #include <map>
 #include <string>
 
-#include "sim/judge/fuzzed.hpp"
-
 namespace logarium::run {
 namespace {
 
@@ -85,7 +83,7 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
   }
   for (Milestones::Entry entry : run.milestones().entries()) {
     const auto fuzzed = [&](PartitionRef ref) {
-      return is_fuzzed_topic(run, topic_name(outcome, ref.topic));
+      return run.suite().state().is_fuzzed(topic_name(outcome, ref.topic));
     };
     if (std::erase_if(entry.partitions, fuzzed) > 0 && entry.partitions.empty()) continue;
     out.push_back({entry.at, text_of(entry, run, outcome)});

@@ -12,6 +12,7 @@
 #include "sim/checkers/names.hpp"
 #include "sim/judge/finding_names.hpp"
 #include "sim/judge/idle_faults.hpp"
+#include "sim/judge/sampled.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/notices.hpp"
@@ -189,6 +190,12 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
   add_slow_replication(outcome);
+  if (const Duration stall = unseen_read_stall(outcome); stall > outcome.impact.longest_unread) {
+    outcome.remarks.push_back(
+        fmt::format("the exact run may have read stalls of up to {} s that this sample lacks: a "
+                    "single record that is committed as its broker stops answering causes one",
+                    in_seconds(stall, 1)));
+  }
   if (evidence.real_clients && evidence.clients.empty())
     add_unseen_sends(outcome, run.plan().model.expect);
   for (const Impact::UnseenRead& one : outcome.impact.unfetched) {

@@ -26,13 +26,16 @@ std::int64_t records_margin(std::int64_t seen, std::int64_t factor) {
 }
 
 // A tenth and half a second beyond the resolution, in the count's unit.
-std::int64_t wait_margin(const scenario::Model& model, const scenario::CountName& name,
-                         std::int64_t seen, std::int64_t faults) {
+std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
+                         const scenario::CountName& name, std::int64_t seen, std::int64_t faults) {
   const std::int64_t spacing = scenario::resolution_of(model, name.topic).spacing.whole_ms();
   std::int64_t ms = 500 + spacing;
   // In a total each fault's wait may be too short, and then so short that it is left out.
   if (name.count->unit == scenario::Count::kSeconds)
     ms = std::max(ms, faults * (spacing + std::min<std::int64_t>(2 * spacing, 1000)));
+  if (name.count->has(scenario::Count::kAfterReadWaits) &&
+      !name.count->has(scenario::Count::kAfterWriteWaits))
+    ms += unseen_read_stall(outcome).whole_ms();
   if (name.count->name.starts_with("partition-seconds")) {
     std::int64_t partitions = 0;
     for (const scenario::Topic& topic : model.topics) {
@@ -76,6 +79,21 @@ std::string_view bottleneck_of(const Outcome& outcome) {
 }
 
 }  // namespace
+
+Duration unseen_read_stall(const Outcome& outcome) {
+  const auto unanswered = [](const Impact::Reason& reason) {
+    const Why why = reason.cause.why;
+    return why == Why::kSilentBroker || why == Why::kPartitioned || why == Why::kDeadConnection ||
+           why == Why::kRetransmission;
+  };
+  Duration longest;
+  if (outcome.sample == 1 || outcome.records.consumers.empty()) return longest;
+  for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
+    if (std::ranges::any_of(wait.reasons, unanswered))
+      longest = std::max(longest, wait.longest().to - wait.longest().from);
+  }
+  return longest;
+}
 
 void weigh_records(Outcome& outcome) {
   const std::int64_t factor = outcome.sample;
@@ -134,10 +152,10 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
   } else if (count.has(Count::kOfRequests) && !reached) {
     why = "a sampled run has fewer requests and batches";
   } else if (count.has(Count::kOfRecords | Count::kOfWaits) && !happened) {
-    const std::int64_t margin =
-        count.has(Count::kOfRecords)
-            ? records_margin(seen, outcome.sample)
-            : wait_margin(model, parsed, seen, seen <= limit ? outcome.counts.at("faults") : 0);
+    const std::int64_t margin = count.has(Count::kOfRecords)
+                                    ? records_margin(seen, outcome.sample)
+                                    : wait_margin(outcome, model, parsed, seen,
+                                                  seen <= limit ? outcome.counts.at("faults") : 0);
     const std::string_view unit = count.unit == Count::kMilliseconds ? " ms" : "";
     if (std::abs(seen - limit) < margin) {
       why = fmt::format("the sample gives {0}{2}, which may be {1}{2} off", seen, margin, unit);

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "engine/base/note_host.hpp"
-#include "sim/fuzz/knowledge.hpp"
 #include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::scenario {
@@ -46,9 +45,8 @@ Budget::Budget(const Plan& plan)
     : keeps_(plan.model.budget == BudgetKind::kKeep),
       has_elr_(plan.model.cluster.elr && !plan.model.cluster.has_zookeeper()) {
   const std::int64_t otherwise = min_isr_of(plan.model.cluster.config, 1);
-  // One entry stands for all topics that fuzzers bring about. They may set the config to 2.
-  if (plan.model.fuzzers > 0)
-    min_isr_[std::string(fuzz::kOwnPrefix)] = std::min<std::int64_t>(otherwise, 2);
+  // Fuzzers may set the config to 2.
+  undeclared_min_isr_ = plan.model.fuzzers > 0 ? std::min<std::int64_t>(otherwise, 2) : otherwise;
   for (const Topic& topic : plan.model.topics) {
     min_isr_[topic.name] = min_isr_of(topic.config, otherwise);
   }
@@ -65,9 +63,8 @@ Budget::Budget(const Plan& plan)
   for (const Fault& fault : plan.model.faults) {
     const auto* change = fault.action.as<faults::ChangeConfig>();
     if (change == nullptr) continue;
-    const auto topic = min_isr_.find(change->topic);
-    if (topic == min_isr_.end()) continue;
-    topic->second = std::min(topic->second, min_isr_of(change->config, topic->second));
+    std::int64_t& least = min_isr_.try_emplace(change->topic, undeclared_min_isr_).first->second;
+    least = std::min(least, min_isr_of(change->config, least));
   }
 }
 
@@ -75,10 +72,10 @@ Budget::Budget(const Plan& plan)
 std::int64_t Budget::min_isr(PartitionRef partition, std::size_t replicas,
                              const Watch& watch) const {
   const std::string* name = watch.name_of(partition.topic);
-  auto found = name == nullptr ? min_isr_.end() : min_isr_.find(*name);
-  if (found == min_isr_.end()) found = min_isr_.find(std::string(fuzz::kOwnPrefix));
-  if (found == min_isr_.end()) return 1;
-  return std::min(found->second, static_cast<std::int64_t>(replicas));
+  if (name == nullptr) return 1;
+  const auto found = min_isr_.find(*name);
+  return std::min(found == min_isr_.end() ? undeclared_min_isr_ : found->second,
+                  static_cast<std::int64_t>(replicas));
 }
 
 bool Budget::allows_replicas_of(const Action& action, const Watch& watch) const {

@@ -93,7 +93,8 @@ class Budget {
 
   bool keeps_, has_elr_;
   std::map<std::string, std::int64_t> min_isr_;
-  Copies copies_;  // that are lost or distrusted
+  std::int64_t undeclared_min_isr_ = 1;  // of topics that clients or brokers create
+  Copies copies_;                        // that are lost or distrusted
   std::map<NodeId, Broker> brokers_;
   Voters voters_;
 };

@@ -9,7 +9,7 @@
 #include "engine/base/note.hpp"
 #include "engine/config/client_config.hpp"
 #include "engine/config/definition.hpp"
-#include "sim/fuzz/knowledge.hpp"
+#include "sim/fuzz/names.hpp"
 #include "sim/scenario/binding.hpp"
 #include "sim/scenario/check_expect.hpp"
 #include "sim/scenario/check_faults.hpp"

@@ -186,6 +186,25 @@ class Sampling(unittest.TestCase):
                 reasons = self.outcome(scenario(faults=CRASH, expect=expect), 100, code)['reasons']
                 self.assertEqual('not judged' in str(reasons), code == INCONCLUSIVE)
 
+    def test_a_read_stall_that_one_record_causes_passes_no_limit(self):
+        def silent(fault, limit):
+            keyed = {'count': 2, 'rate': '1000/s', 'value size': '100B',
+                     'keys': {'uniform': [0, 1000]}}
+            return scenario(keyed, {'count': 3}, cluster={'brokers': 4}, phases=[{'chaos': '40s'}],
+                            topics=[{'name': 't', 'partitions': 12}],
+                            faults=[{'at': '10s', **fault}],
+                            expect={'at most': {'seconds without reads': limit}})
+
+        cut = {'cut': {'from': 'broker(1)', 'to': 'clients'}, 'for': '8s'}
+        for fault in ({'power loss': 'broker(1)'}, {'pause': 'broker(1)', 'for': '14s'}, cut):
+            exact = (self.program(silent(fault, 4), '--seed', seed).returncode for seed in range(20))
+            self.assertIn(FAILED, exact, fault)
+            done = self.program(silent(fault, 4), '--sample', 50, code=INCONCLUSIVE)
+            self.assertIn('the exact run may have read stalls of up to', done.stdout)
+            self.program(silent(fault, 40), '--sample', 50, code=0)
+        done = self.program(silent({'restart': 'broker(1)'}, 4), '--sample', 50, code=0)
+        self.assertNotIn('read stalls', done.stdout)
+
     def test_failures_that_sampling_causes_exceed_no_limit(self):
         model = {
             'name': 'overtaken',
