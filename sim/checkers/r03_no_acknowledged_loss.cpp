@@ -110,6 +110,9 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     const auto took = [&batch](const GhostCut& cut) { return holds(cut.lost, batch); };
     return holds(partition.ghost, batch) || std::ranges::any_of(partition.cuts, took);
   }
+  static bool explained_by_r4(const GhostCut& cut, const Acked& batch) {
+    return cut.judgement.explained && batch.base >= cut.from && holds(cut.lost, batch);
+  }
   static bool never_committed(const PartitionState& partition, const Acked& batch) {
     return batch.acks == 1 && !committed(partition, batch);
   }
@@ -132,6 +135,8 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
                       {batch.event, partition.ref, batch.base});
       return;
     }
+    const auto reported = [&batch](const GhostCut& cut) { return explained_by_r4(cut, batch); };
+    if (batch.acks == 1 && std::ranges::any_of(partition.cuts, reported)) return;
     const Offset next = batch.base + batch.records;
     ExplainedLoss loss{partition.ref, batch.base, next, moment.event,
                        moment.time,   {},         {},   batch.acks == 1};

@@ -427,20 +427,26 @@ void append_ranges(const protocol::Batch& batch, Offset from, Offset next,
 }
 
 // A silence counts unless another producer was acknowledged while this one was stuck already.
-std::vector<Period> without_any_ack(const Partition& partition, const Waiter& waiter, Instant now) {
-  std::vector<Period> out;
+Silences without_any_ack(const Partition& partition, const Waiter& waiter, Instant now) {
+  Silences out;
   for (const Period& wait : waiter.gaps(now)) {
     const auto add = [&](const Period& silence) {
       const Period both{std::max(silence.from, wait.from), std::min(silence.to, wait.to),
                         wait.open && silence.to >= wait.to};
-      if (silence.from <= wait.from + kStall && both.length() > kStall) out.push_back(both);
+      if (silence.from > wait.from + kStall || silence.length() <= kStall) return;
+      if (both.length() > kStall) {
+        out.outages.push_back(both);
+      } else if (both.to > both.from) {
+        out.shorter = out.shorter + both.length();
+      }
     };
     auto silence = std::partition_point(partition.silences.begin(), partition.silences.end(),
                                         [&wait](const Period& one) { return one.to <= wait.from; });
     for (; silence != partition.silences.end() && silence->from < wait.to; ++silence) add(*silence);
     add({partition.acked, now});
   }
-  return joined(std::move(out));
+  out.outages = joined(std::move(out.outages));
+  return out;
 }
 
 }  // namespace logarium::history

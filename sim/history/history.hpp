@@ -348,7 +348,11 @@ class History {
 void append_ranges(const protocol::Batch& batch, Offset from, Offset next, std::vector<Range>& out);
 
 // When the producer could not write and nobody else did either.
-[[nodiscard]] std::vector<Period> without_any_ack(const Partition& partition, const Waiter& waiter,
-                                                  Instant now);
+struct Silences {
+  std::vector<Period> outages;  // longer than kStall
+  Duration shorter;             // where it waited only for the start or the end of a long silence
+};
+[[nodiscard]] Silences without_any_ack(const Partition& partition, const Waiter& waiter,
+                                       Instant now);
 
 }  // namespace logarium::history

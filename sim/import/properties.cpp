@@ -37,6 +37,15 @@ void override_configs(Properties& known, const Properties& given, Notes& notes) 
   }
 }
 
+// Files that were joined have one each.
+std::string without_byte_order_marks(std::string_view text) {
+  constexpr std::string_view kMark = "\n\xef\xbb\xbf";
+  std::string out(text);
+  for (std::size_t at = out.find(kMark); at != std::string::npos; at = out.find(kMark, at))
+    out.erase(at + 1, kMark.size() - 1);
+  return out;
+}
+
 void add_controller(const Properties& given, Facts& facts) {
   Properties usable = usable_configs(ConfigKind::kServer, given, facts.notes);
   std::erase_if(usable, [&facts](const auto& config) {
@@ -126,7 +135,13 @@ void take_zookeeper(Properties& given, Facts& facts) {
 }
 
 Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
-  Properties given = properties_in(live::parse_properties(text));
+  Properties given;
+  for (const live::PropertyLine& entry : live::parse_properties(without_byte_order_marks(text))) {
+    // Any other name may be a part of a secret.
+    if (scenario::is_of_servers(entry.name))
+      override_configs(given, {{entry.name, entry.value}}, facts.notes);
+    given[entry.name] = entry.value;
+  }
   const auto of_servers = [](const auto& config) {
     return scenario::is_of_servers(config.first) &&
            !scenario::has_config(ConfigKind::kProducer, config.first);

@@ -54,7 +54,7 @@ Duration lag_drain_time(const Run& run) {
                 subscribed_topics(run.world(), run.driver(), {node}).contains(topic));
       };
       if (reader.joins && reading.waiting && std::ranges::none_of(reader.clients, runs))
-        return run.driver().plan().quiesce_within;
+        return run.driver().quiesce_within();
     }
   }
   return std::max(*healed, run.rest().lagging_until()) - *healed;

@@ -400,7 +400,9 @@ class ImpactFinder {
         for (const Period& part : without(holds_back, party, period))
           wait.alone = wait.alone + part.length();
       }
-      for (const Period& period : history::without_any_ack(partition, waiter, now_)) {
+      const history::Silences silences = history::without_any_ack(partition, waiter, now_);
+      wait.alone = wait.alone - silences.shorter;
+      for (const Period& period : silences.outages) {
         for (const Period& part : without(no_outage, party, period)) {
           wait.alone = wait.alone - part.length();
           outages.emplace_back(part, party);

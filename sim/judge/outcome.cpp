@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "engine/base/printable.hpp"
 #include "sim/judge/refusals.hpp"
@@ -93,13 +94,28 @@ std::string with_topic_names(std::string text, const std::map<Uuid, std::string>
   return text;
 }
 
+namespace {
+
+// That of lost metadata, from which all else follows, or the one that explains the most records.
+const std::string& main_explanation(const Outcome& outcome) {
+  std::map<std::string_view, std::int64_t> records;
+  for (const checkers::ExplainedLoss& loss : outcome.explained)
+    records[loss.explanation] += loss.next - loss.base;
+  const auto weight = [&records](const checkers::ExplainedLoss& loss) {
+    return std::pair(loss.partition == kMetadataPartition, records[loss.explanation]);
+  };
+  return std::ranges::max_element(outcome.explained, {}, weight)->explanation;
+}
+
+}  // namespace
+
 Reason reason_of(const Outcome& outcome) {
   if (!outcome.violations.empty()) {
     const checkers::Violation& first = outcome.violations.front();
     return {std::string(first.property.id), first.explanation};
   }
   if (!outcome.reasons.empty()) return outcome.reasons.front();
-  if (!outcome.explained.empty()) return {"explained loss", outcome.explained.front().explanation};
+  if (!outcome.explained.empty()) return {"explained loss", main_explanation(outcome)};
   if (!outcome.unavailable.empty()) {
     return {"explained unavailability", outcome.unavailable.front().explanation};
   }

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <initializer_list>
 
+#include "sim/checkers/properties.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/sample.hpp"
 
@@ -72,6 +73,10 @@ std::string_view bottleneck_of(const Outcome& outcome) {
   };
   if (had("disk slow") || std::ranges::any_of(outcome.impact.unacknowledged, slow))
     return "a disk was slow";
+  const auto compacted = [](const checkers::PropertyResult& one) {
+    return one.id == checkers::kCompaction.id && one.tally.checked > 0;
+  };
+  if (std::ranges::any_of(outcome.properties, compacted)) return "a log was compacted";
   if (had("disk full")) return "a disk was full";
   if (had("loss") || had("filter") || had("connection reset")) return "messages were lost";
   if (had("delay") || had("bandwidth")) return "a link was slow";
@@ -143,7 +148,8 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
     why = "a batch stayed out of sequence, which a sample overstates";
   } else if (const std::string_view bottleneck = bottleneck_of(outcome);
              !bottleneck.empty() &&
-             (count.has(Count::kOfWaits) || (count.has(Count::kOfRecords) && !happened))) {
+             (count.has(Count::kOfWaits) ||
+              (count.has(Count::kOfRecords | Count::kOfRequests) && !happened))) {
     why = fmt::format("{}, and a sample has other batches than the exact run", bottleneck);
   } else if (const std::string_view tight = scenario::tight_setting(model);
              !tight.empty() && count.has(Count::kOfWaits | Count::kOfRecords) &&

@@ -149,9 +149,13 @@ std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex 
     return std::nullopt;
   }
   // A copier does not poll while it waits for its producer.
-  if (std::ranges::count(clues_.stalled, member) > 0 &&
-      member_application(member)->transaction_history()->calling()) {
-    const Cause work = of_producer(member, nullptr);
+  if (std::ranges::count(clues_.stalled, member) > 0) {
+    // It joins only once its producer has been initialised.
+    const bool never_joined = scene_.state.groups().group_of(member) == nullptr;
+    const Cause work = member_application(member)->transaction_history()->calling()
+                           ? of_producer(member, nullptr)
+                       : never_joined ? of_transaction(member)
+                                      : Cause{};
     if (work.why != Why::kUnknown) return in_step(work, Cause::Step::kTransaction);
   }
   client::Blocker blocker = library(member)->read_blocker({}, scene_.world.clock(member).monotonic);

@@ -40,6 +40,7 @@ struct Topic {
   Number replication_factor = Number::constant(3);
   std::vector<std::vector<std::int64_t>> assignment;  // brokers of each partition; empty: placed
   ConfigMap config;
+  bool implied = false;  // an internal topic that the file does not list
   void fields(Visitor& v);
 };
 

@@ -73,7 +73,7 @@ void Driver::start(world::World& world) {
 
 std::optional<Instant> Driver::deadline() const {
   if (!ready_at_) return std::nullopt;
-  return *ready_at_ + plan_->chaos + plan_->quiesce_within;
+  return *ready_at_ + plan_->chaos + quiesce_within();
 }
 
 bool Driver::step(world::World& world) {
@@ -127,11 +127,9 @@ void Driver::give_deferred(world::World& world) {
 
 void Driver::prolong(Duration by) {
   ENSURE(stage_ == Stage::kOver && healed_at_);
-  Plan longer = *plan_;
-  longer.quiesce_within = longer.quiesce_within + by;
-  plan_ = std::make_shared<const Plan>(std::move(longer));
+  prolonged_ = prolonged_ + by;
   stage_ = Stage::kQuiesce;
-  plan_for(*healed_at_ + plan_->quiesce_within, Deadline{});
+  plan_for(*healed_at_ + quiesce_within(), Deadline{});
 }
 
 void Driver::check_ready(world::World& world) {

@@ -141,7 +141,10 @@ class Driver final : public world::Observer {
   [[nodiscard]] bool never_ready() const { return never_ready_; }
   [[nodiscard]] const Watch& watch() const { return watch_; }
   [[nodiscard]] const Roster& roster() const { return *roster_; }
+  // Steps leave it in place. Only add_faults() and expect() replace it.
   [[nodiscard]] const Plan& plan() const { return *plan_; }
+  // The plan's, with what prolong() has added.
+  [[nodiscard]] Duration quiesce_within() const { return plan_->quiesce_within + prolonged_; }
   [[nodiscard]] Situation situation() const { return {*roster_, watch_, labels_, away_}; }
   // By the plan's faults.
   [[nodiscard]] const std::vector<FaultOutcome>& outcomes() const { return outcomes_; }
@@ -232,6 +235,7 @@ class Driver final : public world::Observer {
   Budget budget_;
   NoteSet heeded_;  // notes that are more than counted
   Stage stage_ = Stage::kStarting;
+  Duration prolonged_;
   std::optional<Instant> ready_at_;
   std::optional<Instant> healed_at_;
   std::string failure_;

@@ -282,7 +282,7 @@ void Driver::heal(world::World& world) {
   }
   running_.clear();
   healed_at_ = world.now();
-  plan_for(world.now() + plan_->quiesce_within, Deadline{});
+  plan_for(world.now() + quiesce_within(), Deadline{});
 }
 
 void Driver::heal_quorum(world::World& world) {

@@ -31,6 +31,7 @@ Topic& internal_topic(Model& model, const InternalTopic& usual) {
   if (topic == model.topics.end()) {
     topic = model.topics.emplace(topic);
     topic->name = usual.name;
+    topic->implied = true;
     topic->partitions = Number::constant(number("num.partitions", usual.partitions));
     topic->replication_factor = Number::constant(
         number("replication.factor", std::min(usual.replicas, model.cluster.brokers.value())));

@@ -311,8 +311,8 @@ void Client::fields_of(int which, Visitor& v) {
   v.object({"processing", "Time that a member takes to process the records of a poll."},
            bound(processing));
   v.word({"from",
-          "Start position; in a group, it applies if there is no committed offset, and "
-          "auto.offset.reset overrides it."},
+          "Start position; in a group, it is the default of auto.offset.reset, which also applies "
+          "to an offset that is out of range."},
          words(from, kFromWords));
   v.number({"count", "Number of clients; each reads all of `assign`, or is a member of `group`."},
            count, {Unit::kCount, 1, 1000});

@@ -10,12 +10,15 @@
 #include <set>
 
 #include "engine/base/printable.hpp"
+#include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/group/coordinator.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
+#include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/selections.hpp"
 #include "sim/scenario/servers.hpp"
@@ -80,6 +83,35 @@ void add_fetch_wait(const Cluster& cluster, std::vector<std::string>& out) {
     out.push_back(
         fmt::format("Apache Kafka does not start with replica.fetch.wait.max.ms={} above {}={}",
                     *wait, name, *limit));
+  }
+}
+
+void add_capped_offsets_topic(const Model& model, std::vector<std::string>& out) {
+  const std::string name = "offsets.topic.replication.factor";
+  const std::int64_t usual = BrokerConfig().offsets_topic_replication_factor;
+  const auto listed = [](const Topic& topic) {
+    return topic.name == group::kOffsetsTopic && !topic.implied;
+  };
+  if (!has_groups(model) || model.cluster.brokers.least() >= usual ||
+      model.cluster.config.contains(name) || std::ranges::any_of(model.topics, listed))
+    return;
+  out.push_back(
+      fmt::format("{} is lowered to the number of brokers; with its default of {}, Apache Kafka "
+                  "gives groups no coordinator",
+                  name, usual));
+}
+
+void add_configs_of_controllers(const Cluster& cluster, std::vector<std::string>& out) {
+  if (cluster.has_zookeeper() || cluster.roles != RolesKind::kSeparate) return;
+  for (const BrokerOverride& one : cluster.per_broker) {
+    for (const auto& [name, value] : one.config) {
+      if (name == "broker.session.timeout.ms" || name == "auto.leader.rebalance.enable" ||
+          name.starts_with("leader.imbalance.") || name.starts_with("unclean.leader.")) {
+        out.push_back(
+            fmt::format("the controllers decide by {}, and do not get it from \"per broker\"",
+                        printable(name)));
+      }
+    }
   }
 }
 
@@ -243,6 +275,8 @@ std::vector<std::string> notices(const Model& model) {
   add_min_isr(model, out);
   add_session_timeout(model.cluster, out);
   add_fetch_wait(model.cluster, out);
+  add_capped_offsets_topic(model, out);
+  add_configs_of_controllers(model.cluster, out);
   add_cuts(model, out);
   add_empty_selections(model, out);
   add_uncounted(model, out);

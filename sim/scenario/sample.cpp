@@ -22,6 +22,8 @@ namespace {
 constexpr std::int64_t kBatchOverhead = 128;
 // Rounding to whole sampled records may change a number by a tenth at most.
 constexpr std::int64_t kRoundingShare = 10;
+// What disks and servers add to each way of an offset commit, generously.
+constexpr Duration kCommitWork = milliseconds(1);
 
 // The values that a config of the kind may have in a run, from its least to its greatest.
 std::vector<std::int64_t> values_of(const ConfigMap& config, ConfigKind kind,
@@ -129,36 +131,51 @@ double bytes_per_second(const Model& model, std::string_view topic = {}) {
   return out;
 }
 
-bool reaches_retention_bytes(const Model& model, double seconds) {
-  const auto reaches = [&](const ConfigMap& config, ConfigKind kind, const char* name,
-                           std::string_view topic) {
-    return std::ranges::any_of(values_of(config, kind, name), [&](std::int64_t limit) {
-      return limit >= 0 && static_cast<double>(limit) < bytes_per_second(model, topic) * seconds;
-    });
+// Whether a value of a topic's config passes the test, wherever the scenario sets it. The test also
+// gets the topic, which is empty if the value may be any topic's.
+template <class Test>
+bool any_topic_config(const Model& model, const std::string& name, const std::string& servers_name,
+                      const Test& test) {
+  const auto in = [&](const ConfigMap& config, ConfigKind kind, std::string_view topic) {
+    return std::ranges::any_of(
+        values_of(config, kind, kind == ConfigKind::kTopic ? name : servers_name),
+        [&](std::int64_t value) { return test(value, topic); });
   };
   const auto of_topic = [&](const Topic* topic) {
-    return topic->config.contains("retention.bytes")
-               ? reaches(topic->config, ConfigKind::kTopic, "retention.bytes", topic->name)
-               : reaches(model.cluster.config, ConfigKind::kServer, "log.retention.bytes",
-                         topic->name);
+    return topic->config.contains(name)
+               ? in(topic->config, ConfigKind::kTopic, topic->name)
+               : in(model.cluster.config, ConfigKind::kServer, topic->name);
   };
   const auto of_broker = [&](const BrokerOverride& one) {
-    return reaches(one.config, ConfigKind::kServer, "log.retention.bytes", {});
+    return one.config.contains(servers_name) && in(one.config, ConfigKind::kServer, {});
   };
   const auto of_fault = [&](const Fault& fault) {
     const auto* change = fault.action.as<faults::ChangeConfig>();
-    return change != nullptr && reaches(change->config, ConfigKind::kTopic, "retention.bytes", {});
+    return change != nullptr && change->config.contains(name) &&
+           in(change->config, ConfigKind::kTopic, {});
   };
   return std::ranges::any_of(all_topics(model), of_topic) ||
          std::ranges::any_of(model.cluster.per_broker, of_broker) ||
          std::ranges::any_of(model.faults, of_fault);
 }
 
+bool reaches_retention_bytes(const Model& model, double seconds) {
+  const auto reaches = [&](std::int64_t limit, std::string_view topic) {
+    return limit >= 0 && static_cast<double>(limit) < bytes_per_second(model, topic) * seconds;
+  };
+  return any_topic_config(model, "retention.bytes", "log.retention.bytes", reaches);
+}
+
+std::int64_t greatest_latency(const Model& model) {
+  std::int64_t latency = model.network.latency.greatest();
+  for (const Link& link : model.network.links) latency = std::max(latency, link.latency.greatest());
+  return latency;
+}
+
 // A broker handles a connection's requests one at a time, each with one batch per partition. A
 // request takes up to two round trips: the client's and the followers'.
 bool bound_by_round_trips(const Model& model) {
-  std::int64_t latency = model.network.latency.greatest();
-  for (const Link& link : model.network.links) latency = std::max(latency, link.latency.greatest());
+  const std::int64_t latency = greatest_latency(model);
   const std::map<std::string, std::int64_t> partitions = partitions_by_topic(model);
   return std::ranges::any_of(model.clients, [&](const Client& client) {
     if (client.kind != ClientKind::kProducer || !partitions.contains(client.topic)) return false;
@@ -167,6 +184,35 @@ bool bound_by_round_trips(const Model& model) {
                     values_of(client.config, ConfigKind::kProducer, "batch.size").at(0));
     return batching.per_second / batching.capacity * 4 * static_cast<double>(latency) > 1e9;
   });
+}
+
+// A synchronous commit takes two round trips for each poll, and a sampled poll has more records if
+// the factor does not divide max.poll.records.
+bool bound_by_commits(const Model& model) {
+  const auto latency = static_cast<double>(greatest_latency(model) + kCommitWork.ns);
+  return std::ranges::any_of(model.clients, [&](const Client& member) {
+    if (member.kind != ClientKind::kConsumer || member.commit == CommitKind::kAutomatic)
+      return false;
+    double per_second = 0;
+    for (const Client& one : model.clients) {
+      if (one.kind == ClientKind::kProducer && std::ranges::count(member.topics, one.topic) > 0)
+        per_second += static_cast<double>(one.rate.value()) / 3600;
+    }
+    const std::int64_t most =
+        values_of(member.config, ConfigKind::kConsumer, "max.poll.records").at(0);
+    return most % model.sample != 0 && per_second / static_cast<double>(most) * 4 * latency > 1e9;
+  });
+}
+
+// The producer of the exact run splits such batches and sends them again.
+bool has_oversized_batches(const Model& model) {
+  const auto exceeded = [&model](std::int64_t limit, std::string_view topic) {
+    return std::ranges::any_of(model.clients, [&](const Client& client) {
+      return client.kind == ClientKind::kProducer && (topic.empty() || client.topic == topic) &&
+             values_of(client.config, ConfigKind::kProducer, "batch.size").back() > limit;
+    });
+  };
+  return any_topic_config(model, "max.message.bytes", "message.max.bytes", exceeded);
 }
 
 }  // namespace
@@ -194,6 +240,8 @@ std::string_view tight_setting(const Model& model) {
   };
   if (narrow(model.network) || std::ranges::any_of(model.network.links, narrow))
     return "a link may have been saturated";
+  if (has_oversized_batches(model)) return "a batch may have exceeded max.message.bytes";
+  if (bound_by_commits(model)) return "commits may have limited a consumer";
   return bound_by_round_trips(model) ? "round trips may have limited a producer" : "";
 }
 

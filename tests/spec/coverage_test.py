@@ -40,6 +40,12 @@ class Coverage(unittest.TestCase):
     def write(self, scenario):
         (self.folder / "outage.json").write_text(json.dumps(scenario), encoding="utf-8")
 
+    def test_a_run_that_is_prolonged_has_its_coverage(self):
+        self.write({"name": "outage", "topics": [{"name": "t"}],
+                    "clients": [{"consumer": {"group": "g", "topics": "t"}}],
+                    "faults": [{"at": "2s", "power loss": "coordinator(g)"}]})
+        self.run_program("sweep", "outage.json", "--seeds", "1..10", "--jobs", "1", "--coverage")
+
     def run_program(self, *arguments, code=0):
         done = subprocess.run([PROGRAM, *arguments], cwd=self.folder, capture_output=True,
                               text=True, timeout=300, check=False)

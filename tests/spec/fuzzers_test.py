@@ -97,6 +97,23 @@ class Fuzzers(unittest.TestCase):
         result = fuzzed(budget='keep', faults=[fault])
         self.assertEqual((result['verdict'], result['counts']['faults']), ('pass', 1))
 
+    def test_a_group_with_such_a_name_is_judged_without_them(self):
+        result = fuzzed(fuzzers=0, clients=[producer(), member(group='fuzz-1')])
+        self.assertEqual([one['group'] for one in result['groups']], ['fuzz-1'])
+        self.assertGreater(result['properties']['G2']['checked'], 0)
+
+    def test_they_hide_no_violation(self):
+        proofs = {}
+        for path in sorted([*SCENARIOS.glob('properties/*.json'), *SCENARIOS.glob('rules/*.json')]):
+            scenario = json.loads(path.read_text())
+            proofs.setdefault(scenario.get('expect', {}).get('verdict'), scenario)
+        for wanted in 'A1', 'G2', 'G3', 'G8', 'G9', 'R16', 'R18':
+            scenario = {**proofs[f'fail: {wanted}'], 'fuzzers': 1, 'name': 'case'}
+            self.assertIn(wanted, {one['id'] for one in run(**scenario)['violations']})
+
+    def test_a_config_that_they_lower_during_a_compaction_counts(self):
+        printed('run', SCENARIOS / 'chaos/fuzzed-logs.json', '--seed', '157')
+
     def test_they_cannot_use_up_a_counted_fault(self):
         error = {'api': 'Produce', 'error': 'INVALID_RECORD', 'count': 3}
         done = call(['run'], {'fuzzers': 1, 'faults': [{'at': '1s', 'error code': error}]})

@@ -415,6 +415,13 @@ class Import(unittest.TestCase):
         self.assertIn('"my app" is my_app', self.notes)
         self.runs()
 
+    def test_joined_server_properties_are_noted(self):
+        for mark in '', '\ufeff':
+            joined = ''.join(f'{mark}node.id={id}\nbroker.rack=r{id}\n' for id in (40, 7))
+            cluster = self.imported(CLEAN, servers=[joined])['cluster']
+            self.assertEqual(cluster['per broker'], [{'broker': 7, 'rack': 'r7'}])
+            self.assertIn('the last one holds: node.id, broker.rack', self.notes)
+
     def test_server_properties_give_racks_controllers_and_configs(self):
         shared = (
             'process.roles=broker,controller\ncontroller.quorum.voters=40@n:9093\n'

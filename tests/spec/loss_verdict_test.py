@@ -3,7 +3,7 @@
 
 import unittest
 
-from verdict_test import Case, member, producer, reader_in, run
+from verdict_test import Case, call, member, producer, reader_in, run
 
 MIN_ISR, UNCLEAN = 'min.insync.replicas', 'unclean.leader.election.enable'
 TOPIC = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {MIN_ISR: 2}}
@@ -130,6 +130,29 @@ class Losses(Case):
         self.assertIn('2 replicas stopped uncleanly', loss['explanation'])
         self.assertIn('broker-2 had stopped while it registered', str(loss))
         self.assertNotIn('broker-3 lost power', str(loss))
+
+    def test_a_committed_record_with_acks_1_is_in_one_explained_loss(self):
+        result = run('--seed', '2', topics=[{'name': 't', 'config': {MIN_ISR: 2}}], duration='40s',
+                     clients=[producer(rate='10/s', records=100, config={'acks': 1})],
+                     faults=[{'at': '5s', 'for': '2s', 'power loss': 'follower(t-0)'},
+                             {'at': '6s', 'for': '2s', 'power loss': 'leader(t-0)'}])
+        committed, written = result['explained_losses']
+        self.assertIn('3 replicas lost data', committed['explanation'])
+        self.assertIn('acks=1', written['explanation'])
+        self.assertEqual(committed['records'] + written['records'], result['counts']['lost'])
+        self.assertEqual(result['counts']['explained losses'], result['counts']['lost'])
+
+    def test_a_sweep_names_the_cause_of_most_lost_records(self):
+        few = {'name': 'few', 'assignment': [[4]]}
+        scenario = {'cluster': {'brokers': 4}, 'topics': [few, TOPIC], 'disk': {'torn': False},
+                    'clients': [producer('few', rate='5/s'),
+                                producer(rate='100/s', start='2s', config={'acks': 1})],
+                    'faults': [{'at': '1s', 'for': '1s', 'power loss': 'broker(4)'}, *UNREPLICATED]}
+        first, *others = run(**scenario)['explained_losses']
+        self.assertNotIn('acks=1', first['explanation'])
+        self.assertLess(first['records'], sum(one['records'] for one in others))
+        self.assertIn('explained loss: acknowledged with acks=1',
+                      call(['sweep'], scenario, '--seeds', '1', '--jobs', '1').stdout)
 
 
 if __name__ == '__main__':

@@ -119,6 +119,15 @@ class Sampling(unittest.TestCase):
         def error(count):
             return [{'at': '1s', 'error code': {'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS',
                                                 'count': count}}]
+
+        def committing(most):
+            return {'consumer': {'commit': 'after processing',
+                                 'config': {'max.poll.records': most}}}
+
+        def compacted(roll):
+            return {'topic': {'cleanup.policy': 'compact', 'segment.ms': roll},
+                    'cluster': {'config': {'log.cleaner.backoff.ms': 1000}},
+                    'producer': {'keys': {'uniform': [0, 99]}}}
         for why, tight, loose in (
                 ('acks=0', {'producer': {'config': {'acks': 0}}, 'faults': quota},
                  {'faults': quota}),
@@ -128,6 +137,10 @@ class Sampling(unittest.TestCase):
                  {'topic': {'retention.bytes': 10**9}}),
                 ('saturated', {'network': {'bandwidth': '450KB/s'}},
                  {'network': {'bandwidth': '9MB/s'}}),
+                ('max.message.bytes', {'topic': {'max.message.bytes': 3000}},
+                 {'topic': {'max.message.bytes': 20000}}),
+                ('commits may', committing(1), committing(100)),
+                ('compacted', compacted('2s'), compacted('1h')),
                 ('round trips', {'network': {'latency': '30ms'}}, {'network': {'latency': '2ms'}})):
             with self.subTest(why):
                 expect = {'at most': {'longest unread': '10m'}}

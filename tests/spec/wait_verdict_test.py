@@ -235,5 +235,41 @@ class Settings(Case):
         self.assertEqual(report.count('partitions these nodes from each other'), 1)
 
 
+class Bystanders(Case):
+    def test_a_producer_that_waits_only_during_an_outage_is_not_stuck(self):
+        slow = producer(name='slow', rate='1/s', spacing='poisson',
+                        config={'delivery.timeout.ms': 2100, 'request.timeout.ms': 2000})
+        for seed in range(1, 9):
+            waits = run('--seed', str(seed), topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                        clients=[slow, producer(name='busy', rate='100/s')],
+                        faults=[{'at': '10s', 'crash': 'broker(1)', 'for': '12s'}])['availability']
+            end = waits['without_writes'][0]['stretches'][-1]['to_s']
+            for wait in waits['without_acks']:
+                self.assertEqual(wait['stuck'], wait['stretches'][-1]['to_s'] > end + 1, seed)
+
+    def test_a_copier_whose_producer_is_refused_causes_no_rebalance(self):
+        refused = copier(**{'producer config': {'transaction.timeout.ms': 3600000}})
+        result = run(topics=[{'name': 'in'}, {'name': 'out'}], clients=[producer('in'), refused],
+                     phases=[{'chaos': '10s'}, {'heal': 'all'}, {'quiesce': '5s'}])
+        cause = self.wait(result, 'without_reads', 14, 15, 'INVALID_TRANSACTION_TIMEOUT',
+                          'transaction.max.timeout.ms')
+        self.assertIn('INVALID_TRANSACTION_TIMEOUT', cause['text'])
+
+    def test_configs_that_kafka_treats_otherwise_are_named(self):
+        def remarks(cluster, *topics):
+            return str(run(cluster=cluster, clients=[producer(), member()], duration='12s',
+                           topics=[{'name': 't', 'replication.factor': 1}, *topics])['remarks'])
+
+        factor = 'offsets.topic.replication.factor'
+        self.assertIn(f'{factor} is lowered', remarks({'brokers': 2}))
+        self.assertNotIn(factor, remarks({'brokers': 3}))
+        self.assertNotIn(factor, remarks({'brokers': 2, 'config': {factor: 2}}))
+        self.assertNotIn(factor, remarks({'brokers': 2},
+                                         {'name': '__consumer_offsets', 'replication.factor': 2}))
+        own = {'per broker': [{'broker': 1, 'config': {'broker.session.timeout.ms': 6000}}]}
+        self.assertIn('the controllers decide by broker.session.timeout.ms', remarks(own))
+        self.assertNotIn('the controllers decide', remarks({**own, 'roles': 'combined'}))
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -73,7 +73,7 @@ TEST_CASE("a producer that waits while another is acknowledged causes no outage"
   history.acknowledged(1, kOrders, at_s(2), at_s(10));
   const Partition& partition = history.partitions().at(kOrders);
   CHECK(partition.waiters.at(1).periods(at_s(10)).size() == 1);
-  CHECK(without_any_ack(partition, partition.waiters.at(1), at_s(10)).empty());
+  CHECK(without_any_ack(partition, partition.waiters.at(1), at_s(10)).outages.empty());
 }
 
 TEST_CASE("a backlog knows how long its oldest record has waited, within a thousandth") {
