@@ -57,12 +57,17 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
       }
       const LogEntries& log = leader->entries;
       std::size_t next = 0;  // acknowledgements come nearly in the order of the log
+      // Equal batches may be acknowledged at one offset. With acks=1 each is an append of its own.
+      std::vector<bool> claimed(log.size());
       for (const Acked& batch : acked_[i]) {
         const bool guessed = next < log.size() && log[next].base == batch.base;
         const std::size_t at = guessed ? next : entry_at(log, batch.base);
         if (at < log.size()) {
           next = at + 1;
-          if (log[at].content == batch.content) continue;
+          if (log[at].content == batch.content && !(claimed[at] && batch.acks == 1)) {
+            claimed[at] = true;
+            continue;
+          }
         }
         judge_missing(state, partition, *leader, batch, moment, findings);
       }

@@ -59,6 +59,8 @@ class Matcher {
     if (write.outcome != Outcome::kAcked || write.base < Offset(0)) return false;
     const std::size_t entry = entry_from(write.base);
     if (entry == log_.stored.size() || log_.stored[entry].identity != write.identity) return false;
+    // Without idempotence each acknowledgement is for an append of its own.
+    if (owners_[entry] != nullptr && write.promise == Promise::kNone) return false;
     own(entry, write);
     guess_ = entry + 1;
     return true;

@@ -31,6 +31,8 @@ class Backlog {
   }
   [[nodiscard]] bool empty() const { return parts_.empty(); }
   void clear() { parts_.clear(); }
+  // REQUIRES: it is not empty.
+  [[nodiscard]] Instant since() const { return parts_.front().since; }
   // How long the oldest has waited.
   [[nodiscard]] Duration oldest(Instant now) const {
     return parts_.empty() ? Duration{} : now - parts_.front().since;

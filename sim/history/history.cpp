@@ -322,6 +322,9 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
   reading.next = std::max(reading.next, next);
   reading.backlog.keep(reading.next, partition.end);
   if (reading.next >= partition.end) reading.waiting.reset();
+  // It has not waited for markers and aborted records.
+  if (reading.waiting && !reading.backlog.empty())
+    reading.waiting = std::max(*reading.waiting, reading.backlog.since());
 }
 
 void History::committed(ReaderId reader, PartitionRef ref, Offset offset, bool by_tool) {

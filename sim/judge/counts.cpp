@@ -179,8 +179,8 @@ void Counter::add_values(const Filter& filter, Counts& out) const {
         has_topic(filter, one.topic) && has_reader(filter, run_.history().readers()[one.reader]);
     if (wanted) out["duplicates"] += one.records;
   }
-  for (const auto& [topic, records] : evidence_.duplicates) {
-    if (has_topic(filter, topic) && touches(filter, topic)) out["duplicates"] += records;
+  for (const Evidence::Duplicate& one : evidence_.duplicates) {
+    if (concerns(filter, one)) ++out["duplicates"];
   }
   for (const Copied& one : outcome_.copied) {
     if (!has_topic(filter, one.topic) || (!filter.group.empty() && filter.group != one.group))
@@ -547,6 +547,9 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     if (has_topic(name, one.sent.topic) && touches(name, one.sent.topic)) {
       margin += one.stored.possibly_stored_twice - one.sent.resent;
     }
+  }
+  for (const auto& [topic, records] : evidence_.uncompared) {
+    if (name.narrowed() && has_topic(name, topic) && touches(name, topic)) margin += records;
   }
   return margin;
 }

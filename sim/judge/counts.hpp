@@ -41,6 +41,7 @@ class Counter {
   [[nodiscard]] bool has_client(const Filter& filter, history::ClientId client) const;
   [[nodiscard]] bool has_reader(const Filter& filter, const history::Reader& reader) const;
   [[nodiscard]] bool touches(const Filter& filter, const std::string& topic) const;
+  [[nodiscard]] bool concerns(const Filter& filter, const Evidence::Duplicate& duplicate) const;
   [[nodiscard]] std::string topic_of(Uuid id) const;
   [[nodiscard]] Duration doubt_of_writes(const scenario::CountName& name) const;
   [[nodiscard]] Duration doubt_of_reads(const scenario::CountName& name) const;

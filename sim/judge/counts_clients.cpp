@@ -15,6 +15,19 @@ bool Counter::any_producer(const Filter& filter) const {
   });
 }
 
+// A duplicate counts for the client that wrote it, and for the readers that are to get it.
+bool Counter::concerns(const Filter& filter, const Evidence::Duplicate& duplicate) const {
+  const history::Partition& partition = run_.history().partitions().at(duplicate.partition);
+  if (!has_topic(filter, partition.topic)) return false;
+  if (filter.group.empty() && filter.client.empty()) return true;
+  if (filter.group.empty() && duplicate.writer && has_client(filter, *duplicate.writer))
+    return true;
+  return std::ranges::any_of(partition.readings, [&](const auto& one) {
+    return has_reader(filter, run_.history().readers()[one.first]) &&
+           one.second.start.value_or(Offset(0)) <= duplicate.offset;
+  });
+}
+
 // The readers of a group answer for each other.
 Evidence::HiddenMisses Counter::hidden_misses(const Filter& filter) const {
   const std::vector<history::Reader>& readers = run_.history().readers();

@@ -26,7 +26,15 @@ struct Evidence {
   std::function<std::optional<protocol::Batch>(const checkers::PartitionState&,
                                                const checkers::LogEntry&)>
       batch;
-  std::map<std::string, std::int64_t> duplicates;  // in the log, by topic
+  // A further copy of a record in the log.
+  struct Duplicate {
+    PartitionRef partition;
+    Offset offset;
+    std::optional<history::ClientId> writer;
+  };
+  std::vector<Duplicate> duplicates;
+  // By topic in which no record has what "unique" names: its records.
+  std::map<std::string, std::int64_t> uncompared;
   struct Transactions {
     std::int64_t committed = 0, aborted = 0;
   };

@@ -93,6 +93,22 @@ void count_outcome(const Attempt& attempt, Fate& fate) {
   }
 }
 
+// No client library sends the records again by itself after this answer.
+bool is_final(const Attempt& attempt) {
+  using enum protocol::ErrorCode;
+  const auto error = static_cast<protocol::ErrorCode>(attempt.error);
+  const bool splits_or_renumbers = error == kMessageTooLarge ||
+                                   error == kOutOfOrderSequenceNumber ||
+                                   error == kUnknownProducerId || error == kInvalidProducerEpoch;
+  return attempt.outcome == Attempt::Outcome::kRefused && !attempt.batch.is_transactional() &&
+         !protocol::is_retriable(error) && !splits_or_renumbers;
+}
+
+// Each such attempt has put a copy of its own into the log.
+bool is_own_copy(const Attempt& attempt) {
+  return attempt.outcome == Attempt::Outcome::kAcked && !attempt.batch.has_producer_id();
+}
+
 using Sequence = std::tuple<ProducerId, ProducerEpoch, std::int64_t>;
 
 Sequence sequence_of(const Attempt& attempt, std::uint32_t index) {
@@ -138,7 +154,17 @@ const char* Fate::outcome() const {
 Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics)
     : run_(run), ledger_(ledger), topics_(std::move(topics)) {
   gather_sent();
-  if (!fates_.empty()) count_stored();
+  if (fates_.empty()) return;
+  count_stored();
+  for (const Fate& fate : fates_) {
+    if (fate.stored < fate.copies && fate.acked < fate.copies)
+      with_lost_copy_.insert(fate.identity);
+  }
+  if (with_lost_copy_.empty()) return;
+  fates_.clear();
+  records_.clear();
+  gather_sent();
+  count_stored();
 }
 
 void Fates::each_sent(const Attempt& attempt,
@@ -181,6 +207,9 @@ void Fates::add_records(std::span<const Sending> sendings) {
       records_.push_back({sending, sending});
     }
     if (&sending == &sendings.back()) break;
+    // An acknowledged copy that is gone is a loss, whatever the client sent later.
+    if (is_own_copy(attempt) && with_lost_copy_.contains(sending.identity)) continue;
+    if (attempt.restamped && is_final(attempt)) continue;
     const auto at = repeatable.emplace(std::pair(client, ledger_.repeatable_from(attempt)), index);
     if (attempt.batch.has_producer_id()) sequenced.insert_or_assign(sequence, at);
   }
@@ -188,6 +217,7 @@ void Fates::add_records(std::span<const Sending> sendings) {
       Fate{.identity = sendings.front().identity, .last = &attempt_of(sendings.back())});
   for (std::size_t i = first; i < records_.size(); ++i)
     count_outcome(attempt_of(records_[i].last), fate);
+  for (const Sending& sending : sendings) fate.copies += is_own_copy(attempt_of(sending)) ? 1 : 0;
 }
 
 void Fates::gather_sent() {
@@ -356,14 +386,15 @@ Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
     const Fate* repeated = fate != nullptr && is_doubled(*fate) ? fate : nullptr;
     const std::optional<ByteView> part =
         unique ? unique_part(stored.record, *unique) : std::nullopt;
-    if (unique) ++(part ? out.compared : out.without);
+    if (unique) ++(part ? out.compared : out.without)[stored.topic];
     if (!part && repeated == nullptr) return;
     const std::uint64_t kind =
         part ? fold(hash_text(stored.topic), hash_bytes(*part)) : stored.identity;
     const Place here{stored.partition.ref.partition, stored.record.offset};
     Seen& one = seen.try_emplace(kind, Seen{here}).first->second;
     if (++one.times <= (part ? 1 : repeated->sent())) return;
-    ++out.records[stored.topic];
+    out.copies.push_back({stored.partition.ref, stored.record.offset,
+                          fate ? std::optional(fate->last->client->node.value()) : std::nullopt});
     if (out.examples.size() < kExamplesMax) {
       out.examples.push_back(twice_text(stored, one.first, repeated));
     }

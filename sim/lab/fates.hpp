@@ -4,15 +4,15 @@
 //
 // A record is known by its partition, key, value, headers and, unless its client may stamp each
 // attempt anew, its timestamp. The same record in a later request is a repetition when it has the
-// same sequence, or the client may have missed the acknowledgement of the earlier one; otherwise it
-// is a second record that looks alike. What the log holds beyond the
-// records that were sent is a duplicate. Records of aborted and open transactions count as not
-// stored. Making it costs O(n log n) for n records.
+// same sequence, or the client may have retried the earlier one; otherwise it is a second record
+// that looks alike. What the log holds beyond the records that were sent is a duplicate. Records of
+// aborted and open transactions count as not stored. Making it costs O(n log n) for n records.
 
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -48,6 +48,7 @@ struct Fate {
   std::uint64_t identity = 0;
   std::int32_t acked = 0, unknown = 0, failed = 0, unanswered = 0;
   std::int32_t stored = 0;
+  std::int32_t copies = 0;  // acknowledged attempts without a producer id
   const Attempt* last = nullptr;
 
   // A copy too many may be a new record with the same content.
@@ -74,9 +75,10 @@ class Fates {
       const std::function<void(const protocol::RecordView&, std::uint64_t)>& take);
 
   struct Duplicates {
-    std::map<std::string, std::int64_t> records;  // by topic
-    std::vector<std::string> examples;            // the first few, in sentences
-    std::int64_t compared = 0, without = 0;  // records that have, and lack, what is to be unique
+    std::vector<run::Evidence::Duplicate> copies;
+    std::vector<std::string> examples;  // the first few, in sentences
+    // By topic: records that have, and lack, what is to be unique.
+    std::map<std::string, std::int64_t> compared, without;
   };
   // Of repetitions; with `unique` also of whatever an application has sent twice.
   [[nodiscard]] Duplicates duplicates(const std::optional<Unique>& unique) const;
@@ -112,7 +114,8 @@ class Fates {
   const Ledger& ledger_;
   std::vector<std::string> topics_;
   std::vector<Fate> fates_;
-  std::vector<Record> records_;  // by identity
+  std::vector<Record> records_;             // by identity
+  std::set<std::uint64_t> with_lost_copy_;  // identities
 };
 
 }  // namespace logarium::lab

@@ -20,7 +20,7 @@ namespace {
 
 void add_duplicates(const Fates& fates, const Judging& judging, run::Evidence& evidence) {
   Fates::Duplicates found = fates.duplicates(judging.unique);
-  evidence.duplicates = std::move(found.records);
+  evidence.duplicates = std::move(found.copies);
   evidence.remarks.insert(evidence.remarks.end(), found.examples.begin(), found.examples.end());
   const auto is_unknown = [](const Fate& fate) { return fate.unknown > 0; };
   if (!judging.unique && std::any_of(fates.all().begin(), fates.all().end(), is_unknown)) {
@@ -28,10 +28,15 @@ void add_duplicates(const Fates& fates, const Judging& judging, run::Evidence& e
         "an application that resends a record with an unknown outcome may store it twice; "
         "\"unique\": \"key\" checks for that");
   }
-  if (found.without == 0) return;
-  (found.compared == 0 ? evidence.doubts : evidence.remarks)
+  std::int64_t without = 0;
+  for (const auto& [topic, records] : found.without) {
+    without += records;
+    if (!found.compared.contains(topic)) evidence.uncompared[topic] = records;
+  }
+  if (without == 0) return;
+  (found.compared.empty() ? evidence.doubts : evidence.remarks)
       .push_back(fmt::format(
-          "{} records lack the field that \"unique\" names, and were not compared", found.without));
+          "{} records lack the field that \"unique\" names, and were not compared", without));
 }
 
 // A name that fits nothing would let everything pass.
@@ -188,6 +193,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   }
   // Kafka's own clients in a scenario have an id each.
   if (evidence.clients.empty()) add_hidden_misses(lab, expect, evidence);
+  lab.feed().reads().add_commits_beyond_end(evidence);
   add_left_undone(lab, evidence);
   if (const std::string why = unrest.empty() && !copy.over() ? lab.unrest() : ""; !why.empty()) {
     evidence.remarks.push_back("the cluster is degraded: " + why);

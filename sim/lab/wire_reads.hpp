@@ -51,6 +51,8 @@ class WireReads {
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
   [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
+  // Records that came later than a commit beyond them, and that the group has not got.
+  void add_commits_beyond_end(run::Evidence& evidence) const;
   // Client ids whose fetches fit more than one group.
   [[nodiscard]] const std::set<std::string>& ambiguous() const { return ambiguous_; }
   // By group: the longest that a client which was no member yet looked for the coordinator. Nothing
@@ -145,6 +147,12 @@ class WireReads {
   std::map<NodeIndex, history::ReaderId> alone_;
   std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
   std::map<std::pair<std::string, PartitionRef>, Offset> commits_;  // the last of each group
+  struct EarlyCommit {
+    history::ClientId client = 0;
+    history::ReaderId reader = 0;
+    Offset end, offset;  // the partition's end at that time, and the offset beyond it
+  };
+  std::map<std::pair<std::string, PartitionRef>, EarlyCommit> beyond_end_;  // of those last ones
   // Why a reader last started where it did, in case that turns out to skip records of its group.
   std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip> starts_;
   std::set<std::string> ambiguous_;

@@ -1,8 +1,11 @@
 // WireReads: committed offsets, and which reader they belong to.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <tuple>
 #include <type_traits>
 
+#include "engine/base/printable.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
@@ -145,6 +148,9 @@ void WireReads::hear_commit(const Client& client, const Request& request,
           std::min(Offset(one.committed_offset), history().partitions().at(*ref).end);
       const history::ReaderId reader = committer(client, request, *ref);
       continue_group(reader, *ref, offset);
+      beyond_end_.erase({request.group_id, *ref});
+      if (const Offset asked(one.committed_offset); asked > offset)
+        beyond_end_[{request.group_id, *ref}] = {client.node.value(), reader, offset, asked};
       namesakes_.committed(request.group_id, *ref, offset);
       const history::Reading* reading = history().reading(reader, *ref);
       const auto own = alone_.find(client.node);
@@ -152,6 +158,22 @@ void WireReads::hear_commit(const Client& client, const Request& request,
       const bool reads = ahead && reading->wanted && own != alone_.end() && own->second == reader;
       history().committed(reader, *ref, offset, may_be_tool(request) && ahead && !reads);
     }
+  }
+}
+
+void WireReads::add_commits_beyond_end(run::Evidence& evidence) const {
+  for (const auto& [key, commit] : beyond_end_) {
+    const auto& [group, ref] = key;
+    const history::Partition& partition = run_.history().partitions().at(ref);
+    const Offset from = std::max(commit.end, partition.readings.at(commit.reader).next);
+    const std::int64_t passed = std::min(commit.offset, partition.end) - from;
+    if (passed <= 0 || !evidence.covers(partition.topic)) continue;
+    evidence.hidden_misses.push_back(
+        {commit.client, commit.reader, group, partition.topic, passed});
+    evidence.remarks.push_back(printable(fmt::format(
+        "group {} committed offset {} of {}-{}, whose end was {}; a consumer that starts "
+        "there skips the records between",
+        group, commit.offset.value(), partition.topic, ref.partition.value(), commit.end.value())));
   }
 }
 

@@ -12,6 +12,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/process.hpp"
 
@@ -22,6 +23,8 @@ namespace {
 constexpr std::int64_t kBatchOverhead = 128;
 // Rounding to whole sampled records may change a number by a tenth at most.
 constexpr std::int64_t kRoundingShare = 10;
+// A wait for more records that is no longer lies within the margin of limits.
+constexpr std::int64_t kFillMs = 500;
 // What disks and servers add to each way of an offset commit, generously.
 constexpr Duration kCommitWork = milliseconds(1);
 
@@ -215,6 +218,37 @@ bool has_oversized_batches(const Model& model) {
   return any_topic_config(model, "max.message.bytes", "message.max.bytes", exceeded);
 }
 
+// A sample has so few messages and disk operations that such a fault may miss them all.
+bool hits_a_share(const Action& action) {
+  const auto partly = [](const auto* fault) {
+    return fault != nullptr && fault->share.least() < 1'000'000;
+  };
+  return partly(action.as<faults::PartialLinkFault>()) ||
+         partly(action.as<faults::InjectedError>()) || partly(action.as<faults::DiskError>());
+}
+
+// How long a client waits for a full batch or fetch depends on single records.
+bool waits_to_fill(const Client& client) {
+  const auto above = [&client](ConfigKind kind, const char* name, std::int64_t limit) {
+    return values_of(client.config, kind, name).back() > limit;
+  };
+  if (client.kind == ClientKind::kProducer)
+    return above(ConfigKind::kProducer, "linger.ms", kFillMs);
+  return above(ConfigKind::kConsumer, "fetch.min.bytes", 1) &&
+         above(ConfigKind::kConsumer, "fetch.max.wait.ms", kFillMs);
+}
+
+// If each record were a write of its own.
+bool keeps_disks_busy(const Model& model) {
+  double per_second = 0;
+  for (const Client& client : model.clients) {
+    if (client.kind == ClientKind::kProducer)
+      per_second += static_cast<double>(client.rate.value()) / 3600;
+  }
+  const std::int64_t latency = model.disk.write_latency.greatest();
+  return latency >= milliseconds(1).ns && per_second * static_cast<double>(latency) > 0.25e9;
+}
+
 }  // namespace
 
 std::string_view tight_setting(const Model& model) {
@@ -240,6 +274,11 @@ std::string_view tight_setting(const Model& model) {
   };
   if (narrow(model.network) || std::ranges::any_of(model.network.links, narrow))
     return "a link may have been saturated";
+  if (std::ranges::any_of(model.faults, hits_a_share, &Fault::action))
+    return "a fault hits a share of the operations";
+  if (std::ranges::any_of(model.clients, waits_to_fill))
+    return "a client may have waited for a full batch or fetch";
+  if (keeps_disks_busy(model)) return "a disk may have been saturated";
   if (has_oversized_batches(model)) return "a batch may have exceeded max.message.bytes";
   if (bound_by_commits(model)) return "commits may have limited a consumer";
   return bound_by_round_trips(model) ? "round trips may have limited a producer" : "";

@@ -3,6 +3,7 @@
 #include "engine/base/note_replica.hpp"
 #include "engine/protocol/records.hpp"
 #include "sim/checkers/stored_batch.hpp"
+#include "sim/observers/read_back.hpp"
 #include "sim/scenario/sites/layout.hpp"
 #include "sim/sites/agenda.hpp"
 #include "sim/workload/record_value.hpp"
@@ -34,15 +35,16 @@ void Ledger::follow(const run::Run& run, const checkers::PartitionState& partiti
     return;
   Followed& log = logs_[partition.ref];
   const checkers::LogEntries& ghost = partition.ghost;
+  const std::size_t held = checkers::entries_below(ghost, run::end_of_copies(partition));
   while (!log.batches.empty() &&
-         (log.batches.size() > ghost.size() ||
+         (log.batches.size() > held ||
           ghost[log.batches.size() - 1].chain != log.batches.back().chain)) {
     log.records.resize(log.batches.back().first_record);
     log.batches.pop_back();
     log.in_transaction.clear();
     log.lost = true;
   }
-  while (log.batches.size() < ghost.size()) {
+  while (log.batches.size() < held) {
     const checkers::LogEntry entry = ghost[log.batches.size()];
     log.batches.push_back({entry.chain, log.records.size()});
     const std::optional<protocol::Batch> batch =

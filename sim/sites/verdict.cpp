@@ -78,8 +78,19 @@ std::string_view unmeasured(std::string_view count, bool lab) {
                                                       : "there is no mirror";
 }
 
+// The wire does not show where a record with acks=0 was stored.
+bool lacks_records(std::string_view count, const run::SitesOutcome& across, bool lab) {
+  const auto unanswered = [](const Outcome& site) {
+    return site.counts.at("sent with acks=0") > 0;
+  };
+  const bool of_acks =
+      count.starts_with("rpo") || count == "greatest mirror lag" || count == "longest mirror delay";
+  return lab && of_acks && std::ranges::any_of(across.sites, unanswered);
+}
+
 // Adds the limits that are not met, or cannot be decided, to the reasons.
-void check_limits(const scenario::SitesExpect& expect, bool converged, Outcome& out) {
+void check_limits(const scenario::SitesExpect& expect, const run::SitesOutcome& across,
+                  bool converged, Outcome& out) {
   for (const auto& [bound, limits] :
        {std::pair{"at least", &expect.at_least}, {"at most", &expect.at_most}}) {
     const bool upper = limits == &expect.at_most;
@@ -98,6 +109,9 @@ void check_limits(const scenario::SitesExpect& expect, bool converged, Outcome& 
             {fmt::format("expected {}, saw {}", wanted,
                          scenario::counts_time(name) ? to_string(milliseconds(seen->second))
                                                      : std::to_string(seen->second))});
+      } else if (upper && lacks_records(name, across, out.lab)) {
+        out.reasons.push_back({fmt::format("cannot decide \"{}\"", wanted),
+                               "a lab leaves out records that were sent with acks=0"});
       }
     }
   }
@@ -107,7 +121,7 @@ void check_limits(const scenario::SitesExpect& expect, bool converged, Outcome& 
 void give_verdict(const scenario::SitesExpect& expect, const run::SitesOutcome& across,
                   bool converged, Outcome& out) {
   const std::size_t doubts = out.reasons.size();
-  check_limits(expect, converged, out);
+  check_limits(expect, across, converged, out);
   const auto exceeded = [](const run::Reason& one) {
     return one.what.starts_with("expected at most");
   };

@@ -120,6 +120,12 @@ class Sampling(unittest.TestCase):
             return [{'at': '1s', 'error code': {'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS',
                                                 'count': count}}]
 
+        def disk_error(share):
+            return [{'at': '1s', 'for': '1s', 'disk error': {'target': 'broker(1)', 'share': share}}]
+
+        def filling(wait):
+            return {'consumer': {'config': {'fetch.min.bytes': 20000, 'fetch.max.wait.ms': wait}}}
+
         def committing(most):
             return {'consumer': {'commit': 'after processing',
                                  'config': {'max.poll.records': most}}}
@@ -141,6 +147,12 @@ class Sampling(unittest.TestCase):
                  {'topic': {'max.message.bytes': 20000}}),
                 ('commits may', committing(1), committing(100)),
                 ('compacted', compacted('2s'), compacted('1h')),
+                ('a share', {'faults': disk_error('0.01%')}, {'faults': []}),
+                ('full batch', {'producer': {'config': {'linger.ms': 2000}}},
+                 {'producer': {'config': {'linger.ms': 20}}}),
+                ('or fetch', filling(5000), filling(500)),
+                ('disk may have been', {'disk': {'write latency': '4ms'}},
+                 {'disk': {'write latency': '100us'}}),
                 ('round trips', {'network': {'latency': '30ms'}}, {'network': {'latency': '2ms'}})):
             with self.subTest(why):
                 expect = {'at most': {'longest unread': '10m'}}

@@ -255,6 +255,17 @@ class Bystanders(Case):
                           'transaction.max.timeout.ms')
         self.assertIn('INVALID_TRANSACTION_TIMEOUT', cause['text'])
 
+    def test_a_stall_behind_an_aborted_transaction_begins_with_a_record_that_is_read(self):
+        dies = {'when': {'transaction joined': 'transfers-1', 'nth': 2}, 'delay': '100ms',
+                'crash': 'client(transfers-1)'}
+        reader = {'consumer': {'assign': 't', 'config': {'isolation.level': 'read_committed'}}}
+        for start in 20, 40:
+            result = run(duration='100s', faults=[dies],
+                         clients=[{'transfers': {'topic': 't', 'rate': '1/s', 'pause': '400ms'}},
+                                  producer(rate='10/s', start=f'{start}s'), reader])
+            self.wait(result, 'without_reads', 69 - start, 71 - start, 'open transaction',
+                      'transaction.timeout.ms')
+
     def test_configs_that_kafka_treats_otherwise_are_named(self):
         def remarks(cluster, *topics):
             return str(run(cluster=cluster, clients=[producer(), member()], duration='12s',

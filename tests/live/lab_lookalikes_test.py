@@ -1,0 +1,87 @@
+"""Records with equal content, such as heartbeats, and the clients that a duplicate counts for."""
+
+import sys
+
+import labs
+from labs import Lab, has, records, refusing, same, says
+from serving import eventually
+
+TICK = [('k', 'tick')]
+LEADER = 'leader(orders-0)'
+NOT_AUTHORIZED, NOT_ENOUGH_REPLICAS = 29, 19
+
+
+@labs.with_each(0, 2)
+def test_a_later_equal_record_hides_no_loss(between):
+    with Lab() as lab:
+        shop, leader = lab.client(), lab.leader()
+        shop.produce(records(1))
+        lab.fault({'filter': {'from': 'brokers', 'to': LEADER, 'api': 'Fetch',
+                              'messages': 'response', 'silent': True}})
+        shop.produce(TICK, acks=1)
+        lab.fault({'crash': f'broker({leader})'})
+        lab.fault({'expire': f'broker({leader})'})
+        eventually(lambda: lab.partition()['leader'] not in (leader, None), 'another leader')
+        if between:
+            shop.produce(records(between, 1), acks=1)
+        shop.produce(TICK, acks=1)
+        verdict = lab.judge()
+        has(verdict, as_expected=False, violations=[])
+        has(verdict['counts'], acked=3 + between, lost=1, reordered=0, duplicates=0)
+        loss, = verdict['explained_losses']
+        has(loss, first=1, records=1)
+        says(loss['explanation'], 'acks=1')
+
+
+def test_only_a_retriable_error_makes_an_equal_record_a_retry():
+    for error, code, counts in (
+            ('TOPIC_AUTHORIZATION_FAILED', NOT_AUTHORIZED, {'failed': 1, 'reordered': 0}),
+            ('NOT_ENOUGH_REPLICAS', NOT_ENOUGH_REPLICAS, {'failed': 0, 'reordered': 1})):
+        with Lab() as lab:
+            shop = lab.client()
+            lab.fault(refusing(error, count=1))
+            shop.produce(TICK, gets=code)
+            shop.produce(records(1))
+            shop.produce(TICK)
+            lab.passes(acked=2, **counts)
+
+
+def test_a_duplicate_counts_for_its_writer_and_for_readers_that_get_it():
+    with Lab() as lab:
+        bad = lab.client('bad')
+        bad.produce(TICK)
+        bad.produce(TICK)
+        lab.client('clean').produce(records(1))
+        lab.client('early').fetch(0)
+        lab.client('late').fetch(2)
+        limits = {f'duplicates of client {name}': 9 for name in ('bad', 'clean', 'early', 'late')}
+        counts = lab.judge(unique='key', expect={'at most': limits})['counts']
+        same([counts[name] for name in limits], [1, 0, 1, 0])
+
+
+def test_a_topic_without_keys_passes_no_limit_on_duplicate_keys():
+    with Lab('--topic', 'orders', '--topic', 'invoices') as lab:
+        shop = lab.client()
+        shop.produce(records(2))
+        shop.produce([(None, 'a'), (None, 'a')], topic='invoices')
+        for topic, wanted in ('orders', 'pass'), ('invoices', 'inconclusive'):
+            verdict = lab.judge(unique='key', expect={'at most': {f'duplicates in {topic}': 0}})
+            same(verdict['verdict'], wanted)
+
+
+@labs.with_each(2, 3)
+def test_a_commit_beyond_the_end_leaves_skipped_in_doubt(offset):
+    with Lab() as lab:
+        shop, worker = lab.client(), lab.client('worker')
+        shop.produce(records(2))
+        member = worker.join()
+        worker.fetch(0)
+        worker.commit(member, offset)
+        shop.produce(records(1, 2))
+        verdict = lab.judge(expect={'at most': {'skipped': 0}})
+        same(verdict['verdict'], 'pass' if offset == 2 else 'inconclusive')
+        same('whose end was 2' in verdict['report'], offset == 3)
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))
