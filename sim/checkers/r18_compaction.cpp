@@ -90,6 +90,17 @@ Offset committed_in(const ClusterState& state, NodeIndex node, const log::Log& l
                   replica == nullptr ? Offset(0) : partition.agreement(*replica));
 }
 
+std::map<std::uint64_t, Offset> newest_of_keys(const KeptRecords& first, const KeptRecords& second,
+                                               Offset below) {
+  std::map<std::uint64_t, Offset> newest;
+  for (const KeptRecords* records : {&first, &second}) {
+    for (const auto& [offset, record] : *records) {
+      if (record.key && offset < below) newest[*record.key] = offset;
+    }
+  }
+  return newest;
+}
+
 // Property R18, from the files on the simulated disks: what a cleaner left is compared with what
 // stood there before, which is still there when it tells of it; and at the end the replicas with
 // each other.
@@ -226,13 +237,7 @@ class Compaction final : public CheckerOf<Compaction> {
     }
     for (KeptRecords* records : {&before, &later, &after})
       drop_aborted(state, one.partition, *records, markers);
-    const Offset committed = committed_in(state, at.node, log);
-    std::map<std::uint64_t, Offset> newest;
-    for (const KeptRecords* records : {&before, &later}) {
-      for (const auto& [offset, record] : *records) {
-        if (record.key && offset < committed) newest[*record.key] = offset;
-      }
-    }
+    auto newest = newest_of_keys(before, later, committed_in(state, at.node, log));
     remember_versions(one.partition, before);
     // KIP-534: a tombstone's time runs from the start of the pass that met it.
     const Instant began = at.time - (at.clocks.monotonic - log.compaction_began());

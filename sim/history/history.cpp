@@ -12,7 +12,7 @@ void end_wait(Reading& reading, Instant now) {
   const std::optional<Instant> since = std::exchange(reading.waiting, std::nullopt);
   if (!since) return;
   reading.longest_wait = std::max(reading.longest_wait, reading.backlog.oldest(now));
-  if (now - *since > kStall) reading.stalls.push_back({{*since, now}});
+  if (now - *since > kStall) reading.stalls.push_back({{*since, now}, {}, reading.idle});
 }
 
 void end_unreplicated(Partition& partition, Instant now) {
@@ -54,7 +54,10 @@ void History::begin_wait(PartitionRef ref, Partition& partition, Reading& readin
   reading.backlog.keep(reading.next, partition.end);
   if (!reading.wanted || reading.next >= partition.end) return;
   reading.backlog.grow(partition.end, now);
-  if (!reading.waiting) reading.waiting = now;
+  if (!reading.waiting) {
+    reading.waiting = now;
+    reading.idle = {};
+  }
   if (!std::exchange(partition.listed, true)) waiting_.push_back(ref);
 }
 
@@ -323,8 +326,10 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
   reading.backlog.keep(reading.next, partition.end);
   if (reading.next >= partition.end) reading.waiting.reset();
   // It has not waited for markers and aborted records.
-  if (reading.waiting && !reading.backlog.empty())
-    reading.waiting = std::max(*reading.waiting, reading.backlog.since());
+  if (!reading.waiting || reading.backlog.empty() || reading.backlog.since() <= *reading.waiting)
+    return;
+  reading.idle = reading.idle + (reading.backlog.since() - *reading.waiting);
+  reading.waiting = reading.backlog.since();
 }
 
 void History::committed(ReaderId reader, PartitionRef ref, Offset offset, bool by_tool) {

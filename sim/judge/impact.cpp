@@ -116,6 +116,18 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
   return out;
 }
 
+// A transaction's timeout also ran in the `idle` time, before any record waited behind it.
+std::vector<Impact::Reason> summed_after(Duration idle, std::vector<Phase> phases) {
+  const Cause first = phases.front().cause;
+  if (first.why != Why::kOpenTransaction) return summed(phases);
+  phases.front().from = phases.front().from - idle;
+  std::vector<Impact::Reason> reasons = summed(phases);
+  for (Impact::Reason& reason : reasons) {
+    if (same_cause(reason.cause, first)) reason.lasted = reason.lasted - idle;
+  }
+  return reasons;
+}
+
 // A throttled follower's rate moves around its limit, so the throttle is exceeded only at times.
 void join_throttled(std::vector<Phase>& phases) {
   std::optional<NodeIndex> throttled;
@@ -255,9 +267,10 @@ class ImpactFinder {
   }
 
   // REQUIRES: there are phases, and they follow each other without a gap.
-  void add_stretch(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open) const {
+  void add_stretch(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open,
+                   Duration idle = {}) const {
     join_throttled(phases);
-    std::vector<Impact::Reason> reasons = summed(phases);
+    std::vector<Impact::Reason> reasons = summed_after(idle, phases);
     sort_longest_first(reasons);
     wait.stretches.push_back(
         {phases.front().from, phases.back().to, why_of(reasons.front().cause, kind), open});
@@ -430,7 +443,7 @@ class ImpactFinder {
     };
     Duration unfetched;
     for (const history::Reading::Stall& whole : stalls) {
-      const auto& [period, never_read] = whole;
+      const auto& [period, never_read, idle] = whole;
       std::vector<Phase> phases = run_.causes().phases({PartyKind::kReader, id, ref}, period);
       // The consumers of a scenario keep their partitions.
       if (!reader.joins && (never_read || evidence_.clients.empty()))
@@ -439,7 +452,8 @@ class ImpactFinder {
       std::optional<Instant> waited_until;
       for (const std::vector<Phase>& stall : stalls_in(phases, is_no_wait)) {
         waited_until = stall.back().to;
-        add_stretch(wait, stall, PartyKind::kReader, period.open && waited_until == period.to);
+        add_stretch(wait, stall, PartyKind::kReader, period.open && waited_until == period.to,
+                    stall.front().from == period.from ? idle : Duration{});
       }
       if (reader.joins && (period.open || !evidence_.lab)) waited_until = period.to;
       if (never_read && waited_until)

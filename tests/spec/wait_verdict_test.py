@@ -259,7 +259,7 @@ class Bystanders(Case):
         dies = {'when': {'transaction joined': 'transfers-1', 'nth': 2}, 'delay': '100ms',
                 'crash': 'client(transfers-1)'}
         reader = {'consumer': {'assign': 't', 'config': {'isolation.level': 'read_committed'}}}
-        for start in 20, 40:
+        for start in 20, 60:
             result = run(duration='100s', faults=[dies],
                          clients=[{'transfers': {'topic': 't', 'rate': '1/s', 'pause': '400ms'}},
                                   producer(rate='10/s', start=f'{start}s'), reader])
