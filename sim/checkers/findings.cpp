@@ -32,18 +32,16 @@ std::vector<ExcuseUse> Findings::excuses() const {
   return all;
 }
 
-// Adjoining losses with one explanation are one loss, and what was told already is not told again
-// (committed records that a leader lacks are found by R4 at once and by R3 at the end).
+// Adjoining losses with one explanation are one loss. Offsets may be lost more than once.
 void Findings::explained(ExplainedLoss loss) {
-  for (ExplainedLoss& told : explained_) {
-    if (told.partition != loss.partition || told.explanation != loss.explanation) continue;
-    if (loss.base >= told.base && loss.next <= told.next) return;
-    if (loss.base != told.next) continue;
-    explained_records_ += static_cast<std::uint64_t>(loss.next - loss.base);
-    told.next = loss.next;
+  explained_records_ += static_cast<std::uint64_t>(loss.next - loss.base);
+  for (auto told = explained_.rbegin(); told != explained_.rend(); ++told) {
+    if (told->partition != loss.partition || told->explanation != loss.explanation ||
+        told->next != loss.base)
+      continue;
+    told->next = loss.next;
     return;
   }
-  explained_records_ += static_cast<std::uint64_t>(loss.next - loss.base);
   if (explained_.size() < kExplainedMax) explained_.push_back(std::move(loss));
 }
 

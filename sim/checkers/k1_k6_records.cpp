@@ -123,7 +123,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
   }
 
   void check_acked(const Case& c) const {
-    Unseen unseen;
+    std::vector<Offset> unseen;
     std::optional<std::vector<Uid>> read_here;  // few need it
     for (const AckedRecord& record : c.reads.unmet) {
       // A leader took office without the record, which R3 and R4 judge; or the record came after
@@ -156,8 +156,11 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       // Whoever read what stood here before is beyond it, but goes back before all is at rest
       // (KIP-320).
       const bool may_go_back = rewritten && !c.moment.quiescent && !c.moment.healed_since;
-      if (there == kNoUid && !may_go_back && check_passed_over(c, record)) continue;
-      if (!excused(c, kSeen, c.partition.gone(record.offset), record.offset)) unseen.add(record);
+      const bool gone_by_then = rewritten && c.partition.gone(record.offset);
+      if (there == kNoUid && !may_go_back && !gone_by_then && check_passed_over(c, record))
+        continue;
+      if (!excused(c, kSeen, c.partition.gone(record.offset), record.offset))
+        unseen.push_back(record.offset);
     }
     check_unseen(c, unseen);
   }
@@ -213,12 +216,20 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
   struct Unseen {
     std::uint64_t count = 0;
     Offset first, last;
-    void add(const AckedRecord& record) {
-      first = count == 0 ? record.offset : std::min(first, record.offset);
-      last = count == 0 ? record.offset : std::max(last, record.offset);
-      ++count;
-    }
   };
+  // Of the records that nobody has read, those that the consumer was to read.
+  Unseen unseen_by(const Case& c, const ReaderSpan& span,
+                   const std::vector<Offset>& offsets) const {
+    Unseen out;
+    for (const Offset offset : offsets) {
+      if (offset < span.first) continue;
+      if (leapt(c, span, offset) && excused(c, kSeen, Excuse::kPositionReset, offset)) continue;
+      out.first = out.count == 0 ? offset : std::min(out.first, offset);
+      out.last = out.count == 0 ? offset : std::max(out.last, offset);
+      ++out.count;
+    }
+    return out;
+  }
   // Whether a running member of the group still wants the topic.
   static bool is_subscribed(const Case& c, GroupRef group, const std::string& topic) {
     for (std::uint32_t i = 0; i < c.world.size(); ++i) {
@@ -234,20 +245,22 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
   }
   // At rest, whoever reads the partition has read all of it; one that nobody may lead, nobody
   // reads.
-  void check_unseen(const Case& c, const Unseen& unseen) const {
-    if (unseen.count == 0 || !c.moment.quiescent || !c.moment.healed_wholly) return;
+  void check_unseen(const Case& c, const std::vector<Offset>& offsets) const {
+    if (offsets.empty() || !c.moment.quiescent || !c.moment.healed_wholly) return;
     if (explained_unavailability(c.state, c.world, c.partition) &&
-        excused(c, kSeen, Excuse::kNoLeader, unseen.first))
+        excused(c, kSeen, Excuse::kNoLeader, std::ranges::min(offsets)))
       return;
     for (const ReaderSpan& span : c.reads.readers) {
       const bool runs = c.world.state(span.node) == world::ProcessState::kUp;
-      if (!runs || c.world.paused(span.node) || span.first > unseen.last) continue;
+      if (!runs || c.world.paused(span.node)) continue;
       // Who makes transfers reads only to restore its balances.
       const auto* own = c.world.application(span.node)->transaction_history();
       if (own != nullptr && own->accounts()) continue;
       const std::string& topic = c.partition.promise.name;
       if (span.group != GroupRef() && !topic.empty() && !is_subscribed(c, span.group, topic))
         continue;
+      const Unseen unseen = unseen_by(c, span, offsets);
+      if (unseen.count == 0) continue;
       tell(kSeen, moment_of(c.moment, span.node), c.findings,
            {fmt::format("{} acknowledged records of {} were never read", unseen.count,
                         name_of(c.reads.ref)),

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "engine/base/note_client.hpp"
@@ -59,6 +60,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
       std::size_t next = 0;  // acknowledgements come nearly in the order of the log
       // Equal batches may be acknowledged at one offset. With acks=1 each is an append of its own.
       std::vector<bool> claimed(log.size());
+      std::set<std::pair<Offset, std::uint64_t>> missing;  // a retry may be acknowledged again
       for (const Acked& batch : acked_[i]) {
         const bool guessed = next < log.size() && log[next].base == batch.base;
         const std::size_t at = guessed ? next : entry_at(log, batch.base);
@@ -69,7 +71,9 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
             continue;
           }
         }
-        judge_missing(state, partition, *leader, batch, moment, findings);
+        const bool repeats = batch.acks != 1 && !removed(partition, *leader, batch) &&
+                             !missing.emplace(batch.base, batch.content).second;
+        if (!repeats) judge_missing(state, partition, *leader, batch, moment, findings);
       }
     }
   }
@@ -115,8 +119,10 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     const auto took = [&batch](const GhostCut& cut) { return holds(cut.lost, batch); };
     return holds(partition.ghost, batch) || std::ranges::any_of(partition.cuts, took);
   }
+  // R4 has told of the committed records that a cut took.
   static bool explained_by_r4(const GhostCut& cut, const Acked& batch) {
-    return cut.judgement.explained && batch.base >= cut.from && holds(cut.lost, batch);
+    return cut.judgement.explained && cut.from <= batch.base && batch.base < cut.to &&
+           (holds(cut.lost, batch) || (batch.acks != 1 && batch.event < cut.event));
   }
   static bool never_committed(const PartitionState& partition, const Acked& batch) {
     return batch.acks == 1 && !committed(partition, batch);
@@ -159,6 +165,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
       const bool beyond = batch.base >= std::max(cut.to, cut.reach) && cut.event <= batch.event;
       if (beyond || next <= cut.from || written_after(state, partition.ref, batch, cut)) continue;
       if (gone_before(cut, batch)) continue;
+      if (explained_by_r4(cut, batch)) return;
       judgement = cut.judgement;
       if (judgement.explained) break;
     }

@@ -23,6 +23,11 @@ class TruncationBelowCommitted final : public CheckerOf<TruncationBelowCommitted
     const ReplicaState* replica = partition.replica(state.node(at.node).id);
     if (replica == nullptr || truncated.to >= partition.ghost_end) return;
     if (!partition.in(partition.isr, replica->id) || !partition.current(*replica)) return;
+    // A truncation reads the batches before its target, and ends the log at one that is damaged.
+    const Scope scope{at.event, partition.ref, truncated.to, name_of(replica->id)};
+    if (state.node(at.node).rot_in(partition) &&
+        findings.excuse(kTruncation, Excuse::kBitRot, scope))
+      return;
     report(findings, at,
            {fmt::format("{}, a member of the ISR, truncated committed records of {}",
                         name_of(replica->id), name_of(partition.ref)),

@@ -77,7 +77,8 @@ class Matcher {
                           [](const Write* write) { return write->outcome == Outcome::kAcked; });
     for (const Write* write : writes) {
       const auto entry = free.lower_bound(write->identity);
-      if (entry != free.end() && entry->first == write->identity) {
+      const bool has_place = write->sent_once && write->base >= Offset(0);
+      if (entry != free.end() && entry->first == write->identity && !has_place) {
         own(entry->second, *write);
         free.erase(entry);
       } else if (write->outcome == Outcome::kAcked) {

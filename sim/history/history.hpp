@@ -60,9 +60,10 @@ struct Write {
   Outcome outcome = Outcome::kAcked;
   Promise promise = Promise::kNone;
   bool doubtful = false;  // a second copy may be another record that looks alike
+  bool sent_once = false;  // so a copy at another offset is of another record that looks alike
   static auto columns(auto& self) {
-    auto& [a, b, c, d, e, f, g, h, i, j] = self;
-    return std::tie(a, b, c, d, e, f, g, h, i, j);
+    auto& [a, b, c, d, e, f, g, h, i, j, k] = self;
+    return std::tie(a, b, c, d, e, f, g, h, i, j, k);
   }
 };
 

@@ -60,30 +60,6 @@ void add_unavailable(Outcome& outcome, const Run& run) {
   }
 }
 
-bool covered(const std::vector<checkers::ExplainedLoss>& losses,
-             const checkers::ExplainedLoss& loss) {
-  return std::any_of(losses.begin(), losses.end(), [&loss](const auto& other) {
-    return other.partition == loss.partition && other.base <= loss.base && other.next >= loss.next;
-  });
-}
-
-// Ranges that follow one another and were lost for the same reason are one loss to a reader, and
-// a loss that two checkers found is told once.
-void join(std::vector<checkers::ExplainedLoss>& losses) {
-  std::vector<checkers::ExplainedLoss> out;
-  for (checkers::ExplainedLoss& loss : losses) {
-    const bool follows = !out.empty() && out.back().partition == loss.partition &&
-                         out.back().next == loss.base && out.back().explanation == loss.explanation;
-    if (covered(out, loss)) continue;
-    if (follows) {
-      out.back().next = loss.next;
-    } else {
-      out.push_back(std::move(loss));
-    }
-  }
-  losses = std::move(out);
-}
-
 // "R3" of "fail: R3"; empty when the scenario expects no failure.
 std::string expected_property(const std::string& verdict) {
   constexpr std::string_view kFail = "fail:";
@@ -381,7 +357,6 @@ void add_findings(Outcome& outcome, const Run& run, const Evidence& evidence) {
   outcome.properties = run.suite().results();
   outcome.excuses = findings.excuses();
   outcome.explained = findings.explained_losses();
-  join(outcome.explained);
   std::erase_if(outcome.explained, [&](const checkers::ExplainedLoss& loss) {
     return !evidence.covers(topic_name(outcome, loss.partition.topic));
   });

@@ -251,15 +251,20 @@ std::string records_json(const Lab& lab, const std::string& topic) {
     line["groups"] = groups_sent(lab.run().history(), stored);
     out += dumped(line, -1);
   });
+  std::set<std::uint64_t> listed;
   for (const Attempt& attempt : lab.ledger().attempts()) {
     if (*attempt.topic != topic) continue;
     Fates::each_sent(attempt, [&](const protocol::RecordView& record, std::uint64_t identity) {
       const Fate* fate = fates.find(identity);
-      if (fate->stored > 0 || fate->last != &attempt) return;
+      if (fate->last != &attempt || fate->stored >= fate->sent() || !listed.insert(identity).second)
+        return;
       Json line = record_json(attempt.partition.partition, record, fate);
       if (const auto why = hidden.find(identity); why != hidden.end())
         line["transaction"] = why->second;
-      out += dumped(line, -1);
+      for (const char* outcome : fate->unstored()) {
+        line["outcome"] = outcome;
+        out += dumped(line, -1);
+      }
     });
   }
   return out;

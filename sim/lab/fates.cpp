@@ -97,11 +97,12 @@ void count_outcome(const Attempt& attempt, Fate& fate) {
 bool is_final(const Attempt& attempt) {
   using enum protocol::ErrorCode;
   const auto error = static_cast<protocol::ErrorCode>(attempt.error);
-  const bool splits_or_renumbers = error == kMessageTooLarge ||
-                                   error == kOutOfOrderSequenceNumber ||
-                                   error == kUnknownProducerId || error == kInvalidProducerEpoch;
+  const bool renumbers = error == kOutOfOrderSequenceNumber || error == kUnknownProducerId ||
+                         error == kInvalidProducerEpoch;
+  // The Java client, which keeps timestamps, splits the batch.
+  const bool splits = error == kMessageTooLarge && !attempt.restamped;
   return attempt.outcome == Attempt::Outcome::kRefused && !attempt.batch.is_transactional() &&
-         !protocol::is_retriable(error) && !splits_or_renumbers;
+         !protocol::is_retriable(error) && !renumbers && !splits;
 }
 
 // Each such attempt has put a copy of its own into the log.
@@ -151,6 +152,19 @@ const char* Fate::outcome() const {
   return unknown > 0 ? "unknown" : acked > 0 ? "acked" : unanswered > 0 ? "acks=0" : "failed";
 }
 
+std::vector<const char*> Fate::unstored() const {
+  std::vector<const char*> out;
+  std::int32_t left = stored;
+  for (const auto& [records, name] : {std::pair{acked, "acked"},
+                                      {unanswered, "acks=0"},
+                                      {unknown, "unknown"},
+                                      {failed, "failed"}}) {
+    out.insert(out.end(), static_cast<std::size_t>(std::max(records - left, 0)), name);
+    left = std::max(left - records, 0);
+  }
+  return out;
+}
+
 Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics)
     : run_(run), ledger_(ledger), topics_(std::move(topics)) {
   gather_sent();
@@ -175,43 +189,61 @@ void Fates::each_sent(const Attempt& attempt,
               });
 }
 
+// From when on equal content with another sequence, or without one, repeats the sending.
+Instant Fates::repeatable_from(const Sending& sending) const {
+  const Attempt& attempt = attempt_of(sending);
+  // An idempotent client that missed an acknowledgement keeps the sequence.
+  const bool keeps = attempt.outcome == Attempt::Outcome::kAcked &&
+                     attempt.batch.has_producer_id() && !attempt.batch.is_transactional();
+  // An acknowledged copy that is gone is a loss, whatever the client sent later.
+  const bool lost = is_own_copy(attempt) && with_lost_copy_.contains(sending.identity);
+  return keeps || lost ? kNever : ledger_.repeatable_from(attempt);
+}
+
 // Of the sendings of one identity, in their order. A record's outcome is that of its last attempt.
 void Fates::add_records(std::span<const Sending> sendings) {
   const std::size_t first = records_.size();
-  // Each client's records, by when they may be repeated.
-  using Repeatable = std::multimap<std::pair<NodeIndex, Instant>, std::size_t>;
-  Repeatable repeatable;
-  std::map<Sequence, Repeatable::iterator> sequenced;
+  // A record that is yet to come again with its sequence has no other repetition.
+  std::map<Sequence, int> to_come;
+  for (const Sending& sending : sendings.subspan(1)) {
+    const Attempt& attempt = attempt_of(sending);
+    if (attempt.batch.has_producer_id()) ++to_come[sequence_of(attempt, sending.index)];
+  }
+  std::map<Sequence, std::size_t> sequenced;
+  // Each client's other records, by when they may be repeated.
+  std::multimap<std::pair<NodeIndex, Instant>, std::size_t> repeatable;
   for (const Sending& sending : sendings) {
     const Attempt& attempt = attempt_of(sending);
     const NodeIndex client = attempt.client->node;
     const Sequence sequence = sequence_of(attempt, sending.index);
-    const auto twin = sequenced.find(sequence);
-    const auto earlier =
-        twin != sequenced.end() ? twin->second : repeatable.lower_bound({client, Instant{0}});
-    const bool repeats =
-        twin != sequenced.end() || (earlier != repeatable.end() && earlier->first.first == client &&
-                                    earlier->first.second <= attempt.sent &&
-                                    records_[earlier->second].last.attempt != sending.attempt);
-    const std::size_t index = repeats ? earlier->second : records_.size();
-    if (repeats) {
+    const auto later = to_come.find(sequence);
+    if (later != to_come.end() && &sending != &sendings.front()) --later->second;
+    std::size_t index = records_.size();
+    const auto earlier = repeatable.lower_bound({client, Instant{0}});
+    if (const auto twin = sequenced.extract(sequence)) {
+      index = twin.mapped();
+    } else if (earlier != repeatable.end() && earlier->first.first == client &&
+               earlier->first.second <= attempt.sent &&
+               records_[earlier->second].last.attempt != sending.attempt) {
+      index = repeatable.extract(earlier).mapped();
+    }
+    if (index < records_.size()) {
       Record& record = records_[index];
       const Sequence before = sequence_of(attempt_of(record.last), record.last.index);
       record.renumbered = record.renumbered || before != sequence;
       // A retried transaction has its own order.
       if (before != sequence && attempt.batch.is_transactional()) record.first = sending;
       record.last = sending;
-      sequenced.erase(before);
-      repeatable.erase(earlier);
     } else {
       records_.push_back({sending, sending});
     }
     if (&sending == &sendings.back()) break;
-    // An acknowledged copy that is gone is a loss, whatever the client sent later.
-    if (is_own_copy(attempt) && with_lost_copy_.contains(sending.identity)) continue;
-    if (attempt.restamped && is_final(attempt)) continue;
-    const auto at = repeatable.emplace(std::pair(client, ledger_.repeatable_from(attempt)), index);
-    if (attempt.batch.has_producer_id()) sequenced.insert_or_assign(sequence, at);
+    if (is_final(attempt)) continue;
+    if (later != to_come.end() && later->second > 0) {
+      sequenced[sequence] = index;
+    } else {
+      repeatable.emplace(std::pair(client, repeatable_from(sending)), index);
+    }
   }
   Fate& fate = fates_.emplace_back(
       Fate{.identity = sendings.front().identity, .last = &attempt_of(sendings.back())});
@@ -262,7 +294,8 @@ void Fates::add_writes_to(history::History& history) const {
           .promise = !idempotent          ? Promise::kNone
                      : record->renumbered ? Promise::kRenumbered
                                           : Promise::kIdempotent,
-          .doubtful = fate.doubtful()};
+          .doubtful = fate.doubtful(),
+.sent_once = &first == &last && !last.batch.is_transactional()};
       if (last.outcome == Attempt::Outcome::kAcked) {
         write.outcome = Outcome::kAcked;
         write.base = last.base + std::int64_t{record->last.index};
@@ -292,7 +325,8 @@ void Fates::add_resent(history::History& history) const {
     const Attempt& last = attempt_of(record.last);
     const bool told =
         last.outcome == Attempt::Outcome::kAcked || last.outcome == Attempt::Outcome::kUnanswered;
-    if (!told && !last.restamped && is_stored(record))
+    const Fate& fate = *find(record.last.identity);
+    if (!told && !last.restamped && fate.stored > fate.acked)
       untold.insert({{last.client->node, record.last.content}, last.ended});
   }
   if (untold.empty()) return;

@@ -56,6 +56,8 @@ struct Fate {
   [[nodiscard]] std::int32_t sent() const { return acked + unknown + failed + unanswered; }
   // "acked", "unknown", "failed" or "acks=0".
   [[nodiscard]] const char* outcome() const;
+  // The same for each record that has no copy in the log.
+  [[nodiscard]] std::vector<const char*> unstored() const;
 };
 
 class Fates {
@@ -103,6 +105,7 @@ class Fates {
   };
 
   void gather_sent();
+  [[nodiscard]] Instant repeatable_from(const Sending& sending) const;
   void add_records(std::span<const Sending> sendings);
   void count_stored();
   void add_resent(history::History& history) const;

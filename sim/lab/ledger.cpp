@@ -146,13 +146,13 @@ void Ledger::end(Attempt& attempt, Attempt::Outcome outcome) {
 }
 
 Instant Ledger::repeatable_from(const Attempt& attempt) const {
-  const bool content = attempt.outcome == Attempt::Outcome::kAcked ||
-                       attempt.outcome == Attempt::Outcome::kUnanswered;
-  if (!content) return attempt.ended;
-  // A client that gives up waiting may close while the answer is on its way.
-  const bool late = attempt.acks != 0 && attempt.ended - attempt.sent > kPromptAnswer;
   const Closed& closed = closed_[attempt.line];
-  return closed.orderly && !late ? kNever : closed.at;
+  if (attempt.outcome == Attempt::Outcome::kUnanswered) return closed.orderly ? kNever : closed.at;
+  if (attempt.outcome != Attempt::Outcome::kAcked) return attempt.ended;
+  // A transaction is repeated as a whole.
+  if (attempt.batch.is_transactional() && !closed.orderly) return closed.at;
+  // A client that gives up waiting may close while the answer is on its way.
+  return attempt.ended - attempt.sent > kPromptAnswer ? closed.at : kNever;
 }
 
 void Ledger::deliver(const Client& client, const protocol::FetchResponse& response) {

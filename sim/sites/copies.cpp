@@ -17,6 +17,8 @@ void Copies::add(const Partition& partition, std::optional<Duration> caught_up) 
   for (const Partition::Copy& copy : partition.copies) {
     ++tallies[kMirrorKeepsOrder.id].checked;
     if (!copy.original) {
+      // The copy may be all that is left of the record.
+      if (partition.lost) ++(copy.again ? twice : mirrored);
       violated(partition, kMirrorKeepsOrder, copy.at,
                fmt::format("the copy at offset {} differs from every record of {} in its key, "
                            "value, headers or timestamp",

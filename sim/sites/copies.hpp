@@ -32,6 +32,7 @@ struct MirroredPartition {
     Offset offset;
     Duration at;                          // when it was committed
     std::optional<std::size_t> original;  // empty: the source has no such record
+    bool again = false;  // without an original: an earlier copy is of the same record
   };
   struct Translation {
     std::string group;

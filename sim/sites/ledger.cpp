@@ -82,8 +82,7 @@ void Ledger::follow(const workload::History& history, Client& client, Duration n
   for (; client.sends_seen < history.sends().size(); ++client.sends_seen) {
     const workload::SendOp send = history.sends()[client.sends_seen];
     if (send.error != 0 || send.partition == workload::SendOp::kNoPartition) continue;
-    client.acks.push_back({send.uid, history.partitions()[send.partition], send.offset, now,
-                           send.outcome == workload::SendOutcome::kAcked});
+    client.acks.push_back({send.uid, history.partitions()[send.partition], send.offset, now});
   }
   while (client.deliveries.size() < history.uids().size())
     client.deliveries.push_back({history.uids()[client.deliveries.size()], now});

@@ -39,8 +39,7 @@ class Ledger {
     Uid uid = 0;
     PartitionRef partition;
     std::optional<Offset> offset;
-    Duration at;
-    bool promised = true;  // false: it was sent with acks=0
+    Duration at;  // with acks=0: when it was sent
   };
   struct Delivery {
     Uid uid = 0;

@@ -61,8 +61,8 @@ MirroredPartition LedgerCopies::pair(const Worker& worker, const Worker::Topic& 
   for (const Ledger::Record& copy : to.records) {
     if (workload::application_of(copy.uid) != writer) continue;
     if (!worker.target.is_committed(*target, copy.offset)) continue;
-    arrivals_.try_emplace(copy.source_uid, copy.visible);
-    out.copies.push_back({copy.offset, copy.visible, original_of(copy, wanted)});
+    const bool first = arrivals_.try_emplace(copy.source_uid, copy.visible).second;
+    out.copies.push_back({copy.offset, copy.visible, original_of(copy, wanted), !first});
   }
   return out;
 }

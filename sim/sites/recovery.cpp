@@ -159,21 +159,11 @@ class Recovery {
       for (const checkers::PartitionState* one : site.partitions_of(topic))
         partitions[one->ref] = one;
     }
-    // A record with acks=0 counts from when it was sent, if the site has stored it.
-    std::map<PartitionRef, std::set<Uid>> stored;
-    const auto is_stored = [&](const Ledger::Ack& ack) {
-      const auto [uids, fresh] = stored.try_emplace(ack.partition);
-      if (fresh) {
-        for (const Ledger::Record& one : site.ledger().log(ack.partition).records)
-          uids->second.insert(one.uid);
-      }
-      return uids->second.contains(ack.uid);
-    };
     std::vector<const Ledger::Ack*> out;
     for (const auto& [node, client] : site.ledger().clients()) {
       for (const Ledger::Ack& ack : client.acks) {
         const auto partition = partitions.find(ack.partition);
-        if (partition == partitions.end() || (!ack.promised && !is_stored(ack))) continue;
+        if (partition == partitions.end()) continue;
         if (!ack.offset || site.is_committed(*partition->second, *ack.offset)) out.push_back(&ack);
       }
     }

@@ -11,17 +11,32 @@ LEADER = 'leader(orders-0)'
 NOT_AUTHORIZED, NOT_ENOUGH_REPLICAS = 29, 19
 
 
+def lose_a_tick(lab, shop):
+    leader = lab.leader()
+    lab.fault({'filter': {'from': 'brokers', 'to': LEADER, 'api': 'Fetch',
+                          'messages': 'response', 'silent': True}})
+    shop.produce(TICK, acks=1)
+    lab.fault({'crash': f'broker({leader})'})
+    lab.fault({'expire': f'broker({leader})'})
+    eventually(lambda: lab.partition()['leader'] not in (leader, None), 'another leader')
+
+
+def test_the_second_copy_of_an_earlier_equal_record_hides_no_loss():
+    with Lab() as lab:
+        shop = lab.client()
+        lab.fault(labs.HIDE_ONE_REPLY)
+        shop.produce(TICK, gets=labs.CLOSED)
+        shop.produce(TICK)
+        lose_a_tick(lab, shop)
+        has(lab.judge()['counts'], acked=2, lost=1)
+
+
 @labs.with_each(0, 2)
 def test_a_later_equal_record_hides_no_loss(between):
     with Lab() as lab:
-        shop, leader = lab.client(), lab.leader()
+        shop = lab.client()
         shop.produce(records(1))
-        lab.fault({'filter': {'from': 'brokers', 'to': LEADER, 'api': 'Fetch',
-                              'messages': 'response', 'silent': True}})
-        shop.produce(TICK, acks=1)
-        lab.fault({'crash': f'broker({leader})'})
-        lab.fault({'expire': f'broker({leader})'})
-        eventually(lambda: lab.partition()['leader'] not in (leader, None), 'another leader')
+        lose_a_tick(lab, shop)
         if between:
             shop.produce(records(between, 1), acks=1)
         shop.produce(TICK, acks=1)
@@ -31,6 +46,29 @@ def test_a_later_equal_record_hides_no_loss(between):
         loss, = verdict['explained_losses']
         has(loss, first=1, records=1)
         says(loss['explanation'], 'acks=1')
+        same([(one['value'], one['outcome']) for one in lab.records() if one['offset'] is None],
+             [('tick', 'acked')])
+
+
+@labs.with_each(False, True)
+def test_a_lost_reply_makes_no_retry_of_other_equal_records(idempotent):
+    with Lab() as lab:
+        shop = lab.client()
+
+        def producer_id():
+            told = shop.ask(1, 'InitProducerId', 0, TransactionalId=None)
+            return not told['ErrorCode'] and told
+        own = eventually(producer_id, 'a producer id')['ProducerId']
+        batches = [shop.batch(TICK, producer=(own, 0, n) if idempotent else (-1, -1, -1))
+                   for n in range(4)]
+        shop.produce(batches[0])
+        lab.fault(labs.HIDE_ONE_REPLY)
+        shop.produce(batches[1], gets=labs.CLOSED)
+        for batch in batches[1:]:
+            shop.produce(batch)
+        counts = lab.judge()['counts']
+        has(counts, acked=4, unknown=0, stored_twice=0, reordered=0,
+            possibly_stored_twice=0 if idempotent else 1)
 
 
 def test_only_a_retriable_error_makes_an_equal_record_a_retry():

@@ -154,6 +154,34 @@ class Losses(Case):
         self.assertIn('explained loss: acknowledged with acks=1',
                       call(['sweep'], scenario, '--seeds', '1', '--jobs', '1').stdout)
 
+    def test_offsets_that_are_lost_twice_count_twice(self):
+        result = run(cluster={'elr': False}, phases=[{'chaos': '40s'}], duration='70s',
+                     clients=[producer(rate='10/s')],
+                     faults=[{'at': at, 'for': '1s', 'wipe': 'brokers'} for at in ('10s', '25s')])
+        self.assertEqual([one['first'] for one in result['explained_losses']], [0, 0])
+        self.assertEqual(result['counts']['explained losses'], result['counts']['lost'])
+
+    def test_a_reset_is_no_violation_when_another_reader_has_left(self):
+        result = run(duration='70s', phases=[{'chaos': '40s'}],
+                     clients=[producer(rate='20/s'), {'consumer': {'name': 'c', 'assign': 't'}},
+                              member(name='other')],
+                     faults=[{'at': '4s', 'leave': 'members(g)'},
+                             {'at': '5s', 'for': '10s', 'pause': 'client(c-1)'},
+                             {'at': '10s', 'delete records': 't-0'}])
+        self.assertEqual(result['violations'], [])
+        self.assertIn(('K2', 'position-reset'),
+                      [(one['id'], one['excuse']) for one in result['excuses']])
+
+    def test_records_that_replace_lost_ones_may_be_deleted_unread(self):
+        result = run(topics=[{'name': 't', 'assignment': [[1, 2]]}], duration='125s',
+                     phases=[{'chaos': '65s'}],
+                     clients=[producer(rate='10/s'), {'consumer': {'assign': 't'}},
+                              {'transfers': {'topic': 't', 'rate': '2/s'}}],
+                     faults=[{'at': '28s', 'for': '2s', 'power loss': 'replicas(t-0)'},
+                             {'at': '45s', 'delete records': 't-0'}])
+        self.assertEqual(result['violations'], [])
+        self.assertGreater(result['counts']['skipped'], 100)
+
 
 if __name__ == '__main__':
     unittest.main()

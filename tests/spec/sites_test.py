@@ -59,7 +59,7 @@ class Mirroring(Case):
         # A record waits for the next fetch, on average for half a round trip, and then travels.
         self.assertAlmostEqual(out["mirrors"][0]["median_delay_s"], 0.4, delta=0.05)
 
-    def test_stored_records_with_acks_0_count_like_acknowledged_ones(self):
+    def test_records_with_acks_0_count_like_acknowledged_ones(self):
         faults = [{"at": "5s", "cut": {"from": "east"}},
                   {"at": "25s", "for": "1s", "crash": "site(east)"}]
         for acks in 0, 1:
@@ -77,6 +77,13 @@ class Mirroring(Case):
                              expect={"verdict": "pass or explained loss"})
         self.assertEqual([counts[name] for name in ("mirrored", "never mirrored", "rpo records")],
                          [0, 100, 100])
+
+    def test_copies_count_when_their_originals_are_lost(self):
+        shop = {"producer": {"topic": "orders", "rate": "20/s", "records": 100}}
+        counts = self.counts(east={"clients": [shop],
+                                   "faults": [{"at": "10s", "for": "1s", "wipe": "brokers"}]},
+                             expect={"verdict": "explained loss"})
+        self.assertEqual((counts["mirrored"], counts["mirrored twice"]), (100, 0))
 
     def test_lag_grows_during_a_network_partition(self):
         out = self.result(two_sites([{"at": "10s", "for": "10s", "cut": {"from": "east"}}]))
