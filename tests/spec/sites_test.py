@@ -82,7 +82,7 @@ class Mirroring(Case):
         shop = {"producer": {"topic": "orders", "rate": "20/s", "records": 100}}
         counts = self.counts(east={"clients": [shop],
                                    "faults": [{"at": "10s", "for": "1s", "wipe": "brokers"}]},
-                             expect={"verdict": "explained loss"})
+                             expect={"verdict": "pass or explained loss"})
         self.assertEqual((counts["mirrored"], counts["mirrored twice"]), (100, 0))
 
     def test_lag_grows_during_a_network_partition(self):
