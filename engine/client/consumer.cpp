@@ -3,6 +3,7 @@
 #include "engine/client/consumer.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "engine/base/note_client.hpp"
 #include "engine/config/rules.hpp"
@@ -102,18 +103,15 @@ void Consumer::add(Context& c, const Assign::Entry& entry) {
 }
 
 void Consumer::assign(Context& c, CommandId id, const Assign& call) {
+  std::set<TopicPartition> missing;
+  for (const Assign::Entry& entry : call.partitions) missing.insert(entry.partition);
   for (std::uint32_t slot = 0; slot < partitions_.size(); ++slot) {
     const Partition& p = partitions_[slot];
-    const auto same = [&p](const Assign::Entry& entry) { return entry.partition == p.name; };
-    if (p.state == State::kUnassigned ||
-        std::any_of(call.partitions.begin(), call.partitions.end(), same)) {
-      continue;
-    }
-    drop(c, slot);
+    if (p.state != State::kUnassigned && missing.erase(p.name) == 0) drop(c, slot);
   }
   sort_dirty(c);  // tells the sessions before a slot gets a new owner
   for (const Assign::Entry& entry : call.partitions) {
-    if (!find(entry.partition)) add(c, entry);
+    if (missing.erase(entry.partition) > 0) add(c, entry);
   }
   c.step().act(Answer{id, std::make_shared<AssignResult>()});
   run(c);

@@ -246,9 +246,8 @@ void History::assigned(ReaderId reader, PartitionRef ref, Instant now) {
 
 void History::assigned(ReaderId reader, const TopicPartition& partition, Instant now) {
   if (!assignments_[partition].insert(reader).second) return;
-  for (const PartitionRef ref : partitions_of(partition.topic)) {
-    if (ref.partition == partition.partition) assigned(reader, ref, now);
-  }
+  const std::optional<PartitionRef> ref = newest(partition);
+  if (ref && !partition_at(*ref).deleted) assigned(reader, *ref, now);
 }
 
 void History::unassigned(ReaderId reader, PartitionRef ref, Instant now) {

@@ -86,16 +86,18 @@ std::string_view bottleneck_of(const Outcome& outcome) {
 }  // namespace
 
 Duration unseen_read_stall(const Outcome& outcome) {
-  const auto unanswered = [](const Impact::Reason& reason) {
-    const Why why = reason.cause.why;
-    return why == Why::kSilentBroker || why == Why::kPartitioned || why == Why::kDeadConnection ||
-           why == Why::kRetransmission;
-  };
   Duration longest;
   if (outcome.sample == 1 || outcome.records.consumers.empty()) return longest;
   for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
-    if (std::ranges::any_of(wait.reasons, unanswered))
-      longest = std::max(longest, wait.longest().to - wait.longest().from);
+    Duration unanswered, down;
+    for (const Impact::Reason& reason : wait.reasons) {
+      const Why why = reason.cause.why;
+      if (why == Why::kSilentBroker || why == Why::kPartitioned || why == Why::kDeadConnection ||
+          why == Why::kRetransmission)
+        unanswered = unanswered + reason.lasted;
+      if (why == Why::kLeaderDown) down = down + reason.lasted;
+    }
+    if (unanswered.ns > 0) longest = std::max(longest, unanswered + down);
   }
   return longest;
 }

@@ -28,11 +28,11 @@ bool misses_added_partitions(const Model& model, const Client& client, const std
     if (one.name == topic)
       partitions = std::max(one.partitions.least(), std::ssize(one.assignment));
   }
-  return std::ranges::count(client.assign, topic) > 0 &&
-         std::ranges::any_of(model.faults, [&](const Fault& fault) {
-           const auto* added = fault.action.as<faults::AddPartitions>();
-           return added != nullptr && added->topic == topic && added->partitions > partitions;
-         });
+  const auto adds = [&](const Fault& fault) {
+    const auto* added = fault.action.as<faults::AddPartitions>();
+    return added != nullptr && added->topic == topic && added->partitions > partitions;
+  };
+  return std::ranges::any_of(model.faults, adds) && std::ranges::count(client.assign, topic) > 0;
 }
 
 bool audits(const Model& model, const Client& client, const std::string& topic) {

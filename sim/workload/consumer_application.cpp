@@ -12,6 +12,7 @@ using client::SeekTarget;
 ConsumerApplication::ConsumerApplication(const ConsumerLoad& load, Random random)
     : load_(load), random_(random) {
   for (const TopicPartition& partition : load_.partitions) {
+    place_indexes_.emplace(partition, places_.size());
     places_.emplace_back().partition = partition;
   }
 }
@@ -46,10 +47,8 @@ void ConsumerApplication::wake(const Now& now, Calls& out) {
 }
 
 ConsumerApplication::Place* ConsumerApplication::place_of(const TopicPartition& partition) {
-  for (Place& place : places_) {
-    if (place.partition == partition) return &place;
-  }
-  return nullptr;
+  const auto found = place_indexes_.find(partition);
+  return found == place_indexes_.end() ? nullptr : &places_[found->second];
 }
 
 void ConsumerApplication::seek(const TopicPartition& partition, const SeekTarget& to, Calls& out) {

@@ -4,6 +4,7 @@
 // their leader epochs and topic ids). It does not seek after an error of the client.
 
 #include <cstdint>
+#include <map>
 #include <vector>
 
 #include "engine/client/command.hpp"
@@ -55,6 +56,7 @@ class ConsumerApplication final : public Application {
   Random random_;
   History history_;
   std::vector<Place> places_;
+  std::map<TopicPartition, std::size_t> place_indexes_;
   Instant next_poll_ = kNever;
   std::uint64_t errors_ = 0;
   std::uint64_t next_command_ = 1;
