@@ -39,7 +39,12 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     if (const auto* commit = note.get_if<note::OffsetCommitted>()) return moved_.hear(*commit);
     const auto& reset = note.get<note::PositionReset>();
     if (reads_on_for_group(state, at.node, reset)) return;
-    const Offset from = reset.from.value() < 0 ? read_before(state, at.node, reset) : reset.from;
+    Offset from = reset.from.value() < 0 ? read_before(state, at.node, reset) : reset.from;
+    // It goes back after a loss, but the first records that replaced the lost ones are deleted.
+    const PartitionState* partition = state.find(reset.partition);
+    if (partition != nullptr && reset.to < from && reset.to <= partition->ghost_start) {
+      for (const GhostCut& cut : partition->cuts) from = std::min(from, cut.anew);
+    }
     if (from < reset.to) leaps_[{at.node, reset.partition}].push_back({from, reset.to});
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
@@ -156,9 +161,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       // Whoever read what stood here before is beyond it, but goes back before all is at rest
       // (KIP-320).
       const bool may_go_back = rewritten && !c.moment.quiescent && !c.moment.healed_since;
-      const bool gone_by_then = rewritten && c.partition.gone(record.offset);
-      if (there == kNoUid && !may_go_back && !gone_by_then && check_passed_over(c, record))
-        continue;
+      if (there == kNoUid && !may_go_back && check_passed_over(c, record)) continue;
       if (!excused(c, kSeen, c.partition.gone(record.offset), record.offset))
         unseen.push_back(record.offset);
     }

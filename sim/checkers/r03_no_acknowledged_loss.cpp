@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "engine/base/note_client.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -37,7 +39,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     if (acked_.size() <= partition->index) acked_.resize(partition->index + 1);
     acked_[partition->index].push_back({ack.base, ack.content, at.event, ack.records, ack.acks});
   }
-  void at_end(const ClusterState& state, const world::World&, const Moment& moment,
+  void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
     for (std::size_t i = 0; i < acked_.size(); ++i) {
       const PartitionState& partition = state.partitions()[i];
@@ -56,29 +58,38 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
         }
         continue;
       }
-      const LogEntries& log = leader->entries;
-      std::size_t next = 0;  // acknowledgements come nearly in the order of the log
-      // Equal batches may be acknowledged at one offset. With acks=1 each is an append of its own.
-      std::vector<bool> claimed(log.size());
-      std::set<std::pair<Offset, std::uint64_t>> missing;  // a retry may be acknowledged again
-      for (const Acked& batch : acked_[i]) {
-        const bool guessed = next < log.size() && log[next].base == batch.base;
-        const std::size_t at = guessed ? next : entry_at(log, batch.base);
-        if (at < log.size()) {
-          next = at + 1;
-          if (log[at].content == batch.content && !(claimed[at] && batch.acks == 1)) {
-            claimed[at] = true;
-            continue;
-          }
-        }
-        const bool repeats = batch.acks != 1 && !removed(partition, *leader, batch) &&
-                             !missing.emplace(batch.base, batch.content).second;
-        if (!repeats) judge_missing(state, partition, *leader, batch, moment, findings);
-      }
+      compare(state, world, partition, *leader, moment, findings);
     }
   }
 
  private:
+  void compare(const ClusterState& state, const world::World& world,
+               const PartitionState& partition, const ReplicaState& leader, const Moment& moment,
+               Findings& findings) const {
+    const LogEntries& log = leader.entries;
+    const archive::PackedVector<Acked>& acked = acked_[partition.index];
+    std::size_t next = 0;  // acknowledgements come nearly in the order of the log
+    std::vector<std::size_t> claimed_by(log.size(), acked.size());
+    std::set<std::pair<Offset, std::uint64_t>> missing;  // a retry may be acknowledged again
+    for (std::size_t i = 0; i < acked.size(); ++i) {
+      Acked batch = acked[i];
+      const bool guessed = next < log.size() && log[next].base == batch.base;
+      const std::size_t at = guessed ? next : entry_at(log, batch.base);
+      if (at < log.size()) next = at + 1;
+      if (at < log.size() && log[at].content == batch.content) {
+        // Without idempotence each acknowledgement is for an append of its own. Of equal batches at
+        // one offset the last is in the log.
+        const std::size_t earlier = std::exchange(claimed_by[at], i);
+        if (earlier == acked.size() || acked[earlier].acks != 1) continue;
+        const auto stored = stored_batch(world, partition, log[at]);
+        if (!stored || stored->has_producer_id()) continue;
+        batch = acked[earlier];
+      }
+      const bool repeats = batch.acks != 1 && !removed(partition, leader, batch) &&
+                           !missing.emplace(batch.base, batch.content).second;
+      if (!repeats) judge_missing(state, partition, leader, batch, moment, findings);
+    }
+  }
   // What a leader of the cut's epoch or a later one wrote there, the cut did not take.
   static bool written_after(const ClusterState& state, PartitionRef partition, const Acked& batch,
                             const GhostCut& cut) {

@@ -9,6 +9,23 @@
 namespace logarium::checkers {
 namespace {
 
+// Lost records may come back with another leader and be lost again. They count once.
+Offset first_new_loss(const PartitionState& partition) {
+  const GhostCut& cut = partition.cuts.back();
+  Offset from = cut.from;
+  for (std::size_t i = entries_below(cut.lost, from); i < cut.lost.size(); ++i) {
+    const LogEntry entry = cut.lost[i];
+    const auto took_it = [&entry](const GhostCut& earlier) {
+      const std::optional<LogEntry> same = entry_from(earlier.lost, entry.base, 0);
+      return earlier.judgement.explained && entry.base >= earlier.from && same &&
+             same->content == entry.content && same->leader_epoch == entry.leader_epoch;
+    };
+    if (std::none_of(partition.cuts.begin(), partition.cuts.end() - 1, took_it)) break;
+    from = entry.next;
+  }
+  return from;
+}
+
 // Property R4; Vanlightly kip_966 LeaderCompleteness. ClusterState notices a leader that takes
 // office without committed records (GhostCut); this property says whether that was allowed.
 class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
@@ -28,7 +45,9 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
     if (cut.from == cut.to) return;
     LossJudgement judgement = cut.judgement;
     if (judgement.explained) {
-      findings.explained({partition.ref, cut.from, cut.to, at.event, at.time,
+      const Offset from = first_new_loss(partition);
+      if (from >= cut.to) return;
+      findings.explained({partition.ref, from, cut.to, at.event, at.time,
                           std::move(judgement.reason), std::move(judgement.causes), false});
       return;
     }

@@ -254,7 +254,7 @@ void History::unassigned(ReaderId reader, PartitionRef ref, Instant now) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.wanted = false;
   if (reading.waiting && now - *reading.waiting > kStall)
-    reading.stalls.push_back({{*reading.waiting, now}, reading.backlog.oldest(now)});
+    reading.stalls.push_back({{*reading.waiting, now}, reading.backlog.oldest(now), reading.idle});
   reading.waiting.reset();
   reading.backlog.clear();
 }

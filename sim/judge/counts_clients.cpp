@@ -15,13 +15,13 @@ bool Counter::any_producer(const Filter& filter) const {
   });
 }
 
-// A duplicate counts for the client that wrote it, and for the readers that are to get it.
+// A duplicate counts for the clients that wrote a copy, and for the readers that are to get it.
 bool Counter::concerns(const Filter& filter, const Evidence::Duplicate& duplicate) const {
   const history::Partition& partition = run_.history().partitions().at(duplicate.partition);
   if (!has_topic(filter, partition.topic)) return false;
   if (filter.group.empty() && filter.client.empty()) return true;
-  if (filter.group.empty() && duplicate.writer && has_client(filter, *duplicate.writer))
-    return true;
+  const auto is_meant = [&](history::ClientId writer) { return has_client(filter, writer); };
+  if (filter.group.empty() && std::ranges::any_of(duplicate.writers, is_meant)) return true;
   return std::ranges::any_of(partition.readings, [&](const auto& one) {
     return has_reader(filter, run_.history().readers()[one.first]) &&
            one.second.start.value_or(Offset(0)) <= duplicate.offset;

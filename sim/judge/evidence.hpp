@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,7 @@ struct Evidence {
   struct Duplicate {
     PartitionRef partition;
     Offset offset;
-    std::optional<history::ClientId> writer;
+    std::set<history::ClientId> writers = {};  // of any copy
   };
   std::vector<Duplicate> duplicates;
   // By topic in which no record has what "unique" names: its records.

@@ -435,7 +435,8 @@ class ImpactFinder {
     const history::Reader& reader = run_.history().readers()[id];
     std::vector<history::Reading::Stall> stalls = reading.stalls;
     if (reading.waiting && now_ - *reading.waiting > kStall)
-      stalls.push_back({{*reading.waiting, now_, true}, reading.backlog.oldest(now_)});
+      stalls.push_back(
+          {{*reading.waiting, now_, true}, reading.backlog.oldest(now_), reading.idle});
     if (stalls.empty()) return;
     Impact::Wait wait = wait_in(ref, reader.name, id);
     const auto is_no_wait = [](const Phase& phase) {

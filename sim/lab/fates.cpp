@@ -48,6 +48,10 @@ std::optional<ByteView> unique_part(const RecordView& record, const Unique& uniq
   return last == record.headers.rend() ? std::nullopt : last->value;
 }
 
+std::uint64_t kind_of(const StoredRecord& stored, const std::optional<ByteView>& unique) {
+  return unique ? fold(hash_text(stored.topic), hash_bytes(*unique)) : stored.identity;
+}
+
 std::string shortened(ByteView bytes) {
   const std::string_view text = text_of(bytes);
   return '"' + printable(text.substr(0, kShownBytesMax)) +
@@ -189,15 +193,18 @@ void Fates::each_sent(const Attempt& attempt,
               });
 }
 
-// From when on equal content with another sequence, or without one, repeats the sending.
-Instant Fates::repeatable_from(const Sending& sending) const {
+// From when on equal content with another sequence, or without one, repeats the sending. `alone`:
+// the client has not sent such content again for any other reason.
+Instant Fates::repeatable_from(const Sending& sending, bool alone) const {
   const Attempt& attempt = attempt_of(sending);
   // An idempotent client that missed an acknowledgement keeps the sequence.
   const bool keeps = attempt.outcome == Attempt::Outcome::kAcked &&
                      attempt.batch.has_producer_id() && !attempt.batch.is_transactional();
   // An acknowledged copy that is gone is a loss, whatever the client sent later.
   const bool lost = is_own_copy(attempt) && with_lost_copy_.contains(sending.identity);
-  return keeps || lost ? kNever : ledger_.repeatable_from(attempt);
+  if (keeps || lost) return kNever;
+  const Instant from = ledger_.repeatable_from(attempt);
+  return alone && is_own_copy(attempt) ? std::min(from, ledger_.closed_right_after(attempt)) : from;
 }
 
 // Of the sendings of one identity, in their order. A record's outcome is that of its last attempt.
@@ -242,7 +249,7 @@ void Fates::add_records(std::span<const Sending> sendings) {
     if (later != to_come.end() && later->second > 0) {
       sequenced[sequence] = index;
     } else {
-      repeatable.emplace(std::pair(client, repeatable_from(sending)), index);
+      repeatable.emplace(std::pair(client, repeatable_from(sending, sendings.size() == 2)), index);
     }
   }
   Fate& fate = fates_.emplace_back(
@@ -295,7 +302,7 @@ void Fates::add_writes_to(history::History& history) const {
                      : record->renumbered ? Promise::kRenumbered
                                           : Promise::kIdempotent,
           .doubtful = fate.doubtful(),
-.sent_once = &first == &last && !last.batch.is_transactional()};
+          .sent_once = &first == &last && !last.batch.is_transactional()};
       if (last.outcome == Attempt::Outcome::kAcked) {
         write.outcome = Outcome::kAcked;
         write.base = last.base + std::int64_t{record->last.index};
@@ -414,6 +421,7 @@ Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
     std::int32_t times = 0;
   };
   std::unordered_map<std::uint64_t, Seen> seen;
+  std::vector<std::uint64_t> kinds;  // of the copies
   each_stored([&](const StoredRecord& stored) {
     if (!stored.visible) return;
     const Fate* fate = find(stored.identity);
@@ -422,18 +430,36 @@ Fates::Duplicates Fates::duplicates(const std::optional<Unique>& unique) const {
         unique ? unique_part(stored.record, *unique) : std::nullopt;
     if (unique) ++(part ? out.compared : out.without)[stored.topic];
     if (!part && repeated == nullptr) return;
-    const std::uint64_t kind =
-        part ? fold(hash_text(stored.topic), hash_bytes(*part)) : stored.identity;
+    const std::uint64_t kind = kind_of(stored, part);
     const Place here{stored.partition.ref.partition, stored.record.offset};
     Seen& one = seen.try_emplace(kind, Seen{here}).first->second;
     if (++one.times <= (part ? 1 : repeated->sent())) return;
-    out.copies.push_back({stored.partition.ref, stored.record.offset,
-                          fate ? std::optional(fate->last->client->node.value()) : std::nullopt});
+    out.copies.push_back({stored.partition.ref, stored.record.offset});
+    kinds.push_back(kind);
     if (out.examples.size() < kExamplesMax) {
       out.examples.push_back(twice_text(stored, one.first, repeated));
     }
   });
+  if (!kinds.empty()) add_writers(unique, kinds, out);
   return out;
+}
+
+// Copies in different partitions have no order, so each counts for all who sent its kind.
+void Fates::add_writers(const std::optional<Unique>& unique,
+                        const std::vector<std::uint64_t>& kinds, Duplicates& out) const {
+  std::map<std::uint64_t, std::set<history::ClientId>> writers;
+  for (const std::uint64_t kind : kinds) writers[kind];
+  std::set<std::uint64_t> identities;
+  each_stored([&](const StoredRecord& stored) {
+    const auto part = unique ? unique_part(stored.record, *unique) : std::nullopt;
+    const auto of_kind = writers.find(kind_of(stored, part));
+    if (!stored.visible || of_kind == writers.end() || !identities.insert(stored.identity).second)
+      return;
+    const auto identity_of = [](const Record& record) { return record.last.identity; };
+    for (const Record& one : std::ranges::equal_range(records_, stored.identity, {}, identity_of))
+      of_kind->second.insert(attempt_of(one.last).client->node.value());
+  });
+  for (std::size_t i = 0; i < kinds.size(); ++i) out.copies[i].writers = writers.at(kinds[i]);
 }
 
 }  // namespace logarium::lab

@@ -105,9 +105,11 @@ class Fates {
   };
 
   void gather_sent();
-  [[nodiscard]] Instant repeatable_from(const Sending& sending) const;
+  [[nodiscard]] Instant repeatable_from(const Sending& sending, bool alone) const;
   void add_records(std::span<const Sending> sendings);
   void count_stored();
+  void add_writers(const std::optional<Unique>& unique, const std::vector<std::uint64_t>& kinds,
+                   Duplicates& out) const;
   void add_resent(history::History& history) const;
   [[nodiscard]] const Attempt& attempt_of(const Sending& sending) const {
     return ledger_.attempts()[sending.attempt];

@@ -201,7 +201,7 @@ void Gateway::close(ConnectionId id, End end) {
     for (const Asked& asked : std::exchange(line.asked, {})) parts_.ledger.unanswered(asked.entry);
     if (line.client != nullptr) {
       --line.client->connections;
-      parts_.ledger.close_line(line.entered, end == End::kOrderly);
+      parts_.ledger.close_line(line.entered, end == End::kOrderly, end == End::kByUs);
       parts_.feed.closed(line.entered, end != End::kByUs);
     }
   }

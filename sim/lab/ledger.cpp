@@ -21,6 +21,9 @@ constexpr std::int64_t kBatchOverheadBytes = 1500;
 // No client's timeout is shorter.
 constexpr Duration kPromptAnswer = milliseconds(50);
 
+// For how long a running client may leave an answer in its socket.
+constexpr Duration kUnreadFor = milliseconds(250);
+
 // These keep a record's timestamp when they retry it. Others, such as sarama and kafkajs, do not.
 bool keeps_timestamps(std::string_view software) {
   constexpr std::array<std::string_view, 5> kKnown = {"apache-kafka-java", "librdkafka",
@@ -149,10 +152,15 @@ Instant Ledger::repeatable_from(const Attempt& attempt) const {
   const Closed& closed = closed_[attempt.line];
   if (attempt.outcome == Attempt::Outcome::kUnanswered) return closed.orderly ? kNever : closed.at;
   if (attempt.outcome != Attempt::Outcome::kAcked) return attempt.ended;
-  // A transaction is repeated as a whole.
-  if (attempt.batch.is_transactional() && !closed.orderly) return closed.at;
+  // A client that closes abruptly leaves answers unread, and a transaction is repeated as a whole.
+  if (!closed.orderly && (!closed.by_us || attempt.batch.is_transactional())) return closed.at;
   // A client that gives up waiting may close while the answer is on its way.
   return attempt.ended - attempt.sent > kPromptAnswer ? closed.at : kNever;
+}
+
+Instant Ledger::closed_right_after(const Attempt& attempt) const {
+  const Closed& closed = closed_[attempt.line];
+  return closed.by_us && closed.at - attempt.ended <= kUnreadFor ? closed.at : kNever;
 }
 
 void Ledger::deliver(const Client& client, const protocol::FetchResponse& response) {

@@ -68,13 +68,18 @@ class Ledger {
   // The client did not get the answer, or did not read it.
   void unanswered(Entry entry);
   // `orderly`: the client has closed it, and had read all.
-  void close_line(Line line, bool orderly) { closed_[line] = {run_.world().now(), orderly}; }
+  void close_line(Line line, bool orderly, bool by_us) {
+    closed_[line] = {run_.world().now(), orderly, by_us};
+  }
   // Of a server. REQUIRES: the run's checkers have seen the event.
   void on_note(const Note& note);
 
   [[nodiscard]] const std::deque<Attempt>& attempts() const { return attempts_; }
   // From when on the same records, sent once more, are a repetition of the attempt.
   [[nodiscard]] Instant repeatable_from(const Attempt& attempt) const;
+  // When its connection was closed, if that came so soon after the acknowledgement that the client
+  // may have met the error first; else kNever.
+  [[nodiscard]] Instant closed_right_after(const Attempt& attempt) const;
   // Of an entry of the partition's committed log; empty when nobody has it any more.
   [[nodiscard]] std::optional<protocol::Batch> stored(const checkers::PartitionState& partition,
                                                       const checkers::LogEntry& entry) const;
@@ -103,7 +108,7 @@ class Ledger {
   std::set<std::string> topics_;
   struct Closed {
     Instant at = kNever;
-    bool orderly = false;
+    bool orderly = false, by_us = false;
   };
   std::vector<Closed> closed_;  // by line
   // As leaders wrote them; retention and compaction take nothing away here.

@@ -45,8 +45,8 @@ Budget::Budget(const Plan& plan)
     : keeps_(plan.model.budget == BudgetKind::kKeep),
       has_elr_(plan.model.cluster.elr && !plan.model.cluster.has_zookeeper()) {
   const std::int64_t otherwise = min_isr_of(plan.model.cluster.config, 1);
-  // Fuzzers may set the config to 2.
-  undeclared_min_isr_ = plan.model.fuzzers > 0 ? std::min<std::int64_t>(otherwise, 2) : otherwise;
+  // A real client may create a topic with any value. Fuzzers keep the default, or set 2.
+  if (plan.model.fuzzers > 0) undeclared_min_isr_ = std::min<std::int64_t>(otherwise, 2);
   for (const Topic& topic : plan.model.topics) {
     min_isr_[topic.name] = min_isr_of(topic.config, otherwise);
   }

@@ -123,12 +123,16 @@ void match(const std::vector<Record>& originals, const Log& target, bool shared,
   std::unordered_map<std::uint64_t, std::vector<std::size_t>> alike;
   for (std::size_t i = 0; i < originals.size(); ++i) alike[originals[i].*hash].push_back(i);
   std::size_t next = 0;
+  std::set<std::uint64_t> strangers;
   for (const Record& copy : target.records) {
     const auto found = alike.find(copy.*hash);
     if (!copy.committed || (shared && found == alike.end())) continue;
     MirroredPartition::Copy& one = out.copies.emplace_back();
     one = {copy.offset, copy.visible, std::nullopt};
-    if (found == alike.end()) continue;
+    if (found == alike.end()) {
+      one.again = !strangers.insert(copy.*hash).second;
+      continue;
+    }
     // The next one due, else a repetition, else one beyond a gap.
     const auto later = std::ranges::lower_bound(found->second, next);
     const bool due = later != found->second.end() && *later == next;

@@ -71,6 +71,21 @@ def test_a_lost_reply_makes_no_retry_of_other_equal_records(idempotent):
             possibly_stored_twice=0 if idempotent else 1)
 
 
+def test_a_retry_after_several_unread_answers_is_a_duplicate():
+    with Lab() as lab:
+        shop = lab.client()
+        batches = [shop.batch(records(1, n)) for n in range(3)]
+        for batch in batches:
+            broker = shop.write(batch)
+        lab.wait({'high watermark': 'orders-0', 'at least': 3})
+        eventually(lambda: all(one['outcome'] == 'acked' for one in lab.records()), 'the answers')
+        shop.close()
+        again = lab.client()
+        for batch in batches:
+            again.produce(batch, broker=broker)
+        has(lab.judge()['counts'], acked=3, duplicates=3)
+
+
 def test_only_a_retriable_error_makes_an_equal_record_a_retry():
     for error, code, counts in (
             ('TOPIC_AUTHORIZATION_FAILED', NOT_AUTHORIZED, {'failed': 1, 'reordered': 0}),
@@ -95,6 +110,9 @@ def test_a_duplicate_counts_for_its_writer_and_for_readers_that_get_it():
         limits = {f'duplicates of client {name}': 9 for name in ('bad', 'clean', 'early', 'late')}
         counts = lab.judge(unique='key', expect={'at most': limits})['counts']
         same([counts[name] for name in limits], [1, 0, 1, 0])
+        lab.client('other').produce(TICK)
+        counts = lab.judge(unique='key', expect={'at most': limits})['counts']
+        same(counts['duplicates of client bad'], 2)
 
 
 def test_a_topic_without_keys_passes_no_limit_on_duplicate_keys():

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Which failures explain a data loss, and which do not. Finds the program in $LOGARIUM."""
 
+import json
 import unittest
 
-from verdict_test import Case, call, member, producer, reader_in, run
+from verdict_test import SCENARIOS, Case, call, member, producer, reader_in, run
 
 MIN_ISR, UNCLEAN = 'min.insync.replicas', 'unclean.leader.election.enable'
 TOPIC = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {MIN_ISR: 2}}
@@ -181,6 +182,14 @@ class Losses(Case):
                              {'at': '45s', 'delete records': 't-0'}])
         self.assertEqual(result['violations'], [])
         self.assertGreater(result['counts']['skipped'], 100)
+
+    def test_bit_rot_excuses_only_a_truncation_that_met_it(self):
+        proof = json.loads((SCENARIOS / 'properties/r20-truncation.json').read_text())
+        config = proof.setdefault('cluster', {}).setdefault('config', {})
+        config['replica.high.watermark.checkpoint.interval.ms'] = 200
+        rot = {'target': 'brokers', 'path': 'logs/replication-offset-checkpoint'}
+        proof['faults'].append({'at': '600ms', 'bit rot': rot})
+        self.assertIn('R20', [one['id'] for one in run(**{**proof, 'name': 'case'})['violations']])
 
 
 if __name__ == '__main__':
