@@ -121,7 +121,8 @@ class Sampling(unittest.TestCase):
                                                 'count': count}}]
 
         def disk_error(share):
-            return [{'at': '1s', 'for': '1s', 'disk error': {'target': 'broker(1)', 'share': share}}]
+            error = {'target': 'broker(1)', 'share': share}
+            return [{'at': '1s', 'for': '1s', 'disk error': error}]
 
         def filling(wait):
             return {'consumer': {'config': {'fetch.min.bytes': 20000, 'fetch.max.wait.ms': wait}}}
@@ -222,7 +223,7 @@ class Sampling(unittest.TestCase):
 
         cut = {'cut': {'from': 'broker(1)', 'to': 'clients'}, 'for': '8s'}
         for fault in ({'power loss': 'broker(1)'}, {'pause': 'broker(1)', 'for': '14s'}, cut):
-            exact = (self.program(silent(fault, 4), '--seed', seed).returncode for seed in range(20))
+            exact = (self.program(silent(fault, 4), '--seed', n).returncode for n in range(20))
             self.assertIn(FAILED, exact, fault)
             done = self.program(silent(fault, 4), '--sample', 50, code=INCONCLUSIVE)
             self.assertIn('the exact run may have read stalls of up to', done.stdout)
