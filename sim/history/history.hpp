@@ -59,7 +59,7 @@ struct Write {
   std::int16_t error = 0;    // that the application was given
   Outcome outcome = Outcome::kAcked;
   Promise promise = Promise::kNone;
-  bool doubtful = false;  // a second copy may be another record that looks alike
+  bool doubtful = false;   // a second copy may be another record that looks alike
   bool sent_once = false;  // so a copy at another offset is of another record that looks alike
   static auto columns(auto& self) {
     auto& [a, b, c, d, e, f, g, h, i, j, k] = self;

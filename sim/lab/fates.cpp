@@ -456,8 +456,9 @@ void Fates::add_writers(const std::optional<Unique>& unique,
     if (!stored.visible || of_kind == writers.end() || !identities.insert(stored.identity).second)
       return;
     const auto identity_of = [](const Record& record) { return record.last.identity; };
-    for (const Record& one : std::ranges::equal_range(records_, stored.identity, {}, identity_of))
-      of_kind->second.insert(attempt_of(one.last).client->node.value());
+    auto one = std::ranges::lower_bound(records_, stored.identity, {}, identity_of);
+    for (; one != records_.end() && identity_of(*one) == stored.identity; ++one)
+      of_kind->second.insert(attempt_of(one->last).client->node.value());
   });
   for (std::size_t i = 0; i < kinds.size(); ++i) out.copies[i].writers = writers.at(kinds[i]);
 }
