@@ -71,6 +71,11 @@ class Fuzzers(unittest.TestCase):
         self.assertEqual(digests[0], digests[1])
         self.assertNotEqual(digests[0], digests[2])
 
+    def test_serialising_the_messages_changes_no_digest(self):
+        for seed in '123':
+            self.assertEqual(fuzzed('--seed', seed)['digest'],
+                             fuzzed('--seed', seed, '--wire')['digest'])
+
     def test_they_expose_a_missing_check_that_correct_clients_do_not_need(self):
         rules = {'off': ['verify-transactions']}
         correct = fuzzed(rules=rules, fuzzers=0, clients=[{'transfers': {'topic': 't'}}])
