@@ -8,6 +8,7 @@
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/field_visitor.hpp"
 #include "engine/protocol/float64.hpp"
+#include "engine/protocol/framing.hpp"
 #include "sim/fuzz/batches.hpp"
 #include "sim/fuzz/names.hpp"
 #include "sim/fuzz/values.hpp"
@@ -211,7 +212,16 @@ MessageRef write_request(const RequestWish& wish, Random& random) {
   const std::shared_ptr<protocol::WireMessage> request = wish.api.new_request();
   RequestWriter writer(wish, random);
   request->fill(writer, wish.version);
-  return request;
+  // A server is to see the same whether or not the run serialises its messages.
+  Frame frame;
+  frame.body = request;
+  frame.api_version = wish.version;
+  frame.client_id = std::make_shared<const std::string>();
+  std::vector<std::byte> bytes;
+  protocol::encode_request(frame, bytes);
+  bytes.erase(bytes.begin(), bytes.begin() + sizeof(std::int32_t));  // the length
+  const Result<Frame> decoded = protocol::decode_request(Bytes(std::move(bytes)));
+  return decoded ? decoded.value().body : frame.body;
 }
 
 }  // namespace logarium::fuzz
