@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "engine/base/state_visitor.hpp"
-#include "engine/protocol/framing.hpp"
 #include "engine/protocol/messages/alter_client_quotas.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/create_partitions.hpp"
@@ -168,27 +167,11 @@ std::optional<rpc::Peer> Admin::target(Context& c, const AdminCall& call) const 
   return controller ? reachable(*controller) : std::nullopt;
 }
 
-namespace {
-
-// A message that was not serialised may have fields that its version lacks.
-MessageRef as_of_version(const MessageRef& response, std::int16_t version) {
-  Frame frame;
-  frame.api_version = version;
-  frame.body = response;
-  std::vector<std::byte> bytes;
-  protocol::encode_response(frame, bytes);
-  bytes.erase(bytes.begin(), bytes.begin() + sizeof(std::int32_t));  // the length
-  const Result<Frame> decoded = protocol::decode_response(
-      Bytes(std::move(bytes)), static_cast<protocol::ApiKey>(response->api_key()), version);
-  return decoded ? decoded.value().body : response;
-}
-
-}  // namespace
-
 void Admin::finish(Context& c, const Open& open, ErrorCode error, MessageRef response) {
   auto result = std::make_shared<AdminResult>();
   result->error = error;
   result->response = std::move(response);
+  result->version = open.last_version;
   c.step().act(Answer{open.id, std::move(result)});
 }
 
@@ -209,7 +192,8 @@ void Admin::on_reply(Context& c, const rpc::Reply& reply) {
   ErrorCode error = ErrorCode::kNetworkException;
   if (reply.outcome == rpc::Outcome::kUnsupportedVersion) error = ErrorCode::kUnsupportedVersion;
   if (reply.outcome == rpc::Outcome::kAnswered) {
-    open->last = open->call->version ? as_of_version(reply.body, reply.api_version) : reply.body;
+    open->last = reply.body;
+    open->last_version = reply.api_version;
     error = error_of(*reply.body);
   }
   // A failed attempt to connect is no retry: the call goes to the next broker, or waits for its

@@ -60,7 +60,8 @@ class Admin {
     Instant retry_at{0};
     std::int32_t failures = 0;
     bool in_flight = false;
-    MessageRef last;          // the last response there was
+    MessageRef last;  // the last response there was
+    std::optional<std::int16_t> last_version;
     std::vector<Part> parts;  // empty unless the call goes to leaders
     void describe(StateVisitor& v) const;
   };

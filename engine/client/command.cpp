@@ -185,7 +185,7 @@ std::uint64_t AdminResult::hash() const {
   if (response != nullptr) {
     const auto key = static_cast<protocol::ApiKey>(response->api_key());
     const protocol::ApiEntry* api = protocol::find_api(key);
-    if (api != nullptr) d.add(response->hash(api->versions.max));
+    if (api != nullptr) d.add(response->hash(version.value_or(api->versions.max)));
   }
   return d.value();
 }

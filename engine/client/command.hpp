@@ -296,6 +296,8 @@ struct AdminResult final : CommandResult {
   // time is over; then `response` is the last one there was, if any.
   ErrorCode error = ErrorCode::kNone;
   MessageRef response;
+  // Of `response`, whose other fields mean nothing. Empty: it was merged from several.
+  std::optional<std::int16_t> version;
   [[nodiscard]] std::uint64_t hash() const override;
 };
 

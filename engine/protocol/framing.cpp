@@ -240,6 +240,15 @@ Result<Frame> decode_response(const Bytes& frame, ApiKey key, std::int16_t versi
   return decoded;
 }
 
+Result<Frame> round_trip(const Frame& frame, std::vector<std::byte>& buffer) {
+  ENSURE(buffer.empty());
+  const bool request = frame.body->direction() == Message::Direction::kRequest;
+  request ? encode_request(frame, buffer) : encode_response(frame, buffer);
+  const Bytes bytes = Bytes::copy_of(ByteView(buffer).subspan(kLengthBytes));
+  if (request) return decode_request(bytes);
+  return decode_response(bytes, static_cast<ApiKey>(frame.body->api_key()), frame.api_version);
+}
+
 Result<std::int32_t> peek_correlation_id(const Bytes& frame) {
   Input in(frame);
   const auto id = in.number<std::int32_t>();

@@ -48,6 +48,10 @@ struct RequestHeader {
 // frame's version is the one given, or 0 for an ApiVersions response with UNSUPPORTED_VERSION.
 [[nodiscard]] Result<Frame> decode_response(const Bytes& frame, ApiKey key, std::int16_t version);
 
+// The frame as its receiver would decode it, which drops the fields that its version lacks.
+// `buffer` gets its bytes. REQUIRES: `buffer` is empty, and the API is Kafka's.
+[[nodiscard]] Result<Frame> round_trip(const Frame& frame, std::vector<std::byte>& buffer);
+
 // The correlation id at the start of a response.
 [[nodiscard]] Result<std::int32_t> peek_correlation_id(const Bytes& frame);
 

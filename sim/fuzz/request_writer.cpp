@@ -218,9 +218,7 @@ MessageRef write_request(const RequestWish& wish, Random& random) {
   frame.api_version = wish.version;
   frame.client_id = std::make_shared<const std::string>();
   std::vector<std::byte> bytes;
-  protocol::encode_request(frame, bytes);
-  bytes.erase(bytes.begin(), bytes.begin() + sizeof(std::int32_t));  // the length
-  const Result<Frame> decoded = protocol::decode_request(Bytes(std::move(bytes)));
+  const Result<Frame> decoded = protocol::round_trip(frame, bytes);
   return decoded ? decoded.value().body : frame.body;
 }
 

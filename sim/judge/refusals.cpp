@@ -35,6 +35,9 @@ using scenario::faults::topic_of;
 struct Decision {
   ErrorCode error = ErrorCode::kNone;
   std::string message;
+  bool partly = false;  // the error is that of some partitions, and others were changed
+
+  [[nodiscard]] bool changed_something() const { return error == ErrorCode::kNone || partly; }
 };
 
 // The first error among the items of a response.
@@ -48,12 +51,29 @@ Decision first_error(const Items& items) {
   return {};
 }
 
+// An election in all partitions leaves out those that need none.
 Decision answer_in(const protocol::ElectLeadersResponse& response) {
+  if (response.error_code != ErrorCode::kNone) return {response.error_code, ""};
+  Decision first;
+  std::size_t elected = 0, refused = 0;
+  std::string name;
   for (const auto& topic : response.replica_election_results) {
-    const Decision found = first_error(topic.partition_result);
-    if (found.error != ErrorCode::kNone) return found;
+    for (const auto& one : topic.partition_result) {
+      if (one.error_code == ErrorCode::kNone) {
+        ++elected;
+      } else if (refused++ == 0) {
+        first = {one.error_code, one.error_message.value_or("")};
+        name = fmt::format("{}-{}", topic.topic, one.partition_id);
+      }
+    }
   }
-  return {response.error_code, ""};
+  if (elected + refused == 0) return {ErrorCode::kElectionNotNeeded, ""};
+  if (refused > 0 && elected + refused > 1) {
+    first.message = fmt::format("in {} of {} partitions, first in {}: {}", refused,
+                                elected + refused, name, first.message);
+    first.partly = elected > 0;
+  }
+  return first;
 }
 
 Decision answer_in(const protocol::AlterPartitionReassignmentsResponse& response) {
@@ -156,6 +176,7 @@ std::string words_of(const scenario::Action& action) {
   if (const auto* change = action.as<scenario::faults::AclChange>()) object = change->acl.user;
   if (const auto* revoke = action.as<scenario::faults::RevokeCredentials>()) object = revoke->user;
   if (object.empty()) object = fmt::format("{}", fmt::join(action->target, ", "));
+  if (object.empty()) return std::string(action.descriptor().name);
   return fmt::format("{} {}", action.descriptor().name, object);
 }
 
@@ -225,7 +246,7 @@ NotDone not_done_of(const Run& run, std::size_t fault) {
   for (const CommandId command : asked.commands) {
     const workload::AdminApplication::Outcome* outcome = admin_of(run)->outcome(command);
     const Decision answer = outcome == nullptr ? Decision{} : decision_in(*outcome);
-    if (answer.error == ErrorCode::kNone) continue;
+    if (answer.changed_something()) continue;
     out.times = std::min(out.times + 1, asked.applied);
     out.error = protocol::name_of(answer.error);
     if (!answer.message.empty()) out.error += fmt::format(" ({})", answer.message);
@@ -243,8 +264,7 @@ std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
   std::optional<IdleFault::Kind> out;
   for (const CommandId command : asked.commands) {
     const auto answer = answer_to(*admin, command, run.plan().model.faults[fault].action);
-    if (!answer || decision_in(*admin->outcome(command)).error == ErrorCode::kNone)
-      return std::nullopt;
+    if (!answer || decision_in(*admin->outcome(command)).changed_something()) return std::nullopt;
     if (answer->error != ErrorCode::kNone) out = IdleFault::Kind::kRefused;
     if (!out) out = IdleFault::Kind::kNotNeeded;
   }

@@ -79,11 +79,15 @@ MessageRef create_partitions(const std::string& topic, std::int32_t total) {
   return request;
 }
 
-MessageRef elect_leader(const TopicPartition& partition, Election election) {
+MessageRef elect_leader(const std::optional<TopicPartition>& partition, Election election) {
   auto request = std::make_shared<protocol::ElectLeadersRequest>();
   request->timeout_ms = kTimeoutMs;
   request->election_type = election == Election::kUnclean ? 1 : 0;
-  request->topic_partitions->push_back({partition.topic, {partition.partition.value()}});
+  if (partition) {
+    request->topic_partitions->push_back({partition->topic, {partition->partition.value()}});
+  } else {
+    request->topic_partitions.reset();
+  }
   return request;
 }
 

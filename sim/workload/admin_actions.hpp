@@ -32,7 +32,9 @@ struct TopicSpec {
 // Raises the number of partitions to `total`.
 [[nodiscard]] MessageRef create_partitions(const std::string& topic, std::int32_t total);
 enum class Election : std::uint8_t { kPreferred, kUnclean };
-[[nodiscard]] MessageRef elect_leader(const TopicPartition& partition, Election election);
+// Without a partition: in all of them.
+[[nodiscard]] MessageRef elect_leader(const std::optional<TopicPartition>& partition,
+                                      Election election);
 // Moves the partition to these replicas, preferred leader first; empty cancels a reassignment.
 [[nodiscard]] MessageRef reassign(const TopicPartition& partition,
                                   const std::optional<std::vector<NodeId>>& replicas);

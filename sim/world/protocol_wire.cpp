@@ -3,7 +3,6 @@
 #include <memory>
 #include <utility>
 
-#include "engine/base/ensure.hpp"
 #include "engine/protocol/field_visitor.hpp"
 #include "engine/protocol/framing.hpp"
 #include "engine/protocol/message_base.hpp"
@@ -13,8 +12,6 @@
 
 namespace logarium::world {
 namespace {
-
-constexpr std::size_t kLengthBytes = 4;
 
 // Empties every field of one name.
 class Dropper final : public protocol::FieldVisitor {
@@ -52,19 +49,12 @@ class Dropper final : public protocol::FieldVisitor {
 }  // namespace
 
 Result<Frame> ProtocolWire::round_trip(const Frame& frame, std::vector<std::byte>& buffer) const {
-  ENSURE(buffer.empty());
-  const bool request = frame.body->direction() == Message::Direction::kRequest;
   const auto key = static_cast<protocol::ApiKey>(frame.body->api_key());
-  if (request) {
-    protocol::encode_request(frame, buffer);
-  } else {
-    protocol::encode_response(frame, buffer);
+  if (protocol::is_zookeeper_api(frame.body->api_key())) {
+    protocol::encode_request(frame, buffer);  // its packets have no header, in either direction
+    return zookeeper::through_bytes(frame);
   }
-  ENSURE(buffer.size() > kLengthBytes);
-  if (protocol::is_zookeeper_api(frame.body->api_key())) return zookeeper::through_bytes(frame);
-  const Bytes bytes = Bytes::copy_of(ByteView(buffer).subspan(kLengthBytes));
-  Result<Frame> decoded = request ? protocol::decode_request(bytes)
-                                  : protocol::decode_response(bytes, key, frame.api_version);
+  Result<Frame> decoded = protocol::round_trip(frame, buffer);
   if (!decoded) return decoded;
   // The message was made by the decoder just now and is nobody else's yet.
   Message* body = const_cast<Message*>(decoded.value().body.get());

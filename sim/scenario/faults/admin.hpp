@@ -45,6 +45,12 @@ inline void partition_key(Visitor& v, std::string& partition) {
 // REQUIRES: the text is "orders-0" or the like.
 [[nodiscard]] TopicPartition partition_of(const std::string& text);
 
+inline void election_key(Visitor& v, workload::Election& election) {
+  static constexpr std::array<std::string_view, 2> kWords = {"preferred", "unclean"};
+  v.word({"election", "preferred: the first replica; unclean: any live replica."},
+         words(election, kWords));
+}
+
 struct Election : AdminFault {
   void new_leader_key(Visitor& v) {
     v.texts({"to", "The new leader, which must be in the ISR."}, to, TextKind::kTarget);
@@ -65,16 +71,27 @@ struct MoveLeader final : Described<MoveLeader, Election> {
   workload::Election election = workload::Election::kPreferred;
 
   void fields(Visitor& v) override {
-    static constexpr std::array<std::string_view, 2> kWords = {"preferred", "unclean"};
     partition_key(v, partition);
-    v.word({"election", "preferred: the first replica; unclean: any live replica."},
-           words(election, kWords));
+    election_key(v, election);
     new_leader_key(v);
   }
   void validate(const Validation& check) const override { check.exclude("election", "to"); }
   bool apply(Injection& in) const override {
     if (!to.empty()) return elect_follower(in, in.situation.watch.ref_of(partition));
     return in.backend.request(workload::elect_leader(partition_of(partition), election), nullptr);
+  }
+};
+
+struct ElectLeaders final : Described<ElectLeaders, Election> {
+  static constexpr auto kDescriptor =
+      Descriptor("elect leaders", "election",
+                 "Triggers a preferred or unclean election in all partitions that need one.",
+                 {Layer::kAdmin, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
+  workload::Election election = workload::Election::kPreferred;
+
+  void fields(Visitor& v) override { election_key(v, election); }
+  bool apply(Injection& in) const override {
+    return in.backend.request(workload::elect_leader(std::nullopt, election), nullptr);
   }
 };
 
@@ -111,6 +128,22 @@ struct Reassign final : Described<Reassign, AdminFault> {
                                      const world::World& world) const override;
   bool apply(Injection& in) const override {
     return in.backend.request(workload::reassign(partition_of(partition), brokers()), nullptr);
+  }
+};
+
+struct CancelReassignment final : Described<CancelReassignment, AdminFault> {
+  static constexpr auto kDescriptor =
+      Descriptor("cancel reassignment", "partition",
+                 "Cancels a partition's reassignment; it keeps its former replicas.",
+                 {Layer::kAdmin, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
+  std::string partition;
+
+  void fields(Visitor& v) override { partition_key(v, partition); }
+  [[nodiscard]] bool already_done(protocol::ErrorCode error) const override {
+    return error == protocol::ErrorCode::kNoReassignmentInProgress;
+  }
+  bool apply(Injection& in) const override {
+    return in.backend.request(workload::reassign(partition_of(partition), std::nullopt), nullptr);
   }
 };
 

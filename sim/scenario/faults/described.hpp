@@ -95,11 +95,12 @@ using Types =
              struct DiskSlow, struct DiskFull, struct DiskError, struct BitRot, struct ClockOffset,
              struct ClockDrift, struct ClockStep, struct InjectedError, struct Expire, struct End,
              struct Heal, struct Join, struct Leave, struct Subscribe, struct MoveLeader,
-             struct MoveCoordinator, struct Reassign, struct ChangeConfig, struct CreateTopic,
-             struct DeleteTopic, struct AddPartitions, struct DeleteRecords, struct RemoveBroker,
-             struct SetQuota, struct ThrottleReplication, struct RevokeCredentials, struct AddAcl,
-             struct RemoveAcl, struct ExpireCertificate, struct RotateCertificate,
-             struct SlowHandshake, struct NewAddress>;
+             struct ElectLeaders, struct MoveCoordinator, struct Reassign,
+             struct CancelReassignment, struct ChangeConfig, struct CreateTopic, struct DeleteTopic,
+             struct AddPartitions, struct DeleteRecords, struct RemoveBroker, struct SetQuota,
+             struct ThrottleReplication, struct RevokeCredentials, struct AddAcl, struct RemoveAcl,
+             struct ExpireCertificate, struct RotateCertificate, struct SlowHandshake,
+             struct NewAddress>;
 
 using world::NodeIndex;
 using Layer = Descriptor::Layer;
