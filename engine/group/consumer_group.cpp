@@ -242,7 +242,8 @@ void ConsumerGroup::renew_session(const Scene& scene, ConsumerMember& member) {
 // waited for partitions itself counts from the last time that another member released any.
 void ConsumerGroup::time_rebalance(Instant now) {
   constexpr std::size_t kEpochsMax = 1024;
-  if ((state_ == State::kEmpty || state_ == State::kStable) && epoch_ != told_epoch_) {
+  // A static member that is away keeps the group from being stable, but begins no rebalance.
+  if ((state_ == State::kEmpty || completed_epoch_ == told_epoch_) && epoch_ != told_epoch_) {
     rebalance_.begin(now);
     epoch_starts_.clear();
   }

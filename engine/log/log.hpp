@@ -141,8 +141,8 @@ class Log {
   // an older segment.
   [[nodiscard]] Offset segment_base(Offset offset) const;
   [[nodiscard]] std::int64_t size_bytes() const { return segments_.size_bytes(); }
-  // Bytes of the batches in [from, to), counted no further than `enough`; empty when `from` is no
-  // longer in memory.
+  // Bytes of the batches in [from, to), counted no further than `enough`. Where `from` is no longer
+  // in memory, the index gives them to within its interval; empty if it is in an older segment.
   [[nodiscard]] std::optional<std::int64_t> bytes_between(Offset from, Offset to,
                                                           std::int64_t enough) const;
   [[nodiscard]] State state() const { return state_; }

@@ -20,9 +20,18 @@ ReadResult Log::read(StepContext& ctx, const ReadRequest& request) {
 }
 
 std::optional<std::int64_t> Log::bytes_between(Offset from, Offset to, std::int64_t enough) const {
-  if (from < tail_.start()) return std::nullopt;
-  std::int64_t bytes = 0;
   const auto& entries = tail_.entries();
+  if (from < tail_.start()) {
+    const std::size_t index = segments_.find(from);
+    if (index != segments_.find(to)) return std::nullopt;
+    const Segment& segment = segments_[index];
+    const std::size_t next = to < tail_.start() ? entries.size() : tail_.find(to);
+    const std::int64_t end = to < tail_.start()      ? segment.position_before(to)
+                             : next < entries.size() ? entries[next].position
+                                                     : segment.size;
+    return std::max<std::int64_t>(end - segment.position_before(from), 1);
+  }
+  std::int64_t bytes = 0;
   for (std::size_t i = tail_.find(from); i < entries.size() && bytes < enough; ++i) {
     if (entries[i].batch.next_offset() > to) break;
     bytes += static_cast<std::int64_t>(entries[i].batch.size_bytes());

@@ -143,9 +143,9 @@ const Partition* look(Env& env, Session& session, Finding& finding) {
     const auto bytes =
         partition->log().bytes_between(interest.fetch_offset, finding.bound,
                                        std::max<std::int64_t>(1, session.serving->min_bytes));
-    // What left memory lies on an older part of the log: there is plenty.
+    // As in Kafka: an older segment has plenty, and a partition counts only what it may return.
     finding.answer_now = !bytes;
-    finding.bytes = bytes.value_or(1);
+    finding.bytes = std::min(bytes.value_or(1), std::max<std::int64_t>(interest.max_bytes, 1));
   }
   return partition;
 }

@@ -59,8 +59,8 @@ auto severity(const Measured& one) {
     if (one.records.contains(name)) missed = std::max(missed, one.records.at(name));
   }
   return std::tuple(one.all.lost, one.verdict == run::Verdict::kFail, missed,
-                    one.verdict == run::Verdict::kInconclusive, one.all.partition_ms, one.failed,
-                    one.all.commits_ms, one.p99_write_ms);
+                    one.verdict == run::Verdict::kInconclusive, one.failed > 0, one.outage_ms,
+                    one.failed, one.all.commits_ms, one.p99_write_ms);
 }
 
 ClientImpact impact_on(const Measured& measured, const std::string& topic) {
@@ -88,6 +88,16 @@ void doubt_sampled_pass(const Drill& drill, const Failure& failure, Measured& me
   }
 }
 
+// Whether the failure can show the topic's risk. One that takes no broker's power hits one at a
+// time.
+bool exposes(const Failure& failure, const Layout& layout, const Layout::Topic& topic) {
+  if (failure.kind == "consumer" || failure.kind == kNoFailure) return false;
+  if (!failure.without_power.empty()) return topic.is_unavailable_without(failure.without_power);
+  return std::ranges::any_of(layout.brokers, [&topic](const auto& broker) {
+    return topic.is_unavailable_without({broker.first});
+  });
+}
+
 // For each topic with a fix that a failure hit.
 std::map<std::string, Findings::FixTest> fixes_to_test(const Drill& drill,
                                                        const Findings& findings) {
@@ -100,9 +110,8 @@ std::map<std::string, Findings::FixTest> fixes_to_test(const Drill& drill,
       return std::tuple(impact.lost, shows, impact.longest_ms());
     };
     for (const Findings::Row& row : findings.rows) {
-      // No placement of replicas helps a group whose member died.
-      const std::string& kind = drill.failures[row.failure].kind;
-      if (kind == "consumer" || kind == kNoFailure) continue;
+      if (!exposes(drill.failures[row.failure], drill.layout, drill.layout.topics.at(risk.topic)))
+        continue;
       const ClientImpact impact = impact_on(row.measured, risk.topic);
       if (rank(row.failure, impact) > rank(worst.failure, worst.before)) {
         worst = {row.failure, impact, {}, {}};
@@ -204,7 +213,7 @@ void test_advice(const Drill& drill, const DrillOptions& options, Findings& find
     if (failures.insert(test.failure).second) jobs.push_back({test.failure, true, {}});
   }
   const auto results = run_round(drill, jobs, "tests of advice", options);
-  findings.complete = results.size() == jobs.size();
+  findings.advice_tested = findings.complete = results.size() == jobs.size();
   const Duration length = length_to_show_gain(drill.steady);
   for (const auto& [number, measured] : results) {
     const DrillJob& job = jobs[number];
@@ -231,6 +240,16 @@ void test_advice(const Drill& drill, const DrillOptions& options, Findings& find
 std::string problem_of(const scenario::Model& model) {
   const scenario::ReadResult read = scenario::read(scenario::write(model), model.name);
   return read.ok() ? "" : read.problems.front().message;
+}
+
+void note_brokers_without_rack(Drill& drill) {
+  std::vector<std::int64_t> ids;
+  for (const auto& [id, broker] : drill.layout.brokers) {
+    if (broker.rack.empty()) ids.push_back(broker.real_id);
+  }
+  if (ids.empty() || ids.size() == drill.layout.brokers.size()) return;
+  drill.notes.push_back(fmt::format(
+      "no rack's loss or risk includes the brokers without a rack: {}", fmt::join(ids, ", ")));
 }
 
 void note_weak_acks(Drill& drill) {
@@ -309,6 +328,7 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
   }
   drill.risks = risks_of(drill.steady, drill.layout);
   note_idle_topics(drill, options.lasts);
+  note_brokers_without_rack(drill);
   note_weak_acks(drill);
   return drill;
 }

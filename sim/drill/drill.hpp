@@ -56,7 +56,8 @@ struct Findings {
   std::vector<Row> rows;                 // the worst first
   std::map<std::string, FixTest> fixes;  // by topic
   std::vector<SettingTest> settings;     // the greatest gain first
-  bool complete = true;                  // false: it was stopped, or no worker could be started
+  bool advice_tested = false;
+  bool complete = true;  // false: it was stopped, or no worker could be started
 };
 
 struct DrillOptions {

@@ -96,6 +96,7 @@ std::string to_json(const Drill& drill, const Findings& findings) {
               {"complete", findings.complete}, {"brokers", brokers},
               {"failures", failures},          {"topics_at_risk", risks},
               {"settings", settings},          {"notes", drill.notes}};
+  out["quorum_needs"] = drill.risks.quorum_needs;
   if (drill.steady.sample > 1) out["sample"] = drill.steady.sample;
   return out.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
 }

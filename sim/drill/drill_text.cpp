@@ -20,12 +20,12 @@ std::string wait_text(std::int64_t ms, std::string_view none = "-") {
 
 std::string count_text(std::int64_t count) { return count == 0 ? "-" : std::to_string(count); }
 
-std::string some_of(std::vector<std::string> names) {
+std::string some_of(std::vector<std::string> names, std::string_view hint = {}) {
   constexpr std::size_t kShown = 6;
   const std::size_t more = names.size() - std::min(names.size(), kShown);
   names.resize(names.size() - more);
   return fmt::format("{}{}", fmt::join(names, ", "),
-                     more > 0 ? fmt::format(" and {} more", more) : "");
+                     more > 0 ? fmt::format(" and {} more{}", more, hint) : "");
 }
 
 // ", 3 skipped, 4 inputs lost"
@@ -124,14 +124,22 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
     alike[{risk.kinds, risk.fix, risk.remaining, result}].push_back(risk.topic);
   }
   std::string out = "\nTopics at risk\n";
-  if (alike.empty()) {
-    return out +
-           fmt::format("  none: each partition keeps enough replicas without any one broker{}\n",
-                       drill.layout.racks().empty() ? "" : " or rack");
+  if (const Names& needed = drill.risks.quorum_needs; !needed.empty()) {
+    out += fmt::format(
+        "  all with a replica that goes down with {}: no majority is left to elect leaders or "
+        "change ISRs\n"
+        "    advice   three {} in three racks\n",
+        printable(fmt::format("{}", fmt::join(needed, " or "))),
+        drill.steady.cluster.has_zookeeper() ? "ZooKeeper servers" : "controllers");
+  } else if (alike.empty()) {
+    const auto has_rack = [](const auto& broker) { return !broker.second.rack.empty(); };
+    out += fmt::format("  none: each partition keeps enough replicas without any one broker{}\n",
+                       std::ranges::all_of(drill.layout.brokers, has_rack) ? " or rack" : "");
   }
   for (const auto& [key, topics] : alike) {
     const auto& [kinds, fix, remaining, result] = key;
-    out += fmt::format("  {}: {}\n", some_of(topics), fmt::join(kinds, "; "));
+    out +=
+        fmt::format("  {}: {}\n", some_of(topics, " (--json lists them)"), fmt::join(kinds, "; "));
     out += fmt::format("    advice   {}\n", fix.empty() ? "add brokers or racks" : fix);
     for (const Risk& risk : drill.risks.topics) {
       if (!risk.remark.empty() && std::ranges::count(topics, risk.topic) > 0)
@@ -142,7 +150,9 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
                          fmt::join(remaining, "; "));
     }
     if (result == Test::kNone) {
-      out += "             not tested\n";
+      out += findings.advice_tested && !fix.empty()
+                 ? "             not tested: no failure hit a partition at risk that clients use\n"
+                 : "             not tested\n";
       continue;
     }
     const std::string& worst =

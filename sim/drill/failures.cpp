@@ -147,8 +147,8 @@ class FailureList {
 
   // Notes it if the rest is no majority.
   bool holds_quorum(const std::string& rack) {
+    if (!layout_.quorum_needs(rack)) return false;
     const std::int64_t inside = std::ranges::count(layout_.quorum_racks, rack);
-    if (2 * inside < std::ssize(layout_.quorum_racks)) return false;
     notes_.push_back(fmt::format(
         "rack {} has {} of {} {}, so no leader is elected without it; spread them over three racks",
         printable(rack), inside, layout_.quorum_racks.size(),

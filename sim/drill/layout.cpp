@@ -65,6 +65,18 @@ bool Layout::Topic::depends_on(const std::vector<std::int64_t>& some) const {
       in_use, [&](std::size_t index) { return std::ranges::all_of(assignment[index], is_among); });
 }
 
+bool Layout::Topic::is_unavailable_without(const std::vector<std::int64_t>& some) const {
+  const auto is_left = [&some](std::int64_t id) { return std::ranges::count(some, id) == 0; };
+  return std::ranges::any_of(in_use, [&](std::size_t index) {
+    return std::ranges::count_if(assignment[index], is_left) <
+           std::min(min_insync_replicas, std::ssize(assignment[index]));
+  });
+}
+
+bool Layout::quorum_needs(const std::string& rack) const {
+  return 2 * std::ranges::count(quorum_racks, rack) >= std::ssize(quorum_racks);
+}
+
 std::int64_t Layout::busiest_broker() const {
   std::map<std::int64_t, std::pair<double, std::int64_t>> loads = {{brokers.begin()->first, {}}};
   for (const auto& [name, topic] : topics) {

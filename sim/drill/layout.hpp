@@ -31,6 +31,8 @@ struct Layout {
 
     // Whether these brokers have all replicas of a partition in use.
     [[nodiscard]] bool depends_on(const std::vector<std::int64_t>& some) const;
+    // Whether a partition in use has too few replicas without them.
+    [[nodiscard]] bool is_unavailable_without(const std::vector<std::int64_t>& some) const;
   };
   std::map<std::int64_t, Server> brokers;
   std::map<std::int64_t, Server> controllers;  // that are no brokers
@@ -40,6 +42,8 @@ struct Layout {
 
   // The one that leads the most bytes, and then the most partitions.
   [[nodiscard]] std::int64_t busiest_broker() const;
+  // Whether the quorum has no majority without the rack.
+  [[nodiscard]] bool quorum_needs(const std::string& rack) const;
   // The brokers of each rack.
   [[nodiscard]] std::map<std::string, std::vector<std::int64_t>> racks() const;
 };

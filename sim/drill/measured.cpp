@@ -23,9 +23,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
                                    partition_ms, lost)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed, errors,
-                                   records, p99_write_ms, p99_end_to_end_ms, causes, settings,
-                                   owners, trials, plots)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
+                                   outage_ms, errors, records, p99_write_ms, p99_end_to_end_ms,
+                                   causes, settings, owners, trials, plots)
 
 namespace {
 
@@ -129,8 +129,17 @@ void add_settings(const scenario::Model& model, const Impact& impact, Measured& 
   });
 }
 
+Duration without_batching(const Impact::Wait& wait) {
+  Duration time = wait.total;
+  for (const Impact::Reason& reason : wait.reasons) {
+    if (reason.cause.why == run::Why::kFetchWait || reason.cause.why == run::Why::kLinger)
+      time = time - reason.lasted;
+  }
+  return time;
+}
+
 void add_waits(const Impact& impact, Measured& out) {
-  std::map<std::pair<std::string, std::int32_t>, std::int64_t> partitions;
+  std::map<std::pair<std::string, std::int32_t>, std::int64_t> partitions, outages;
   const Impact::Wait* longest = nullptr;
   for_each_wait(impact, [&](const Impact::Wait& wait, const std::string& topic, auto figure) {
     const std::int64_t ms = wait.total.whole_ms();
@@ -139,6 +148,8 @@ void add_waits(const Impact& impact, Measured& out) {
     if (!wait.topic.empty()) {
       std::int64_t& most = partitions[{topic, wait.partition}];
       most = std::max(most, ms);
+      std::int64_t& outage = outages[{topic, wait.partition}];
+      outage = std::max(outage, without_batching(wait).whole_ms());
     }
     if (longest == nullptr || wait.total > longest->total) longest = &wait;
   });
@@ -148,6 +159,7 @@ void add_waits(const Impact& impact, Measured& out) {
       sum->partition_ms += ms;
     }
   }
+  for (const auto& [partition, ms] : outages) out.outage_ms += ms;
   if (longest != nullptr) out.causes = causes_of(*longest);
 }
 

@@ -53,7 +53,10 @@ struct Measured {
   // __transaction_state.
   std::map<std::string, ClientImpact> topics;
   std::int64_t failed = 0;  // records
-  std::string errors;       // why they failed
+  // As ClientImpact::partition_ms, without the time in which clients waited to fill a batch or
+  // fetch.
+  std::int64_t outage_ms = 0;
+  std::string errors;  // why they failed
   // The counts of kMissed and kDisordered that are not 0. They do not fail a run.
   std::map<std::string, std::int64_t> records;
   std::int64_t p99_write_ms = 0, p99_end_to_end_ms = 0;

@@ -124,11 +124,23 @@ std::string remark_on_fix(const std::string& topic, const Layout::Topic& before,
                      fmt::join(steps, " and "), topic);
 }
 
+std::vector<std::string> needed_by_quorum(const Layout& layout) {
+  std::vector<std::string> out;
+  for (const auto& [rack, brokers] : layout.racks()) {
+    if (layout.quorum_needs(rack)) out.push_back("rack " + rack);
+  }
+  for (const std::int64_t id : layout.voting_brokers) {
+    if (layout.quorum_racks.size() <= 2)
+      out.push_back(fmt::format("broker {}", layout.brokers.at(id).real_id));
+  }
+  return out;
+}
+
 }  // namespace
 
 Risks risks_of(const scenario::Model& steady, const Layout& layout) {
   RiskFinder finder(layout);
-  Risks out{{}, steady};
+  Risks out{{}, needed_by_quorum(layout), steady};
   for (scenario::Topic& topic : out.fixed.topics) {
     const Layout::Topic& before = layout.topics.at(topic.name);
     Layout::Topic after = before;

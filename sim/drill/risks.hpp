@@ -22,6 +22,8 @@ struct Risk {
 
 struct Risks {
   std::vector<Risk> topics;
+  // "rack a", "broker 7": it takes leaders with it, and the majority that would replace them.
+  std::vector<std::string> quorum_needs;
   scenario::Model fixed;  // all other replicas are where they were
 };
 

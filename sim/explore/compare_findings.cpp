@@ -362,6 +362,11 @@ Finding find_best(const Comparison& comparison, const FeltCount& felt) {
                                 felt.kind == FeltCount::Kind::kRecords ? "many" : "long");
   }
   out.sentence += end;
+  const auto fails = [&](std::size_t one) {
+    return comparison.variants[one].spread("failed").median > 0;
+  };
+  if (felt.kind == FeltCount::Kind::kMilliseconds && std::ranges::any_of(ranked.bests, fails))
+    out.sentence += " That leaves out the sends that failed with it.";
   out.best = std::move(ranked.bests);
   return out;
 }

@@ -27,6 +27,8 @@ struct ClientFile {
 // Spring profile are left out. Error: "LINE: ...", for YAML that is not read.
 [[nodiscard]] Result<Entries> client_entries(std::string_view text, Notes& notes);
 [[nodiscard]] Result<Entries> yaml_entries(std::string text, int first_line);
+// Of "ProducerConfig values:" and "ConsumerConfig values:" in a log, as "producer.acks" and so on.
+[[nodiscard]] Result<Entries> logged_entries(std::string_view text);
 
 // Empty unless an entry begins with spring.kafka.
 [[nodiscard]] std::optional<ClientFile> from_spring(const Entries& entries, Notes& notes);

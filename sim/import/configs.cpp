@@ -77,9 +77,9 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
     } else if (is_simulated(kind, name)) {
       const bool plain = is_number_or_flag(value) ||
                          std::count(kWordConfigs.begin(), kWordConfigs.end(), name) > 0;
-      // Simulated groups start without committed offsets.
-      const bool no_start = name == "auto.offset.reset" && lower == "none";
-      if (plain && !no_start && scenario::config_problem(kind, name, value).empty()) {
+      if (name == "auto.offset.reset" && lower == "none") {
+        notes.add(kLeftOut, "auto.offset.reset=none, since simulated groups start without offsets");
+      } else if (plain && scenario::config_problem(kind, name, value).empty()) {
         out[name] = value;
       } else if (is_placeholder(value)) {
         notes.add(kLeftOut, "configs with a placeholder that has no value in the file", name);

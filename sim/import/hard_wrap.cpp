@@ -40,13 +40,14 @@ bool is_rest_of_line(const TextLines& lines, std::size_t i) {
          (i + 2 < lines.size() && begins_row(lines[i + 2]));
 }
 
-// A prompt or a sentence may follow a line that happens to fill the width.
+// A prompt, a sentence or a table may follow a line that happens to fill the width.
 bool is_remark(std::string_view line, std::string_view next) {
   const auto is_prose = [](char one) {
     return std::islower(static_cast<unsigned char>(one)) != 0 || one == ' ';
   };
   const std::vector<std::string_view> words = split(next, " ");
-  return next.starts_with("$ ") ||
+  return next.starts_with("$ ") || next.starts_with("GROUP ") ||
+         next.starts_with("Consumer group '") ||
          (words.size() >= 3 && next.find("  ") == std::string_view::npos &&
           count_labels(line) > 0 && std::ranges::all_of(words[1], is_prose) &&
           std::ranges::all_of(words[2], is_prose));

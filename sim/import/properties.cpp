@@ -95,6 +95,39 @@ ClientFile by_kind(const Properties& given) {
   return out;
 }
 
+Properties take_prefixed(Properties& given, std::string_view prefix) {
+  Properties out;
+  for (auto one = given.begin(); one != given.end();) {
+    const bool has_it = one->first.starts_with(prefix);
+    if (has_it) out[one->first.substr(prefix.size())] = one->second;
+    one = has_it ? given.erase(one) : std::next(one);
+  }
+  return out;
+}
+
+// Connect and Streams name a client's configs "producer.acks". Streams gives its clients the others
+// too, and a Connect worker keeps them, with its group.id, to itself.
+ClientFile by_kind_or_prefix(Properties given) {
+  const Properties of_producer = take_prefixed(given, "producer.");
+  Properties of_consumer = take_prefixed(given, "main.consumer.");
+  of_consumer.merge(take_prefixed(given, "consumer."));
+  if (const std::string id = take_value(given, "application.id"); !id.empty())
+    of_consumer["group.id"] = id;
+  if (of_producer.empty() && of_consumer.empty()) return by_kind(given);
+  const auto of_worker = [](const auto& config) {
+    return config.first.starts_with("offset.storage.");
+  };
+  if (std::ranges::any_of(given, of_worker)) given.clear();
+  ClientFile out = by_kind(given);
+  const auto add = [&given](std::optional<ClientConfigs>& client, const Properties& own) {
+    if (!client && !own.empty()) client = ClientConfigs{given};
+    for (const auto& [name, value] : own) client->given[name] = value;
+  };
+  add(out.producer, of_producer);
+  add(out.consumer, of_consumer);
+  return out;
+}
+
 ClientFile in_java_names(const Entries& entries, const std::string& file, Facts& facts) {
   if (auto spring = from_spring(entries, facts.notes)) return *std::move(spring);
   const std::optional<Properties> translated = from_librdkafka(entries, facts.notes);
@@ -103,7 +136,7 @@ ClientFile in_java_names(const Entries& entries, const std::string& file, Facts&
                                "the configs of"
                              : "the Java client, with its defaults, reads",
                   file);
-  if (!translated) return by_kind(properties_in(entries));
+  if (!translated) return by_kind_or_prefix(properties_in(entries));
   facts.librdkafka = true;
   ClientFile out = by_kind(*translated);
   add_librdkafka_defaults(out);

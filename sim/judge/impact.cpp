@@ -205,6 +205,7 @@ class ImpactFinder {
       out_.unfetched.push_back({reader.clients.front(), reader.group, of.second, time});
     }
     add_commits();
+    add_slowest_write();
     for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
                        &out_.offset_commits, &out_.unreplicated}) {
       std::stable_sort(list->begin(), list->end(),
@@ -426,6 +427,22 @@ class ImpactFinder {
     Impact::Wait all = wait_in(ref, "", 0);
     add_overlapping(all, std::move(outages), PartyKind::kWriter);
     keep(std::move(all), out_.unwritable);
+  }
+
+  void add_slowest_write() {
+    const history::Writer* slowest = nullptr;
+    for (const history::Writer& writer : run_.history().writers()) {
+      const Duration least = slowest == nullptr ? kStall : slowest->slowest.length();
+      if (evidence_.covers(writer.topic) && writer.slowest.length() > least) slowest = &writer;
+    }
+    if (slowest == nullptr) return;
+    const auto id = static_cast<history::WriterId>(slowest - run_.history().writers().data());
+    Impact::Wait wait =
+        wait_in(slowest->slowest_in, client_name(run_, slowest->client), slowest->client);
+    add_period(wait, {PartyKind::kWriter, id, slowest->slowest_in}, slowest->slowest);
+    // No experiment measures latency.
+    for (Impact::Reason& reason : wait.reasons) reason.cause.advice = {};
+    keep(std::move(wait), out_.slowest_write);
   }
 
   // The time in which the reader would not have taken a record is no part of a stall.

@@ -69,8 +69,8 @@ Decision answer_in(const protocol::ElectLeadersResponse& response) {
   }
   if (elected + refused == 0) return {ErrorCode::kElectionNotNeeded, ""};
   if (refused > 0 && elected + refused > 1) {
-    first.message = fmt::format("in {} of {} partitions, first in {}: {}", refused,
-                                elected + refused, name, first.message);
+    first.message = fmt::format("in {} of {} partitions that need an election, first in {}: {}",
+                                refused, elected + refused, name, first.message);
     first.partly = elected > 0;
   }
   return first;

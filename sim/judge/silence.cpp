@@ -12,6 +12,7 @@
 #include "sim/judge/producer_settings.hpp"
 #include "sim/judge/values_read.hpp"
 #include "sim/run/groups.hpp"
+#include "sim/scenario/clients.hpp"
 #include "sim/workload/consumer_application.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 #include "sim/workload/history.hpp"
@@ -229,6 +230,7 @@ struct Unread {
   std::optional<std::string> where;  // a partition with records that it was to read
   bool began = false;                // it had found its place there
   bool no_position = false;          // auto.offset.reset=none keeps it from finding one
+  bool uncommitted = false;          // all that it has not read is aborted or in open transactions
 };
 
 // The partitions that the client is to read: those it names, or all of its group's topics.
@@ -282,6 +284,10 @@ Unread unread_by(const Run& run, const Group& group) {
       out.where = fmt::format("{}-{}", *run.driver().watch().name_of(partition->ref.topic),
                               partition->ref.partition.value());
       out.began = began;
+      const checkers::TransactionLedger& ledger = run.suite().state().transactions();
+      out.uncommitted =
+          ledger.active() && scenario::reads_committed(*group.client) &&
+          ledger.next_visible(*partition, from, node) >= ledger.stable_end(*partition);
     }
   }
   return out;
@@ -331,6 +337,7 @@ Silence silence_of(const Run& run) {
       if (unread.heard || !unread.where) continue;
       const std::string_view why =
           unread.no_position            ? "it has no valid offset, and auto.offset.reset=none"
+          : unread.uncommitted          ? "they are aborted, or behind an open transaction"
           : unread.began                ? "no broker delivered any"
           : group.client->group.empty() ? "no broker returned their start offset"
                                         : "its group assigned it to no member";

@@ -241,7 +241,7 @@ Cause Blame::of_high_watermark(PartitionRef ref) const {
     return *cause;
   }
   const std::optional<NodeIndex> follower = awaited_follower(partition);
-  if (follower) return awaited(*follower);
+  if (follower) return awaited(*leader_of(*partition), *follower);
   if (partition == nullptr || partition->deleted) return {};
   const checkers::ReplicaState* leader = partition->replica(*partition->leader);
   const bool ready = leader != nullptr && partition->legitimate(*leader);
@@ -381,7 +381,7 @@ std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) 
     const auto follower =
         engaged && request.replicated ? awaited_follower(scene_.state.find(ref)) : std::nullopt;
     if (!follower) continue;
-    Cause cause = awaited(*follower);
+    Cause cause = awaited(broker, *follower);
     if (ref != partition->ref) cause.via = ref;
     return cause;
   }

@@ -73,12 +73,15 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
   request.replicated = true;
   Cause cause = follow(request);
   if (request.partition == nullptr) return cause;
+  // After a timeout the client may ask this broker again who the coordinator is.
+  if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
   const bool down = cause.why == Why::kLeaderDown || cause.why == Why::kNoLeader;
   if (down && copies < more_copies.other && (copies == 1 || cause.why == Why::kNoLeader)) {
     cause = {Why::kNoCoordinator, {}, more_copies};
   }
   const bool of_home = down || cause.why == Why::kMetadataLost || cause.why == Why::kUnderMinIsr ||
-                       cause.why == Why::kThrottledOutOfIsr || cause.why == Why::kFollower;
+                       cause.why == Why::kThrottledOutOfIsr || cause.why == Why::kFollower ||
+                       cause.why == Why::kLossyFollower;
   if (of_home && !cause.via) cause.via = request.partition->ref;
   return without_idle_advice(request.client, cause);
 }
@@ -219,6 +222,11 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
     return follow({client, real_->write_blocker(client, ref), partition, nullptr, replicated});
   }
   const Cause cause = of_producer(client, partition);
+  // Records for a partition without trouble of its own wait for memory, not behind another leader.
+  const PartitionState* other =
+      cause.via && cause.step == Cause::Step::kRecords ? scene_.state.find(*cause.via) : nullptr;
+  if (other != nullptr && other->leader != partition->leader && library(client)->buffer_is_full())
+    return unserved(*partition, false).value_or(of_buffer(client));
   // The producer refused the record itself, or has given its batch up already.
   const bool gave_up =
       (cause.why == Why::kUnknown || cause.why == Why::kLinger) && writer.last_error != 0;
@@ -407,11 +415,15 @@ Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
   const auto* made = member->transaction_history();
   const bool commits = member->group_history()->commits_now();
   const bool writes = member->history()->unended() > 0 || (made != nullptr && made->calling());
-  const Cause work = commits ? in_step(of_offset_commit(client, reader.group), Cause::Step::kCommit)
-                     : writes ? in_step(of_producer(client, nullptr), Cause::Step::kTransaction)
-                              : Cause{};
-  // A request that takes its usual time is part of the work.
   const bool stalled = writes && std::ranges::count(clues_.stalled, client) > 0;
+  Cause work = commits  ? in_step(of_offset_commit(client, reader.group), Cause::Step::kCommit)
+               : writes ? in_step(of_producer(client, nullptr), Cause::Step::kTransaction)
+                        : Cause{};
+  // A copier pauses after a failed transaction, and works in vain on one that has failed already.
+  if (made != nullptr && is_vague(work) &&
+      (stalled || (made->open() ? made->open()->error : made->last_error()) != ErrorCode::kNone))
+    work = in_step(of_transaction(client), Cause::Step::kTransaction);
+  // A request that takes its usual time is part of the work.
   const bool usual = (work.why == Why::kUnknown && !stalled) || work.why == Why::kLinger;
   if (work.why == Why::kUnderMinIsr || (!usual && !work.advice.setting.empty())) return work;
   // Work on other partitions does not interrupt a wait for records that no poll would return.

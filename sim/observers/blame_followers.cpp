@@ -30,8 +30,9 @@ Advice Blame::replica_lag() const {
                  brokers().replica_lag_time_max_ms, 2000);
 }
 
-// A follower that nothing hinders.
-Cause Blame::awaited(NodeIndex follower) const {
+// A follower that runs and is reached.
+Cause Blame::awaited(NodeIndex leader, NodeIndex follower) const {
+  if (obstacle(leader, follower) == world::Obstacle::kDelay) return {Why::kSlowNetwork, follower};
   const std::int64_t least = brokers().replica_fetch_min_bytes;
   if (least <= 1) return {Why::kFollower, follower};
   return {Why::kReplicaFetchWait,
@@ -128,16 +129,22 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
     return {Why::kSlowNetwork, follower};
   }
   if (auto cause = reached ? std::nullopt : without_controller(follower)) return *cause;
-  Cause cause{Why::kFollower, follower};
+  const bool lossy = runs(follower) &&
+                     obstacle(leader, follower) == world::Obstacle::kRetransmission &&
+                     scene_.world.lossy(leader, follower);
+  Cause cause{lossy ? Why::kLossyFollower : Why::kFollower, follower};
   // A leader that cannot reach the controller cannot shrink its ISR either.
   if (loses_session(leader)) return cause;
   const bool restarted = scene_.state.node(follower).broker_state != note::BrokerState::kRunning;
   if (loses_session(follower) || restarted) {
-    cause.advice = session_timeout();
+    // The leader looks for lagging followers twice within the lag time.
+    const bool shrinks_first = replica_lag().value * 5 / 4 < session_timeout().value &&
+                               can_shrink(partition, leader, follower);
+    cause.advice = shrinks_first ? replica_lag() : session_timeout();
   } else if (!reached) {
     if (can_shrink(partition, leader, follower)) cause.advice = replica_lag();
   } else {
-    return awaited(follower);
+    return awaited(leader, follower);
   }
   return cause;
 }

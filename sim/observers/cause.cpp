@@ -111,6 +111,8 @@ constexpr WhyRow kWhyRows[] = {
      kHides},
     {Why::kNextCommit, "next commit", "the consumer waits for its next commit after {error}",
      kAdds},
+    {Why::kLossyFollower, "followers do not answer",
+     "the leader waits for follower {node}, whose link loses packets", kHides},
 };
 
 }  // namespace

@@ -79,6 +79,7 @@ enum class Why : std::uint8_t {
   kLeaderCutOff,
   kThrottledOutOfIsr,
   kNextCommit,
+  kLossyFollower,
 };
 
 struct WhyRow {

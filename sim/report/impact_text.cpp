@@ -159,7 +159,9 @@ std::string impact_text(const Outcome& outcome) {
   const std::string reads = latency_text("end-to-end", impact.end_to_end);
   if (out.empty() && writes.empty() && reads.empty()) return {};
   if (out.empty() && impact.writes.max > history::kStall) {
-    out = "  no outage, but some writes took more than a second\n";
+    out = "  no outage, but some writes took more than a second\n" +
+          waits_text("writes", "the slowest of {who} waited", grouped(impact.slowest_write, any),
+                     start);
   } else if (out.empty()) {
     out = outcome.lab
               ? "  the wire shows no write, read or commit that waited for more than a second\n"
@@ -183,7 +185,7 @@ std::string experiments_text(const Outcome& outcome) {
                            ? "cannot be tried: " + one.problem
                            : fmt::format("{}{} wait {}{} instead of {}",
                                          one.harmful  ? "HARMFUL: "
-                                         : one.effect ? ""
+                                         : one.effect ? (one.after > one.before ? "WORSE: " : "")
                                                       : "NO EFFECT: ",
                                          printable(one.subject), after,
                                          one.of_longest ? " at a time" : "", brief(one.before)));

@@ -195,7 +195,8 @@ Json availability_json(const Impact& impact) {
           {"longest_unread_s", seconds_of(impact.longest_unread.ns)},
           {"without_acks", std::move(producers)},
           {"without_offset_commits", waits_json(impact.offset_commits, "client")},
-          {"without_replication", waits_json(impact.unreplicated, "")}};
+          {"without_replication", waits_json(impact.unreplicated, "")},
+          {"slowest_write", waits_json(impact.slowest_write, "client")}};
 }
 
 // Built in a loop: each pair of an initializer list costs the compiler much.

@@ -7,6 +7,9 @@
 #include "engine/base/note_values.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"
+#include "engine/replica/manager.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/unavailability.hpp"
 #include "sim/run/groups.hpp"
@@ -91,6 +94,15 @@ Offset expected_end(const world::World& world, const PartitionState& partition,
   return recent == 0 ? leader.log_end : leader.entries[leader.entries.size() - recent].base;
 }
 
+std::string_view throttle_text(const world::World& world, const PartitionState& partition,
+                               const ReplicaState& leader) {
+  const server::ServerNode* server = checkers::server_at(world, leader.node);
+  const replica::Manager* replicas = server == nullptr ? nullptr : server->replicas();
+  const replica::Partition* own = replicas == nullptr ? nullptr : replicas->find(partition.ref);
+  const bool throttled = own != nullptr && own->topic().throttled_as_leader.lists(own->index());
+  return throttled ? ", and the topic's replication is throttled" : "";
+}
+
 enum class Replicas : std::uint8_t { kInSync, kAll };
 std::string partition_missing(const world::World& world, const PartitionState& partition,
                               Replicas wanted, bool is_written) {
@@ -103,7 +115,9 @@ std::string partition_missing(const world::World& world, const PartitionState& p
     if (!partition.in(partition.isr, id)) {
       const bool stuck =
           replica != nullptr && checkers::kept_out_by_rot(world, partition, *leader, *replica);
-      if (wanted == Replicas::kAll && !stuck) return "a replica is not in the ISR";
+      if (wanted == Replicas::kAll && !stuck)
+        return fmt::format("a replica is not in the ISR{}",
+                           throttle_text(world, partition, *leader));
       continue;
     }
     if (replica == nullptr || !partition.current(*replica))
@@ -161,7 +175,8 @@ std::string deletions_missing(const scenario::Driver& driver, const ClusterState
   return {};
 }
 
-// A group that is still at work writes to the internal topics, so their followers may be behind.
+// A group that is still at work writes to the internal topics and to those of its outputs, so their
+// followers may be behind.
 std::string partitions_missing(const world::World& world, const scenario::Driver& driver,
                                const ClusterState& state, bool groups_work) {
   const bool all = driver.plan().heal == scenario::HealKind::kAll;
@@ -169,9 +184,15 @@ std::string partitions_missing(const world::World& world, const scenario::Driver
     if (partition.deleted || partition.ref == kMetadataPartition || partition.replicas.empty()) {
       continue;
     }
+    const std::string& topic = partition.promise.name;
+    const auto copies_to = [&topic](const scenario::Client& one) {
+      return !one.group.empty() && one.topic == topic;
+    };
+    const bool is_written =
+        groups_work && (metadata::is_internal(topic) ||
+                        std::ranges::any_of(driver.plan().model.clients, copies_to));
     const std::string missing =
-        partition_missing(world, partition, all ? Replicas::kAll : Replicas::kInSync,
-                          groups_work && metadata::is_internal(partition.promise.name));
+        partition_missing(world, partition, all ? Replicas::kAll : Replicas::kInSync, is_written);
     if (!missing.empty() && unavailable(world, driver, state, partition)) continue;
     if (!missing.empty()) {
       const auto explained = explained_unavailability(state, world, partition);

@@ -112,6 +112,8 @@ void Driver::perform(world::World& world, const Due& due) {
       outcomes_[asked.fault].commands.push_back(*id);
   } else if (std::holds_alternative<Heal>(due)) {
     heal(world);
+  } else if (std::holds_alternative<Readmit>(due)) {
+    readmit(world);
   } else {
     never_ready_ = !ready_at_;
     if (never_ready_) failure_ = "the cluster was not ready after " + to_string(kReadyMax);

@@ -173,11 +173,12 @@ class Driver final : public world::Observer {
     world::NodeIndex node;
   };
   struct Heal {};
+  struct Readmit {};
   struct Deadline {};
   struct Give {
     Commands::Asked answered;  // what follows it is given
   };
-  using Due = std::variant<Fire, End, StartNode, Heal, Deadline, Give>;
+  using Due = std::variant<Fire, End, StartNode, Heal, Readmit, Deadline, Give>;
   struct Running {
     std::size_t fault = 0;
     std::size_t realised = 0;
@@ -191,6 +192,7 @@ class Driver final : public world::Observer {
   void heed(const world::EventView& event, const Note& note);
   void hear_answers(const world::EventView& event);
   void revive(world::NodeIndex node, Instant now);
+  void readmit(world::World& world);
   void plan_for(Instant when, Due due);
   [[nodiscard]] Instant next_due() const {
     return agenda_.empty() ? kNever : agenda_.begin()->first.first;

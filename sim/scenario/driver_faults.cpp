@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/metadata/image.hpp"
+#include "engine/server/lifecycle.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/scenario/driver.hpp"
@@ -277,12 +279,33 @@ void Driver::heal(world::World& world) {
   if (plan_->heal == HealKind::kAll) {
     world.end_all_faults();
     start_down_nodes(world, {});
+    const auto removes = [this](const Realised& one) {
+      return plan_->model.faults[one.fault].action.as<faults::RemoveBroker>() != nullptr;
+    };
+    if (std::ranges::any_of(realised_, removes)) readmit(world);
   } else {
     heal_quorum(world);
   }
   running_.clear();
   healed_at_ = world.now();
   plan_for(world.now() + quiesce_within(), Deadline{});
+}
+
+// As in Kafka, a broker that was unregistered while it ran registers again only after a restart.
+// The request may take effect after the heal, so this is repeated.
+void Driver::readmit(world::World& world) {
+  for (const NodeIndex node : roster_->brokers) {
+    const server::ServerNode* server = checkers::server_at(world, node);
+    const server::BrokerLifecycle* lifecycle = server == nullptr ? nullptr : server->lifecycle();
+    const metadata::ImageRef image = lifecycle == nullptr ? nullptr : server->image();
+    if (image == nullptr || !lifecycle->epoch() || image->broker(world.node_id(node)) != nullptr)
+      continue;
+    // A broker's epoch is the offset of its registration.
+    if (image->position().next.value() <= lifecycle->epoch()->value()) continue;
+    world.kill(node);
+    world.start(node);
+  }
+  plan_for(world.now() + seconds(1), Readmit{});
 }
 
 void Driver::heal_quorum(world::World& world) {

@@ -212,7 +212,9 @@ class Setter {
       key = Number::constant(number);
     }
     if (!matched_ && setting_.of.empty()) unfit_ = "the scenario has no topic";
-    if (matched_ && placed) shadow_ = "has no effect: the topic's \"assignment\" decides it";
+    if (matched_ && placed)
+      shadow_ =
+          "has no effect: the topic's \"assignment\" decides it; remove that from the scenario";
   }
 
   void topics() {

@@ -69,6 +69,18 @@ bool Links::cut_between(std::uint32_t a, std::uint32_t b) const {
   });
 }
 
+bool Links::lossy_between(std::uint32_t a, std::uint32_t b) const {
+  const auto lossy = [this](std::uint32_t from, std::uint32_t to) {
+    const auto found = index_.find({from, to});
+    if (found == index_.end()) return false;
+    const Link& link = links_[found->second];
+    return link.options.loss_ppm > 0 || std::ranges::any_of(link.faults, [this](FaultId id) {
+             return faults_.at(id).fault.kind == FaultKind::kLoss;
+           });
+  };
+  return lossy(a, b) || lossy(b, a);
+}
+
 void Links::apply_faults(Link& link) {
   link.cut = false;
   link.slowed = false;

@@ -128,6 +128,9 @@ class World {
     std::string text;  // "the disk of broker-2 has had no rest for 3s"; empty when all is idle
   };
   [[nodiscard]] Behind most_behind() const;
+  [[nodiscard]] bool lossy(NodeIndex a, NodeIndex b) const {
+    return network_.links().lossy_between(a.value(), b.value());
+  }
   [[nodiscard]] Obstacle obstacle(NodeIndex a, NodeIndex b) const {
     return network_.obstacle(a.value(), b.value(), now_);
   }

@@ -57,6 +57,41 @@ class Drill(Case):
         self.assertEqual(worst['name'], 'broker-3')
         self.assertGreater(worst['writes_s'], 59)
 
+    def test_a_quorum_in_one_rack_puts_the_topics_at_risk(self):
+        for racks, at_risk in (['a', 'a', 'b'], True), (['a', 'b', 'c'], False):
+            cluster = {'racks': ['a', 'b', 'c'], 'controller racks': racks}
+            text = report('disk', '--no-advice', cluster=cluster)
+            self.assertEqual('all with a replica that goes down with rack a' in text, at_risk)
+            self.assertEqual('none: each partition' in text, not at_risk)
+
+    def test_brokers_without_a_rack_are_named(self):
+        cluster = {'per broker': [{'broker': 1, 'rack': 'a'}]}
+        text = report('rack', '--no-advice', cluster=cluster)
+        self.assertIn('brokers without a rack: 2, 3', text)
+        self.assertIn('without any one broker\n', text)
+
+    def test_a_fix_is_tested_only_in_a_failure_that_its_risk_is_about(self):
+        cluster = {'brokers': 4, 'racks': ['a', 'b', 'c', 'a']}
+        # The group's offsets are in the second partition.
+        for assignment, result in (([[1, 4, 2], [2, 3, 1]], 'not tested: no failure hit'),
+                                   ([[2, 3, 1], [2, 4, 1]], 'tested (rack a lost)')):
+            offsets = {**TWO, 'name': '__consumer_offsets', 'assignment': assignment}
+            text = report('rack', cluster=cluster, clients=[KEYED, member()],
+                          topics=[{**TWO, 'assignment': [[1, 2, 3], [2, 3, 4]]}, offsets])
+            self.assertIn(result, text.partition('Topics at risk')[2].partition('Settings')[0])
+
+    def test_a_consumer_that_batches_does_not_rank_above_an_outage(self):
+        reader = member(config={'fetch.min.bytes': 65536, 'fetch.max.wait.ms': 5000})
+        worst = self.worst({'topics': [TWO], 'clients': [KEYED, reader]}, '--only', 'broker,restart')
+        self.assertEqual(worst['name'], 'broker')
+
+    def test_failed_sends_rank_above_longer_waits(self):
+        config = {'request.timeout.ms': 2000, 'delivery.timeout.ms': 3000}
+        clients = [producer(rate='10/s', keys={'uniform': [0, 999]}, config=config), member()]
+        worst = self.worst({'topics': [TWO], 'clients': clients}, '--only', 'broker,consumer')
+        self.assertEqual(worst['name'], 'broker')
+        self.assertGreater(worst['failed'], 0)
+
     def test_the_only_replica_of_a_groups_offsets_is_lost(self):
         offsets = {'name': '__consumer_offsets', 'partitions': 1, 'assignment': [[3]]}
         scenario = {'topics': [{'name': 't', 'assignment': [[1, 2]]}, offsets],

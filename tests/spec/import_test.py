@@ -500,6 +500,38 @@ class Import(unittest.TestCase):
         self.assertNotIn('hush', self.printed)
         return producer['producer'].get('config'), consumer['consumer']
 
+    def test_the_configs_that_a_client_logs_are_read(self):
+        head = '2026-03-01 10:00:00 INFO [main] o.a.k.c.{0}Config : {0}Config values: \n'
+        log = (
+            head.format('Producer')
+            + '\tacks = 1\n\trequest.timeout.ms = 5000\n\ttransactional.id = null\n'
+            + '\tsasl.jaas.config = hush\n\nINFO Kafka version: 3.9.0\n'
+            + head.format('AdminClient')
+            + '\trequest.timeout.ms = 1\n'
+            + head.format('Consumer')
+            + '\tgroup.id = billing\n\tgroup.instance.id = null\n\trequest.timeout.ms = 7000\n'
+            + '\tpartition.assignment.strategy = '
+            + '[class org.apache.kafka.clients.consumer.CooperativeStickyAssignor]\n'
+        )
+        for text in log, each_line(log, before='shop-1  | '):
+            producer, consumer = self.clients_of(text)
+            self.assertEqual(producer, {'acks': 1, 'request.timeout.ms': 5000})
+            self.assertEqual((consumer['group'], consumer.get('static')), ('billing', None))
+            self.assertEqual(consumer['config']['request.timeout.ms'], 7000)
+            self.assertIn('CooperativeSticky', consumer['config']['partition.assignment.strategy'])
+        other = head.format('Consumer') + '\tgroup.id = audit\n'
+        self.refused('several consumers that differ', CLEAN, clients=[log + other])
+
+    def test_connect_and_streams_have_prefixes(self):
+        own = 'request.timeout.ms=9000\nproducer.acks=1\nconsumer.max.poll.records=7\n'
+        producer, consumer = self.clients_of(own + 'application.id=billing\n')
+        self.assertEqual(producer, {'acks': 1, 'request.timeout.ms': 9000})
+        self.assertEqual(consumer['group'], 'billing')
+        self.assertEqual(consumer['config'], {'max.poll.records': 7, 'request.timeout.ms': 9000})
+        producer, consumer = self.clients_of(own + 'group.id=workers\noffset.storage.topic=o\n')
+        self.assertEqual((producer, consumer['config']), ({'acks': 1}, {'max.poll.records': 7}))
+        self.assertNotEqual(consumer['group'], 'workers')
+
     def test_each_form_of_spring_boot_gives_the_same_clients(self):
         for name in 'application.properties', 'application.yml', 'application.env':
             with self.subTest(name):

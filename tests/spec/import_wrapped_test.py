@@ -126,6 +126,12 @@ class Wrapped(unittest.TestCase):
                 with self.subTest(name, width=width):
                     self.assertEqual(imported(f'{TOPICS}{text}$ exit\n'), expected, text)
 
+    def test_a_table_right_below_a_line_that_fills_the_width(self):
+        text = TOPICS + GROUPS.lstrip()
+        expected = imported(text)
+        for width in range(40, 100):
+            self.assertEqual(imported(by_terminal(text, width)), expected, width)
+
     def test_a_quoted_mail(self):
         expected = imported(TOPICS + GROUPS)
         for width in 60, 72, 80:

@@ -1,0 +1,196 @@
+#!/usr/bin/env python3
+"""Tuned clients and routine operations: the figures and causes follow from each scenario's numbers.
+Finds the program in $LOGARIUM."""
+
+import unittest
+
+from verdict_test import COMMITTED, Case, call, copier, member, producer, run
+
+PLACED = [{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}]
+PIPELINE = [{'name': 'in'}, {'name': 'out'}]
+
+
+def text(*options, **scenario):
+    return call(['run'], scenario, *options).stdout
+
+
+class MinBytes(Case):
+    def median(self, *options, **config):
+        reader = {'consumer': {'assign': 't', 'config': {'fetch.max.wait.ms': 3000, **config}}}
+        result = run(*options, clients=[producer(rate='100/s', **{'value size': '10KB'}), reader],
+                     phases=[{'chaos': '30s'}], duration='60s')
+        return result['availability']['end_to_end_latency']['median_s']
+
+    def test_a_fetch_waits_for_more_than_the_log_keeps_in_memory(self):
+        # At 1 MB/s, 800 KB take 0.8 s, and a record waits for half of that.
+        for tail in 0, 200_000, 10_000_000:
+            median = self.median('--set', f'logarium.log.tail.bytes={tail}',
+                              **{'fetch.min.bytes': 800_000})
+            self.assertAlmostEqual(median, 0.4, delta=0.05, msg=tail)
+
+    def test_a_partition_counts_only_what_it_may_return(self):
+        median = self.median(**{'fetch.min.bytes': 5_000_000, 'max.partition.fetch.bytes': 4_000_000,
+                             'fetch.max.wait.ms': 3500})
+        self.assertAlmostEqual(median, 1.75, delta=0.15)
+        # Each fetch takes its whole wait, and returns less than is written in that time.
+        median = self.median(**{'fetch.min.bytes': 600_000, 'max.partition.fetch.bytes': 500_000,
+                             'fetch.max.wait.ms': 1000})
+        self.assertGreater(median, 10)
+
+
+class Followers(Case):
+    def crashed(self, lag, session):
+        config = {'replica.lag.time.max.ms': lag, 'broker.session.timeout.ms': session}
+        return run('--explain', cluster={'config': config}, topics=PLACED, duration='90s',
+                   clients=[producer(rate='20/s')],
+                   faults=[{'at': '5s', 'for': '40s', 'crash': 'broker(2)'}])
+
+    def test_the_shorter_of_lag_time_and_session_is_named(self):
+        for lag, session, least, most, setting in (
+            (10_000, 30_000, 10, 15.5, 'replica.lag.time.max.ms'),
+            (30_000, 10_000, 8, 10.5, 'broker.session.timeout.ms'),
+        ):
+            result = self.crashed(lag, session)
+            self.wait(result, 'without_writes', least, most, 'followers do not answer', setting)
+            self.assertEqual([one['effect'] for one in result['experiments']], [True])
+
+    def test_packet_loss_is_named_but_not_for_a_partition(self):
+        link = {'from': 'broker(1)', 'to': 'broker(2)'}
+        for fault, lossy in ({'loss': {**link, 'share': '30%'}}, True), ({'cut': link}, False):
+            result = run(topics=PLACED, clients=[producer(rate='50/s')], duration='80s',
+                         faults=[{'at': '5s', 'for': '30s', **fault}])
+            causes = result['availability']['without_writes'][0]['causes']
+            self.assertEqual('loses packets' in causes[0]['text'], lossy, causes)
+
+    def test_slow_writes_without_an_outage_have_a_cause(self):
+        limit = {'from': 'broker(1)', 'to': 'broker(2)', 'limit': '50KB/s'}
+        scenario = {'topics': PLACED, 'clients': [producer(rate='50/s', **{'value size': '2KB'})],
+                    'faults': [{'at': '5s', 'for': '10s', 'bandwidth': limit}]}
+        result = run(**scenario)
+        self.assertEqual(result['availability']['without_writes'], [])
+        longest = result['availability']['write_latency']['longest_s']
+        cause = self.wait(result, 'slowest_write', longest - 0.01, longest + 0.01, 'slow network')
+        self.assertEqual(cause['node'], 'broker-2')
+        self.assertIn('the link to broker-2 is slow', text(**scenario))
+        self.assertEqual(run(clients=[producer()])['availability']['slowest_write'], [])
+
+    def test_a_throttled_reassignment_is_named_when_it_does_not_end(self):
+        report = text(cluster={'brokers': 4}, topics=PLACED, duration='30s',
+                      clients=[producer(rate='50/s', **{'value size': '2KB'})],
+                      phases=[{'chaos': '25s'}, {'heal': 'all'}, {'quiesce': '5s'}],
+                      faults=[{'at': '9s', 'throttle replication': {'topic': 't', 'limit': '9KB/s'}},
+                              {'at': '10s', 'reassign': {'partition': 't-0', 'replicas': [2, 4]}}])
+        self.assertIn("not in the ISR, and the topic's replication is throttled", report)
+
+
+class Producers(Case):
+    def test_a_full_buffer_is_the_cause_also_when_sends_time_out(self):
+        config = {'buffer.memory': 500_000, 'max.block.ms': 5000}
+        writer = producer(rate='50/s', keys={'uniform': [0, 99]}, config=config,
+                          **{'value size': '10KB'})
+        result = run(topics=[{'name': 't', 'partitions': 2, 'assignment': [[1], [2]]}],
+                     clients=[writer],
+                     duration='90s', faults=[{'at': '5s', 'for': '40s', 'crash': 'broker(2)'}])
+        waits = {one['partition']: one for one in result['availability']['without_writes']}
+        self.assertEqual((waits[0]['why'], waits[0]['setting']), ('buffer full', 'buffer.memory'))
+        self.assertEqual(waits[1]['why'], 'no leader')
+
+
+class Copiers(Case):
+    def test_a_copier_that_is_locked_out_does_not_read(self):
+        denial = {'user': 'cp', 'deny': 'write', 'transactional id': '*'}
+        result = run(cluster={'security': {'protocol': 'sasl-ssl'}}, topics=PIPELINE,
+                     clients=[producer('in', rate='20/s'), copier(name='cp')], duration='60s',
+                     faults=[{'at': '10s', 'for': '15s', 'add acl': denial}])
+        self.wait(result, 'without_reads', 14, 16, 'not authorized')
+
+    def test_a_slow_copier_whose_transactions_commit_is_only_busy(self):
+        slow = copier(start='5s', processing={'per record': '50ms'})
+        result = run(topics=PIPELINE, clients=[producer('in', rate='15/s'), slow])
+        self.assertEqual(result['availability']['without_reads'], [])
+
+    def test_transactions_that_always_time_out_are_the_cause_of_everything(self):
+        slow = copier(start='15s', processing={'per record': '50ms'},
+                      **{'producer config': {'transaction.timeout.ms': 10_000}})
+        reader = {'consumer': {'assign': 'out', 'config': COMMITTED}}
+        result = run(topics=PIPELINE, clients=[producer('in', rate='50/s'), slow, reader],
+                     duration='120s', phases=[{'chaos': '60s'}, {'heal': 'all'}, {'quiesce': '60s'}])
+        self.wait(result, 'without_reads', 30, 105, 'transaction timed out',
+                  'transaction.timeout.ms')
+        reasons = ' '.join(result['reasons'])
+        self.assertIn('they are aborted, or behind an open transaction', reasons)
+        self.assertNotIn('replica', reasons)
+
+
+class Groups(Case):
+    def test_a_rebalance_after_a_static_member_stopped_waits_for_nobody_for_long(self):
+        members = member(count=2, static=True, name='w', config={'group.protocol': 'consumer'})
+        report = text(topics=[{'name': 't', 'partitions': 2}], duration='150s',
+                      clients=[producer(rate='5/s'), members], phases=[{'chaos': '100s'}],
+                      faults=[{'at': '30s', 'for': '60s', 'stop': 'client(w-1)'}])
+        row = next(line for line in report.splitlines() if 'session expired' in line)
+        self.assertRegex(row, r'w-2, 0\.0\d\d s|nobody')
+
+    def test_no_timeout_is_named_for_a_coordinator_without_a_controller(self):
+        cut = {'from': 'coordinator(g)', 'to': 'controllers'}
+        result = run(clients=[producer(rate='20/s'), member()], duration='140s',
+                     faults=[{'at': '10s', 'for': '60s', 'cut': cut}])
+        self.wait(result, 'without_offset_commits', 5, 70, 'former leader')
+
+
+class Operations(Case):
+    THREE = {'name': 't', 'partitions': 3, 'assignment': [[1, 2, 3], [2, 3, 1], [1, 3, 2]]}
+
+    def after_restart(self, *faults, lasts='5s'):
+        return run(cluster={'config': {'auto.leader.rebalance.enable': False}}, topics=[self.THREE],
+                   clients=[producer()], duration='60s', phases=[{'chaos': '30s'}],
+                   faults=[{'at': '1s', 'for': lasts, 'stop': 'broker(1)'}, *faults])
+
+    def test_an_election_in_all_partitions_restores_the_preferred_leaders(self):
+        self.assertEqual(self.after_restart()['counts']['leader changes'], 2)
+        result = self.after_restart({'at': '25s', 'elect leaders': 'preferred'})
+        self.assertEqual(result['counts']['leader changes'], 4)
+        self.assertEqual((result['faults_without_effect'], result['refused']), ([], []))
+
+    def test_an_election_that_nothing_needs_has_no_effect(self):
+        for election in 'preferred', 'unclean':
+            result = run(clients=[producer()], faults=[{'at': '1s', 'elect leaders': election}])
+            self.assertEqual((len(result['faults_without_effect']), result['refused']), (1, []))
+
+    def test_an_election_that_some_partitions_refuse_has_an_effect(self):
+        result = self.after_restart({'at': '15s', 'for': '14s', 'stop': 'broker(2)'},
+                                    {'at': '25s', 'elect leaders': 'preferred'})
+        self.assertEqual(result['faults_without_effect'], [])
+        self.assertIn('in 1 of 2 partitions that need an election, first in t-1',
+                      result['refused'][0]['message'])
+
+    def test_an_unclean_election_in_all_partitions_explains_its_loss(self):
+        result = run(topics=[{'name': 't', 'assignment': [[1, 2]]}], clients=[producer()],
+                     duration='90s', phases=[{'chaos': '40s'}],
+                     faults=[{'at': '1s', 'for': '20s', 'stop': 'broker(2)'},
+                             {'at': '11s', 'crash': 'broker(1)'},
+                             {'at': '35s', 'elect leaders': 'unclean'}])
+        self.assertAlmostEqual(result['counts']['lost'], 1000, delta=30)
+        self.assertEqual(result['violations'], [])
+
+    def test_a_running_broker_that_is_unregistered_returns_with_the_heal(self):
+        result = run(topics=PLACED, clients=[producer()],
+                     faults=[{'at': '5s', 'remove broker': 'broker(2)'}])
+        self.assertEqual((result['verdict'], result['counts']['isr changes']), ('pass', 2))
+
+    def moved(self, cancel_at):
+        result = run(cluster={'brokers': 4}, topics=PLACED, clients=[producer()], duration='60s',
+                     phases=[{'chaos': '30s'}],
+                     faults=[{'at': '1s', 'for': '15s', 'stop': 'broker(4)'},
+                             {'at': '5s', 'reassign': {'partition': 't-0', 'replicas': [4, 2, 3]}},
+                             {'at': cancel_at, 'cancel reassignment': 't-0'}])
+        self.assertEqual((result['verdict'], result['refused']), ('pass', []))
+        return result['counts']['leader changes'], len(result['faults_without_effect'])
+
+    def test_a_reassignment_is_cancelled_only_while_it_lasts(self):
+        self.assertEqual(self.moved('10s'), (0, 0))
+        self.assertEqual(self.moved('28s'), (1, 1))
+
+
+if __name__ == '__main__':
+    unittest.main()
