@@ -30,6 +30,14 @@ bool completed(const Partition& before, const Partition& after) {
          std::none_of(before.removing.begin(), before.removing.end(), in);
 }
 
+// A cancelled reassignment took the whole ISR with it, and left another replica in its place.
+bool replaces_isr(const Partition& before, const Partition& after) {
+  const auto stays = [&after](NodeId node) { return contains(after.replicas, node); };
+  return after.partition_epoch == before.partition_epoch.next() && !after.isr.empty() &&
+         !before.isr.empty() && std::ranges::none_of(before.isr, stays) &&
+         !contains(before.elr, after.isr.front()) && before.reassigning();
+}
+
 void note_partition(const Image& image, PartitionRef ref, const Partition* before,
                     const Partition& after, const std::vector<NodeId>& restarted,
                     std::vector<Note>& out) {
@@ -95,6 +103,7 @@ ElectionKind election_kind(const Image& image, const Partition* before, const Pa
     const bool recovering = after.recovery == Recovery::kRecovering && after.leader;
     return recovering ? ElectionKind::kUnclean : ElectionKind::kInitial;
   }
+  if (replaces_isr(*before, after)) return ElectionKind::kUnclean;
   if (before->leader == after.leader) return ElectionKind::kKeep;
   if (!after.leader) return ElectionKind::kNoLeader;
   const NodeId leader = *after.leader;

@@ -346,18 +346,19 @@ struct ClusterState::Folder {
     const bool unclean = n.election == note::ElectionKind::kUnclean;
     if (unclean) ++self.counts_.unclean_elections;
     const bool last_known = n.election == note::ElectionKind::kLastKnown;
-    if (leader && (leader != partition.leader || unclean || last_known)) {
+    if (const auto heir = partition.heir(n);
+        heir && (leader != partition.leader || unclean || last_known)) {
       const auto kind = unclean      ? LossEvent::Kind::kUncleanElection
                         : last_known ? LossEvent::Kind::kLastKnownElection
                                      : LossEvent::Kind::kElection;
       const char* word = unclean ? "unclean" : last_known ? "last-known-leader" : "clean";
       partition.losses.push_back(
           {kind,
-           cause(fmt::format("{} election: {} leads in leader epoch {}, ISR {}{}", word,
-                             name_of(n.leader), n.leader_epoch.value(),
-                             members_text(partition.replicas, n.isr),
+           cause(fmt::format("{} election: {} {} in leader epoch {}, ISR {}{}", word,
+                             name_of(*heir), leader ? "leads" : "is to lead",
+                             n.leader_epoch.value(), members_text(partition.replicas, n.isr),
                              reason_to_replace(partition))),
-           leader, Offset(0)});
+           heir, Offset(0)});
     } else if (std::popcount(n.isr.value()) < std::popcount(partition.isr.value())) {
       partition.losses.push_back(
           {LossEvent::Kind::kElection,
@@ -388,14 +389,11 @@ struct ClusterState::Folder {
     partition.changed = at.time;
     if (had_too_few) partition.weaken("the replication factor was raised");
     partition.follow_isr();
+    partition.follow_outsider(n);
     if (leader) led_by(partition, n, new_epoch);
   }
   void led_by(PartitionState& partition, const note::PartitionCommitted& n, bool new_epoch) const {
     partition.leaders.try_emplace(n.leader_epoch, n.leader);
-    const bool allowed = partition.promise.unclean_leader_election || partition.unclean_asked;
-    if (n.election == note::ElectionKind::kLastKnown ||
-        (n.election == note::ElectionKind::kUnclean && allowed))
-      partition.outsiders[n.leader_epoch] = partition.protection.since;
     // A broker may act by what was committed before the controller tells of it.
     const ReplicaState* replica = partition.replica(n.leader);
     const bool leads = replica != nullptr && partition.legitimate(*replica);

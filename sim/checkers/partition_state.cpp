@@ -227,6 +227,20 @@ bool NodeState::rot_in(const PartitionState& partition) const {
   });
 }
 
+void PartitionState::follow_outsider(const note::PartitionCommitted& committed) {
+  const bool allowed = promise.unclean_leader_election || unclean_asked;
+  if (committed.election == note::ElectionKind::kLastKnown ||
+      (committed.election == note::ElectionKind::kUnclean && allowed))
+    outsiders[committed.leader_epoch] = protection.since;
+}
+
+std::optional<NodeId> PartitionState::heir(const note::PartitionCommitted& committed) const {
+  if (committed.leader.value() >= 0) return committed.leader;
+  const std::vector<NodeId> left = members(committed.isr);
+  if (committed.election != note::ElectionKind::kUnclean || left.empty()) return std::nullopt;
+  return left.front();
+}
+
 std::optional<ReplicaSet> PartitionState::placed_now(ReplicaSet set, PartitionEpoch epoch) const {
   if (epoch > partition_epoch) return std::nullopt;
   const auto gap = untold.upper_bound(epoch);

@@ -33,7 +33,8 @@ class CandidateCompleteness final : public CheckerOf<CandidateCompleteness> {
     // which it may have done before the controller told of its election.
     const bool from_outside = committed.election == note::ElectionKind::kUnclean ||
                               committed.election == note::ElectionKind::kLastKnown;
-    if (from_outside) outsiders_[committed.partition] = committed.leader;
+    if (from_outside)
+      outsiders_[committed.partition] = partition.heir(committed).value_or(committed.leader);
     if (in_office(partition, committed.leader)) outsiders_.erase(committed.partition);
     if (from_outside) return;
     findings.checked(kCandidateCompleteness);

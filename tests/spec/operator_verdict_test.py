@@ -173,6 +173,24 @@ class Operations(Case):
         self.assertAlmostEqual(result['counts']['lost'], 1000, delta=30)
         self.assertEqual(result['violations'], [])
 
+    def test_cancelling_is_unclean_when_only_new_replicas_are_in_sync(self):
+        def cancelled(unclean):
+            topic = {'name': 't', 'assignment': [[1]],
+                     'config': {'unclean.leader.election.enable': unclean}}
+            return run(topics=[topic], clients=[producer()], duration='60s',
+                       phases=[{'chaos': '20s'}],
+                       faults=[{'at': '1s', 'stop': 'broker(3)'},
+                               {'at': '2s', 'reassign': {'partition': 't-0', 'replicas': [2, 3]}},
+                               {'at': '5s', 'stop': 'broker(1)'},
+                               {'at': '15s', 'cancel reassignment': 't-0'}])
+
+        result = cancelled(True)
+        self.assertAlmostEqual(result['counts']['lost'], 1000, delta=20)
+        self.assertEqual((result['violations'], result['counts']['unclean elections']), ([], 1))
+        result = cancelled(False)
+        self.assertEqual((result['verdict'], result['counts']['lost']), ('pass', 0))
+        self.assertIn('unclean leader election', result['refused'][0]['message'])
+
     def test_a_running_broker_that_is_unregistered_returns_with_the_heal(self):
         result = run(topics=PLACED, clients=[producer()],
                      faults=[{'at': '5s', 'remove broker': 'broker(2)'}])
