@@ -30,12 +30,17 @@ bool completed(const Partition& before, const Partition& after) {
          std::none_of(before.removing.begin(), before.removing.end(), in);
 }
 
-// A cancelled reassignment took the whole ISR with it, and left another replica in its place.
-bool replaces_isr(const Partition& before, const Partition& after) {
+// Whether the only replica that may lead now had no claim before. A cancelled reassignment took the
+// whole ISR with it; or the replica was elected and is gone again, all in one commit.
+bool has_outsider(const Partition& before, const Partition& after) {
+  if (after.isr.size() + after.elr.size() != 1) return false;
+  const NodeId heir = after.isr.empty() ? after.elr.front() : after.isr.front();
+  if (contains(before.isr, heir) || contains(before.elr, heir) || before.isr.empty()) return false;
   const auto stays = [&after](NodeId node) { return contains(after.replicas, node); };
-  return after.partition_epoch == before.partition_epoch.next() && !after.isr.empty() &&
-         !before.isr.empty() && std::ranges::none_of(before.isr, stays) &&
-         !contains(before.elr, after.isr.front()) && before.reassigning();
+  if (before.reassigning() && std::ranges::none_of(before.isr, stays))
+    return !completed(before, after) && heir == after.replicas.front();
+  return !after.leader && before.recovery == Recovery::kRecovered &&
+         after.recovery == Recovery::kRecovering;
 }
 
 void note_partition(const Image& image, PartitionRef ref, const Partition* before,
@@ -103,7 +108,7 @@ ElectionKind election_kind(const Image& image, const Partition* before, const Pa
     const bool recovering = after.recovery == Recovery::kRecovering && after.leader;
     return recovering ? ElectionKind::kUnclean : ElectionKind::kInitial;
   }
-  if (replaces_isr(*before, after)) return ElectionKind::kUnclean;
+  if (has_outsider(*before, after)) return ElectionKind::kUnclean;
   if (before->leader == after.leader) return ElectionKind::kKeep;
   if (!after.leader) return ElectionKind::kNoLeader;
   const NodeId leader = *after.leader;

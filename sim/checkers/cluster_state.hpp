@@ -246,7 +246,7 @@ struct PartitionState : cluster::Partition {
   // Those that an election from outside the ISR began, with Protection::since of that time.
   std::map<LeaderEpoch, std::uint64_t> outsiders;
   void follow_outsider(const note::PartitionCommitted& committed);
-  // The leader, or the fenced replica that a cancelled reassignment has made the whole ISR.
+  // The leader, or the fenced replica that an unclean election has left as the only eligible one.
   [[nodiscard]] std::optional<NodeId> heir(const note::PartitionCommitted& committed) const;
   LeaderEpoch office{-1};  // the newest of them whose leader has taken office
   Offset office_end;       // where that leader's log ended then

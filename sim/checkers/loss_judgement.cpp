@@ -43,10 +43,19 @@ struct Failures {
 Failures failures_before(const PartitionState& partition, const GhostCut& cut) {
   using Kind = LossEvent::Kind;
   Failures out;
+  // A deposed leader that is alone in its ISR commits records until it learns of its successor.
+  std::uint64_t since = cut.oldest_write;
+  for (const LossEvent& loss : partition.losses) {
+    if (loss.replica != cut.leader || !partition.outsiders.contains(cut.leader_epoch)) continue;
+    if (loss.kind == Kind::kUncleanElection) since = std::min(cut.oldest_write, loss.cause.event);
+    if (loss.kind == Kind::kLastKnownElection) since = cut.oldest_write;
+  }
   for (const LossEvent& loss : partition.losses) {
     const bool failure =
         loss.replica && (takes_bytes(loss.kind) || loss.kind == Kind::kUncleanStop);
-    if (loss.cause.event < cut.oldest_write || (failure && loss.over)) continue;
+    const bool of_election = loss.kind == Kind::kUncleanElection;
+    if (loss.cause.event < (of_election ? since : cut.oldest_write) || (failure && loss.over))
+      continue;
     out.causes.push_back(loss.cause);
     if (loss.over) continue;
     if (failure && takes_bytes(loss.kind)) out.damaged.insert(*loss.replica);
@@ -139,11 +148,14 @@ LossJudgement judge(const ClusterState& state, const PartitionState& partition,
                     const GhostCut& cut) {
   Failures failures = failures_before(partition, cut);
   const ReplicaState* leader = partition.replica(cut.leader);
-  failures.causes.push_back(
-      {cut.event, cut.time, leader == nullptr ? world::NodeIndex() : leader->node,
-       fmt::format("{} became leader in leader epoch {} without the committed records {} to {}",
-                   name_of(cut.leader), cut.leader_epoch.value(), cut.from.value(),
-                   cut.to.value() - 1)});
+  const std::string lacks = cut.to <= cut.from
+                                ? ""
+                                : fmt::format(" without the committed records {} to {}",
+                                              cut.from.value(), cut.to.value() - 1);
+  failures.causes.push_back({cut.event, cut.time,
+                             leader == nullptr ? world::NodeIndex() : leader->node,
+                             fmt::format("{} became leader in leader epoch {}{}",
+                                         name_of(cut.leader), cut.leader_epoch.value(), lacks)});
   std::string reason = explanation_of(state, partition, cut.leader, failures);
   if (!reason.empty()) return {true, std::move(reason), std::move(failures.causes)};
   reason = "no fault explains it: ";

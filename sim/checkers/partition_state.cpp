@@ -236,7 +236,8 @@ void PartitionState::follow_outsider(const note::PartitionCommitted& committed) 
 
 std::optional<NodeId> PartitionState::heir(const note::PartitionCommitted& committed) const {
   if (committed.leader.value() >= 0) return committed.leader;
-  const std::vector<NodeId> left = members(committed.isr);
+  const std::vector<NodeId> left =
+      members(committed.isr.value() != 0 ? committed.isr : committed.elr);
   if (committed.election != note::ElectionKind::kUnclean || left.empty()) return std::nullopt;
   return left.front();
 }

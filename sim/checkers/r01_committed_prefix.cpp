@@ -49,7 +49,9 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
              const ReplicaState& replica, const ClusterState::At& at, Findings& findings) const {
     if (!partition.current(replica) || !partition.in(partition.isr, replica.id)) return;
     // R4 judges it when it is elected.
-    if (!partition.leader && state.last_standing(partition)) return;
+    if (!partition.leader &&
+        (state.last_standing(partition) || partition.outsiders.contains(partition.leader_epoch)))
+      return;
     findings.checked(kCommittedPrefix);
     if (partition.agrees(replica, partition.ghost_end)) return;
     report(findings, at,

@@ -205,7 +205,7 @@ class ImpactFinder {
       out_.unfetched.push_back({reader.clients.front(), reader.group, of.second, time});
     }
     add_commits();
-    add_slowest_write();
+    add_longest_write();
     for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
                        &out_.offset_commits, &out_.unreplicated}) {
       std::stable_sort(list->begin(), list->end(),
@@ -429,7 +429,7 @@ class ImpactFinder {
     keep(std::move(all), out_.unwritable);
   }
 
-  void add_slowest_write() {
+  void add_longest_write() {
     const history::Writer* slowest = nullptr;
     for (const history::Writer& writer : run_.history().writers()) {
       const Duration least = slowest == nullptr ? kStall : slowest->slowest.length();
@@ -442,7 +442,7 @@ class ImpactFinder {
     add_period(wait, {PartyKind::kWriter, id, slowest->slowest_in}, slowest->slowest);
     // No experiment measures latency.
     for (Impact::Reason& reason : wait.reasons) reason.cause.advice = {};
-    keep(std::move(wait), out_.slowest_write);
+    keep(std::move(wait), out_.longest_write);
   }
 
   // The time in which the reader would not have taken a record is no part of a stall.

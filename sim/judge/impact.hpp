@@ -74,7 +74,7 @@ struct Impact {
   std::vector<Wait> uncommitted;     // by transactional id
   std::vector<Wait> offset_commits;  // by member of a group
   std::vector<Wait> unreplicated;    // by partition that has readers; only with acks=0 or 1
-  std::vector<Wait> slowest_write;   // one, if a record took more than a second
+  std::vector<Wait> longest_write;   // one, if a record took more than a second
   Latency writes, end_to_end;
   // The longest that a committed record waited to be read, for whatever reason; by topic and
   // reader.

@@ -160,7 +160,7 @@ std::string impact_text(const Outcome& outcome) {
   if (out.empty() && writes.empty() && reads.empty()) return {};
   if (out.empty() && impact.writes.max > history::kStall) {
     out = "  no outage, but some writes took more than a second\n" +
-          waits_text("writes", "the slowest of {who} waited", grouped(impact.slowest_write, any),
+          waits_text("writes", "one record of {who} waited", grouped(impact.longest_write, any),
                      start);
   } else if (out.empty()) {
     out = outcome.lab

@@ -69,10 +69,10 @@ class Followers(Case):
         result = run(**scenario)
         self.assertEqual(result['availability']['without_writes'], [])
         longest = result['availability']['write_latency']['longest_s']
-        cause = self.wait(result, 'slowest_write', longest - 0.01, longest + 0.01, 'slow network')
+        cause = self.wait(result, 'longest_write', longest - 0.01, longest + 0.01, 'slow network')
         self.assertEqual(cause['node'], 'broker-2')
         self.assertIn('the link to broker-2 is slow', text(**scenario))
-        self.assertEqual(run(clients=[producer()])['availability']['slowest_write'], [])
+        self.assertEqual(run(clients=[producer()])['availability']['longest_write'], [])
 
     def test_a_throttled_reassignment_is_named_when_it_does_not_end(self):
         report = text(cluster={'brokers': 4}, topics=PLACED, duration='30s',
@@ -81,6 +81,22 @@ class Followers(Case):
                       faults=[{'at': '9s', 'throttle replication': {'topic': 't', 'limit': '9KB/s'}},
                               {'at': '10s', 'reassign': {'partition': 't-0', 'replicas': [2, 4]}}])
         self.assertIn("not in the ISR, and the topic's replication is throttled", report)
+
+
+class Losses(Case):
+    def test_an_unclean_election_explains_what_the_deposed_leader_commits_after_it(self):
+        topic = {'name': 't', 'assignment': [[1, 2]],
+                 'config': {'unclean.leader.election.enable': True}}
+        slow = {'from': 'controllers', 'to': 'broker(2)', 'api': 'Fetch', 'by': '1500ms'}
+        writer = producer(start='15500ms', config={'enable.idempotence': False})
+        result = run(cluster={'brokers': 2}, topics=[topic], clients=[writer],
+                     duration='90s', phases=[{'chaos': '25s'}],
+                     faults=[{'at': '1s', 'cut': {'from': 'broker(1)', 'to': 'broker(2)'}},
+                             {'at': '1s', 'restart': 'broker(2)'},
+                             {'at': '6s', 'cut': {'from': 'broker(1)', 'to': 'controllers'}},
+                             {'at': '13s', 'latency': {**slow, 'messages': 'response'}}])
+        self.assertGreater(result['counts']['lost'], 0)
+        self.assertEqual(result['violations'], [])
 
 
 class Producers(Case):

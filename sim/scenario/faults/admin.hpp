@@ -45,9 +45,9 @@ inline void partition_key(Visitor& v, std::string& partition) {
 // REQUIRES: the text is "orders-0" or the like.
 [[nodiscard]] TopicPartition partition_of(const std::string& text);
 
-inline void election_key(Visitor& v, workload::Election& election) {
+inline void election_key(Visitor& v, workload::Election& election, Need need) {
   static constexpr std::array<std::string_view, 2> kWords = {"preferred", "unclean"};
-  v.word({"election", "preferred: the first replica; unclean: any live replica."},
+  v.word({"election", "preferred: the first replica; unclean: any live replica.", need},
          words(election, kWords));
 }
 
@@ -72,7 +72,7 @@ struct MoveLeader final : Described<MoveLeader, Election> {
 
   void fields(Visitor& v) override {
     partition_key(v, partition);
-    election_key(v, election);
+    election_key(v, election, Need::kOptional);
     new_leader_key(v);
   }
   void validate(const Validation& check) const override { check.exclude("election", "to"); }
@@ -89,7 +89,7 @@ struct ElectLeaders final : Described<ElectLeaders, Election> {
                  {Layer::kAdmin, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   workload::Election election = workload::Election::kPreferred;
 
-  void fields(Visitor& v) override { election_key(v, election); }
+  void fields(Visitor& v) override { election_key(v, election, Need::kRequired); }
   bool apply(Injection& in) const override {
     return in.backend.request(workload::elect_leader(std::nullopt, election), nullptr);
   }
