@@ -73,7 +73,9 @@ Outcome cancel(const View& view, const Topic& topic, PartitionRef ref, const Par
 
 Outcome reassign(const View& view, const Topic& topic, PartitionRef ref, const Partition& partition,
                  const Nodes& target) {
-  const std::string wrong = assignment_error(view.image, target);
+  const std::string wrong = assignment_error(
+      view.image, target,
+      view.lacks_stopped_brokers ? difference(partition.replicas, partition.adding) : Nodes{});
   if (!wrong.empty()) return {ErrorCode::kInvalidReplicaAssignment, wrong, {}};
   PartitionChange change(view, ref, partition, election_policy(view, topic.name));
   // A new reassignment takes the place of one in progress; what that was adding is not there yet.
@@ -125,7 +127,8 @@ void list_topic(const Topic& topic, const std::vector<std::int32_t>& indexes,
 
 }  // namespace
 
-std::string assignment_error(const metadata::Image& image, const Nodes& replicas) {
+std::string assignment_error(const metadata::Image& image, const Nodes& replicas,
+                             const Nodes& known) {
   if (replicas.empty()) return "The manual partition assignment includes an empty replica list.";
   if (replicas.size() > kReplicasMax) {
     return "A partition has at most " + std::to_string(kReplicasMax) + " replicas.";
@@ -133,7 +136,7 @@ std::string assignment_error(const metadata::Image& image, const Nodes& replicas
   Nodes seen;
   for (const NodeId node : replicas) {
     const std::string id = std::to_string(node.value());
-    if (node < NodeId(0) || image.broker(node) == nullptr) {
+    if (node < NodeId(0) || (image.broker(node) == nullptr && !contains(known, node))) {
       return "The manual partition assignment includes broker " + id +
              ", but no such broker is registered.";
     }

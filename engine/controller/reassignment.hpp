@@ -22,6 +22,7 @@ inline constexpr std::size_t kReplicasMax = 32;
 
 // Why brokers given by hand cannot be replicas: empty when they can.
 [[nodiscard]] std::string assignment_error(const metadata::Image& image,
-                                           const metadata::Nodes& replicas);
+                                           const metadata::Nodes& replicas,
+                                           const std::vector<NodeId>& known = {});
 
 }  // namespace logarium::controller

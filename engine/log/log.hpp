@@ -141,6 +141,8 @@ class Log {
   // an older segment.
   [[nodiscard]] Offset segment_base(Offset offset) const;
   [[nodiscard]] std::int64_t size_bytes() const { return segments_.size_bytes(); }
+  // Of the batch that holds the offset; the distance of two index entries if it is not in memory.
+  [[nodiscard]] std::int64_t batch_bytes(Offset offset) const;
   // Bytes of the batches in [from, to), counted no further than `enough`. Where `from` is no longer
   // in memory, the index gives them to within its interval; empty if it is in an older segment.
   [[nodiscard]] std::optional<std::int64_t> bytes_between(Offset from, Offset to,

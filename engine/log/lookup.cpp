@@ -39,6 +39,14 @@ std::optional<std::int64_t> Log::bytes_between(Offset from, Offset to, std::int6
   return bytes;
 }
 
+std::int64_t Log::batch_bytes(Offset offset) const {
+  if (offset >= tail_.start())
+    return std::max<std::int64_t>(*bytes_between(offset, log_end_, 1), 1);
+  const Segment& segment = segments_[segments_.find(offset)];
+  return std::max<std::int64_t>(segment.size / static_cast<std::int64_t>(segment.index.size() + 1),
+                                1);
+}
+
 void Log::cancel(Ticket ticket) { readers_.cancel(ticket); }
 
 LookupResult Log::offset_for_timestamp(StepContext& ctx, std::int64_t timestamp_ms, Offset limit) {

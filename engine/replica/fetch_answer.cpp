@@ -52,6 +52,12 @@ void Fetches::collect(Env& env, SessionAt at) {
   Session& session = sessions_.get(at);
   Serving& serving = *session.serving;
   std::int64_t budget = serving.max_bytes;
+  // Partitions that found no room go before the others next time, so that none starves (KIP-227).
+  const auto collect_from = [&](const Finding& finding) {
+    const Again again = collect_one(env, at, finding, budget);
+    if (again == Again::kFirst) session.mark_dirty(finding.interest);
+    if (again == Again::kYes) again_.push_back(finding.interest);
+  };
   if (serving.full) {
     session.dirty.clear();
     for (std::uint32_t i = 0; i < session.interests.size(); ++i) {
@@ -60,14 +66,13 @@ void Fetches::collect(Env& env, SessionAt at) {
       Finding finding;
       finding.interest = i;
       look(env, session, finding);
-      if (collect_one(env, at, finding, budget)) session.mark_dirty(i);
+      collect_from(finding);
     }
   } else {
-    for (const Finding& finding : found_) {
-      // What was told goes behind the others, so that nobody starves when the answer is full.
-      if (collect_one(env, at, finding, budget)) session.mark_dirty(finding.interest);
-    }
+    for (const Finding& finding : found_) collect_from(finding);
   }
+  for (const std::uint32_t interest : again_) session.mark_dirty(interest);
+  again_.clear();
   found_.clear();
   if (serving.reads == 0) {
     answer(env, at);
@@ -99,14 +104,14 @@ void Fetches::collect_error(Env& env, Session& session, const Finding& finding) 
   if (!session.reader.read_committed) data.aborted_transactions.reset();
 }
 
-// Returns whether the partition may have something to say to the next fetch, too.
-bool Fetches::collect_one(Env& env, SessionAt at, const Finding& finding, std::int64_t& budget) {
+Fetches::Again Fetches::collect_one(Env& env, SessionAt at, const Finding& finding,
+                                    std::int64_t& budget) {
   Session& session = sessions_.get(at);
   Serving& serving = *session.serving;
   Interest& interest = session.interests[finding.interest];
   if (finding.error != ErrorCode::kNone) {
     collect_error(env, session, finding);
-    return true;
+    return Again::kYes;
   }
   const Partition& partition = env.replicas.get(*interest.slot);
   // A fetch is answered as of its arrival, before it moved the high watermark by itself; one that
@@ -151,8 +156,10 @@ bool Fetches::collect_one(Env& env, SessionAt at, const Finding& finding, std::i
     }
     serving.has_data = serving.has_data || reads;
   }
-  return told || finding.bytes > 0 || finding.throttled || interest.revisit ||
-         high_watermark != partition.high_watermark();
+  if (!told && finding.bytes > 0) return Again::kFirst;
+  const bool more =
+      told || finding.throttled || interest.revisit || high_watermark != partition.high_watermark();
+  return more ? Again::kYes : Again::kNo;
 }
 
 // The records that the answer may hold; none where something else is to be said.

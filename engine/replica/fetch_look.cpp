@@ -143,9 +143,15 @@ const Partition* look(Env& env, Session& session, Finding& finding) {
     const auto bytes =
         partition->log().bytes_between(interest.fetch_offset, finding.bound,
                                        std::max<std::int64_t>(1, session.serving->min_bytes));
-    // As in Kafka: an older segment has plenty, and a partition counts only what it may return.
+    // As in Kafka: an older segment has plenty, and a partition counts only what it may return. On
+    // arrival that is its first batch at least.
     finding.answer_now = !bytes;
-    finding.bytes = std::min(bytes.value_or(1), std::max<std::int64_t>(interest.max_bytes, 1));
+    finding.bytes = bytes.value_or(1);
+    if (finding.bytes > interest.max_bytes) {
+      const std::int64_t least =
+          session.serving->waited ? 1 : partition->log().batch_bytes(interest.fetch_offset);
+      finding.bytes = std::min(finding.bytes, std::max(interest.max_bytes, least));
+    }
   }
   return partition;
 }

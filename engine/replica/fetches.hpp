@@ -94,7 +94,10 @@ class Fetches {
 
   // ---- answering (fetch_answer.cpp)
   void collect(Env& env, SessionAt at);
-  bool collect_one(Env& env, SessionAt at, const Finding& finding, std::int64_t& budget);
+  // Whether the partition may have something to say to the next fetch, too. kFirst: it has records
+  // that found no room in this one.
+  enum class Again : std::uint8_t { kNo, kYes, kFirst };
+  Again collect_one(Env& env, SessionAt at, const Finding& finding, std::int64_t& budget);
   static void collect_error(Env& env, Session& session, const Finding& finding);
   [[nodiscard]] static log::ReadResult read(Env& env, const Session& session,
                                             const Finding& finding, std::int64_t budget);
@@ -111,6 +114,7 @@ class Fetches {
   // Empty between calls: storage of on_change(), and of gather() for the collect() after it.
   std::vector<std::pair<SessionAt, std::uint64_t>> woken_;
   std::vector<Finding> found_;
+  std::vector<std::uint32_t> again_;  // scratch of collect()
 };
 
 }  // namespace logarium::replica

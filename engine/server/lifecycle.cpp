@@ -31,7 +31,8 @@ BrokerLifecycle::BrokerLifecycle(const ServerSetup& setup)
       session_(milliseconds(setup.config.broker.broker_session_timeout_ms)),
       give_up_after_(milliseconds(setup.config.broker.initial_broker_registration_timeout_ms)),
       retry_backoff_(milliseconds(setup.config.broker.logarium_lifecycle_retry_backoff_ms)),
-      quick_(setup.config.broker.logarium_quick_restart_enable) {
+      quick_(setup.config.broker.logarium_quick_restart_enable),
+      controlled_shutdown_(setup.config.broker.controlled_shutdown_enable) {
   for (const Listener& listener : setup.listeners) {
     if (listener.serves.broker) listeners_.push_back(listener);
   }
@@ -97,12 +98,13 @@ void BrokerLifecycle::logs_recovered(rpc::Port& port) {
 void BrokerLifecycle::request_shutdown(rpc::Port& port) {
   if (shutdown_wanted_) return;
   shutdown_wanted_ = true;
-  if (state_ == BrokerState::kRunning || state_ == BrokerState::kRecovery) {
+  if (controlled_shutdown_ &&
+      (state_ == BrokerState::kRunning || state_ == BrokerState::kRecovery)) {
     move_to(port, BrokerState::kPendingControlledShutdown);
     schedule(port, Duration{});
     return;
   }
-  // Not registered yet: nobody relies on this broker.
+  // It is not registered yet, or leaves its partitions to the end of its session.
   move_to(port, BrokerState::kShuttingDown);
   push(Event::kShutdownGranted);
 }

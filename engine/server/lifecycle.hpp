@@ -92,6 +92,7 @@ class BrokerLifecycle {
   Duration give_up_after_;
   Duration retry_backoff_;
   bool quick_;  // logarium.quick.restart.enable
+  bool controlled_shutdown_;
 
   note::BrokerState state_ = note::BrokerState::kNotRunning;
   Uuid incarnation_;

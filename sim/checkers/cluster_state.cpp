@@ -333,11 +333,12 @@ struct ClusterState::Folder {
   void operator()(const note::PartitionCommitted& n) const {
     PartitionState& partition = self.partition(n.partition);
     const std::optional<NodeId> leader = known(n.leader);
+    const bool same_isr = partition.has_isr(partition.members(n.isr));
     if (partition.leader_epoch.value() < 0) {
       placed_on_emptied(partition);
     } else {
       const std::uint32_t led = leader != partition.leader ? 1 : 0;
-      const std::uint32_t synced = n.isr != partition.isr ? 1 : 0;
+      const std::uint32_t synced = same_isr ? 0 : 1;
       partition.leader_changes += led;
       partition.isr_changes += synced;
       self.counts_.leader_changes += led;

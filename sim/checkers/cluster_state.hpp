@@ -245,6 +245,8 @@ struct PartitionState : cluster::Partition {
   std::map<LeaderEpoch, NodeId> leaders;
   // Those that an election from outside the ISR began, with Protection::since of that time.
   std::map<LeaderEpoch, std::uint64_t> outsiders;
+  // Whether these are the ISR that was committed last, whose assignment may have been another.
+  [[nodiscard]] bool has_isr(const std::vector<NodeId>& nodes) const;
   void follow_outsider(const note::PartitionCommitted& committed);
   // The leader, or the fenced replica that an unclean election has left as the only eligible one.
   [[nodiscard]] std::optional<NodeId> heir(const note::PartitionCommitted& committed) const;

@@ -227,6 +227,13 @@ bool NodeState::rot_in(const PartitionState& partition) const {
   });
 }
 
+bool PartitionState::has_isr(const std::vector<NodeId>& nodes) const {
+  cluster::Partition then;
+  then.replicas = assignments.empty() ? replicas : assignments.rbegin()->second;
+  const std::vector<NodeId> before = then.members(isr);
+  return std::is_permutation(before.begin(), before.end(), nodes.begin(), nodes.end());
+}
+
 void PartitionState::follow_outsider(const note::PartitionCommitted& committed) {
   const bool allowed = promise.unclean_leader_election || unclean_asked;
   if (committed.election == note::ElectionKind::kLastKnown ||

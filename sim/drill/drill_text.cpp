@@ -150,9 +150,10 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
                          fmt::join(remaining, "; "));
     }
     if (result == Test::kNone) {
-      out += findings.advice_tested && !fix.empty()
-                 ? "             not tested: no failure hit a partition at risk that clients use\n"
-                 : "             not tested\n";
+      out +=
+          findings.advice_tested && !fix.empty()
+              ? "             not tested: no failure hit a partition at risk that is written to\n"
+              : "             not tested\n";
       continue;
     }
     const std::string& worst =

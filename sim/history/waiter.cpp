@@ -19,6 +19,7 @@ void Waiter::failed(Instant since, Instant now) {
 }
 
 void Waiter::succeeded(Instant since, Instant now) {
+  succeeded_since_ = since;
   if (interrupted_) stop();
   waits(since, now);
   stop();

@@ -41,6 +41,8 @@ class Waiter {
     return (pending_ && pending_->to > time) || (failing_ && failing_->to > time);
   }
   [[nodiscard]] Instant last_success() const { return succeeded_; }
+  // Since when the work of that success had waited.
+  [[nodiscard]] Instant last_succeeded_since() const { return succeeded_since_; }
   [[nodiscard]] bool failing() const { return failing_ && !interrupted_; }
   // Each is longer than kStall and has no success in it; one may begin where another ends.
   [[nodiscard]] std::vector<Period> gaps(Instant now) const;
@@ -53,7 +55,7 @@ class Waiter {
   void end_pending();
 
   bool interrupted_ = false;
-  Instant succeeded_{0};
+  Instant succeeded_{0}, succeeded_since_{0};
   std::optional<Period> failing_;  // from the first to the last failure since then
   std::optional<Period> pending_;
   std::vector<Period> over_;

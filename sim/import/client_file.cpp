@@ -86,7 +86,7 @@ bool selects_profile(const live::PropertyLine& entry) {
 }  // namespace
 
 Result<Entries> client_entries(std::string_view text, Notes& notes) {
-  if (text.find("Config values:") != std::string_view::npos) return logged_entries(text);
+  if (is_client_log(text)) return logged_entries(text);
   const std::vector<SourceDocument> documents = documents_in(text);
   const bool yaml = std::ranges::any_of(documents, is_nested);
   Entries out;

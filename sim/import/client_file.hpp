@@ -28,6 +28,7 @@ struct ClientFile {
 [[nodiscard]] Result<Entries> client_entries(std::string_view text, Notes& notes);
 [[nodiscard]] Result<Entries> yaml_entries(std::string text, int first_line);
 // Of "ProducerConfig values:" and "ConsumerConfig values:" in a log, as "producer.acks" and so on.
+[[nodiscard]] bool is_client_log(std::string_view text);
 [[nodiscard]] Result<Entries> logged_entries(std::string_view text);
 
 // Empty unless an entry begins with spring.kafka.

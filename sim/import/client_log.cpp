@@ -1,6 +1,7 @@
 // The Java client's configs as it logs them when it starts.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
 #include "engine/config/value_text.hpp"
@@ -9,6 +10,22 @@
 
 namespace logarium::importer {
 namespace {
+
+constexpr std::string_view kHead = "Config values:";
+
+bool is_head(std::string_view line) {
+  return line.ends_with(kHead) && !line.starts_with('#') && !line.starts_with('!');
+}
+
+// "acks = 1", perhaps behind some words, such as a container's name.
+std::optional<live::PropertyLine> logged_line(std::string_view line, std::size_t words_before) {
+  const std::size_t equals = line.find(" =");
+  if (equals == std::string_view::npos) return std::nullopt;
+  const std::vector<std::string_view> words = split(line.substr(0, equals), " \t");
+  if (words.size() != words_before + 1) return std::nullopt;
+  return live::PropertyLine{std::string(words.back()),
+                            std::string(without_blanks(line.substr(equals + 2)))};
+}
 
 // The client logs a list as "[class a, class b]".
 std::string logged_value(std::string_view text) {
@@ -22,31 +39,35 @@ std::string logged_value(std::string_view text) {
 
 }  // namespace
 
+bool is_client_log(std::string_view text) {
+  return std::ranges::any_of(lines_with_empty_ones(text),
+                             [](std::string_view line) { return is_head(without_blanks(line)); });
+}
+
 Result<Entries> logged_entries(std::string_view text) {
+  const TextLines lines = lines_with_empty_ones(text);
   std::map<std::string, std::string> seen;
-  std::string_view prefix;
-  int number = 0;
-  for (const std::string_view whole : lines_with_empty_ones(text)) {
-    ++number;
-    const std::string_view line = without_blanks(whole);
-    if (line.ends_with("Config values:")) {
-      prefix = line.ends_with("ProducerConfig values:")   ? "producer."
-               : line.ends_with("ConsumerConfig values:") ? "consumer."
-                                                          : "";
-      continue;
+  for (std::size_t head = 0; head + 1 < lines.size(); ++head) {
+    const std::string_view line = without_blanks(lines[head]);
+    const std::string_view kind = line.ends_with("ProducerConfig values:")   ? "producer"
+                                  : line.ends_with("ConsumerConfig values:") ? "consumer"
+                                                                             : "";
+    if (kind.empty() || !is_head(line)) continue;
+    // The block ends with the first line that has another shape than its first.
+    const std::size_t words =
+        split(lines[head + 1].substr(0, lines[head + 1].find(" =")), " \t").size();
+    for (std::size_t i = head + 1; i < lines.size() && words > 0; ++i) {
+      const std::optional<live::PropertyLine> entry = logged_line(lines[i], words - 1);
+      if (!entry) break;
+      const std::string value = logged_value(entry->value);
+      if (value == "null" || value.empty() || entry->name == "client.id") continue;
+      const auto [known, fresh] = seen.try_emplace(fmt::format("{}.{}", kind, entry->name), value);
+      const bool per_instance =
+          entry->name == "group.instance.id" || entry->name == "transactional.id";
+      if (fresh || known->second == value || per_instance) continue;
+      return Error{fmt::format(
+          "{}: the log has several {}s that differ; give each a file of its own", i + 1, kind)};
     }
-    // A container's name or a time may stand before each line.
-    const std::size_t equals = line.find(" = ");
-    if (prefix.empty() || equals == std::string_view::npos) continue;
-    const std::size_t blank = line.find_last_of(" \t", equals - 1);
-    const std::size_t start = blank == std::string_view::npos ? 0 : blank + 1;
-    const std::string_view name = line.substr(start, equals - start);
-    const std::string value = logged_value(without_blanks(line.substr(equals + 3)));
-    if (value == "null" || value.empty() || name == "client.id") continue;
-    const auto [known, fresh] = seen.try_emplace(std::string(prefix).append(name), value);
-    if (fresh || known->second == value || name == "group.instance.id") continue;
-    return Error{fmt::format("{}: the log has several {}s that differ; give each a file of its own",
-                             number, prefix.substr(0, prefix.size() - 1))};
   }
   Entries out;
   for (const auto& [name, value] : seen) out.push_back({name, value});

@@ -95,12 +95,19 @@ ClientFile by_kind(const Properties& given) {
   return out;
 }
 
-Properties take_prefixed(Properties& given, std::string_view prefix) {
+// The configs of that kind of client behind these prefixes, of which the first decides. Other names
+// with such a prefix are an application's own.
+Properties take_prefixed(Properties& given, ConfigKind kind,
+                         std::initializer_list<std::string_view> prefixes) {
   Properties out;
-  for (auto one = given.begin(); one != given.end();) {
-    const bool has_it = one->first.starts_with(prefix);
-    if (has_it) out[one->first.substr(prefix.size())] = one->second;
-    one = has_it ? given.erase(one) : std::next(one);
+  for (const std::string_view prefix : prefixes) {
+    for (auto one = given.begin(); one != given.end();) {
+      const std::string name =
+          one->first.starts_with(prefix) ? one->first.substr(prefix.size()) : "";
+      const bool is_config = scenario::has_config(kind, name) || scenario::has_no_effect(name);
+      if (is_config) out.emplace(name, one->second);
+      one = is_config ? given.erase(one) : std::next(one);
+    }
   }
   return out;
 }
@@ -108,11 +115,12 @@ Properties take_prefixed(Properties& given, std::string_view prefix) {
 // Connect and Streams name a client's configs "producer.acks". Streams gives its clients the others
 // too, and a Connect worker keeps them, with its group.id, to itself.
 ClientFile by_kind_or_prefix(Properties given) {
-  const Properties of_producer = take_prefixed(given, "producer.");
-  Properties of_consumer = take_prefixed(given, "main.consumer.");
-  of_consumer.merge(take_prefixed(given, "consumer."));
-  if (const std::string id = take_value(given, "application.id"); !id.empty())
-    of_consumer["group.id"] = id;
+  const Properties of_producer =
+      take_prefixed(given, ConfigKind::kProducer, {"producer.override.", "producer."});
+  Properties of_consumer = take_prefixed(given, ConfigKind::kConsumer,
+                                         {"consumer.override.", "main.consumer.", "consumer."});
+  if (given.contains("application.id") && !given.contains("group.id"))
+    of_consumer.emplace("group.id", take_value(given, "application.id"));
   if (of_producer.empty() && of_consumer.empty()) return by_kind(given);
   const auto of_worker = [](const auto& config) {
     return config.first.starts_with("offset.storage.");

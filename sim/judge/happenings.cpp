@@ -47,6 +47,8 @@ std::string text_of(const Milestones::Entry& entry, const Run& run, const Outcom
       return fmt::format("{} leaves the ISR of {}", node, partitions);
     case Kind::kJoinedIsr:
       return fmt::format("{} joins the ISR of {}", node, partitions);
+    case Kind::kReassigned:
+      return fmt::format("the reassignment of {} is complete", partitions);
     case Kind::kExited:
       return fmt::format("{} exits: {}", node, entry.detail);
     case Kind::kOffsetsExpired:

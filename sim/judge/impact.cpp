@@ -440,8 +440,10 @@ class ImpactFinder {
     Impact::Wait wait =
         wait_in(slowest->slowest_in, client_name(run_, slowest->client), slowest->client);
     add_period(wait, {PartyKind::kWriter, id, slowest->slowest_in}, slowest->slowest);
-    // No experiment measures latency.
-    for (Impact::Reason& reason : wait.reasons) reason.cause.advice = {};
+    // A timeout that did not end a wait does not decide a latency.
+    for (Impact::Reason& reason : wait.reasons) {
+      if (row_of(reason.cause.why).time != WhyRow::Time::kAdds) reason.cause.advice = {};
+    }
     keep(std::move(wait), out_.longest_write);
   }
 

@@ -227,6 +227,18 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
       cause.via && cause.step == Cause::Step::kRecords ? scene_.state.find(*cause.via) : nullptr;
   if (other != nullptr && other->leader != partition->leader && library(client)->buffer_is_full())
     return unserved(*partition, false).value_or(of_buffer(client));
+  const client::ClientNode* node = library(client);
+  const auto& waiters = history_.partitions().at(ref).waiters;
+  // Its batches are acknowledged one after another, and yet its oldest record is old.
+  const bool flows = waiters.contains(id) &&
+                     scene_.world.now() - waiters.at(id).last_success() < history::kStall / 2;
+  if (cause.why == Why::kUnknown && flows && node != nullptr &&
+      scene_.world.now() - waiters.at(id).last_succeeded_since() > history::kStall) {
+    const std::int64_t bytes = node->setup()->producer_config()->batch_size;
+    return {Why::kRoundTrips,
+            leader_of(*partition),
+            {"batch.size", Advice::Scope::kClient, bytes, 8 * bytes}};
+  }
   // The producer refused the record itself, or has given its batch up already.
   const bool gave_up =
       (cause.why == Why::kUnknown || cause.why == Why::kLinger) && writer.last_error != 0;

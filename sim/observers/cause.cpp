@@ -113,6 +113,8 @@ constexpr WhyRow kWhyRows[] = {
      kAdds},
     {Why::kLossyFollower, "followers do not answer",
      "the leader waits for follower {node}, whose link loses packets", kHides},
+    {Why::kRoundTrips, "round trips",
+     "{node} takes one batch of the partition per round trip, and the producer has more", kAdds},
 };
 
 }  // namespace

@@ -80,6 +80,7 @@ enum class Why : std::uint8_t {
   kThrottledOutOfIsr,
   kNextCommit,
   kLossyFollower,
+  kRoundTrips,
 };
 
 struct WhyRow {

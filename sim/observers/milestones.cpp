@@ -95,6 +95,8 @@ void Milestones::on_event(const Scene& scene, const world::EventView& event) {
   }
   if (!any) return;
   for (const Note& note : event.effects->notes) {
+    if (const auto* moved = note.get_if<note::ReassignmentCompleted>())
+      add(scene, {event.time, Entry::Kind::kReassigned, {}, {moved->partition}});
     const auto* committed = note.get_if<note::PartitionCommitted>();
     const auto* partition = committed == nullptr ? nullptr : scene.state.find(committed->partition);
     if (partition != nullptr)

@@ -26,6 +26,7 @@ class Milestones {
       kJoinedIsr,
       kExited,
       kOffsetsExpired,
+      kReassigned,
     };
     Instant at;
     Kind kind = Kind::kFenced;

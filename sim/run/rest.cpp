@@ -8,7 +8,6 @@
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"
 #include "engine/replica/manager.hpp"
-#include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/unavailability.hpp"
@@ -94,13 +93,15 @@ Offset expected_end(const world::World& world, const PartitionState& partition,
   return recent == 0 ? leader.log_end : leader.entries[leader.entries.size() - recent].base;
 }
 
-std::string_view throttle_text(const world::World& world, const PartitionState& partition,
-                               const ReplicaState& leader) {
-  const server::ServerNode* server = checkers::server_at(world, leader.node);
-  const replica::Manager* replicas = server == nullptr ? nullptr : server->replicas();
-  const replica::Partition* own = replicas == nullptr ? nullptr : replicas->find(partition.ref);
-  const bool throttled = own != nullptr && own->topic().throttled_as_leader.lists(own->index());
-  return throttled ? ", and the topic's replication is throttled" : "";
+std::string_view throttle_text(const world::World& world, const PartitionState& partition) {
+  const auto throttles = [&](const ReplicaState& replica) {
+    const server::ServerNode* server = checkers::server_at(world, replica.node);
+    return server != nullptr && server->replicas() != nullptr &&
+           server->replicas()->throttles(partition.ref, world.clock(replica.node).monotonic);
+  };
+  return std::ranges::any_of(partition.states, throttles)
+             ? ", and the topic's replication is throttled"
+             : "";
 }
 
 enum class Replicas : std::uint8_t { kInSync, kAll };
@@ -116,8 +117,7 @@ std::string partition_missing(const world::World& world, const PartitionState& p
       const bool stuck =
           replica != nullptr && checkers::kept_out_by_rot(world, partition, *leader, *replica);
       if (wanted == Replicas::kAll && !stuck)
-        return fmt::format("a replica is not in the ISR{}",
-                           throttle_text(world, partition, *leader));
+        return fmt::format("a replica is not in the ISR{}", throttle_text(world, partition));
       continue;
     }
     if (replica == nullptr || !partition.current(*replica))

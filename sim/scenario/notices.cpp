@@ -115,6 +115,40 @@ void add_configs_of_controllers(const Cluster& cluster, std::vector<std::string>
   }
 }
 
+// An entry replaces all three values of its links.
+void add_replaced_links(const Network& network, std::vector<std::string>& out) {
+  const Link unset;
+  for (std::size_t i = 0; i < network.links.size(); ++i) {
+    const Link& link = network.links[i];
+    const auto check = [&](const char* key, Number Link::*own, const Number& general) {
+      const auto sets_it = [&](const Link& other) {
+        return &other < &link && other.from == link.from && other.to == link.to &&
+               other.*own != unset.*own;
+      };
+      if (link.*own != unset.*own ||
+          (general == unset.*own && std::ranges::none_of(network.links, sets_it)))
+        return;
+      out.push_back(
+          fmt::format("network.links[{}] has the default {}, not that of the network or an earlier "
+                      "entry; repeat it there",
+                      i, key));
+    };
+    check("latency", &Link::latency, network.latency);
+    check("loss", &Link::loss, network.loss);
+    check("bandwidth", &Link::bandwidth, network.bandwidth);
+  }
+}
+
+void add_unapplied_configs(const Cluster& cluster, std::vector<std::string>& out) {
+  if (cluster.config.contains("socket.request.max.bytes"))
+    out.emplace_back(
+        "simulated servers do not apply socket.request.max.bytes to simulated clients");
+  for (const char* name : {"queued.max.requests", "log.dir.failure.timeout.ms",
+                           "log.flush.start.offset.checkpoint.interval.ms"}) {
+    if (cluster.config.contains(name)) out.push_back(fmt::format("{} has no effect", name));
+  }
+}
+
 void add_cuts(const Model& model, std::vector<std::string>& out) {
   for (const Fault& fault : model.faults) {
     const Action& action = fault.action;
@@ -285,9 +319,8 @@ std::vector<std::string> notices(const Model& model) {
   add_unread_by_own_assignment(model, out);
   add_limits_on_members(model, out);
   add_small_buffers(model, out);
-  if (model.cluster.config.contains("socket.request.max.bytes"))
-    out.emplace_back(
-        "simulated servers do not apply socket.request.max.bytes to simulated clients");
+  add_replaced_links(model.network, out);
+  add_unapplied_configs(model.cluster, out);
   // A plan has a repeated fault many times.
   std::set<std::string> seen;
   std::erase_if(out, [&seen](const std::string& one) { return !seen.insert(one).second; });

@@ -74,8 +74,11 @@ bool Links::lossy_between(std::uint32_t a, std::uint32_t b) const {
     const auto found = index_.find({from, to});
     if (found == index_.end()) return false;
     const Link& link = links_[found->second];
-    return link.options.loss_ppm > 0 || std::ranges::any_of(link.faults, [this](FaultId id) {
-             return faults_.at(id).fault.kind == FaultKind::kLoss;
+    constexpr std::int64_t kHeavyPpm = 50'000;
+    return link.options.loss_ppm >= kHeavyPpm ||
+           std::ranges::any_of(link.faults, [this](FaultId id) {
+             const LinkFault& fault = faults_.at(id).fault;
+             return fault.kind == FaultKind::kLoss && fault.ppm >= kHeavyPpm;
            });
   };
   return lossy(a, b) || lossy(b, a);

@@ -41,7 +41,8 @@ class Links {
   [[nodiscard]] bool cut(LinkIndex link) const { return !faults_.empty() && links_[link].cut; }
   // In either direction.
   [[nodiscard]] bool cut_between(std::uint32_t a, std::uint32_t b) const;
-  // Whether a link between the two loses packets, by itself or through a fault.
+  // Whether a link between the two loses a twentieth of its packets, by itself or through a fault.
+  // Less rarely holds a connection up for a second.
   [[nodiscard]] bool lossy_between(std::uint32_t a, std::uint32_t b) const;
   // A fault that slows messages runs: delay, reorder or bandwidth.
   [[nodiscard]] bool slowed(LinkIndex link) const { return links_[link].slowed; }

@@ -505,7 +505,7 @@ class Import(unittest.TestCase):
         log = (
             head.format('Producer')
             + '\tacks = 1\n\trequest.timeout.ms = 5000\n\ttransactional.id = null\n'
-            + '\tsasl.jaas.config = hush\n\nINFO Kafka version: 3.9.0\n'
+            + '\tsasl.jaas.config = hush\nINFO env: linger.ms = 77\nDEBUG jwt a.hush = ok\n'
             + head.format('AdminClient')
             + '\trequest.timeout.ms = 1\n'
             + head.format('Consumer')
@@ -519,6 +519,8 @@ class Import(unittest.TestCase):
             self.assertEqual((consumer['group'], consumer.get('static')), ('billing', None))
             self.assertEqual(consumer['config']['request.timeout.ms'], 7000)
             self.assertIn('CooperativeSticky', consumer['config']['partition.assignment.strategy'])
+        commented = '# ProducerConfig values:\nacks=1\nlinger.ms = 9\n'
+        self.assertEqual(self.clients_of(commented, 'group.id=g')[0], {'acks': 1, 'linger.ms': 9})
         other = head.format('Consumer') + '\tgroup.id = audit\n'
         self.refused('several consumers that differ', CLEAN, clients=[log + other])
 
@@ -531,6 +533,10 @@ class Import(unittest.TestCase):
         producer, consumer = self.clients_of(own + 'group.id=workers\noffset.storage.topic=o\n')
         self.assertEqual((producer, consumer['config']), ({'acks': 1}, {'max.poll.records': 7}))
         self.assertNotEqual(consumer['group'], 'workers')
+        own = 'group.id=billing\napplication.id=app\nproducer.topic=dlq\nrequest.timeout.ms=9000\n'
+        producer, consumer = self.clients_of(own)
+        self.assertEqual((producer, consumer['group']), (None, 'billing'))
+        self.assertEqual(self.clients_of('producer.override.acks=1', 'group.id=g')[0], {'acks': 1})
 
     def test_each_form_of_spring_boot_gives_the_same_clients(self):
         for name in 'application.properties', 'application.yml', 'application.env':

@@ -38,6 +38,24 @@ class MinBytes(Case):
         self.assertGreater(median, 10)
 
 
+    def test_a_batch_above_that_limit_ends_the_wait_of_a_new_fetch(self):
+        config = {'fetch.min.bytes': 100_000, 'max.partition.fetch.bytes': 65536}
+        for tail in 0, 10_000_000:
+            result = run(cluster={'config': {'logarium.log.tail.bytes': tail}},
+                         clients=[producer(rate='10/s', **{'value size': '200KB'}),
+                                  {'consumer': {'assign': 't', 'config': config}}])
+            self.assertLess(result['availability']['end_to_end_latency']['longest_s'], 0.6)
+
+    def test_partitions_take_turns_in_a_full_response(self):
+        topic = {'name': 't', 'partitions': 3, 'assignment': [[1, 2, 3]] * 3}
+        reader = {'consumer': {'assign': 't', 'start': '15s', 'config': {'fetch.max.bytes': 20000}}}
+        link = {'from': 'brokers', 'to': 'client(consumer-1)', 'latency': '100ms'}
+        result = run(topics=[topic], network={'links': [link]}, duration='60s',
+                     clients=[producer(keys={'uniform': [0, 999]}, **{'value size': 1000}), reader])
+        self.assertEqual(result['verdict'], 'pass')
+        self.assertLess(max([0] + [one['total_s'] for one in result['availability']['without_reads']]), 1.5)
+
+
 class Followers(Case):
     def crashed(self, lag, session):
         config = {'replica.lag.time.max.ms': lag, 'broker.session.timeout.ms': session}
@@ -58,9 +76,10 @@ class Followers(Case):
         link = {'from': 'broker(1)', 'to': 'broker(2)'}
         for fault, lossy in ({'loss': {**link, 'share': '30%'}}, True), ({'cut': link}, False):
             result = run(topics=PLACED, clients=[producer(rate='50/s')], duration='80s',
+                         network={'loss': '0.1%'},
                          faults=[{'at': '5s', 'for': '30s', **fault}])
             causes = result['availability']['without_writes'][0]['causes']
-            self.assertEqual('loses packets' in causes[0]['text'], lossy, causes)
+            self.assertEqual('loses packets' in str(causes), lossy, causes)
 
     def test_slow_writes_without_an_outage_have_a_cause(self):
         limit = {'from': 'broker(1)', 'to': 'broker(2)', 'limit': '50KB/s'}
@@ -110,6 +129,29 @@ class Producers(Case):
         waits = {one['partition']: one for one in result['availability']['without_writes']}
         self.assertEqual((waits[0]['why'], waits[0]['setting']), ('buffer full', 'buffer.memory'))
         self.assertEqual(waits[1]['why'], 'no leader')
+
+
+    def test_a_producer_that_round_trips_limit_is_told_its_batch_size(self):
+        def longest(**config):
+            writer = producer(rate='500/s', config=config, **{'value size': 1000})
+            return run(network={'latency': '25ms'}, clients=[writer], duration='60s',
+                       phases=[{'chaos': '10s'}])
+
+        self.wait(longest(), 'longest_write', 2, 20, 'round trips', 'batch.size')
+        self.assertEqual(longest(**{'batch.size': 8 * 16384})['availability']['longest_write'], [])
+
+
+class Notices(Case):
+    def test_a_link_that_drops_a_setting_of_the_network_is_named(self):
+        link = {'from': 'clients', 'to': 'brokers', 'bandwidth': '10MB/s'}
+        for more, named in ({}, True), ({'latency': '50ms'}, False):
+            report = text(network={'latency': '50ms', 'links': [{**link, **more}]},
+                          clients=[producer()])
+            self.assertEqual('network.links[0] has the default latency' in report, named)
+
+    def test_a_config_without_effect_is_named(self):
+        report = text(cluster={'config': {'queued.max.requests': 1}}, clients=[producer()])
+        self.assertIn('queued.max.requests has no effect', report)
 
 
 class Copiers(Case):
@@ -206,6 +248,35 @@ class Operations(Case):
         result = cancelled(False)
         self.assertEqual((result['verdict'], result['counts']['lost']), ('pass', 0))
         self.assertIn('unclean leader election', result['refused'][0]['message'])
+
+    def test_without_a_controlled_shutdown_writes_wait_for_the_session(self):
+        def stopped(enable):
+            return run(cluster={'config': {'controlled.shutdown.enable': enable}}, topics=PLACED,
+                       clients=[producer()], faults=[{'at': '5s', 'stop': 'broker(1)'}])
+
+        self.wait(stopped(False), 'without_writes', 7, 10.5, 'leader down',
+                  'broker.session.timeout.ms')
+        self.assertEqual(stopped(True)['availability']['without_writes'], [])
+
+    def test_only_new_replicas_must_run_in_zookeeper_mode(self):
+        def refused(stopped):
+            move = {'partition': 't-0', 'replicas': [1, 2, 3, 4]}
+            return run(cluster={'brokers': 4, 'metadata': 'zookeeper'}, topics=PLACED,
+                       clients=[producer()], faults=[{'at': '1s', 'stop': f'broker({stopped})'},
+                                                     {'at': '9s', 'reassign': move}])['refused']
+
+        self.assertEqual((len(refused(3)), len(refused(4))), (0, 1))
+
+    def test_only_changes_of_its_members_count_for_the_isr(self):
+        def changes(*faults):
+            move = {'at': '5s', 'reassign': {'partition': 't-0', 'replicas': [4, 2, 3]}}
+            result = run(cluster={'brokers': 4}, topics=PLACED, clients=[producer()],
+                         faults=[move, *faults])
+            return result['counts']['isr changes'], 'reassignment of t-0 is complete' in str(result)
+
+        self.assertEqual(changes(), (1, True))
+        self.assertEqual(changes({'at': '1s', 'stop': 'broker(4)'},
+                                 {'at': '9s', 'cancel reassignment': 't-0'}), (0, False))
 
     def test_a_running_broker_that_is_unregistered_returns_with_the_heal(self):
         result = run(topics=PLACED, clients=[producer()],
