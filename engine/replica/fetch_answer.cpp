@@ -127,6 +127,9 @@ Fetches::Again Fetches::collect_one(Env& env, SessionAt at, const Finding& findi
   const auto* pending = std::get_if<log::ReadPending>(&result);
   const bool reads = pending != nullptr || (data != nullptr && !data->batches.empty());
   const bool told = finding.diverging || finding.preferred || reads;
+  // What is left of the answer may be too little for the first batch that the disk gives.
+  const bool crowded_out = pending != nullptr ? serving.has_data && budget < interest.max_bytes
+                                              : !told && finding.bytes > 0;
   if (serving.full || news || told) {
     const PartAt place = serving.add_part(interest);
     auto& part = serving.part(place);
@@ -156,7 +159,7 @@ Fetches::Again Fetches::collect_one(Env& env, SessionAt at, const Finding& findi
     }
     serving.has_data = serving.has_data || reads;
   }
-  if (!told && finding.bytes > 0) return Again::kFirst;
+  if (crowded_out) return Again::kFirst;
   const bool more =
       told || finding.throttled || interest.revisit || high_watermark != partition.high_watermark();
   return more ? Again::kYes : Again::kNo;
