@@ -188,10 +188,6 @@ std::vector<History::Touched> History::take_touched() {
 void History::acknowledged(WriterId writer, PartitionRef ref, Instant since, Instant now) {
   Partition& partition = partition_at(ref);
   partition.waiters[writer].succeeded(since, now);
-  if (Writer& own = writers_[writer]; now - since > own.slowest.length()) {
-    own.slowest = {since, now};
-    own.slowest_in = ref;
-  }
   if (now - partition.acked > kStall) partition.silences.push_back({partition.acked, now});
   partition.acked = now;
 }

@@ -79,8 +79,6 @@ struct Writer {
   std::map<std::int16_t, std::int64_t> errors = {};
   std::int16_t last_error = 0;  // 0 after a success
   Latencies latency = {};       // from sending to the acknowledgement
-  Period slowest = {};          // the longest of them
-  PartitionRef slowest_in = {};
 
   [[nodiscard]] std::int64_t pending() const {
     return sent - acked - failed - unknown - unanswered;

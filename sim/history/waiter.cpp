@@ -20,6 +20,7 @@ void Waiter::failed(Instant since, Instant now) {
 
 void Waiter::succeeded(Instant since, Instant now) {
   succeeded_since_ = since;
+  if (now - since > longest_success_.length()) longest_success_ = {since, now};
   if (interrupted_) stop();
   waits(since, now);
   stop();

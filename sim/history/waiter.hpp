@@ -43,6 +43,8 @@ class Waiter {
   [[nodiscard]] Instant last_success() const { return succeeded_; }
   // Since when the work of that success had waited.
   [[nodiscard]] Instant last_succeeded_since() const { return succeeded_since_; }
+  // Of the work that took longest to succeed.
+  [[nodiscard]] const Period& longest_success() const { return longest_success_; }
   [[nodiscard]] bool failing() const { return failing_ && !interrupted_; }
   // Each is longer than kStall and has no success in it; one may begin where another ends.
   [[nodiscard]] std::vector<Period> gaps(Instant now) const;
@@ -58,6 +60,7 @@ class Waiter {
   Instant succeeded_{0}, succeeded_since_{0};
   std::optional<Period> failing_;  // from the first to the last failure since then
   std::optional<Period> pending_;
+  Period longest_success_{};
   std::vector<Period> over_;
 };
 

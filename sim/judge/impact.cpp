@@ -430,16 +430,20 @@ class ImpactFinder {
   }
 
   void add_longest_write() {
-    const history::Writer* slowest = nullptr;
-    for (const history::Writer& writer : run_.history().writers()) {
-      const Duration least = slowest == nullptr ? kStall : slowest->slowest.length();
-      if (evidence_.covers(writer.topic) && writer.slowest.length() > least) slowest = &writer;
+    std::optional<std::pair<Party, Period>> longest;
+    for (const auto& [ref, partition] : run_.history().partitions()) {
+      for (const auto& [writer, waiter] : partition.waiters) {
+        const Period& one = waiter.longest_success();
+        if (one.length() > (longest ? longest->second.length() : kStall) &&
+            evidence_.covers(partition.topic))
+          longest = {{PartyKind::kWriter, writer, ref}, one};
+      }
     }
-    if (slowest == nullptr) return;
-    const auto id = static_cast<history::WriterId>(slowest - run_.history().writers().data());
-    Impact::Wait wait =
-        wait_in(slowest->slowest_in, client_name(run_, slowest->client), slowest->client);
-    add_period(wait, {PartyKind::kWriter, id, slowest->slowest_in}, slowest->slowest);
+    if (!longest) return;
+    const auto& [party, period] = *longest;
+    const history::ClientId client = run_.history().writers()[party.id].client;
+    Impact::Wait wait = wait_in(party.partition, client_name(run_, client), client);
+    add_period(wait, party, period);
     // A timeout that did not end a wait does not decide a latency.
     for (Impact::Reason& reason : wait.reasons) {
       if (row_of(reason.cause.why).time != WhyRow::Time::kAdds) reason.cause.advice = {};

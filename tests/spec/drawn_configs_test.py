@@ -23,6 +23,7 @@ NOT_DRAWN = {
     "a short run reaches only its minimum": r"offsets\.retention\.minutes"
     r"|log\.cleaner\.dedupe\.buffer\.size",
     "no timeout or limit": r"logarium\.(transaction|quorum)\..*",
+    "no effect": r"queued\.max\.requests|log\.dir\.failure\..*|log\.flush\.start\.offset\..*",
     "ZooKeeper mode only": r"zookeeper\..*|controlled\.shutdown\..*"
     r"|leader\.imbalance\.per\.broker\.percentage",
 }

@@ -82,8 +82,8 @@ class Drill(Case):
 
     def test_a_consumer_that_batches_does_not_rank_above_an_outage(self):
         reader = member(config={'fetch.min.bytes': 65536, 'fetch.max.wait.ms': 5000})
-        worst = self.worst({'topics': [TWO], 'clients': [KEYED, reader]}, '--only', 'broker,restart')
-        self.assertEqual(worst['name'], 'broker')
+        scenario = {'topics': [TWO], 'clients': [KEYED, reader]}
+        self.assertEqual(self.worst(scenario, '--only', 'broker,restart')['name'], 'broker')
 
     def test_failed_sends_rank_above_longer_waits(self):
         config = {'request.timeout.ms': 2000, 'delivery.timeout.ms': 3000}

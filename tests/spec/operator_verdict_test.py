@@ -29,12 +29,12 @@ class MinBytes(Case):
             self.assertAlmostEqual(median, 0.4, delta=0.05, msg=tail)
 
     def test_a_partition_counts_only_what_it_may_return(self):
-        median = self.median(**{'fetch.min.bytes': 5_000_000, 'max.partition.fetch.bytes': 4_000_000,
-                             'fetch.max.wait.ms': 3500})
+        median = self.median(**{'fetch.min.bytes': 5_000_000, 'fetch.max.wait.ms': 3500,
+                                'max.partition.fetch.bytes': 4_000_000})
         self.assertAlmostEqual(median, 1.75, delta=0.15)
         # Each fetch takes its whole wait, and returns less than is written in that time.
         median = self.median(**{'fetch.min.bytes': 600_000, 'max.partition.fetch.bytes': 500_000,
-                             'fetch.max.wait.ms': 1000})
+                                'fetch.max.wait.ms': 1000})
         self.assertGreater(median, 10)
 
 
@@ -53,7 +53,7 @@ class MinBytes(Case):
         result = run(topics=[topic], network={'links': [link]}, duration='60s',
                      clients=[producer(keys={'uniform': [0, 999]}, **{'value size': 1000}), reader])
         self.assertEqual(result['verdict'], 'pass')
-        self.assertLess(max([0] + [one['total_s'] for one in result['availability']['without_reads']]), 1.5)
+        self.assertEqual(result['availability']['without_reads'], [])
 
 
 class Followers(Case):
@@ -94,10 +94,11 @@ class Followers(Case):
         self.assertEqual(run(clients=[producer()])['availability']['longest_write'], [])
 
     def test_a_throttled_reassignment_is_named_when_it_does_not_end(self):
+        throttle = {'topic': 't', 'limit': '9KB/s'}
         report = text(cluster={'brokers': 4}, topics=PLACED, duration='30s',
                       clients=[producer(rate='50/s', **{'value size': '2KB'})],
                       phases=[{'chaos': '25s'}, {'heal': 'all'}, {'quiesce': '5s'}],
-                      faults=[{'at': '9s', 'throttle replication': {'topic': 't', 'limit': '9KB/s'}},
+                      faults=[{'at': '9s', 'throttle replication': throttle},
                               {'at': '10s', 'reassign': {'partition': 't-0', 'replicas': [2, 4]}}])
         self.assertIn("not in the ISR, and the topic's replication is throttled", report)
 
@@ -149,6 +150,11 @@ class Notices(Case):
                           clients=[producer()])
             self.assertEqual('network.links[0] has the default latency' in report, named)
 
+    def test_acks_0_on_a_limited_link_is_named(self):
+        for acks, limit, named in (0, '50KB/s', True), (1, '50KB/s', False), (0, 0, False):
+            report = text(network={'bandwidth': limit}, clients=[producer(config={'acks': acks})])
+            self.assertEqual('socket buffers are not simulated' in report, named)
+
     def test_a_config_without_effect_is_named(self):
         report = text(cluster={'config': {'queued.max.requests': 1}}, clients=[producer()])
         self.assertIn('queued.max.requests has no effect', report)
@@ -172,7 +178,8 @@ class Copiers(Case):
                       **{'producer config': {'transaction.timeout.ms': 10_000}})
         reader = {'consumer': {'assign': 'out', 'config': COMMITTED}}
         result = run(topics=PIPELINE, clients=[producer('in', rate='50/s'), slow, reader],
-                     duration='120s', phases=[{'chaos': '60s'}, {'heal': 'all'}, {'quiesce': '60s'}])
+                     duration='120s',
+                     phases=[{'chaos': '60s'}, {'heal': 'all'}, {'quiesce': '60s'}])
         self.wait(result, 'without_reads', 30, 105, 'transaction timed out',
                   'transaction.timeout.ms')
         reasons = ' '.join(result['reasons'])
@@ -190,10 +197,13 @@ class Groups(Case):
         self.assertRegex(row, r'w-2, 0\.0\d\d s|nobody')
 
     def test_no_timeout_is_named_for_a_coordinator_without_a_controller(self):
-        cut = {'from': 'coordinator(g)', 'to': 'controllers'}
-        result = run(clients=[producer(rate='20/s'), member()], duration='140s',
-                     faults=[{'at': '10s', 'for': '60s', 'cut': cut}])
-        self.wait(result, 'without_offset_commits', 5, 70, 'former leader')
+        cut = {'from': 'broker(1)', 'to': 'controllers'}
+        reader = member(group='billing', name='worker')
+        stalls = [run('--seed', str(seed), topics=PLACED, clients=[producer(rate='20/s'), reader],
+                      duration='140s', faults=[{'at': '10s', 'for': '60s', 'cut': cut}])
+                  ['availability']['without_offset_commits'] for seed in range(1, 9)]
+        long = [one[0] for one in stalls if one and one[0]['total_s'] > 20]
+        self.assertEqual({(one['why'], one['setting']) for one in long}, {('former leader', '')})
 
 
 class Operations(Case):
