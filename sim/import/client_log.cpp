@@ -7,6 +7,7 @@
 #include "engine/config/value_text.hpp"
 #include "sim/import/client_file.hpp"
 #include "sim/import/hard_wrap.hpp"
+#include "sim/scenario/config_names.hpp"
 
 namespace logarium::importer {
 namespace {
@@ -25,6 +26,12 @@ std::optional<live::PropertyLine> logged_line(std::string_view line, std::size_t
   if (words.size() != words_before + 1) return std::nullopt;
   return live::PropertyLine{std::string(words.back()),
                             std::string(without_blanks(line.substr(equals + 2)))};
+}
+
+bool is_client_config(const std::string& name) {
+  return scenario::has_config(scenario::ConfigKind::kProducer, name) ||
+         scenario::has_config(scenario::ConfigKind::kConsumer, name) ||
+         scenario::has_no_effect(name);
 }
 
 // The client logs a list as "[class a, class b]".
@@ -53,12 +60,19 @@ Result<Entries> logged_entries(std::string_view text) {
                                   : line.ends_with("ConsumerConfig values:") ? "consumer"
                                                                              : "";
     if (kind.empty() || !is_head(line)) continue;
-    // The block ends with the first line that has another shape than its first.
+    // The lines of a block have one shape. Other messages may stand between them or follow, so
+    // after one of those only a client's config that continues the alphabetical order counts.
     const std::size_t words =
         split(lines[head + 1].substr(0, lines[head + 1].find(" =")), " \t").size();
-    for (std::size_t i = head + 1; i < lines.size() && words > 0; ++i) {
+    std::string last;
+    bool interrupted = false;
+    for (std::size_t i = head + 1;
+         i < lines.size() && words > 0 && !is_head(without_blanks(lines[i])); ++i) {
       const std::optional<live::PropertyLine> entry = logged_line(lines[i], words - 1);
-      if (!entry) break;
+      interrupted = interrupted || !entry;
+      if (!entry || (interrupted && (entry->name <= last || !is_client_config(entry->name))))
+        continue;
+      last = entry->name;
       const std::string value = logged_value(entry->value);
       if (value == "null" || value.empty() || entry->name == "client.id") continue;
       const auto [known, fresh] = seen.try_emplace(fmt::format("{}.{}", kind, entry->name), value);

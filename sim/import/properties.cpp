@@ -114,7 +114,7 @@ Properties take_prefixed(Properties& given, ConfigKind kind,
 
 // Connect and Streams name a client's configs "producer.acks". Streams gives its clients the others
 // too, and a Connect worker keeps them, with its group.id, to itself.
-ClientFile by_kind_or_prefix(Properties given) {
+ClientFile by_kind_or_prefix(Properties given, Notes& notes) {
   const Properties of_producer =
       take_prefixed(given, ConfigKind::kProducer, {"producer.override.", "producer."});
   Properties of_consumer = take_prefixed(given, ConfigKind::kConsumer,
@@ -125,7 +125,11 @@ ClientFile by_kind_or_prefix(Properties given) {
   const auto of_worker = [](const auto& config) {
     return config.first.starts_with("offset.storage.");
   };
-  if (std::ranges::any_of(given, of_worker)) given.clear();
+  if (std::ranges::any_of(given, of_worker)) {
+    notes.add(Notes::Kind::kLeftOut,
+              "a Connect worker's configs without a prefix, which do not reach its tasks");
+    given.clear();
+  }
   ClientFile out = by_kind(given);
   const auto add = [&given](std::optional<ClientConfigs>& client, const Properties& own) {
     if (!client && !own.empty()) client = ClientConfigs{given};
@@ -144,7 +148,7 @@ ClientFile in_java_names(const Entries& entries, const std::string& file, Facts&
                                "the configs of"
                              : "the Java client, with its defaults, reads",
                   file);
-  if (!translated) return by_kind_or_prefix(properties_in(entries));
+  if (!translated) return by_kind_or_prefix(properties_in(entries), facts.notes);
   facts.librdkafka = true;
   ClientFile out = by_kind(*translated);
   add_librdkafka_defaults(out);

@@ -159,14 +159,18 @@ std::string impact_text(const Outcome& outcome) {
   const std::string reads = latency_text("end-to-end", impact.end_to_end);
   if (out.empty() && writes.empty() && reads.empty()) return {};
   if (out.empty() && impact.writes.max > history::kStall) {
-    out = "  no outage, but some writes took more than a second\n" +
-          waits_text("writes", "one record of {who} waited", grouped(impact.longest_write, any),
-                     start);
+    out = "  no outage, but some writes took more than a second\n";
   } else if (out.empty()) {
     out = outcome.lab
               ? "  the wire shows no write, read or commit that waited for more than a second\n"
               : "  no client waited for more than a second\n";
   }
+  const auto unexplained = [&impact](const Impact::Wait& wait) {
+    return impact.writes.max > history::kStall &&
+           (impact.unacknowledged.empty() || wait.total > impact.unacknowledged.front().total * 2);
+  };
+  out += waits_text("writes", "one record of {who} waited",
+                    grouped(impact.longest_write, unexplained), start);
   if (!writes.empty() || !reads.empty()) {
     out += fmt::format("  {:<9}{}{}{}\n", "latency", writes,
                        writes.empty() || reads.empty() ? "" : "; ", reads);

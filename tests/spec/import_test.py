@@ -504,7 +504,8 @@ class Import(unittest.TestCase):
         head = '2026-03-01 10:00:00 INFO [main] o.a.k.c.{0}Config : {0}Config values: \n'
         log = (
             head.format('Producer')
-            + '\tacks = 1\n\trequest.timeout.ms = 5000\n\ttransactional.id = null\n'
+            + '\tacks = 1\ndb LOG: checkpoint\n\trequest.timeout.ms = 5000\n'
+            + '\ttransactional.id = null\n'
             + '\tsasl.jaas.config = hush\nINFO env: linger.ms = 77\nDEBUG jwt a.hush = ok\n'
             + head.format('AdminClient')
             + '\trequest.timeout.ms = 1\n'
@@ -533,6 +534,7 @@ class Import(unittest.TestCase):
         producer, consumer = self.clients_of(own + 'group.id=workers\noffset.storage.topic=o\n')
         self.assertEqual((producer, consumer['config']), ({'acks': 1}, {'max.poll.records': 7}))
         self.assertNotEqual(consumer['group'], 'workers')
+        self.assertIn("a Connect worker's configs without a prefix", self.notes)
         own = 'group.id=billing\napplication.id=app\nproducer.topic=dlq\nrequest.timeout.ms=9000\n'
         producer, consumer = self.clients_of(own)
         self.assertEqual((producer, consumer['group']), (None, 'billing'))

@@ -141,6 +141,13 @@ class Producers(Case):
         self.wait(longest(), 'longest_write', 2, 20, 'round trips', 'batch.size')
         self.assertEqual(longest(**{'batch.size': 8 * 16384})['availability']['longest_write'], [])
 
+    def test_a_short_wait_does_not_hide_the_cause_of_a_long_latency(self):
+        report = text(network={'latency': '25ms'}, duration='90s', phases=[{'chaos': '20s'}],
+                      clients=[producer(rate='500/s', **{'value size': 1000})],
+                      faults=[{'at': '2s', 'for': '2s', 'pause': 'leader(t-0)'}])
+        self.assertIn('t-0: unavailable for', report)
+        self.assertIn('one batch of the partition per round trip', report)
+
 
 class Notices(Case):
     def test_a_link_that_drops_a_setting_of_the_network_is_named(self):
