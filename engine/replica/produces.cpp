@@ -16,6 +16,7 @@ using protocol::ErrorCode;
 
 namespace {
 constexpr std::int16_t kZstdProduceVersion = 7;  // KIP-110
+constexpr std::int16_t kTopicIdProduceVersion = 13;
 }  // namespace
 
 void Produces::handle(Env& env, const rpc::Request& request) {
@@ -30,12 +31,13 @@ void Produces::handle(Env& env, const rpc::Request& request) {
     const auto topic_at = static_cast<std::uint32_t>(operation.response.responses.size());
     auto& answered = operation.response.responses.emplace_back();
     answered.name = topic.name;
-    answered.topic_id = topic.topic_id;
+    // A request that was not serialised may have an id although its version lacks the field.
+    if (request.api_version >= kTopicIdProduceVersion) answered.topic_id = topic.topic_id;
     answered.partition_responses.resize(topic.partition_data.size());
     for (std::uint32_t i = 0; i < topic.partition_data.size(); ++i) {
       const auto& data = topic.partition_data[i];
       answered.partition_responses[i].index = data.index;
-      const Located place = locate(env, topic.name, topic.topic_id, PartitionIndex(data.index));
+      const Located place = locate(env, topic.name, answered.topic_id, PartitionIndex(data.index));
       Part part{.topic_at = topic_at,
                 .partition_at = i,
                 .slot = place.slot,

@@ -149,6 +149,17 @@ class Producers(Case):
         self.assertIn('one batch of the partition per round trip', report)
 
 
+class OldVersions(Case):
+    def test_a_produce_request_by_name_ignores_the_id_of_a_deleted_topic(self):
+        scenario = {'cluster': {'config': {'logarium.transaction.version': 1}},
+                    'clients': [{'transfers': {'topic': 't', 'rate': '50/s'}}],
+                    'faults': [{'at': '3s', 'delete topic': 't'},
+                               {'at': '3010ms', 'create topic': {'name': 't'}}]}
+        for seed in '1', '2', '3', '4':
+            self.assertEqual(run('--seed', seed, **scenario)['digest'],
+                             run('--seed', seed, '--wire', **scenario)['digest'])
+
+
 class Notices(Case):
     def test_a_link_that_drops_a_setting_of_the_network_is_named(self):
         link = {'from': 'clients', 'to': 'brokers', 'bandwidth': '10MB/s'}
