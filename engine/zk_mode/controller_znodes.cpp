@@ -95,7 +95,15 @@ void note_unreported(Env& env, const metadata::Image& image) {
       env.port.step.note(note::BrokerUnfenced{id, broker->epoch});
     }
   }
-  for (const Note& note : controller::notes_of(image, delta)) {
+  // It may have reported other replicas since, and an ISR is reported by position.
+  std::vector<Note> notes;
+  for (const auto& change : delta.partitions) {
+    if (change.before && change.after && change.before->replicas == change.after->replicas) {
+      controller::note_assignment(change.key, *change.after, notes);
+    }
+  }
+  std::ranges::copy(controller::notes_of(image, delta), std::back_inserter(notes));
+  for (const Note& note : notes) {
     const auto* committed = note.get_if<note::PartitionCommitted>();
     const bool stateless = committed != nullptr && committed->partition_epoch.value() < 0;
     // A cache does not know of reassignments.
