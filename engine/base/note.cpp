@@ -79,8 +79,8 @@ constexpr std::array<std::string_view, 5> kWords<note::EndCause> = {"clean", "cr
 template <>
 constexpr std::array<std::string_view, 3> kWords<note::LinkSide> = {"from", "to", "both"};
 template <>
-constexpr std::array<std::string_view, 4> kWords<note::ResetCause> = {"out-of-range", "truncation",
-                                                                      "no-position", "seek"};
+constexpr std::array<std::string_view, 5> kWords<note::ResetCause> = {
+    "out-of-range", "truncation", "no-position", "seek", "recreated"};
 template <>
 constexpr std::array<std::string_view, 7> kWords<note::GroupState> = {
     "empty", "preparing-rebalance", "completing-rebalance", "stable",

@@ -56,7 +56,7 @@ enum class BrokerState : std::uint8_t {
 };
 enum class EndCause : std::uint8_t { kClean, kCrash, kPowerLoss, kOwnFault, kEnsure };
 enum class LinkSide : std::uint8_t { kFrom, kTo, kBoth };
-enum class ResetCause : std::uint8_t { kOutOfRange, kTruncation, kNoPosition, kSeek };
+enum class ResetCause : std::uint8_t { kOutOfRange, kTruncation, kNoPosition, kSeek, kRecreated };
 
 // ---- groups: Kafka's states of a classic group ----
 enum class GroupState : std::uint8_t {

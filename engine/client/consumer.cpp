@@ -40,8 +40,8 @@ std::optional<std::uint32_t> Consumer::find(PartitionRef partition) const {
   return at->second;
 }
 
-// Takes over the topic's id once it is known; a new id means a new topic under the old name: the
-// position belonged to the old one.
+// Takes over the topic's id once it is known. A new id means a re-created topic, in which the Java
+// consumer keeps its position. It validates that only if the leader or its epoch is another one.
 void Consumer::learn_topic(Context& c, std::uint32_t slot) {
   Partition& p = partitions_[slot];
   const TopicInfo* topic = c.metadata.find(p.name.topic);
@@ -68,9 +68,17 @@ void Consumer::learn_topic(Context& c, std::uint32_t slot) {
   const std::pair<PartitionRef, std::uint32_t> entry{{p.topic_id, p.name.partition}, slot};
   by_ref_.insert(std::lower_bound(by_ref_.begin(), by_ref_.end(), entry), entry);
   if (!recreated) return;
-  p.position.reset();
-  p.leader_epoch.reset();
-  lose_position(c, slot, note::ResetCause::kNoPosition, PollError::Kind::kNoOffset);
+  const std::optional<Offset> position = std::exchange(p.position, std::nullopt);
+  const bool reads = p.state == State::kFetching || p.state == State::kValidate;
+  if (!position || !reads || !config_.keeps_stale_position) {
+    return lose_position(c, slot, note::ResetCause::kNoPosition, PollError::Kind::kNoOffset);
+  }
+  const PartitionInfo* info = c.metadata.find(p.name.topic, p.name.partition);
+  const bool same_leader =
+      info != nullptr && info->leader == p.leader && info->leader_epoch == p.leader_epoch;
+  move(c, slot,
+       {SeekTarget::Kind::kOffset, position->value(), same_leader ? std::nullopt : p.offset_epoch},
+       note::ResetCause::kRecreated);
 }
 
 void Consumer::drop(Context& c, std::uint32_t slot, note::RevokeCause cause) {

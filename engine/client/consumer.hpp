@@ -82,6 +82,7 @@ class Consumer {
     std::optional<Offset> untold_from;
     std::optional<LeaderEpoch> offset_epoch;  // of the last record before the position
     std::optional<LeaderEpoch> leader_epoch;  // that the position was checked against
+    std::optional<NodeId> leader;             // in that epoch
     std::optional<NodeId> preferred;          // replica to read from (KIP-392)
     Instant preferred_until{0};
     std::optional<NodeId> session;       // whose fetch session has the partition

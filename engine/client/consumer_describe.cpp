@@ -17,6 +17,7 @@ void Consumer::Partition::describe(StateVisitor& v) const {
   if (untold_from) visit(v, "untold from", untold_from);
   visit(v, "offset epoch", offset_epoch);
   visit(v, "leader epoch", leader_epoch);
+  visit(v, "leader", leader);
   visit(v, "preferred", preferred);
   visit(v, "preferred until", preferred_until);
   visit(v, "session", session);

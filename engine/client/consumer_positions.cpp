@@ -139,6 +139,7 @@ void Consumer::check_leader(Context& c, std::uint32_t slot) {
   } else {
     p.state = State::kFetching;
     p.leader_epoch = info->leader_epoch;
+    p.leader = info->leader;
   }
   mark(slot);
 }
@@ -359,6 +360,7 @@ void Consumer::epoch_answered(Context& c, const Question::About& about, Offset e
   p.failures = 0;
   p.state = State::kFetching;
   p.leader_epoch = about.leader_epoch;
+  p.leader = info->leader;
   mark(slot);
 }
 

@@ -66,6 +66,7 @@ class Producer {
   static constexpr std::uint8_t kProduceReply = Metadata::kFirstFree;
   static constexpr std::uint8_t kInitReply = Metadata::kFirstFree + 1;
   static constexpr std::uint8_t kWorkTimer = Metadata::kFirstFree + 2;
+  static constexpr std::uint8_t kProbeReply = Metadata::kFirstFree + 3;
   static constexpr std::uint32_t kNoSlot = 0xffffffff;
 
   // A call whose records are not all in batches yet.
@@ -89,6 +90,9 @@ class Producer {
     NodeId node;
     Ring<std::uint32_t> ready;
     std::int64_t in_flight = 0;
+    // With acks=0: the bytes that the broker may not have read, and those after the last probe.
+    std::int64_t unread = 0;
+    std::int64_t unprobed = 0;
     Instant woken_at{0};  // a Due exists for the end of this reconnect backoff
     // Since when it has something to send and takes no request; kNever while it does.
     Instant stalled_since = kNever;
@@ -171,6 +175,9 @@ class Producer {
   bool send_one(Context& c, std::size_t lane);
   bool connected(Context& c, Lane& lane);
   void send_request(Context& c, NodeId node, std::vector<SentBatch> batches);
+  [[nodiscard]] std::int64_t send_buffer() const;
+  void fill_send_buffer(Context& c, Lane& lane, std::int64_t bytes);
+  void probe_answered(Context& c, const rpc::Reply& reply);
   void prepare(PartitionQueue& queue, OutBatch& batch);
   void arm_timer(Context& c);
 

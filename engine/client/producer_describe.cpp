@@ -23,6 +23,7 @@ void Producer::Lane::describe(StateVisitor& v) const {
   visit(v, "node", node);
   visit(v, "ready", ready);
   visit(v, "in flight", in_flight);
+  if (unread > 0) visit(v, "unread bytes", unread), visit(v, "unprobed bytes", unprobed);
   visit(v, "woken at", woken_at);
   visit(v, "stalled since", stalled_since);
 }

@@ -76,6 +76,7 @@ const ProduceResponse::PartitionProduceResponse* find_answer(const ProduceRespon
 
 void Producer::on_reply(Context& c, const rpc::Reply& reply) {
   if (reply.cookie.what == kProduceReply) produce_answered(c, reply);
+  if (reply.cookie.what == kProbeReply) probe_answered(c, reply);
   if (reply.cookie.what == kInitReply) id_answered(c, reply);
   if (transactions_ && reply.cookie.what >= TransactionManager::kFirstCookie) {
     transactions_->on_reply(c, reply);

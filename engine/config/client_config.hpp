@@ -45,6 +45,7 @@ struct ProducerValues {
   std::int64_t batch_size;
   std::int64_t linger_ms;
   std::int64_t buffer_memory;
+  std::int64_t send_buffer_bytes;  // -1: the operating system's choice
   std::int64_t max_block_ms;
   std::int64_t delivery_timeout_ms;
   std::int64_t max_request_size;
@@ -97,6 +98,9 @@ struct ConsumerValues {
 };
 struct ConsumerConfig : ConsumerValues {
   ClientConfig client;
+  // Whether it keeps its position in a re-created topic, as Java's does. No property: a consumer
+  // that verifies the cluster's data must not.
+  bool keeps_stale_position = true;
   ConsumerConfig();
   void fields(FieldVisitor& v);
   void describe(StateVisitor& v) const;

@@ -19,7 +19,8 @@ using CompareJson = nlohmann::ordered_json;
 // Of these fewer are worse.
 bool wanted(std::string_view count) {
   return count == "acked" || count == "acked read back" || count == "consumed" ||
-         count == "sent with acks=0";
+         count == "sent with acks=0" || count == "committed transactions" ||
+         count == "committed transfers";
 }
 
 std::string value_text(std::string_view count, std::int64_t value) {

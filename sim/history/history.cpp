@@ -57,6 +57,7 @@ void History::begin_wait(PartitionRef ref, Partition& partition, Reading& readin
   if (!reading.waiting) {
     reading.waiting = now;
     reading.idle = {};
+    reading.overtaken = false;
   }
   if (!std::exchange(partition.listed, true)) waiting_.push_back(ref);
 }
@@ -91,6 +92,11 @@ void History::created(PartitionRef ref, const std::string& topic, Instant now) {
   for (const auto& [reader, topics] : subscriptions_) {
     if (topics.contains(topic)) readers.insert(reader);
   }
+  if (partition.predecessor) {
+    for (const auto& [reader, reading] : partitions_.at(*partition.predecessor).readings) {
+      if (reading.awaits_successor && !readers_[reader].joins) readers.insert(reader);
+    }
+  }
   for (const ReaderId reader : readers) {
     Reading& reading = partition.readings[reader];
     reading.wanted = true;
@@ -107,7 +113,11 @@ void History::deleted(PartitionRef ref, Instant now) {
   std::vector<PartitionRef>& former = former_topics_[partition.topic];
   if (!former.empty() && former.front().topic != ref.topic) former.clear();
   if (former.empty() || former.back() < ref) former.push_back(ref);
-  for (auto& [reader, reading] : partition.readings) unassigned(reader, ref, now);
+  for (auto& [reader, reading] : partition.readings) {
+    const bool wanted = reading.wanted || reading.awaits_successor;
+    unassigned(reader, ref, now);
+    reading.awaits_successor = wanted;
+  }
 }
 
 void History::leader_has(PartitionRef ref, Offset log_end, Instant now) {
@@ -252,7 +262,7 @@ void History::assigned(ReaderId reader, const TopicPartition& partition, Instant
 
 void History::unassigned(ReaderId reader, PartitionRef ref, Instant now) {
   Reading& reading = partition_at(ref).readings[reader];
-  reading.wanted = false;
+  reading.wanted = reading.awaits_successor = false;
   if (reading.waiting && now - *reading.waiting > kStall)
     reading.stalls.push_back({{*reading.waiting, now}, reading.backlog.oldest(now), reading.idle});
   reading.waiting.reset();
@@ -265,8 +275,10 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
   if (why == Skip::kOutOfRange && reading.wanted) {
     // Retention can overtake a reader that is still waiting for its first position.
     if (!reading.start) move_to(reading, std::min(to, reading.end_when_wanted), why);
-    if (to > reading.reached)
+    if (to > reading.reached) {
       reading.longest_wait = std::max(reading.longest_wait, reading.backlog.oldest(now));
+      reading.overtaken = true;
+    }
   }
   move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
   const bool first = !std::exchange(reading.positioned, true);
@@ -325,7 +337,8 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
   reading.backlog.keep(reading.next, partition.end);
   if (reading.next >= partition.end) reading.waiting.reset();
   // It has not waited for markers and aborted records.
-  if (!reading.waiting || reading.backlog.empty() || reading.backlog.since() <= *reading.waiting)
+  if (!reading.waiting || reading.overtaken || reading.backlog.empty() ||
+      reading.backlog.since() <= *reading.waiting)
     return;
   reading.idle = reading.idle + (reading.backlog.since() - *reading.waiting);
   reading.waiting = reading.backlog.since();

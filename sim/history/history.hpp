@@ -122,10 +122,11 @@ enum class Skip : std::uint8_t {
   kOffsetsLost,
   kDeletedTopic,  // the group committed an offset of the topic that had this name before
   kOffsetsReset,  // by a tool
+  kRecreated,     // the reader kept its position from the topic that had this name before
   kUnknown,
   kNewStart,  // no skip: another consumer with the same client.id began there, or read up to there
 };
-inline constexpr std::size_t kSkipReasons = 10;
+inline constexpr std::size_t kSkipReasons = 11;
 
 // One reader in one partition.
 struct Reading {
@@ -135,8 +136,10 @@ struct Reading {
   };
   bool wanted = false;
   bool positioned = false, committed = false;
-  bool appended = false;        // since it was wanted
-  std::optional<Offset> start;  // records below are not the reader's
+  bool awaits_successor = false;  // it was wanted when its topic was deleted, and still would be
+  bool overtaken = false;         // in this wait, records that it waited for were removed
+  bool appended = false;          // since it was wanted
+  std::optional<Offset> start;    // records below are not the reader's
   Offset first_position;
   Instant positioned_at = kNever;  // first
   Offset end_when_wanted;          // while it has no start
@@ -201,7 +204,8 @@ struct Committer {
 class History {
  public:
   // ---- partitions -------------------------------------------------------------------------------
-  // A reader that had subscribed before the partition existed should get all of its records.
+  // A reader that had subscribed before the partition existed, or still wants its predecessor,
+  // should get all of its records.
   void created(PartitionRef ref, const std::string& topic, Instant now);
   void deleted(PartitionRef ref, Instant now);
   void compacted(PartitionRef ref, Offset below);

@@ -22,13 +22,14 @@ struct WaitList {
   std::vector<Impact::Wait> Impact::*waits;
   std::string_view subject;
 };
-constexpr std::array<WaitList, 6> kWaitLists = {
+constexpr std::array<WaitList, 7> kWaitLists = {
     {{&Impact::unwritable, "writes to {partition}"},
      {&Impact::unreadable, "reads of {partition} by {who}"},
      {&Impact::uncommitted, "transactions of {who}"},
      {&Impact::unacknowledged, "writes of {who} to {partition}"},
      {&Impact::offset_commits, "offset commits of {who}"},
-     {&Impact::unreplicated, "new records of {partition}"}}};
+     {&Impact::unreplicated, "new records of {partition}"},
+     {&Impact::longest_write, "the write with the max latency"}}};
 
 // The wait in which a setting had its greatest part.
 struct Claim {
@@ -226,6 +227,10 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
     out.after = same.total;
     longest = longest_stretch(same);
   }
+  if (claim.list->waits == &Impact::longest_write) {
+    const std::vector<Impact::Wait>& any = after.impact.longest_write;
+    out.after = any.empty() ? after.impact.writes.max : any.front().total;
+  }
   // Any change moves some random choices, and with them a backoff or two.
   const Duration noise = std::min(milliseconds(500), claim.reason->lasted / 4);
   out.effect = out.after - out.before > noise || out.before - out.after > noise;
@@ -246,10 +251,12 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
   for (const WaitList& list : kWaitLists) {
     for (const Impact::Wait& wait : outcome.impact.*list.waits) {
       if (list.waits == &Impact::unacknowledged && !wait.stuck() && !wait.lingers()) continue;
+      const bool of_one_write = list.waits == &Impact::longest_write;
+      if (of_one_write && !outcome.impact.has_slow_write()) continue;
       for (const Impact::Reason& reason : wait.reasons) {
         if (reason.cause.advice.setting.empty()) continue;
         Claim& claim = claims[reason.cause.advice.setting];
-        if (claim.reason == nullptr || reason.lasted > claim.reason->lasted)
+        if (claim.reason == nullptr || (!of_one_write && reason.lasted > claim.reason->lasted))
           claim = {&list, &wait, &reason};
       }
     }

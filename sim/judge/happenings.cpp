@@ -7,6 +7,8 @@
 #include <map>
 #include <string>
 
+#include "sim/scenario/faults/network.hpp"
+
 namespace logarium::run {
 namespace {
 
@@ -80,7 +82,10 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
     const Instant at = *outcome.ready + faults[i].at;
     const std::string text = fault_text(faults[i], run);
     out.push_back({at, text, Happening::Kind::kFault});
-    if (faults[i].lasted)
+    // A fault with `count` is over with its last match, usually long before it is removed.
+    const auto* selection =
+        run.plan().model.faults[faults[i].fault].action.as<scenario::faults::MessageSelection>();
+    if (faults[i].lasted && (selection == nullptr || selection->count.greatest() == 0))
       out.push_back({at + *faults[i].lasted, "end of " + text, Happening::Kind::kFault});
   }
   for (Milestones::Entry entry : run.milestones().entries()) {

@@ -560,6 +560,12 @@ bool Impact::Wait::stuck() const { return alone > kStall; }
 
 bool Impact::Wait::lingers() const { return !stuck() && reasons.front().cause.why == Why::kLinger; }
 
+// Records with acks=0 have no produce latency.
+bool Impact::has_slow_write() const {
+  return !longest_write.empty() && (writes.max > kStall || writes.records == 0) &&
+         (unacknowledged.empty() || longest_write.front().total > unacknowledged.front().total * 2);
+}
+
 Impact::Latency Impact::Latency::of(const history::Latencies& latencies) {
   return {latencies.count(), latencies.percentile(50), latencies.percentile(99),
           latencies.longest()};

@@ -81,6 +81,9 @@ struct Impact {
   std::map<std::pair<std::string, std::uint32_t>, Duration> unread;
   Duration longest_unread;
   std::vector<UnseenRead> unfetched;  // consumers without a group that stopped fetching
+
+  // Whether `longest_write` is far longer than any producer's time without acknowledgements.
+  [[nodiscard]] bool has_slow_write() const;
 };
 
 [[nodiscard]] Impact impact_of(const Run& run, const Evidence& evidence);

@@ -23,6 +23,8 @@ struct KeyCounts {
   std::set<std::string> aborted;
   std::int64_t keyless = 0;
   std::string undecided;
+  std::string deleted;    // a topic that was deleted with records
+  std::string compacted;  // one from which compaction may have removed records
 };
 
 void count_keys(const Run& run, const Evidence& evidence, const checkers::PartitionState& partition,
@@ -59,9 +61,10 @@ KeyCounts keys_in(const Run& run, const Evidence& evidence,
                   const std::vector<std::string>& topics) {
   KeyCounts out;
   for (const auto& [ref, partition] : run.history().partitions()) {
-    if (!evidence.lab && partition.deleted && partition.end > Offset(0) &&
-        std::ranges::count(topics, partition.topic) > 0)
-      out.undecided = partition.topic + " was deleted with its records";
+    if (std::ranges::count(topics, partition.topic) == 0) continue;
+    if (partition.deleted && partition.end > Offset(0)) out.deleted = partition.topic;
+    if (!partition.deleted && partition.compacted_below > Offset(0))
+      out.compacted = partition.topic;
   }
   for (const std::string& topic : std::set(topics.begin(), topics.end())) {
     for (const PartitionRef ref : run.history().partitions_of(topic)) {
@@ -116,11 +119,13 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   PipelineResult out{expected};
   const KeyCounts inputs = keys_in(run, evidence, expected.from);
   const KeyCounts outputs = keys_in(run, evidence, expected.to);
+  std::int64_t superseded = 0;  // missing, of keys that have an output
   for (const auto& [key, times] : inputs.keys) {
     const auto found = outputs.keys.find(key);
     const std::int64_t more = (found == outputs.keys.end() ? 0 : found->second) - times;
     out.inputs += times;
     if (more == 0) continue;
+    if (more < 0 && found != outputs.keys.end()) superseded -= more;
     (more < 0 ? out.missing : out.repeated) += more < 0 ? -more : more;
     auto& examples = more < 0 ? out.missing_keys : out.repeated_keys;
     if (examples.size() < kKeysShown) examples.push_back(key);
@@ -133,7 +138,16 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   }
   out.undecided = inputs.undecided.empty() ? outputs.undecided : inputs.undecided;
   if (!out.undecided.empty()) return out;
-  if (inputs.keyless > 0) {
+  // A test in a lab may start anew by deleting its inputs and its outputs.
+  const bool anew = evidence.lab && !inputs.deleted.empty() && !outputs.deleted.empty();
+  if (const std::string& topic = inputs.deleted.empty() ? outputs.deleted : inputs.deleted;
+      !topic.empty() && !anew) {
+    out.undecided = topic + " was deleted with its records";
+  } else if (!inputs.compacted.empty() && superseded > 0 && superseded == out.missing &&
+             !out.repeats_too_often() && expected.times != scenario::Outputs::Times::kAtMostOnce) {
+    out.undecided = fmt::format("compaction of {} may have removed the {} inputs without an output",
+                                inputs.compacted, superseded);
+  } else if (inputs.keyless > 0) {
     out.undecided = fmt::format("{} inputs have no key", inputs.keyless);
   } else if (out.inputs == 0) {
     out.undecided = "there are no inputs";

@@ -149,6 +149,8 @@ std::string_view to_string(history::Skip reason) {
       return "committed before processing";
     case Skip::kDeletedTopic:
       return "offset committed for a deleted topic";
+    case Skip::kRecreated:
+      return "position kept from a deleted topic";
     case Skip::kOffsetsReset:
       return "offsets reset";
     case Skip::kSeek:

@@ -115,10 +115,15 @@ void add_left_undone(const Lab& lab, run::Evidence& evidence) {
   add_groups(lab.run(), evidence.topics, evidence.remarks);
   add_open_transactions(lab.run(), evidence.topics, evidence.remarks);
   for (const auto& [key, commits] : lab.feed().reads().refused_commits()) {
-    evidence.remarks.push_back(fmt::format(
-        "group {} rejected {} offset commit{} with {}: it had rebalanced without the member, for "
-        "example after max.poll.interval.ms or session.timeout.ms",
-        printable(key.first), commits, commits == 1 ? "" : "s", protocol::name_of(key.second)));
+    // A member that has been removed gets UNKNOWN_MEMBER_ID.
+    const std::string_view why =
+        key.second == protocol::ErrorCode::kIllegalGeneration
+            ? "the member had not learned of the group's new generation yet"
+            : "it had rebalanced without the member, for example after max.poll.interval.ms or "
+              "session.timeout.ms";
+    evidence.remarks.push_back(fmt::format("group {} rejected {} offset commit{} with {}: {}",
+                                           printable(key.first), commits, commits == 1 ? "" : "s",
+                                           protocol::name_of(key.second), why));
   }
   for (const auto& [group, time] : lab.feed().reads().coordinator_searches()) {
     evidence.remarks.push_back(fmt::format(

@@ -54,6 +54,26 @@ void add_unfitting(std::string_view kind, const std::vector<std::string>& patter
   }
 }
 
+// A topic for dead letters need not exist, unless its name looks misspelt.
+void add_missing_topics(const std::vector<scenario::Outputs>& pipelines, const Lab& lab,
+                        run::Evidence& evidence) {
+  for (const scenario::Outputs& one : pipelines) {
+    std::vector<std::string> named = one.from, others;
+    named.insert(named.end(), one.to.begin(), one.to.end());
+    for (const auto& [id, name] : lab.run().driver().watch().names()) {
+      if (std::ranges::count(named, name) == 0) others.push_back(name);
+    }
+    for (const std::string& topic : named) {
+      if (!lab.run().history().destinations_of(topic).empty()) continue;
+      const std::string near = nearest_name(topic, others);
+      (near.empty() ? evidence.remarks : evidence.doubts)
+          .push_back(printable(
+              fmt::format("there has been no topic \"{}\"{}", topic,
+                          near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near))));
+    }
+  }
+}
+
 void add_faults(const FaultBook& faults, const Judging& judging, run::Evidence& evidence) {
   for (const std::string& id : faults.ids()) {
     if (!run::fits_any(judging.labels, id)) continue;
@@ -187,6 +207,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   run::Evidence evidence = evidence_of(lab, judging, fates);
   if (testimony) testimony(copy.clients().history(), evidence);
   scenario::Expect expect = judging.expect.value_or(copy.plan().model.expect);
+  add_missing_topics(expect.outputs, lab, evidence);
   if (copy.plan().model.clients.empty()) {
     leave_out_unknowable(expect, evidence.remarks);
     add_silence(lab, fates, run::wants_no_writes(expect), evidence);

@@ -214,6 +214,7 @@ void WireCommits::end_attempt(const Committer& who, Committing& state, Instant s
                               ErrorCode error) {
   history::Waiter& waiter = run_.clients().history().commit_waiter(who);
   const Instant now = run_.world().now();
+  state.attempt_ended = now;
   const bool of_transaction = who.kind == Committer::Kind::kTransactions;
   if (of_transaction && error != ErrorCode::kNone && !will_retry(error)) state.failing = true;
   state.idle_since = state.failing ? std::optional(now) : std::nullopt;
@@ -322,6 +323,16 @@ void WireCommits::add_doubts_to(run::Evidence& evidence) const {
     std::vector<history::Period> all = counted(who);
     all.insert(all.end(), state.doubts.begin(), state.doubts.end());
     if (state.is_cut_off()) all.push_back(*state.cut_off);
+    const history::Period since_refusal{state.attempt_ended, run_.world().now()};
+    if (who.kind == Committer::Kind::kOffsets && state.present && state.pending.empty() &&
+        state.error != ErrorCode::kNone && !will_retry(state.error) && waiters.at(who).failing() &&
+        since_refusal.length() > history::kStall) {
+      all.push_back(since_refusal);
+      evidence.remarks.push_back(printable(fmt::format(
+          "the last offset commit of {} for group {} failed with {}, and it has sent none for {} s",
+          run::client_name(run_, who.client), who.key, protocol::name_of(state.error),
+          in_seconds(since_refusal.length(), 1))));
+    }
     if (const auto expelled = times_expelled(who); !expelled.empty()) {
       all.insert(all.end(), expelled.begin(), expelled.end());
       evidence.remarks.push_back(printable(fmt::format(

@@ -54,6 +54,7 @@ class WireCommits {
   struct Committing {
     std::multimap<Ledger::Line, Pending> pending;            // the oldest of a line first
     protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
+    Instant attempt_ended{0};
     bool present = true;
     Instant began{0};      // its present transaction, at the earliest
     bool failing = false;  // a transaction has failed, and none has committed since

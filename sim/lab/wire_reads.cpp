@@ -75,7 +75,9 @@ void WireReads::closed(Ledger::Line line, const Client& client,
     const PartitionRef ref = key;
     const history::ReaderId reader = fetching.readers.front();
     namesakes_.ended(line, ref, fetching.error == protocol::ErrorCode::kNone && gives_up(ref));
-    if (history().readers()[reader].joins || fetching.error != protocol::ErrorCode::kNone) continue;
+    const bool refused =
+        fetching.error != protocol::ErrorCode::kNone && !history().partitions().at(ref).deleted;
+    if (history().readers()[reader].joins || refused) continue;
     const auto goes_on = [&](const auto& other) {
       return fetches(other.first, ref) == protocol::ErrorCode::kNone &&
              other.second.at(ref).readers.front() == reader;
@@ -308,6 +310,13 @@ Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to
   if (hint.error == protocol::ErrorCode::kOffsetOutOfRange) return Skip::kOutOfRange;
   if (to <= run_.suite().state().find(ref)->ghost_start) return Skip::kOutOfRange;
   if (hint.committed == to) return Skip::kCommittedEarly;
+  if (const auto former = history().partitions().at(ref).predecessor) {
+    const history::Reading* old = history().reading(reader, *former);
+    const history::Reading* now = history().reading(reader, ref);
+    if (old != nullptr && old->awaits_successor && (old->reached == to || old->next == to) &&
+        (now == nullptr || now->consumed.empty()))
+      return Skip::kRecreated;
+  }
   if (!hint.committed || *hint.committed >= Offset(0)) return Skip::kSeek;
   return run::missing_offset(run_.suite().state(), history(), reader, ref);
 }
@@ -319,7 +328,7 @@ void WireReads::position(history::ReaderId id, PartitionRef ref, Offset to, cons
   const bool first = reading == nullptr || !reading->start;
   const Instant now = run_.world().now();
   const Skip why = reason_for(id, ref, to, hint);
-  const bool anew = !reader.joins && new_line && hint.committed != to &&
+  const bool anew = !reader.joins && new_line && hint.committed != to && why != Skip::kRecreated &&
                     hint.error != protocol::ErrorCode::kOffsetOutOfRange;
   if (first || anew) starts_[{id, ref}] = why;
   if (hint.resumes_at(to)) reader.resumed = hint.group;
@@ -352,6 +361,7 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
         doubts_.first_fetch(client.node, *ref, to);
       bind(client, *ref, fetching);
       fetching.current = true;
+      fetching.read_committed = request.isolation_level == 1;
       for (const history::ReaderId reader : fetching.readers) {
         // Another of its connections may have given the partition up.
         if (!history().readers()[reader].joins)
@@ -411,7 +421,11 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
   fetching.next = batch.next_offset();
   const Offset from = std::max(batch.base_offset, fetching.asked);
   std::vector<history::Range> ranges;
-  if (!batch.is_control() && from < fetching.next)
+  const checkers::ClusterState& state = run_.suite().state();
+  const bool aborted = fetching.read_committed && batch.is_transactional() &&
+                       state.transactions().outcome_at(*state.find(ref), batch.base_offset) ==
+                           note::TransactionOutcome::kAborted;
+  if (!batch.is_control() && !aborted && from < fetching.next)
     history::append_ranges(batch, from, fetching.next, ranges);
   for (const history::ReaderId reader : fetching.readers) {
     const bool one_group = history().readers()[reader].joins && !ambiguous_.contains(client.id);

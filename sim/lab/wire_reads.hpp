@@ -70,6 +70,7 @@ class WireReads {
     std::vector<history::ReaderId> readers;
     Offset asked{-1}, next{-1};  // `next`: behind the last response
     bool current = true;
+    bool read_committed = false;  // so its client drops the aborted records that it is sent
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
   };
   struct Membership {

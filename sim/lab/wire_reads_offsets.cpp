@@ -167,9 +167,11 @@ void WireReads::add_commits_beyond_end(run::Evidence& evidence) const {
     const history::Partition& partition = run_.history().partitions().at(ref);
     const Offset from = std::max(commit.end, partition.readings.at(commit.reader).next);
     const std::int64_t passed = std::min(commit.offset, partition.end) - from;
-    if (passed <= 0 || !evidence.covers(partition.topic)) continue;
-    evidence.hidden_misses.push_back(
-        {commit.client, commit.reader, group, partition.topic, passed});
+    if (from >= commit.offset || !evidence.covers(partition.topic)) continue;
+    if (passed > 0) {
+      evidence.hidden_misses.push_back(
+          {commit.client, commit.reader, group, partition.topic, passed});
+    }
     evidence.remarks.push_back(printable(fmt::format(
         "group {} committed offset {} of {}-{}, whose end was {}; a consumer that starts "
         "there skips the records between",

@@ -78,6 +78,13 @@ struct Clues {
     Recurring recurring = {};
   };
   std::map<NodeIndex, Refusal> refusals;
+  struct RefusedCommits {
+    Instant last;
+    std::int64_t in_a_row = 0;
+    protocol::ErrorCode error{};
+  };
+  std::map<NodeIndex, RefusedCommits>
+      refused_commits;  // of simulated consumers, until one succeeds
   std::map<std::pair<NodeIndex, NodeIndex>, Recurring> drops;  // by a fault; by client and server
   // By client and broker: the connection whose login failed, until a later one succeeds.
   std::map<std::pair<NodeIndex, NodeIndex>, ConnectionId> unauthenticated;

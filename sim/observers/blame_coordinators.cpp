@@ -35,6 +35,17 @@ Cause of_late_polls(const history::Reader::LatePolls& late) {
            2 * late.longest.whole_ms()}};
 }
 
+// What limits a producer whose requests all succeed.
+Cause of_throughput(const world::World& world, NodeIndex client, std::optional<NodeIndex> leader,
+                    const ProducerConfig& config) {
+  if (leader && world.saturated(client, *leader)) return {Why::kBandwidth, leader};
+  const bool answered = config.acks_number() != 0;
+  const std::int64_t bytes = answered ? config.batch_size : config.send_buffer_bytes;
+  const Advice advice{answered ? "batch.size" : "send.buffer.bytes", Advice::Scope::kClient, bytes,
+                      8 * bytes};
+  return {answered ? Why::kRoundTrips : Why::kSendBuffer, leader, bytes > 0 ? advice : Advice{}};
+}
+
 }  // namespace
 
 Cause Blame::in_step(Cause cause, Cause::Step step) {
@@ -234,10 +245,8 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
                      scene_.world.now() - waiters.at(id).last_success() < history::kStall / 2;
   if (cause.why == Why::kUnknown && flows && node != nullptr &&
       scene_.world.now() - waiters.at(id).last_succeeded_since() > history::kStall) {
-    const std::int64_t bytes = node->setup()->producer_config()->batch_size;
-    return {Why::kRoundTrips,
-            leader_of(*partition),
-            {"batch.size", Advice::Scope::kClient, bytes, 8 * bytes}};
+    return of_throughput(scene_.world, client, leader_of(*partition),
+                         *node->setup()->producer_config());
   }
   // The producer refused the record itself, or has given its batch up already.
   const bool gave_up =
@@ -308,6 +317,12 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   if (!runs(producer.node) || !same) {
     cause.advice = shorter("transaction.timeout.ms", Advice::Scope::kClient,
                            producer.transaction_timeout_ms, 2000);
+    const std::int64_t interval =
+        brokers().transaction_abort_timed_out_transaction_cleanup_interval_ms;
+    if (interval >= 3 * producer.transaction_timeout_ms) {
+      cause.advice = shorter("transaction.abort.timed.out.transaction.cleanup.interval.ms",
+                             Advice::Scope::kBroker, interval, 1000);
+    }
   } else if (const Cause root = of_producer(producer.node, nullptr); !is_vague(root) && root.via) {
     return in_step(root, Cause::Step::kTransaction);
   }
@@ -356,6 +371,11 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
     return {};
   }
   const Cause cause = of_coordinator(request, group);
+  // It looks for its coordinator after each refusal.
+  if (const auto refusal = clues_.refused_commits.find(member);
+      cause.why == Why::kNoMetadata && refusal != clues_.refused_commits.end() &&
+      refusal->second.in_a_row > 1)
+    return {Why::kRefused, {}, {}, refusal->second.error};
   for (const history::Reader& reader : history_.readers()) {
     if (reader.group != group || !reader.late_polls.lately) continue;
     if (is_vague(cause)) return of_late_polls(reader.late_polls);

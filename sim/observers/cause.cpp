@@ -115,6 +115,9 @@ constexpr WhyRow kWhyRows[] = {
      "the leader waits for follower {node}, whose link loses packets", kHides},
     {Why::kRoundTrips, "round trips",
      "{node} takes one batch of the partition per round trip, and the producer has more", kAdds},
+    {Why::kBandwidth, "slow network", "the link to {node} is at its bandwidth limit", kHides},
+    {Why::kSendBuffer, "round trips",
+     "one send buffer reaches {node} per round trip, and the producer has more", kAdds},
 };
 
 }  // namespace

@@ -81,6 +81,8 @@ enum class Why : std::uint8_t {
   kNextCommit,
   kLossyFollower,
   kRoundTrips,
+  kBandwidth,
+  kSendBuffer,
 };
 
 struct WhyRow {

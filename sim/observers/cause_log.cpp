@@ -112,15 +112,16 @@ void CauseLog::on_offset_commit(const Scene& scene, NodeIndex client, const Mess
   if (config == nullptr) return;
   const Instant now = scene.world.now();
   for (const auto& topic : protocol::as<protocol::OffsetCommitResponse>(response).topics) {
-    if (first_error_in(topic.partitions, {}) == protocol::ErrorCode::kNone) continue;
-    FailedCommits& failed = failed_commits_[client];
-    failed = {now, failed.in_a_row + 1};
+    const protocol::ErrorCode error = first_error_in(topic.partitions, {});
+    if (error == protocol::ErrorCode::kNone) continue;
+    Clues::RefusedCommits& refused = clues_.refused_commits[client];
+    refused = {now, refused.in_a_row + 1, error};
     return;
   }
-  const auto entry = failed_commits_.extract(client);
+  const auto entry = clues_.refused_commits.extract(client);
   const Party party{Party::Kind::kOffsetCommit, client.value()};
   if (entry.empty() || seen_.find(party) == nullptr) return;
-  const auto [last, in_a_row] = entry.mapped();
+  const auto [last, in_a_row, error] = entry.mapped();
   // An error that lasts decides the wait, and so does an application that polls less often.
   const Duration interval = milliseconds(config->auto_commit_interval_ms);
   const bool by_interval = config->enable_auto_commit && in_a_row == 1 &&

@@ -68,13 +68,8 @@ class CauseLog {
     std::int64_t session_timeout_ms = 0;
     bool is_static = false;
   };
-  struct FailedCommits {
-    Instant last;
-    std::int64_t in_a_row = 0;
-  };
   Clues clues_;
-  std::map<NodeIndex, FailedCommits> failed_commits_;  // of simulated consumers, until one succeeds
-  std::map<NodeIndex, Member> members_;                // simulated ones that run
+  std::map<NodeIndex, Member> members_;      // simulated ones that run
   FlatMap<Party, std::vector<Phase>> seen_;  // from the first to the last look with that cause
   // Authorization errors that faults have put into responses, by the sending event and the API.
   std::map<std::pair<std::uint64_t, std::int16_t>, protocol::ErrorCode> injected_;

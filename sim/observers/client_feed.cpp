@@ -47,6 +47,7 @@ history::Skip reason_for(const note::PositionReset& reset, const checkers::Clust
   if (reset.cause == note::ResetCause::kOutOfRange) return Skip::kOutOfRange;
   if (reset.cause == note::ResetCause::kTruncation) return Skip::kTruncation;
   if (partition != nullptr && reset.to <= partition->ghost_start) return Skip::kOutOfRange;
+  if (reset.cause == note::ResetCause::kRecreated) return Skip::kRecreated;
   if (!without_offset) {
     return reset.cause == note::ResetCause::kSeek ? Skip::kSeek : Skip::kCommittedEarly;
   }

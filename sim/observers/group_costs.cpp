@@ -137,7 +137,11 @@ struct GroupCosts::Folder {
     move_offset(group(n.group), n.partition, n.offset);
   }
   void operator()(const note::OffsetForgotten& n) const {
-    move_offset(group(n.group), n.partition, std::nullopt);
+    Group& of = group(n.group);
+    if (n.cause != note::ForgetCause::kExpired || self.deleted_.contains(n.partition.topic))
+      return move_offset(of, n.partition, std::nullopt);
+    move_offset(of, n.partition, of.partitions[n.partition].committed);
+    of.partitions[n.partition].expired = true;
   }
   // While the committed offset stands a lag only grows, so it is greatest just before a change.
   void move_offset(Group& of, PartitionRef ref, std::optional<Offset> to) const {
@@ -148,6 +152,7 @@ struct GroupCosts::Folder {
       own.first_commit = event.time;
       own.end_at_first_commit = records_from(state, ref, Offset(0));
     }
+    of.partitions[ref].expired = false;
     const std::int64_t lag = from ? records_from(state, ref, *from) : 0;
     if (lag > of.lag.records) of.lag = {lag, ref};
   }
@@ -156,6 +161,7 @@ struct GroupCosts::Folder {
     const auto member = self.members_.find(event.node);
     if (member == self.members_.end() || self.deleted_.contains(n.partition.topic)) return;
     Partition& partition = group(member->second.group).partitions[n.partition];
+    if (partition.expired) move_offset(group(member->second.group), n.partition, n.to);
     if (!partition.committed) partition.committed = n.to;
   }
 
@@ -284,7 +290,7 @@ std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(
   for (const auto& [of, group] : groups_) {
     greatest[of] = group.lag;
     for (const auto& [ref, partition] : group.partitions) {
-      if (partition.committed) add(of, ref, *partition.committed);
+      if (partition.committed && !partition.expired) add(of, ref, *partition.committed);
     }
   }
   for (const auto& [ref, partition] : history.partitions()) {
@@ -294,6 +300,8 @@ std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(
       const GroupRef of = group_ref(reader.group);
       const auto* known = groups_.contains(of) ? &groups_.at(of).partitions : nullptr;
       const Partition* own = known != nullptr && known->contains(ref) ? &known->at(ref) : nullptr;
+      if (own != nullptr && own->expired && own->committed && reading.wanted)
+        add(of, ref, *own->committed);
       if (own != nullptr && own->first_commit != kNever) {
         const std::int64_t lag = own->end_at_first_commit - reading.first_position.value();
         if (reading.positioned_at <= own->first_commit && lag > greatest[of].records)

@@ -38,6 +38,7 @@ class GroupCosts {
     Instant first_commit = kNever;
     std::int64_t end_at_first_commit = 0;
     bool ever_committed = false;
+    bool expired = false;  // `committed` is gone, and the group still has to read on from there
   };
   struct Lag {
     std::int64_t records = 0;

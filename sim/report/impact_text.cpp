@@ -157,20 +157,17 @@ std::string impact_text(const Outcome& outcome) {
       waits_text("commits", "offsets of {who} stalled", grouped(impact.offset_commits, any), start);
   const std::string writes = latency_text("produce", impact.writes);
   const std::string reads = latency_text("end-to-end", impact.end_to_end);
-  if (out.empty() && writes.empty() && reads.empty()) return {};
-  if (out.empty() && impact.writes.max > history::kStall) {
+  if (out.empty() && writes.empty() && reads.empty() && !impact.has_slow_write()) return {};
+  if (out.empty() && impact.has_slow_write()) {
     out = "  no outage, but some writes took more than a second\n";
   } else if (out.empty()) {
     out = outcome.lab
               ? "  the wire shows no write, read or commit that waited for more than a second\n"
               : "  no client waited for more than a second\n";
   }
-  const auto unexplained = [&impact](const Impact::Wait& wait) {
-    return impact.writes.max > history::kStall &&
-           (impact.unacknowledged.empty() || wait.total > impact.unacknowledged.front().total * 2);
-  };
-  out += waits_text("writes", "one record of {who} waited",
-                    grouped(impact.longest_write, unexplained), start);
+  if (impact.has_slow_write())
+    out += waits_text("writes", "one record of {who} waited", grouped(impact.longest_write, any),
+                      start);
   if (!writes.empty() || !reads.empty()) {
     out += fmt::format("  {:<9}{}{}{}\n", "latency", writes,
                        writes.empty() || reads.empty() ? "" : "; ", reads);

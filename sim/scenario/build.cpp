@@ -328,8 +328,10 @@ class Builder {
     Properties properties = properties_of(client.config);
     properties.try_emplace("client.id", name);
     if (!client.group.empty()) add_member_configs(client, name, properties);
-    const auto config = parse_consumer_config(properties);
+    auto config = parse_consumer_config(properties);
     ENSURE(config.ok());
+    config.value().keeps_stale_position =
+        model_.expect.read_back == ReadBack::kAny || client.start.duration() < plan_.chaos;
     std::unique_ptr<workload::Application> application;
     if (client.part == ClientPart::kMirror) {
       application = std::make_unique<workload::RelayApplication>(0);

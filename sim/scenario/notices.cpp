@@ -139,23 +139,6 @@ void add_replaced_links(const Network& network, std::vector<std::string>& out) {
   }
 }
 
-void add_unlimited_sockets(const Model& model, std::vector<std::string>& out) {
-  const auto limited = [](const auto& link) { return link.bandwidth.greatest() > 0; };
-  const auto limits = [](const Fault& fault) {
-    return fault.action.as<faults::Bandwidth>() != nullptr;
-  };
-  const auto without_acks = [](const Client& client) {
-    return constant("acks", {&client.config}) == 0;
-  };
-  if (std::ranges::any_of(model.clients, without_acks) &&
-      (limited(model.network) || std::ranges::any_of(model.network.links, limited) ||
-       std::ranges::any_of(model.faults, limits))) {
-    out.emplace_back(
-        "socket buffers are not simulated, so a full link neither slows a producer with acks=0 nor "
-        "fails its sends");
-  }
-}
-
 void add_unapplied_configs(const Cluster& cluster, std::vector<std::string>& out) {
   if (cluster.config.contains("socket.request.max.bytes"))
     out.emplace_back(
@@ -337,7 +320,6 @@ std::vector<std::string> notices(const Model& model) {
   add_limits_on_members(model, out);
   add_small_buffers(model, out);
   add_replaced_links(model.network, out);
-  add_unlimited_sockets(model, out);
   add_unapplied_configs(model.cluster, out);
   // A plan has a repeated fault many times.
   std::set<std::string> seen;

@@ -4,6 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/protocol/enveloping.hpp"
+#include "engine/protocol/error_code.hpp"
 
 namespace logarium::world {
 namespace {
@@ -24,8 +25,14 @@ bool meets(const AnswerFault& fault, NodeIndex node, const Exchange& exchange) {
 
 void Answers::begin_fault(FaultId id, const AnswerFault& fault) {
   ENSURE(fault.error != 0);
+  Selection selection = fault.selection;
+  // Clients act on this error only in a partition's entry.
+  if (!selection.partitions &&
+      fault.api_key == static_cast<std::int16_t>(protocol::ApiKey::kFetch) &&
+      fault.error == static_cast<std::int16_t>(protocol::ErrorCode::kOffsetOutOfRange))
+    selection.partitions.emplace();
   faults_.emplace(id, Running{fault, root_.derive("fault", id.value()),
-                              Selector(fault.selection, fault.ppm, fault.answers_max)});
+                              Selector(std::move(selection), fault.ppm, fault.answers_max)});
   any_begun_ = true;
 }
 

@@ -44,6 +44,11 @@ class Links {
   // Whether a link between the two loses a twentieth of its packets, by itself or through a fault.
   // Less rarely holds a connection up for a second.
   [[nodiscard]] bool lossy_between(std::uint32_t a, std::uint32_t b) const;
+  // Whether messages queue for the link's bandwidth.
+  [[nodiscard]] bool saturated(std::uint32_t from, std::uint32_t to, Instant now) const {
+    const auto found = index_.find({from, to});
+    return found != index_.end() && links_[found->second].busy_until > now;
+  }
   // A fault that slows messages runs: delay, reorder or bandwidth.
   [[nodiscard]] bool slowed(LinkIndex link) const { return links_[link].slowed; }
   // One latency without message faults: handshakes and resets.

@@ -139,6 +139,7 @@ MessageRef metadata_with_error(const Message& message, const PartitionChoice& ch
 }  // namespace
 
 bool PartitionChoice::has_topic(const std::string& name, Uuid id) const {
+  if (topic.empty()) return true;
   return name.empty() ? std::find(ids.begin(), ids.end(), id) != ids.end() : name == topic;
 }
 

@@ -17,7 +17,7 @@ using Subject = protocol::TouchedTopic;
 
 // The partitions that a fault is meant for: one, or all of a topic.
 struct PartitionChoice {
-  std::string topic;
+  std::string topic;  // empty: any
   std::optional<std::int32_t> partition;
   std::vector<Uuid> ids;  // of the topics that have had this name
 

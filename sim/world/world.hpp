@@ -131,6 +131,9 @@ class World {
   [[nodiscard]] bool lossy(NodeIndex a, NodeIndex b) const {
     return network_.links().lossy_between(a.value(), b.value());
   }
+  [[nodiscard]] bool saturated(NodeIndex from, NodeIndex to) const {
+    return network_.links().saturated(from.value(), to.value(), now_);
+  }
   [[nodiscard]] Obstacle obstacle(NodeIndex a, NodeIndex b) const {
     return network_.obstacle(a.value(), b.value(), now_);
   }

@@ -168,11 +168,6 @@ class Notices(Case):
                           clients=[producer()])
             self.assertEqual('network.links[0] has the default latency' in report, named)
 
-    def test_acks_0_on_a_limited_link_is_named(self):
-        for acks, limit, named in (0, '50KB/s', True), (1, '50KB/s', False), (0, 0, False):
-            report = text(network={'bandwidth': limit}, clients=[producer(config={'acks': acks})])
-            self.assertEqual('socket buffers are not simulated' in report, named)
-
     def test_a_config_without_effect_is_named(self):
         report = text(cluster={'config': {'queued.max.requests': 1}}, clients=[producer()])
         self.assertIn('queued.max.requests has no effect', report)

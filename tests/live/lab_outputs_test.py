@@ -1,0 +1,164 @@
+"""Real clients and topics that are deleted, re-created or compacted; aborted records; refusals."""
+
+import sys
+import time
+
+import labs
+import wire
+from labs import OUT_OF_RANGE, Lab, has, records, same, says, with_each
+from serving import check, eventually
+from wire_transactions import WireProducer
+
+TOPICS = ('--topic', 'orders', '--topic', 'invoices')
+COPIED = {'outputs': [{'from': 'orders', 'to': 'invoices'}]}
+
+
+def recreate(lab, topic='orders'):
+    lab.fault({'delete topic': topic})
+    eventually(lambda: not lab.partition(topic), 'the topic is gone')
+    lab.fault({'create topic': {'name': topic}})
+    lab.leader(topic)
+
+
+def fill(client, count, topic='orders'):
+    for n in range(count):
+        client.produce(records(1, n), topic=topic)
+
+
+@with_each((['orders'], False), (['invoices'], False), (['orders', 'invoices'], True))
+def test_outputs_are_decided_only_if_both_sides_start_anew(case):
+    topics, decided = case
+    with Lab(*TOPICS) as lab:
+        shop = lab.client()
+        for topic in 'orders', 'invoices':
+            shop.produce(records(5), topic=topic)
+        for topic in topics:
+            recreate(lab, topic)
+            shop.produce(records(5), topic=topic)
+        verdict = lab.judge(expect=COPIED)
+        has(verdict, as_expected=decided)
+        says(verdict['reasons'], '' if decided else 'was deleted with its records')
+
+
+@with_each(('invoice', False), ('dead-letters', True))
+def test_output_topic_that_never_existed_is_named(case):
+    topic, passes = case
+    with Lab(*TOPICS) as lab:
+        lab.client().produce(records(5))
+        verdict = lab.judge(
+            expect={'outputs': [{'from': 'orders', 'to': topic, 'times': 'at most once'}]})
+        has(verdict, as_expected=passes)
+        says(verdict['report'], f'there has been no topic "{topic}"')
+
+
+@with_each((['a', 'z'], 'inconclusive', 'compaction of orders'), (['z'], 'pass', 'no output'))
+def test_compacted_inputs_need_no_output_but_their_key_does(case):
+    copied, verdict, reason = case
+    with Lab(*TOPICS, '--set', 'log.cleaner.backoff.ms=100') as lab:
+        lab.fault({'change config': {'topic': 'orders', 'config': {
+            'cleanup.policy': 'compact', 'segment.ms': 100, 'min.cleanable.dirty.ratio': 0.01}}})
+        shop, written = lab.client(), []
+
+        def compacted():
+            written.append(shop.produce([('a', 'v')]))
+            time.sleep(0.15)
+            return shop.fetch(0)['Records'][:8] != bytes(8)
+        eventually(compacted, 'offset 0 is removed')
+        shop.produce([('z', 'v')])
+        shop.produce([(key, 'v') for key in copied], topic='invoices')
+        result = lab.judge(expect=COPIED)
+        has(result, verdict=verdict, as_expected=False)
+        says(result['reasons'], reason)
+
+
+@with_each((4, 4, 0), (None, 0, 6))
+def test_consumer_that_stays_has_to_read_the_recreated_topic(case):
+    position, skipped, undelivered = case
+    with Lab() as lab:
+        shop, reader = lab.client(), lab.client('reader')
+        fill(shop, 4)
+        reader.fetch(0, bytes_max=1 << 20)
+        recreate(lab)
+        fill(shop, 6)
+        if position:
+            reader.fetch(position, bytes_max=1 << 20)
+        has(lab.judge()['counts'], skipped=skipped, undelivered=undelivered)
+
+
+def test_consumer_that_has_closed_need_not_read_the_recreated_topic():
+    with Lab() as lab:
+        shop, reader = lab.client(), lab.client('reader')
+        fill(shop, 4)
+        reader.fetch(0, bytes_max=1 << 20)
+        lab.fault({'delete topic': 'orders'})
+        eventually(lambda: not lab.partition(), 'the topic is gone')
+        reader.close()
+        eventually(lambda: not any(one['connections'] for one in lab.state()['clients']
+                                   if one['id'] == 'reader'), 'the reader is gone')
+        lab.fault({'create topic': {'name': 'orders'}})
+        fill(shop, 6)
+        has(lab.judge()['counts'], skipped=0, undelivered=0)
+
+
+@with_each((0, 2, 4), (1, 1, 2))
+def test_aborted_records_are_not_delivered_to_a_read_committed_consumer(case):
+    isolation, twice, consumed = case
+    with Lab('--brokers', 1, '--topic', 'orders') as lab:
+        bank = WireProducer(lab.ports[1], 'bank', 'orders')
+        for commit in True, False:
+            bank.write('value')
+            bank.end(commit)
+        reader, leader = lab.client('reader'), lab.leader()
+        asked = {'Partition': 0, 'FetchOffset': 4, 'PartitionMaxBytes': 1 << 20}
+        eventually(lambda: lab.partition()['high_watermark'] == 4, 'both markers')
+        for offset in 0, 4, 0:
+            reader.ask(leader, 'Fetch', 4, IsolationLevel=isolation,
+                       Topics=[{'Topic': 'orders', 'Partitions': [asked | {'FetchOffset': offset}]}])
+        counts = lab.judge()['counts']
+        same((counts['delivered twice'] + counts['possibly delivered twice'], counts['consumed']),
+             (twice, consumed))
+
+
+def test_false_out_of_range_is_in_the_entry_of_the_partition():
+    with Lab() as lab:
+        lab.client().produce(records(1))
+        lab.fault({'error code': {'api': 'Fetch', 'from': 'client(reader)', 'count': 1,
+                                  'error': 'OFFSET_OUT_OF_RANGE'}})
+        asked = {'Partition': 0, 'PartitionMaxBytes': 1, 'CurrentLeaderEpoch': -1}
+        told = lab.client('reader').ask(lab.leader(), 'Fetch', 11, SessionEpoch=-1,
+                                        Topics=[{'Topic': 'orders', 'Partitions': [asked]}])
+        same((told['ErrorCode'], told['Responses'][0]['Partitions'][0]['ErrorCode']),
+             (0, OUT_OF_RANGE))
+        check('end of error code' not in lab.judge()['report'], 'the fault ended with its match')
+
+
+def test_refused_commit_that_is_not_repeated_leaves_a_limit_undecided():
+    denied = 30
+    with Lab() as lab:
+        lab.client().produce(records(3))
+        billing = lab.client('billing-1')
+        member = billing.join()
+        billing.fetch(0)
+        lab.fault({'error code': {'api': 'OffsetCommit', 'error': 'GROUP_AUTHORIZATION_FAILED',
+                                  'count': 1}})
+        offsets = [{'Name': 'orders', 'Partitions': [{'CommittedOffset': 3}]}]
+        told = billing.ask_coordinator('billing', 'OffsetCommit', 5, Topics=offsets, **member)
+        same(wire.errors_in(told), {denied})
+        time.sleep(2.2)
+        verdict = lab.judge(expect={'at most': {'seconds without offset commits': 1}})
+        has(verdict, verdict='inconclusive')
+        says(verdict['report'], 'failed with GROUP_AUTHORIZATION_FAILED')
+
+
+def test_commit_beyond_the_end_is_named_before_it_skips_anything():
+    with Lab() as lab:
+        lab.client().produce(records(3))
+        billing = lab.client('billing-1')
+        member = billing.join()
+        billing.fetch(0)
+        billing.commit(member, 4)
+        says(lab.passes(acked=3)['report'], 'committed offset 4 of orders-0, whose end was 3')
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))

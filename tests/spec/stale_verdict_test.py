@@ -1,0 +1,129 @@
+#!/usr/bin/env python3
+"""Clients that do not notice a change: a re-created topic, a dead leader with acks=0, retention and
+expiry. The figures follow from each scenario's numbers. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from verdict_test import COMMITTED, Case, call, copier, member, producer, reader_in, run
+
+PLACED = [{'name': 't', 'assignment': [[1, 2, 3]]}]
+EARLIEST = {'auto.offset.reset': 'earliest'}
+KEPT = 'position kept from a deleted topic'
+
+
+def text(*options, **scenario):
+    return call(['run'], scenario, *options).stdout
+
+
+class RecreatedTopic(Case):
+    def scenario(self, reader, paused_for):
+        """The reader is at offset 160 when it is paused. The new topic has the same leader."""
+        return {'topics': PLACED, 'duration': '200s', 'phases': [{'chaos': '40s'}],
+                'clients': [producer(rate='20/s'), reader],
+                'faults': [{'at': '8s', 'for': paused_for, 'pause': 'client(consumer-1)'},
+                           {'at': '8500ms', 'delete topic': 't'},
+                           {'at': '9s', 'create topic': PLACED[0]}]}
+
+    def test_a_consumer_keeps_its_position(self):
+        for reader, name in (({'consumer': {'assign': 't', 'config': EARLIEST}}, 'consumer-1'),
+                             (member(config=EARLIEST), 'g')):
+            result = run(**self.scenario(reader, '20s'))
+            self.assertAlmostEqual(result['counts']['skipped'], 160, delta=2, msg=name)
+            self.assertEqual(list(reader_in(result, name)['skip_reasons']), [KEPT])
+            self.assertEqual(result['violations'], [])
+
+    def test_a_position_beyond_the_new_log_is_reset(self):
+        result = run(**self.scenario({'consumer': {'assign': 't', 'config': EARLIEST}}, '3s'))
+        self.assertEqual((result['counts']['skipped'], result['counts']['undelivered']), (0, 0))
+
+
+class WithoutAcks(Case):
+    def test_a_dead_leader_takes_one_send_buffer_until_the_request_times_out(self):
+        for buffer in 131072, 524288:
+            config = {'acks': 0, 'send.buffer.bytes': buffer, 'request.timeout.ms': 20000}
+            result = run(topics=PLACED, duration='200s', phases=[{'chaos': '50s'}],
+                         clients=[producer(rate='200/s', config=config, **{'value size': 1000})],
+                         faults=[{'at': '5s', 'power loss': 'leader(t-0)', 'for': '44s'}])
+            self.assertTrue(buffer / 1600 < result['counts']['not stored'] < buffer / 1000, result)
+            self.wait(result, 'without_writes', 19.5, 21, 'no response', 'request.timeout.ms')
+
+    def test_a_full_link_fails_sends(self):
+        config = {'acks': 0, 'buffer.memory': 200_000, 'max.block.ms': 1}
+        scenario = {'clients': [producer(rate='100/s', config=config, **{'value size': 1000})],
+                    'duration': '200s', 'phases': [{'chaos': '40s'}]}
+        self.assertLessEqual(run(**scenario)['counts']['failed'], 1)  # waits for metadata
+        # The link takes 2,000 of 4,000 records, and the two buffers some 300.
+        counts = run(network={'bandwidth': '50KB/s'}, **scenario)['counts']
+        self.assertAlmostEqual(counts['failed'], 1750, delta=150)
+
+
+class Throughput(Case):
+    def report(self, acks, **link):
+        return text('--explain', topics=PLACED, duration='200s', phases=[{'chaos': '10s'}],
+                    network={'links': [{'from': 'clients', 'to': 'brokers', **link}]},
+                    clients=[producer(rate='1000/s', config={'acks': acks},
+                                      **{'value size': '10KB'})])
+
+    def test_a_link_at_its_limit_is_no_matter_of_round_trips(self):
+        for acks in 0, 1:
+            report = self.report(acks, bandwidth='7MB/s')
+            self.assertIn('the link to broker-1 is at its bandwidth limit', report)
+            self.assertNotIn('round trip', report)
+
+    def test_round_trips_name_the_setting_that_helps(self):
+        for acks, setting in (0, 'send.buffer.bytes'), (1, 'batch.size'):
+            report = self.report(acks, latency='15ms')
+            self.assertRegex(report, f'with {setting}=[0-9]+: the write with the max latency')
+            self.assertNotIn('NO EFFECT', report)
+
+
+class Expiry(Case):
+    def hanging(self, timeout, topic_config, **broker):
+        """The copier dies in a transaction; `out` gets other records, too."""
+        crash = {'request': 'TxnOffsetCommit', 'from': 'client(copier-1)', 'nth': 3}
+        return run('--explain', cluster={'config': broker}, duration='250s',
+                   topics=[{'name': 'in'}, {'name': 'out', 'config': topic_config}],
+                   clients=[producer('in', rate='5/s'), producer('out', rate='20/s'),
+                            copier(**{'producer config': {'transaction.timeout.ms': timeout}}),
+                            {'consumer': {'assign': 'out', 'config': COMMITTED | EARLIEST}}],
+                   faults=[{'crash': 'client(copier-1)', 'when': crash}],
+                   phases=[{'chaos': '60s'}])
+
+    def stall(self, result):
+        return next(one for one in result['availability']['without_reads']
+                    if one['topic'] == 'out')
+
+    def test_retention_does_not_shorten_the_wait_behind_an_open_transaction(self):
+        checks = {'log.retention.check.interval.ms': 1000, 'log.initial.task.delay.ms': 0}
+        kept = self.hanging(30000, {}, **checks)
+        removed = self.hanging(30000, {'retention.ms': 5000, 'segment.ms': 1000}, **checks)
+        self.assertGreater(removed['counts']['skipped'], 400)
+        self.assertGreater(self.stall(kept)['total_s'], 30)
+        self.assertAlmostEqual(self.stall(removed)['total_s'], self.stall(kept)['total_s'], delta=1)
+
+    def test_a_rare_search_for_timed_out_transactions_is_named(self):
+        setting = 'transaction.abort.timed.out.transaction.cleanup.interval.ms'
+        result = self.hanging(1000, {}, **{setting: 30000})
+        self.assertEqual(self.stall(result)['causes'][0].get('setting'), setting)
+
+    def test_the_greatest_lag_grows_on_when_offsets_expire(self):
+        config = {'offsets.retention.minutes': 1, 'offsets.retention.check.interval.ms': 1000}
+        reader = member(config={'auto.offset.reset': 'latest'})
+        for away in {}, {'for': '80s'}:
+            result = run(cluster={'config': config}, clients=[producer(rate='5/s'), reader],
+                         faults=[{'at': '10s', 'leave': 'members(g)', **away}], duration='200s',
+                         phases=[{'chaos': '95s' if away else '90s'}])
+            self.assertAlmostEqual(result['counts']['greatest lag'], 408, delta=12, msg=away)
+
+
+class RefusedCommits(Case):
+    def test_the_search_for_the_coordinator_does_not_hide_the_error(self):
+        for error in 'NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE':
+            fault = {'at': '10s', 'for': '15s', 'error code': {'api': 'OffsetCommit', 'error': error}}
+            result = run(clients=[producer(), member()], faults=[fault], phases=[{'chaos': '30s'}],
+                         duration='90s')
+            self.wait(result, 'without_offset_commits', 9, 16, error)
+
+
+if __name__ == '__main__':
+    unittest.main()
