@@ -201,6 +201,19 @@ std::size_t Inbound::unanswered(ConnectionId connection) const {
   return found == nullptr ? 0 : found->waiting.size() + (found->in_progress ? 1 : 0);
 }
 
+Queue Inbound::queue_of(std::int16_t api_key, std::string_view client_id) const {
+  Queue worst = Queue::kEmpty;
+  for (const Connection& connection : connections_) {
+    for (const auto& [frame, injected_error] : connection.waiting) {
+      if (frame.body->api_key() != api_key || !frame.client_id || *frame.client_id != client_id)
+        continue;
+      worst = std::max(worst, connection.muted ? Queue::kMuted : Queue::kBusy);
+      break;
+    }
+  }
+  return worst;
+}
+
 bool Inbound::waiting(RequestId id) const { return find(id) != nullptr; }
 
 }  // namespace logarium::rpc

@@ -41,4 +41,7 @@ struct Request {
   std::shared_ptr<const security::TopicFilter> topic_filter = {};
 };
 
+// Whether requests wait at a server behind another one, and whether a quota holds them there.
+enum class Queue : std::uint8_t { kEmpty, kBusy, kMuted };
+
 }  // namespace logarium::rpc

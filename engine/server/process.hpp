@@ -41,6 +41,7 @@ class Process final : private ControlPlane::Owner {
   [[nodiscard]] const ServerSetup& setup() const { return *setup_; }
   [[nodiscard]] const rpc::Caller* caller(ConnectionId id) const { return inbound_.caller(id); }
   [[nodiscard]] const ControlPlane& plane() const { return *plane_; }
+  [[nodiscard]] const rpc::Inbound& inbound() const { return inbound_; }
   [[nodiscard]] const replica::Manager* replicas() const {
     return replicas_ ? &*replicas_ : nullptr;
   }

@@ -75,6 +75,10 @@ const controller::Controller* ServerNode::controller() const {
 const replica::Manager* ServerNode::replicas() const {
   return process_ ? process_->replicas() : nullptr;
 }
+rpc::Queue ServerNode::queued_writes(std::string_view client_id) const {
+  constexpr auto kProduce = static_cast<std::int16_t>(protocol::ApiKey::kProduce);
+  return process_ ? process_->inbound().queue_of(kProduce, client_id) : rpc::Queue::kEmpty;
+}
 const group::Coordinator* ServerNode::groups() const {
   return process_ ? process_->groups() : nullptr;
 }

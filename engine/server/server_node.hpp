@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "engine/base/node.hpp"
+#include "engine/rpc/request.hpp"
 #include "engine/server/setup.hpp"
 
 namespace logarium {
@@ -80,6 +81,8 @@ class ServerNode : public Node {
   [[nodiscard]] const replica::Manager* replicas() const;
   [[nodiscard]] const group::Coordinator* groups() const;
   [[nodiscard]] const txn::Coordinator* transactions() const;
+  // The Produce requests of this client that it has received and not begun to handle.
+  [[nodiscard]] rpc::Queue queued_writes(std::string_view client_id) const;
   // Null when there is no such accepted connection.
   [[nodiscard]] const rpc::Caller* caller(ConnectionId connection) const;
   // The committed metadata this process acts by; null before the first.

@@ -258,7 +258,8 @@ void note_weak_acks(Drill& drill) {
     acks.insert(scenario::config_number(client.config, "acks", -1));
   if (acks.contains(0))
     drill.notes.emplace_back(
-        "records with acks=0 show as \"not stored\", neither in \"lost\" nor in \"writes\"");
+        "records with acks=0 show as \"not stored\", not in \"lost\" or \"produce p99\"; "
+        "in \"writes\" only once the send buffer is full");
   if (acks.contains(1)) {
     drill.notes.emplace_back(
         "with acks=1 any failure of a leader can lose acknowledged records, also where this seed "

@@ -42,13 +42,13 @@ std::string table_text(const Drill& drill, const Findings& findings) {
                                                  "writes", "reads", "commits", "produce p99",
                                                  "verdict"}};
   for (const auto& [failure, one] : findings.rows) {
-    rows.push_back({printable(drill.failures[failure].title), count_text(one.all.lost),
-                    count_text(one.failed), count_text(one.all.partitions),
-                    wait_text(one.all.writes_ms), wait_text(one.all.reads_ms),
-                    wait_text(one.all.commits_ms),
-                    one.p99_write_ms < 1000 ? fmt::format("{} ms", one.p99_write_ms)
-                                            : wait_text(one.p99_write_ms),
-                    std::string(to_string(one.verdict)) + records_text(one, kMissed)});
+    rows.push_back(
+        {printable(drill.failures[failure].title), count_text(one.all.lost), count_text(one.failed),
+         count_text(one.all.partitions), wait_text(one.all.writes_ms), wait_text(one.all.reads_ms),
+         wait_text(one.all.commits_ms),
+         one.p99_write_ms < 1000 && one.any_acked ? fmt::format("{} ms", one.p99_write_ms)
+                                                  : wait_text(one.p99_write_ms),
+         std::string(to_string(one.verdict)) + records_text(one, kMissed)});
   }
   std::vector<std::size_t> widths(rows.front().size());
   for (const auto& row : rows) {

@@ -24,8 +24,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
-                                   outage_ms, errors, records, p99_write_ms, p99_end_to_end_ms,
-                                   causes, settings, owners, trials, plots)
+                                   outage_ms, errors, records, any_acked, p99_write_ms,
+                                   p99_end_to_end_ms, causes, settings, owners, trials, plots)
 
 namespace {
 
@@ -213,6 +213,7 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
       if (outcome.counts[name] > 0) out.records[name] = outcome.counts[name];
     }
   }
+  out.any_acked = outcome.impact.writes.records > 0;
   out.p99_write_ms = outcome.impact.writes.p99.whole_ms();
   out.p99_end_to_end_ms = outcome.impact.end_to_end.p99.whole_ms();
   add_waits(outcome.impact, out);

@@ -59,6 +59,7 @@ struct Measured {
   std::string errors;  // why they failed
   // The counts of kMissed and kDisordered that are not 0. They do not fail a run.
   std::map<std::string, std::int64_t> records;
+  bool any_acked = false;
   std::int64_t p99_write_ms = 0, p99_end_to_end_ms = 0;
   std::vector<std::string> causes;  // of the longest wait
   // The settings that waits name, and for how long at most.

@@ -8,10 +8,15 @@
 namespace logarium::history {
 namespace {
 
+void measure_oldest(Reading& reading, Instant now) {
+  if (reading.backlog.oldest(now) > reading.longest_wait.length())
+    reading.longest_wait = {reading.backlog.since(), now};
+}
+
 void end_wait(Reading& reading, Instant now) {
   const std::optional<Instant> since = std::exchange(reading.waiting, std::nullopt);
   if (!since) return;
-  reading.longest_wait = std::max(reading.longest_wait, reading.backlog.oldest(now));
+  measure_oldest(reading, now);
   if (now - *since > kStall) reading.stalls.push_back({{*since, now}, {}, reading.idle});
 }
 
@@ -272,11 +277,15 @@ void History::unassigned(ReaderId reader, PartitionRef ref, Instant now) {
 void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why, Instant now) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[reader];
+  if (why == Skip::kRecreated && to > partition.end) {
+    // It skips nothing unless the log grows beyond it before a broker refuses it.
+    return reading.jumps.push_back({Offset(0), to, why});
+  }
   if (why == Skip::kOutOfRange && reading.wanted) {
     // Retention can overtake a reader that is still waiting for its first position.
     if (!reading.start) move_to(reading, std::min(to, reading.end_when_wanted), why);
     if (to > reading.reached) {
-      reading.longest_wait = std::max(reading.longest_wait, reading.backlog.oldest(now));
+      measure_oldest(reading, now);
       reading.overtaken = true;
     }
   }

@@ -160,7 +160,7 @@ struct Reading {
   };
   std::vector<Stall> stalls;
   Backlog backlog;
-  Duration longest_wait;  // of a record
+  Period longest_wait;  // of a record
 };
 
 struct Partition {

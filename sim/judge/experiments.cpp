@@ -22,14 +22,15 @@ struct WaitList {
   std::vector<Impact::Wait> Impact::*waits;
   std::string_view subject;
 };
-constexpr std::array<WaitList, 7> kWaitLists = {
+constexpr std::array<WaitList, 8> kWaitLists = {
     {{&Impact::unwritable, "writes to {partition}"},
      {&Impact::unreadable, "reads of {partition} by {who}"},
      {&Impact::uncommitted, "transactions of {who}"},
      {&Impact::unacknowledged, "writes of {who} to {partition}"},
      {&Impact::offset_commits, "offset commits of {who}"},
      {&Impact::unreplicated, "new records of {partition}"},
-     {&Impact::longest_write, "the write with the max latency"}}};
+     {&Impact::longest_write, "the longest writes"},
+     {&Impact::longest_read, "the oldest unread records"}}};
 
 // The wait in which a setting had its greatest part.
 struct Claim {
@@ -231,6 +232,7 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
     const std::vector<Impact::Wait>& any = after.impact.longest_write;
     out.after = any.empty() ? after.impact.writes.max : any.front().total;
   }
+  if (claim.list->waits == &Impact::longest_read) out.after = after.impact.longest_unread;
   // Any change moves some random choices, and with them a backoff or two.
   const Duration noise = std::min(milliseconds(500), claim.reason->lasted / 4);
   out.effect = out.after - out.before > noise || out.before - out.after > noise;
@@ -251,12 +253,15 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
   for (const WaitList& list : kWaitLists) {
     for (const Impact::Wait& wait : outcome.impact.*list.waits) {
       if (list.waits == &Impact::unacknowledged && !wait.stuck() && !wait.lingers()) continue;
-      const bool of_one_write = list.waits == &Impact::longest_write;
-      if (of_one_write && !outcome.impact.has_slow_write()) continue;
+      const bool one_write = list.waits == &Impact::longest_write;
+      const bool one_read = list.waits == &Impact::longest_read;
+      if (one_write && !outcome.impact.has_slow_write()) continue;
+      if (one_read && !outcome.impact.has_slow_read()) continue;
       for (const Impact::Reason& reason : wait.reasons) {
         if (reason.cause.advice.setting.empty()) continue;
         Claim& claim = claims[reason.cause.advice.setting];
-        if (claim.reason == nullptr || (!of_one_write && reason.lasted > claim.reason->lasted))
+        if (claim.reason == nullptr ||
+            (!one_write && !one_read && reason.lasted > claim.reason->lasted))
           claim = {&list, &wait, &reason};
       }
     }

@@ -8,6 +8,7 @@
 
 #include "engine/metadata/partition.hpp"
 #include "sim/judge/evidence.hpp"
+#include "sim/judge/impact_reasons.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::run {
@@ -18,137 +19,6 @@ using history::Period;
 using Phase = CauseLog::Phase;
 using Party = CauseLog::Party;
 using PartyKind = Party::Kind;
-
-// Equal apart from the advice and, unless they are the point, the last error and broker.
-bool same_cause(const Cause& a, const Cause& b) {
-  return a.why == b.why && a.node == b.node && a.via == b.via && a.step == b.step &&
-         (a.error == b.error || a.why == Why::kRetryBackoff);
-}
-
-// The same, also apart from a broker that the report does not name.
-bool reads_alike(Cause a, const Cause& b) {
-  if (row_of(a.why).sentence.find("{node}") == std::string_view::npos) a.node = b.node;
-  return same_cause(a, b);
-}
-
-// A timeout is named only if the cause ended with it, or would have with a shorter one. A backoff
-// is named only if it was a notable part of the wait.
-bool setting_decides(const Impact::Reason& reason, Duration wait) {
-  const Advice& advice = reason.cause.advice;
-  // A long outage often ends with a moment in which replicas or members come together again.
-  const bool tail = reason.lasted < kStall * 3 && reason.lasted * 5 < wait;
-  const Why why = reason.cause.why;
-  if (tail &&
-      (why == Why::kUnderMinIsr || why == Why::kThrottledOutOfIsr || why == Why::kRebalance))
-    return false;
-  if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
-    return reason.lasted >= kStall || reason.lasted * 2 >= wait;
-  }
-  const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
-                         reason.cause.why == Why::kLatePolls ||
-                         advice.setting == "transaction.max.timeout.ms";
-  // An `expire` fault aborts a transaction whatever its timeout.
-  if (reason.cause.why == Why::kTransactionTimeout && wait * 2 < milliseconds(advice.value))
-    return false;
-  // A leader looks for lagging followers only twice within that time.
-  if (advice.setting == "replica.lag.time.max.ms" && advice.other < advice.value &&
-      reason.lasted < std::min(milliseconds(advice.other) * 3 / 2, milliseconds(advice.value)))
-    return false;
-  if (!advice.setting.ends_with(".ms") || too_short)
-    return reason.lasted * 2 >= kStall && (reason.lasted >= kStall || reason.lasted * 5 >= wait);
-  const Duration timeout = milliseconds(advice.value);
-  const Duration least =
-      advice.other < advice.value ? milliseconds(advice.other) + kStall : timeout / 2;
-  // Coordinators look for transactions that have timed out every ten seconds.
-  const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
-  // A crash loop can cost two sessions, and a slow follower may catch up once before it leaves the
-  // ISR.
-  const bool twice = why == Why::kMemberDied || why == Why::kSlowDisk || why == Why::kSlowProcess;
-  return reason.lasted >= std::min(least, timeout * 3 / 4) &&
-         reason.lasted <= timeout * (twice ? 6 : 3) / 2 + late;
-}
-
-// Sums the phases of one stretch by their causes. Of each cause the last advice counts.
-std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
-  std::vector<Impact::Reason> out;
-  std::vector<Duration> hidden;   // `hiding` behind each of them
-  std::vector<Duration> advised;  // for how long its advice applied
-  Duration hiding;  // how long the causes after the present one lasted that end at their own time
-  Duration timed_out;  // the part of that which request.timeout.ms ends, so it does not hide that
-  for (auto phase = phases.rbegin(); phase != phases.rend(); ++phase) {
-    const bool of_request = phase->cause.advice.setting == "request.timeout.ms";
-    auto known = std::find_if(out.begin(), out.end(),
-                              [&](const auto& one) { return same_cause(one.cause, phase->cause); });
-    if (known == out.end()) {
-      known = out.insert(out.end(), Impact::Reason{});
-      known->cause = phase->cause;
-      hidden.push_back(of_request ? hiding - timed_out : hiding);
-      advised.emplace_back();
-    }
-    known->lasted = known->lasted + (phase->to - phase->from);
-    Duration& applied = advised[static_cast<std::size_t>(known - out.begin())];
-    // A timer that has only just begun does not replace the one that ran out before it.
-    if (applied < kStall && phase->to - phase->from > kStall &&
-        !known->cause.advice.setting.empty() && !phase->cause.advice.setting.empty())
-      known->cause.advice = phase->cause.advice;
-    if (phase->cause.advice.setting == known->cause.advice.setting)
-      applied = applied + (phase->to - phase->from);
-    // A short request timeout or poll only rounds the wait up.
-    const Advice& advice = phase->cause.advice;
-    const Duration whole = phases.back().to - phases.front().from;
-    const bool rounds =
-        (of_request && milliseconds(advice.value) * 2 <= whole) ||
-        (phase->cause.why == Why::kSlowMember && (phase->to - phase->from) * 10 <= whole);
-    if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds) {
-      hiding = hiding + (phase->to - phase->from);
-      if (of_request) timed_out = timed_out + (phase->to - phase->from);
-    }
-  }
-  for (std::size_t i = 0; i < out.size(); ++i) {
-    const bool is_hidden = hidden[i] > std::min(kStall, out[i].lasted / 2);
-    // A dead member's session runs from its death, but matters only once somebody could take over.
-    const bool applied = advised[i] * 2 >= out[i].lasted ||
-                         (out[i].cause.why == Why::kMemberDied && advised[i] > kStall * 4);
-    if (is_hidden || !applied || !setting_decides(out[i], phases.back().to - phases.front().from))
-      out[i].cause.advice = {};
-  }
-  std::reverse(out.begin(), out.end());
-  return out;
-}
-
-// A transaction's timeout also ran in the `idle` time, before any record waited behind it.
-std::vector<Impact::Reason> summed_after(Duration idle, std::vector<Phase> phases) {
-  const Cause first = phases.front().cause;
-  if (first.why != Why::kOpenTransaction) return summed(phases);
-  phases.front().from = phases.front().from - idle;
-  std::vector<Impact::Reason> reasons = summed(phases);
-  for (Impact::Reason& reason : reasons) {
-    if (same_cause(reason.cause, first)) reason.lasted = reason.lasted - idle;
-  }
-  return reasons;
-}
-
-// A throttled follower's rate moves around its limit, so the throttle is exceeded only at times.
-void join_throttled(std::vector<Phase>& phases) {
-  std::optional<NodeIndex> throttled;
-  for (Phase& phase : phases) {
-    Cause& cause = phase.cause;
-    if (cause.why == Why::kReplicationThrottle) throttled = cause.node;
-    if (cause.why == Why::kCatchingUp && cause.node == throttled)
-      cause.why = Why::kReplicationThrottle;
-  }
-  for (std::size_t i = 1; i < phases.size(); ++i) {
-    const Cause& before = phases[i - 1].cause;
-    if (before.why == Why::kThrottledOutOfIsr && phases[i].cause.why == Why::kUnderMinIsr &&
-        phases[i].cause.via == before.via && phases[i].to - phases[i].from <= kStall * 2)
-      phases[i].cause = before;
-  }
-}
-
-void sort_longest_first(std::vector<Impact::Reason>& reasons) {
-  std::stable_sort(reasons.begin(), reasons.end(),
-                   [](const auto& a, const auto& b) { return a.lasted > b.lasted; });
-}
 
 // The runs of phases that remain without those that are `left_out`, if they are long enough to
 // report.
@@ -206,6 +76,7 @@ class ImpactFinder {
     }
     add_commits();
     add_longest_write();
+    add_longest_read();
     for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
                        &out_.offset_commits, &out_.unreplicated}) {
       std::stable_sort(list->begin(), list->end(),
@@ -444,17 +315,37 @@ class ImpactFinder {
     const history::ClientId client = run_.history().writers()[party.id].client;
     Impact::Wait wait = wait_in(party.partition, client_name(run_, client), client);
     add_period(wait, party, period);
-    // A timeout that did not end a wait does not decide a latency.
+    keep(as_latency(std::move(wait)), out_.longest_write);
+  }
+
+  // A timeout that did not end a wait does not decide a latency.
+  static Impact::Wait as_latency(Impact::Wait wait) {
     for (Impact::Reason& reason : wait.reasons) {
       if (row_of(reason.cause.why).time != WhyRow::Time::kAdds) reason.cause.advice = {};
     }
-    keep(std::move(wait), out_.longest_write);
+    return wait;
+  }
+
+  void add_longest_read() {
+    if (evidence_.lab) return;
+    std::optional<std::pair<Party, Period>> longest;
+    for (const auto& [ref, partition] : run_.history().partitions()) {
+      for (const auto& [reader, reading] : partition.readings) {
+        if (reading.longest_wait.length() > (longest ? longest->second.length() : kStall))
+          longest = {{PartyKind::kBacklog, reader, ref}, reading.longest_wait};
+      }
+    }
+    if (!longest) return;
+    const auto& [party, period] = *longest;
+    Impact::Wait wait = wait_in(party.partition, run_.history().readers()[party.id].name, party.id);
+    add_stretch(wait, phases_of(party, period), PartyKind::kReader, false);
+    keep(as_latency(std::move(wait)), out_.longest_read);
   }
 
   // The time in which the reader would not have taken a record is no part of a stall.
   void add_reads(PartitionRef ref, history::ReaderId id, const history::Reading& reading) {
     Duration& unread = out_.unread[{topic_of(ref), id}];
-    unread = std::max(unread, reading.longest_wait);
+    unread = std::max(unread, reading.longest_wait.length());
     const history::Reader& reader = run_.history().readers()[id];
     std::vector<history::Reading::Stall> stalls = reading.stalls;
     if (reading.waiting && now_ - *reading.waiting > kStall)
@@ -564,6 +455,14 @@ bool Impact::Wait::lingers() const { return !stuck() && reasons.front().cause.wh
 bool Impact::has_slow_write() const {
   return !longest_write.empty() && (writes.max > kStall || writes.records == 0) &&
          (unacknowledged.empty() || longest_write.front().total > unacknowledged.front().total * 2);
+}
+
+bool Impact::has_slow_read() const {
+  if (longest_read.empty()) return false;
+  const Wait& wait = longest_read.front();
+  const auto is_part = [&wait](const Wait& stall) { return stall.total * 2 >= wait.total; };
+  return row_of(wait.reasons.front().cause.why).time != WhyRow::Time::kNoWait &&
+         std::ranges::none_of(unreadable, is_part);
 }
 
 Impact::Latency Impact::Latency::of(const history::Latencies& latencies) {

@@ -75,6 +75,8 @@ struct Impact {
   std::vector<Wait> offset_commits;  // by member of a group
   std::vector<Wait> unreplicated;    // by partition that has readers; only with acks=0 or 1
   std::vector<Wait> longest_write;   // one, if a record took more than a second
+  std::vector<Wait>
+      longest_read;  // the same for a committed record until it was read; not in a lab
   Latency writes, end_to_end;
   // The longest that a committed record waited to be read, for whatever reason; by topic and
   // reader.
@@ -84,6 +86,8 @@ struct Impact {
 
   // Whether `longest_write` is far longer than any producer's time without acknowledgements.
   [[nodiscard]] bool has_slow_write() const;
+  // The same for `longest_read` and stalls, unless the application itself was too slow.
+  [[nodiscard]] bool has_slow_read() const;
 };
 
 [[nodiscard]] Impact impact_of(const Run& run, const Evidence& evidence);

@@ -13,6 +13,7 @@
 #include "engine/base/printable.hpp"
 #include "sim/lab/requests.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::kafka {
 namespace {
@@ -141,7 +142,13 @@ std::vector<std::string> impossible_in_java(const scenario::Plan& plan) {
   if (model.sample != 1) out.emplace_back("sample: the Java clients send every record");
   if (plan.heal != scenario::HealKind::kAll) out.emplace_back("phases: all faults must be healed");
   for (const Client& client : model.clients) add_impossible(client, out);
+  const bool has_own_id = std::ranges::any_of(
+      model.clients, [](const Client& client) { return client.config.contains("client.id"); });
   for (const scenario::Fault& fault : model.faults) {
+    const auto* quota = fault.action.as<scenario::faults::SetQuota>();
+    if (quota != nullptr && !quota->client_id.empty() && has_own_id)
+      out.emplace_back(
+          "set quota: a Java client's id is its name; remove client.id from its config");
     if (lab::only_simulated(fault.action, {}).empty()) continue;
     out.push_back(
         fmt::format("fault \"{}\": it needs simulated clients", fault.action.descriptor().name));

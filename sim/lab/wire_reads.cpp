@@ -310,11 +310,12 @@ Skip WireReads::reason_for(history::ReaderId reader, PartitionRef ref, Offset to
   if (hint.error == protocol::ErrorCode::kOffsetOutOfRange) return Skip::kOutOfRange;
   if (to <= run_.suite().state().find(ref)->ghost_start) return Skip::kOutOfRange;
   if (hint.committed == to) return Skip::kCommittedEarly;
+  // Validation may have moved a position that was kept to the end of the new log.
   if (const auto former = history().partitions().at(ref).predecessor) {
     const history::Reading* old = history().reading(reader, *former);
     const history::Reading* now = history().reading(reader, ref);
-    if (old != nullptr && old->awaits_successor && (old->reached == to || old->next == to) &&
-        (now == nullptr || now->consumed.empty()))
+    if (old != nullptr && old->awaits_successor && !hint.committed &&
+        to <= std::max(old->reached, old->next) && (now == nullptr || now->consumed.empty()))
       return Skip::kRecreated;
   }
   if (!hint.committed || *hint.committed >= Offset(0)) return Skip::kSeek;

@@ -113,6 +113,9 @@ class Blame {
   // Unknown unless the producer keeps new records waiting for memory.
   [[nodiscard]] Cause of_buffer(NodeIndex producer) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
+  // Why a simulated reader stays behind. `cause` is that of of_read().
+  [[nodiscard]] Cause of_backlog(history::ReaderId reader, PartitionRef ref,
+                                 const Cause& cause) const;
   [[nodiscard]] Cause of_high_watermark(PartitionRef ref) const;
   [[nodiscard]] Cause of_commit(const history::Committer& who) const;
   [[nodiscard]] Cause of_transaction(NodeIndex producer) const;

@@ -5,7 +5,9 @@
 #include "engine/client/client_node.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/group/coordinator.hpp"
+#include "engine/server/server_node.hpp"
 #include "engine/txn/records.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -33,6 +35,12 @@ Cause of_late_polls(const history::Reader::LatePolls& late) {
           {},
           {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
            2 * late.longest.whole_ms()}};
+}
+
+bool is_muted(const world::World& world, std::optional<NodeIndex> broker,
+              const ProducerConfig& config) {
+  const server::ServerNode* server = broker ? checkers::server_at(world, *broker) : nullptr;
+  return server != nullptr && server->queued_writes(config.client.client_id) == rpc::Queue::kMuted;
 }
 
 // What limits a producer whose requests all succeed.
@@ -203,6 +211,10 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
     const bool elsewhere = request.partition != nullptr && request.partition != partition;
     if (elsewhere && !cause.via) cause.via = request.partition->ref;
   }
+  // No response tells a producer with acks=0 of its quota.
+  if (config.acks_number() == 0 && is_vague(cause) && request.partition != nullptr &&
+      is_muted(scene_.world, leader_of(*request.partition), config))
+    return {Why::kThrottled};
   if (cause.why == Why::kLinger) {
     // A short one explains no wait that is reported.
     if (milliseconds(config.linger_ms) * 4 < history::kStall) return {};
@@ -405,6 +417,28 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
                        cause.why == Why::kNoOwner || cause.why == Why::kInitialDelay ||
                        cause.why == Why::kSlowMember;
   return late.lately && follows ? of_late_polls(late) : cause;
+}
+
+// A broker holds no fetch while it has records, so the reader waits for one on its way.
+Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cause) const {
+  if (cause.why != Why::kFetchWait || !cause.advice.setting.empty() || !cause.node) return cause;
+  const history::Reader& reader = history_.readers()[id];
+  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
+  const checkers::GroupPartition* shared = group == nullptr ? nullptr : group->find(ref);
+  const NodeIndex client = reader.joins && shared != nullptr && !shared->owners.empty()
+                               ? shared->owners.back().node
+                               : NodeIndex(reader.clients.front());
+  const ConsumerConfig* config = consumer_config(client);
+  const bool flows = scene_.world.now() - *history_.reading(id, ref)->waiting < history::kStall / 2;
+  if (config == nullptr || !flows) return cause;
+  if (scene_.world.saturated(*cause.node, client)) return {Why::kBandwidth, cause.node};
+  const bool whole = config->fetch_max_bytes < config->max_partition_fetch_bytes;
+  const std::int64_t bytes = scene_.driver.plan().model.sample *
+                             (whole ? config->fetch_max_bytes : config->max_partition_fetch_bytes);
+  return {Why::kFetchSize,
+          cause.node,
+          {whole ? "fetch.max.bytes" : "max.partition.fetch.bytes", Advice::Scope::kClient, bytes,
+           std::max<std::int64_t>(8 * bytes, 1 << 20)}};
 }
 
 Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,

@@ -116,6 +116,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kRoundTrips, "round trips",
      "{node} takes one batch of the partition per round trip, and the producer has more", kAdds},
     {Why::kBandwidth, "slow network", "the link to {node} is at its bandwidth limit", kHides},
+    {Why::kFetchSize, "round trips",
+     "{node} answers one fetch per round trip, and has more records", kAdds},
     {Why::kSendBuffer, "round trips",
      "one send buffer reaches {node} per round trip, and the producer has more", kAdds},
 };

@@ -83,6 +83,7 @@ enum class Why : std::uint8_t {
   kRoundTrips,
   kBandwidth,
   kSendBuffer,
+  kFetchSize,
 };
 
 struct WhyRow {

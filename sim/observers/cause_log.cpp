@@ -351,8 +351,16 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
   for (const PartitionRef ref : history.waiting_partitions()) {
     const history::Partition& partition = history.partitions().at(ref);
     for (const auto& [reader, reading] : partition.readings) {
-      if (!reading.waiting || now - *reading.waiting < kWorthBlaming) continue;
-      add({Kind::kReader, reader, ref}, blame.of_read(reader, ref), now);
+      const bool stalls = reading.waiting && now - *reading.waiting >= kWorthBlaming;
+      const bool lags =
+          real == nullptr && reading.waiting && reading.backlog.oldest(now) > kWorthBlaming * 3;
+      if (!stalls && !lags) continue;
+      const Cause cause = blame.of_read(reader, ref);
+      if (stalls) add({Kind::kReader, reader, ref}, cause, now);
+      if (!lags) continue;
+      const Instant next = next_look_;
+      add({Kind::kBacklog, reader, ref}, blame.of_backlog(reader, ref, cause), now);
+      next_look_ = next;
     }
     const std::optional<Instant>& since = partition.unreplicated_since;
     if (since && now - *since >= kWorthBlaming)

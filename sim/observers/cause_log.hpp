@@ -25,7 +25,8 @@ class CauseLog {
       kTransaction,
       kLeader,
       kProducerId,
-      kBuffer
+      kBuffer,
+      kBacklog  // a reader that is behind, whether it makes progress or not
     };
     Kind kind = Kind::kWriter;
     std::uint32_t id = 0;  // a WriterId, a ReaderId, or the client's node

@@ -160,6 +160,8 @@ std::string impact_text(const Outcome& outcome) {
   if (out.empty() && writes.empty() && reads.empty() && !impact.has_slow_write()) return {};
   if (out.empty() && impact.has_slow_write()) {
     out = "  no outage, but some writes took more than a second\n";
+  } else if (out.empty() && impact.has_slow_read()) {
+    out = "  no stall, but some records waited more than a second to be read\n";
   } else if (out.empty()) {
     out = outcome.lab
               ? "  the wire shows no write, read or commit that waited for more than a second\n"
@@ -167,6 +169,9 @@ std::string impact_text(const Outcome& outcome) {
   }
   if (impact.has_slow_write())
     out += waits_text("writes", "one record of {who} waited", grouped(impact.longest_write, any),
+                      start);
+  if (impact.has_slow_read())
+    out += waits_text("reads", "one record was unread by {who}", grouped(impact.longest_read, any),
                       start);
   if (!writes.empty() || !reads.empty()) {
     out += fmt::format("  {:<9}{}{}{}\n", "latency", writes,

@@ -196,7 +196,8 @@ Json availability_json(const Impact& impact) {
           {"without_acks", std::move(producers)},
           {"without_offset_commits", waits_json(impact.offset_commits, "client")},
           {"without_replication", waits_json(impact.unreplicated, "")},
-          {"longest_write", waits_json(impact.longest_write, "client")}};
+          {"longest_write", waits_json(impact.longest_write, "client")},
+          {"longest_read", waits_json(impact.longest_read, "reader")}};
 }
 
 // Built in a loop: each pair of an initializer list costs the compiler much.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/base/note_values.hpp"
+#include "engine/client/client_node.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"
 #include "engine/replica/manager.hpp"
@@ -59,6 +60,24 @@ std::string servers_missing(const world::World& world, const scenario::Driver& d
     if (state.node(broker).fenced) return world.name(broker) + " is fenced";
   }
   return {};
+}
+
+// With acks=0 a send ends long before its record is stored or lost.
+bool has_writes_under_way(const world::World& world, const scenario::Driver& driver,
+                          world::NodeIndex client) {
+  const auto* setup = dynamic_cast<const client::ClientSetup*>(world.setup(client).get());
+  const ProducerConfig* config = setup == nullptr ? nullptr : setup->producer_config();
+  if (config == nullptr || config->acks_number() != 0) return false;
+  // A copier always has a fetch under way.
+  const bool only_writes = std::holds_alternative<ProducerConfig>(setup->config);
+  return std::ranges::any_of(driver.roster().brokers, [&](world::NodeIndex broker) {
+    const world::Obstacle obstacle =
+        only_writes ? world.obstacle(client, broker) : world::Obstacle::kNone;
+    const server::ServerNode* server = checkers::server_at(world, broker);
+    return obstacle == world::Obstacle::kDelay || obstacle == world::Obstacle::kRetransmission ||
+           (server != nullptr &&
+            server->queued_writes(config->client.client_id) != rpc::Queue::kEmpty);
+  });
 }
 
 std::string clients_missing(const world::World& world, const scenario::Driver& driver) {
@@ -350,6 +369,11 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   const bool all_healed = driver.plan().heal == scenario::HealKind::kAll;
   chatter_.look(world, idle && all_healed && missing_.empty());
   if (missing_.empty()) missing_ = clients_missing(world, driver);
+  const auto still_writes = [&](world::NodeIndex one) {
+    return has_writes_under_way(world, driver, one);
+  };
+  if (counts.unanswered > 0 && std::ranges::any_of(driver.roster().clients, still_writes))
+    busy_until_ = world.now() + kQuiet;
   if (missing_.empty() && busy_until_ > world.now()) missing_ = "records are still in flight";
   if (missing_.empty() && unsettled_until_ > world.now()) {
     missing_ = "leaders or ISRs changed recently";

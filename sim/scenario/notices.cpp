@@ -184,6 +184,10 @@ void add_quotas_of_nobody(const Model& model, std::vector<std::string>& out) {
     if (quota == nullptr) continue;
     const std::string& id = quota->client_id;
     const auto may_have_it = [&id](const Client& client) {
+      const auto writer = client.producer_config.find("client.id");
+      if (writer != client.producer_config.end() &&
+          (writer->second.text == id || !writer->second.pick.empty()))
+        return true;
       const auto own = client.config.find("client.id");
       return own == client.config.end() ? id.starts_with(client_name(client) + '-')
                                         : own->second.text == id || !own->second.pick.empty();

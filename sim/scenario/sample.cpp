@@ -207,6 +207,32 @@ bool bound_by_commits(const Model& model) {
   });
 }
 
+// A fetch holds whole sampled batches, so the rate at which it limits a reader is another one.
+bool bound_by_fetches(const Model& model) {
+  const auto round_trip = static_cast<double>(2 * greatest_latency(model));
+  for (const auto& [topic, partitions] : partitions_by_topic(model)) {
+    const double per_ns = bytes_per_second(model, topic) / static_cast<double>(partitions) / 1e9;
+    const auto fills = [per_ns](const ConfigMap& config, ConfigKind kind, const char* name,
+                                double ns) {
+      return 3 * per_ns * ns > static_cast<double>(values_of(config, kind, name).at(0));
+    };
+    if (fills(model.cluster.config, ConfigKind::kServer, "replica.fetch.max.bytes", round_trip))
+      return true;
+    for (const Client& client : model.clients) {
+      const auto is_read = [&name = topic](const std::string& one) {
+        return one.starts_with(name);
+      };
+      if (std::ranges::none_of(client.group.empty() ? client.assign : client.topics, is_read))
+        continue;
+      const double cycle = round_trip + static_cast<double>(client.processing.per_poll.greatest());
+      if (fills(client.config, ConfigKind::kConsumer, "max.partition.fetch.bytes", cycle) ||
+          fills(client.config, ConfigKind::kConsumer, "fetch.max.bytes", cycle))
+        return true;
+    }
+  }
+  return false;
+}
+
 // The producer of the exact run splits such batches and sends them again.
 bool has_oversized_batches(const Model& model) {
   const auto exceeded = [&model](std::int64_t limit, std::string_view topic) {
@@ -281,6 +307,7 @@ std::string_view tight_setting(const Model& model) {
   if (keeps_disks_busy(model)) return "a disk may have been saturated";
   if (has_oversized_batches(model)) return "a batch may have exceeded max.message.bytes";
   if (bound_by_commits(model)) return "commits may have limited a consumer";
+  if (bound_by_fetches(model)) return "the size of a fetch may have limited a consumer or follower";
   return bound_by_round_trips(model) ? "round trips may have limited a producer" : "";
 }
 

@@ -188,7 +188,8 @@ Passage Links::pass(LinkIndex index, Instant now, const Exchange& exchange, std:
   passage.delay = link.options.latency.draw(link.random);
   if (link.plain) return passage;
   if (link.bytes_per_second > 0) {
-    link.busy_until = std::max(link.busy_until, now) + wire_time(bytes, link.bytes_per_second);
+    link.last_wire_time = wire_time(bytes, link.bytes_per_second);
+    link.busy_until = std::max(link.busy_until, now) + link.last_wire_time;
     const Duration wait = link.busy_until - now;
     passage.delay = passage.delay + wait;
     if (link.limited_by_fault) {

@@ -44,10 +44,12 @@ class Links {
   // Whether a link between the two loses a twentieth of its packets, by itself or through a fault.
   // Less rarely holds a connection up for a second.
   [[nodiscard]] bool lossy_between(std::uint32_t a, std::uint32_t b) const;
-  // Whether messages queue for the link's bandwidth.
+  // Whether the link is transmitting, or has paused for much less time than its last message took.
   [[nodiscard]] bool saturated(std::uint32_t from, std::uint32_t to, Instant now) const {
     const auto found = index_.find({from, to});
-    return found != index_.end() && links_[found->second].busy_until > now;
+    if (found == index_.end()) return false;
+    const Link& link = links_[found->second];
+    return link.busy_until + link.last_wire_time / 3 > now;
   }
   // A fault that slows messages runs: delay, reorder or bandwidth.
   [[nodiscard]] bool slowed(LinkIndex link) const { return links_[link].slowed; }
@@ -115,7 +117,8 @@ class Links {
     bool limited_by_fault = false;
     std::vector<FaultId> faults;  // beside cuts, in order
     Instant busy_until{0};        // serialisation of earlier messages
-    std::uint64_t messages = 0;   // that passed
+    Duration last_wire_time = {};
+    std::uint64_t messages = 0;  // that passed
   };
   [[nodiscard]] bool has_tcp_node(const Link& link) const;
   struct Running {

@@ -71,7 +71,7 @@ def test_compacted_inputs_need_no_output_but_their_key_does(case):
         says(result['reasons'], reason)
 
 
-@with_each((4, 4, 0), (None, 0, 6))
+@with_each((4, 4, 0), (3, 3, 0), (None, 0, 6))
 def test_consumer_that_stays_has_to_read_the_recreated_topic(case):
     position, skipped, undelivered = case
     with Lab() as lab:

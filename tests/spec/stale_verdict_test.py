@@ -36,6 +36,12 @@ class RecreatedTopic(Case):
         result = run(**self.scenario({'consumer': {'assign': 't', 'config': EARLIEST}}, '3s'))
         self.assertEqual((result['counts']['skipped'], result['counts']['undelivered']), (0, 0))
 
+    def test_a_consumer_without_a_reset_policy_stops_and_skips_nothing(self):
+        reader = {'consumer': {'assign': 't', 'config': {'auto.offset.reset': 'none'}}}
+        counts = run(**self.scenario(reader, '3s'))['counts']
+        self.assertEqual(counts['skipped'], 0)
+        self.assertGreater(counts['undelivered'], 600)
+
 
 class WithoutAcks(Case):
     def test_a_dead_leader_takes_one_send_buffer_until_the_request_times_out(self):
@@ -57,6 +63,58 @@ class WithoutAcks(Case):
         self.assertAlmostEqual(counts['failed'], 1750, delta=150)
 
 
+class SlowWithoutAcks(Case):
+    def scenario(self, size, **more):
+        return {'topics': PLACED, 'duration': '300s', 'phases': [{'chaos': '10s'}], **more,
+                'clients': [producer(rate='10/s', config={'acks': 0}, **{'value size': size}),
+                            {'consumer': {'assign': 't'}}]}
+
+    def quota(self, rate):
+        return [{'at': '0s', 'set quota': {'client.id': 'producer-1', 'producer_byte_rate': rate}}]
+
+    def test_the_run_waits_for_records_on_their_way(self):
+        link = {'from': 'client(producer-1)', 'to': 'brokers'}
+        for more in ({'faults': self.quota('2KB/s')},
+                     {'network': {'links': [{**link, 'latency': '2s'}]}},
+                     {'network': {'links': [{**link, 'bandwidth': '2KB/s'}]}}):
+            counts = run(**self.scenario(1000, **more))['counts']
+            self.assertEqual((counts['not stored'], counts['consumed']),
+                             (0, counts['sent with acks=0']), more)
+
+    def test_a_quota_is_named(self):
+        report = text(**self.scenario('10KB', faults=self.quota('20KB/s')))
+        self.assertIn('throttled by a quota', report)
+        self.assertNotIn('send.buffer.bytes', report)
+
+
+class SlowReads(Case):
+    def scenario(self, size, **link):
+        ends = {'from': 'brokers', 'to': 'client(consumer-1)'}
+        return {'topics': PLACED, 'duration': '200s', 'phases': [{'chaos': '20s'}],
+                'network': {'links': [{**ends, **link}]},
+                'clients': [producer(rate='100/s', config={'linger.ms': 0}, **{'value size': 1000}),
+                            {'consumer': {'assign': 't',
+                                          'config': {'max.partition.fetch.bytes': size}}}]}
+
+    def test_fetch_sizes_keep_a_consumer_behind(self):
+        # One record in 20 ms is half of what is written.
+        result = run('--explain', **self.scenario(1000, latency='20ms'))
+        self.wait(result, 'longest_read', 19, 24, 'round trips', 'max.partition.fetch.bytes')
+        report = text('--explain', **self.scenario(1000, latency='20ms'))
+        self.assertRegex(report, 'the oldest unread records wait [0-9]+ ms')
+        self.assertIn('no client waited', text(**self.scenario(10000, latency='20ms')))
+
+    def test_a_full_link_does(self):
+        self.wait(run(**self.scenario(1000, bandwidth='60KB/s')), 'longest_read', 15, 25,
+                  'slow network')
+
+    def test_a_sample_does_not_decide_what_fetch_sizes_do(self):
+        for size, decided in (5000, False), (1_000_000, True):
+            result = run('--sample', '4', **self.scenario(size, latency='20ms'),
+                         expect={'at most': {'longest unread': '60s'}})
+            self.assertEqual(result['as_expected'], decided, result['reasons'])
+
+
 class Throughput(Case):
     def report(self, acks, **link):
         return text('--explain', topics=PLACED, duration='200s', phases=[{'chaos': '10s'}],
@@ -73,7 +131,7 @@ class Throughput(Case):
     def test_round_trips_name_the_setting_that_helps(self):
         for acks, setting in (0, 'send.buffer.bytes'), (1, 'batch.size'):
             report = self.report(acks, latency='15ms')
-            self.assertRegex(report, f'with {setting}=[0-9]+: the write with the max latency')
+            self.assertRegex(report, f'with {setting}=[0-9]+: the longest writes')
             self.assertNotIn('NO EFFECT', report)
 
 

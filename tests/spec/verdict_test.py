@@ -141,7 +141,7 @@ class Skips(Case):
             clients=[producer(rate='20/s', start='8s'), member(**{'from': 'latest'})],
             faults=[{'at': '20s', 'leave': 'members(g)', 'for': '80s'}])
         self.assertAlmostEqual(reader_in(result)['skip_reasons']['offsets expired'], 1660, delta=20)
-        self.assertAlmostEqual(result['counts']['greatest lag'], 1200, delta=40)
+        self.assertAlmostEqual(result['counts']['greatest lag'], 1660, delta=20)
 
     def test_deleted_records_overtake_a_group(self):
         result = run(clients=[producer(), member()],

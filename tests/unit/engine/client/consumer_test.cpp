@@ -403,15 +403,23 @@ TEST_CASE("a damaged batch is reported and fetched again") {
   CHECK(Consuming::asked(c.take<FetchRequest>()).fetch_offset == 0);
 }
 
-TEST_CASE("a recreated topic has a new id: the old position is given up") {
+TEST_CASE("a recreated topic has a new id, and the position is kept as in Java") {
   Consuming c(Properties{{"auto.offset.reset", "earliest"}});
   c.assign(SeekTarget::Kind::kOffset, 40);
   c.topics["t"].id = Uuid{9, 9};
-  c.refuse_until_asked(ErrorCode::kUnknownTopicId);
-  c.respond_offset(c.take<ListOffsetsRequest>(), 0);
-  const auto fetch = c.take<FetchRequest>();
+  auto refused = Consuming::data(0, {});
+  refused.error_code = ErrorCode::kUnknownTopicId;
+  const auto old = c.take<FetchRequest>();
+  c.advance(seconds(1));
+  c.respond(old, {refused});
+  c.advance(seconds(1));
+  auto fetch = c.take<FetchRequest>();
+  if (Consuming::fetch_of(fetch).topics.at(0).topic_id != Uuid{9, 9}) {
+    c.respond(fetch, {});
+    fetch = c.take<FetchRequest>();
+  }
   CHECK(Consuming::fetch_of(fetch).topics.at(0).topic_id == Uuid{9, 9});
-  CHECK(Consuming::asked(fetch).fetch_offset == 0);
+  CHECK(Consuming::asked(fetch).fetch_offset == 40);
 }
 
 TEST_CASE("a partition that waits for the next fetch when its topic is re-created is fetched") {
@@ -444,8 +452,6 @@ TEST_CASE("a partition that waits for the next fetch when its topic is re-create
   c.advance(seconds(1));
   c.respond(first_at("b2"), {refused});
   c.respond(waiting, {});
-  c.respond_offset(first_at("b1"), 0);
-  c.respond(first_at("b1"), {});
   const auto next = first_at("b1");
   REQUIRE(Consuming::fetch_of(next).topics.size() == 1);
   CHECK(Consuming::fetch_of(next).topics[0].topic_id == Uuid{9, 9});

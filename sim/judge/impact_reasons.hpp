@@ -1,0 +1,20 @@
+#pragma once
+// From the phases of a wait to its reasons, each with the setting that decides its length.
+
+#include <vector>
+
+#include "sim/judge/impact.hpp"
+#include "sim/observers/cause_log.hpp"
+
+namespace logarium::run {
+
+// Whether the report has the same words for both.
+[[nodiscard]] bool reads_alike(Cause a, const Cause& b);
+// A transaction's timeout also ran in the `idle` time, before any record waited behind it.
+[[nodiscard]] std::vector<Impact::Reason> summed_after(Duration idle,
+                                                       std::vector<CauseLog::Phase> phases);
+// A throttled follower's rate moves around its limit, so the throttle is exceeded only at times.
+void join_throttled(std::vector<CauseLog::Phase>& phases);
+void sort_longest_first(std::vector<Impact::Reason>& reasons);
+
+}  // namespace logarium::run
