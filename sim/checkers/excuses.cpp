@@ -30,7 +30,8 @@ constexpr std::array kExcuses = {
               "scenarios/loss/missed-deletion.json"},
     ExcuseRow{Excuse::kDeletedTopic, "deleted-topic",
               "R3 R9 R13 R16 R19 G5 G6 T1 T2 T3 T4 T5 K1 K2 K7", "The topic was deleted.",
-              "Its partitions, and the transactions that were open there.",
+              "Its partitions, the transactions that were open there, and the commit of a position "
+              "that a member kept from it.",
               "scenarios/regression/topic-recreated.json"},
     ExcuseRow{Excuse::kPositionReset, "position-reset", "K1 K2",
               "auto.offset.reset or a seek moved every consumer past the record.",

@@ -69,6 +69,8 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
       const auto& reset = note.get<note::PositionReset>();
       const GroupState* group = state.groups().group_of(at.node);
       if (group == nullptr) return;
+      if (reset.cause == note::ResetCause::kRecreated)
+        kept_.emplace(group->ref, reset.partition, reset.to);
       // Stale metadata can lead a member back to a deleted topic, where it starts without a
       // position.
       const PartitionState* records = state.find(reset.partition);
@@ -153,8 +155,10 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     return end;
   }
 
-  static std::optional<Excuse> beyond_end(const PartitionState& records, Offset committed) {
-    if (records.deleted) return Excuse::kDeletedTopic;
+  [[nodiscard]] std::optional<Excuse> beyond_end(GroupRef group, const PartitionState& records,
+                                                 Offset committed) const {
+    if (records.deleted || kept_.contains({group, records.ref, committed}))
+      return Excuse::kDeletedTopic;
     if (records.misled()) return Excuse::kCorruptHeader;
     if (records.rewritten(Offset(committed.value() - 1))) return Excuse::kLostRecords;
     return std::nullopt;
@@ -168,7 +172,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     const PartitionState* records = state.find(n.partition);
     findings.checked(kCommitsRise);
     if (records != nullptr && n.offset > readable_end(*records) &&
-        !findings.excuse(kCommitsRise, beyond_end(*records, n.offset),
+        !findings.excuse(kCommitsRise, beyond_end(n.group, *records, n.offset),
                          {at.event, n.partition, n.offset, group.text()})) {
       tell(kCommitsRise, at, findings,
            {fmt::format("{} committed an offset beyond the end of {}", group.text(),
@@ -224,6 +228,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
   std::map<std::pair<GroupRef, PartitionRef>, WentBack> went_back_;  // the last time
   std::vector<note::OffsetForgotten> expired_;                       // in this event
   std::set<GroupRef> own_retention_;
+  std::set<std::tuple<GroupRef, PartitionRef, Offset>> kept_;  // positions from a deleted topic
   std::map<std::uint32_t, std::uint64_t> newest_commits_;  // that arrived: when each node sent it
   // Group, generation, topic (name or id), partition and offset of those that came after a newer
   // one.

@@ -281,6 +281,11 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     // It skips nothing unless the log grows beyond it before a broker refuses it.
     return reading.jumps.push_back({Offset(0), to, why});
   }
+  // Validation takes a position from the deleted topic for the sign of a truncation.
+  if (why == Skip::kTruncation && reading.consumed.empty() && !reading.jumps.empty() &&
+      (reading.jumps.back().why == Skip::kRecreated ||
+       reading.jumps.back().why == Skip::kDeletedTopic))
+    why = reading.jumps.back().why;
   if (why == Skip::kOutOfRange && reading.wanted) {
     // Retention can overtake a reader that is still waiting for its first position.
     if (!reading.start) move_to(reading, std::min(to, reading.end_when_wanted), why);

@@ -4,6 +4,7 @@ expiry. The figures follow from each scenario's numbers. Finds the program in $L
 
 import unittest
 
+from generated_scenarios import Generator
 from verdict_test import COMMITTED, Case, call, copier, member, producer, reader_in, run
 
 PLACED = [{'name': 't', 'assignment': [[1, 2, 3]]}]
@@ -35,6 +36,17 @@ class RecreatedTopic(Case):
     def test_a_position_beyond_the_new_log_is_reset(self):
         result = run(**self.scenario({'consumer': {'assign': 't', 'config': EARLIEST}}, '3s'))
         self.assertEqual((result['counts']['skipped'], result['counts']['undelivered']), (0, 0))
+
+    def test_another_leader_moves_it_to_the_end_of_a_shorter_log(self):
+        scenario = self.scenario({'consumer': {'assign': 't', 'config': EARLIEST}}, '7s')
+        scenario['faults'][2]['create topic'] = {'name': 't', 'assignment': [[2, 3, 1]]}
+        reasons = reader_in(run(**scenario), 'consumer-1')['skip_reasons']
+        self.assertEqual(list(reasons), [KEPT])
+        self.assertAlmostEqual(reasons[KEPT], 135, delta=15)
+
+    def test_the_commit_of_a_kept_position_is_no_violation(self):
+        for seed in 2984, 6832, 18939, 44062:
+            self.assertEqual(run(**Generator(seed).scenario())['violations'], [], seed)
 
     def test_a_consumer_without_a_reset_policy_stops_and_skips_nothing(self):
         reader = {'consumer': {'assign': 't', 'config': {'auto.offset.reset': 'none'}}}
