@@ -93,7 +93,9 @@ class Producer {
     // With acks=0: the bytes that the broker may not have read, and those after the last probe.
     std::int64_t unread = 0;
     std::int64_t unprobed = 0;
-    Instant woken_at{0};  // a Due exists for the end of this reconnect backoff
+    Instant full_since = kNever;  // it has had a batch to send, and no probe was answered
+    Instant checked_at{0};        // a Due exists for that timeout
+    Instant woken_at{0};          // a Due exists for the end of this reconnect backoff
     // Since when it has something to send and takes no request; kNever while it does.
     Instant stalled_since = kNever;
     void describe(StateVisitor& v) const;
@@ -176,6 +178,7 @@ class Producer {
   bool connected(Context& c, Lane& lane);
   void send_request(Context& c, NodeId node, std::vector<SentBatch> batches);
   [[nodiscard]] std::int64_t send_buffer() const;
+  bool has_room(Context& c, Lane& lane);
   void fill_send_buffer(Context& c, Lane& lane, std::int64_t bytes);
   void probe_answered(Context& c, const rpc::Reply& reply);
   void prepare(PartitionQueue& queue, OutBatch& batch);

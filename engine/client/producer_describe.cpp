@@ -24,6 +24,7 @@ void Producer::Lane::describe(StateVisitor& v) const {
   visit(v, "ready", ready);
   visit(v, "in flight", in_flight);
   if (unread > 0) visit(v, "unread bytes", unread), visit(v, "unprobed bytes", unprobed);
+  if (full_since != kNever) visit(v, "full since", full_since);
   visit(v, "woken at", woken_at);
   visit(v, "stalled since", stalled_since);
 }

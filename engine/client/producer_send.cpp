@@ -111,7 +111,7 @@ bool Producer::send_one(Context& c, std::size_t index) {
   if (lane.ready.empty() || lane.in_flight >= config_.max_in_flight_requests_per_connection) {
     return false;
   }
-  if (lane.unread >= send_buffer() || !connected(c, lane)) return false;
+  if (!has_room(c, lane) || !connected(c, lane)) return false;
   lane.stalled_since = kNever;
   std::vector<SentBatch> chosen;
   std::vector<std::uint32_t> moved;
@@ -148,7 +148,7 @@ bool Producer::send_one(Context& c, std::size_t index) {
   for (const std::uint32_t slot : moved) list(c, slot);  // may add lanes: `lane` ends here
   if (chosen.empty()) return false;
   send_request(c, node, std::move(chosen));
-  if (acks_ == 0) fill_send_buffer(c, lane_of(node), bytes);
+  if (acks_ == 0 && config_.models_send_buffer) fill_send_buffer(c, lane_of(node), bytes);
   return true;
 }
 
@@ -158,24 +158,38 @@ std::int64_t Producer::send_buffer() const {
   return config_.send_buffer_bytes < 0 ? kLinuxMax : std::max(config_.send_buffer_bytes, kLinuxMin);
 }
 
+// A full buffer from which the broker reads nothing times out, as Kafka's unfinished send does.
+bool Producer::has_room(Context& c, Lane& lane) {
+  if (lane.unread < send_buffer()) return true;
+  lane.full_since = std::min(lane.full_since, c.now());
+  const Instant deadline = lane.full_since + milliseconds(config_.client.request_timeout_ms);
+  if (deadline <= c.now()) {
+    c.port.outbound.disconnect(c.step(), rpc::Peer{lane.node});
+  } else if (lane.checked_at <= c.now()) {
+    lane.checked_at = deadline;
+    add_due(deadline, kNoSlot, 0);
+  }
+  return false;
+}
+
 // Only a full socket slows a producer with acks=0, and hosts have no limit on what they take. A
 // broker handles a connection's requests in order, so the response to a probe shows that it has
-// read what came before. The probe that fills the buffer times out as Kafka's unfinished send does.
+// read what came before.
 void Producer::fill_send_buffer(Context& c, Lane& lane, std::int64_t bytes) {
   constexpr std::int64_t kRequestOverhead = 60;
   constexpr Duration kNoTimeout = seconds(365 * 24 * 3600);
   lane.unread += bytes + kRequestOverhead;
   lane.unprobed += bytes + kRequestOverhead;
-  const bool full = lane.unread >= send_buffer();
-  if (!full && lane.unprobed < send_buffer() / 4) return;
+  if (lane.unread < send_buffer() && lane.unprobed < send_buffer() / 4) return;
   const auto probed = static_cast<std::uint64_t>(std::exchange(lane.unprobed, 0));
   c.port.send(rpc::Peer{lane.node}, rpc::api_versions_request(),
-              Cookie{Machine::kProducer, kProbeReply, 0, probed},
-              {.timeout = full ? milliseconds(config_.client.request_timeout_ms) : kNoTimeout});
+              Cookie{Machine::kProducer, kProbeReply, 0, probed}, {.timeout = kNoTimeout});
 }
 
 void Producer::probe_answered(Context& c, const rpc::Reply& reply) {
-  lane_of(reply.from.node).unread -= static_cast<std::int64_t>(reply.cookie.value);
+  Lane& lane = lane_of(reply.from.node);
+  lane.unread -= static_cast<std::int64_t>(reply.cookie.value);
+  lane.full_since = kNever;
   if (reply.outcome != rpc::Outcome::kAnswered) c.metadata.request_update(c.port);
 }
 

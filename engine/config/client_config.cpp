@@ -54,7 +54,7 @@ constexpr Row<P> kProducer[] = {
     {"buffer.memory", &P::buffer_memory, kLong, "33554432", "0..",
      "Bytes of records that may wait for sending; beyond it the application blocks."},
     {"send.buffer.bytes", &P::send_buffer_bytes, kLong, "131072", "-1..2147483647",
-     "With acks=0, the bytes that may be on their way to one broker; -1 for 4 MiB."},
+     "With acks=0 in a scenario, the bytes that may be on their way to one broker; -1 for 4 MiB."},
     {"max.block.ms", &P::max_block_ms, kLong, "60000", "0..",
      "How long a record may wait for memory or metadata."},
     {"delivery.timeout.ms", &P::delivery_timeout_ms, kLong, "120000", "0..",

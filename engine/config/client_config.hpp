@@ -64,6 +64,8 @@ struct ProducerConfig : ProducerValues {
   // How many records each record stands for in batch.size, max.request.size and buffer.memory. No
   // property: a sampled run sets it.
   std::int64_t record_weight = 1;
+  // Whether send.buffer.bytes applies. No property: a scenario sets it.
+  bool models_send_buffer = false;
   ProducerConfig();
   void fields(FieldVisitor& v);
   void describe(StateVisitor& v) const;

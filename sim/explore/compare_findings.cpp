@@ -383,7 +383,8 @@ std::vector<std::string> caveats(const Comparison& comparison) {
   }
   return {fmt::format(
       "With {}, records are sent with acks=0. Lost records, failed sends, the time without writes "
-      "and produce latency do not cover them. In the worst run, {} of them were not stored.",
+      "and produce latency do not cover those that left the producer. In the worst run, {} of them "
+      "were not stored.",
       words_for(comparison, variants),
       certain == at_most ? std::to_string(certain) : fmt::format("{} to {}", certain, at_most))};
 }

@@ -281,8 +281,9 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     // It skips nothing unless the log grows beyond it before a broker refuses it.
     return reading.jumps.push_back({Offset(0), to, why});
   }
-  // Validation takes a position from the deleted topic for the sign of a truncation.
-  if (why == Skip::kTruncation && reading.consumed.empty() && !reading.jumps.empty() &&
+  // A position from the deleted topic is refused as if this log had been truncated.
+  if ((why == Skip::kTruncation || why == Skip::kOutOfRange) && reading.consumed.empty() &&
+      !reading.jumps.empty() && to < reading.jumps.back().to &&
       (reading.jumps.back().why == Skip::kRecreated ||
        reading.jumps.back().why == Skip::kDeletedTopic))
     why = reading.jumps.back().why;

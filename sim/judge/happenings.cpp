@@ -83,9 +83,10 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
     const std::string text = fault_text(faults[i], run);
     out.push_back({at, text, Happening::Kind::kFault});
     // A fault with `count` is over with its last match, usually long before it is removed.
-    const auto* selection =
-        run.plan().model.faults[faults[i].fault].action.as<scenario::faults::MessageSelection>();
-    if (faults[i].lasted && (selection == nullptr || selection->count.greatest() == 0))
+    const scenario::Fault& fault = run.plan().model.faults[faults[i].fault];
+    const auto* selection = fault.action.as<scenario::faults::MessageSelection>();
+    const bool counted = selection != nullptr && selection->count.greatest() > 0;
+    if (faults[i].lasted && (!counted || fault.lasts || fault.until))
       out.push_back({at + *faults[i].lasted, "end of " + text, Happening::Kind::kFault});
   }
   for (Milestones::Entry entry : run.milestones().entries()) {

@@ -39,6 +39,11 @@ void add_duplicates(const Fates& fates, const Judging& judging, run::Evidence& e
           "{} records lack the field that \"unique\" names, and were not compared", without));
 }
 
+std::string absence_text(std::string_view kind, const std::string& name, const std::string& near) {
+  return printable(fmt::format("there has been no {} \"{}\"{}", kind, name,
+                               near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near)));
+}
+
 // A name that fits nothing would let everything pass.
 void add_unfitting(std::string_view kind, const std::vector<std::string>& patterns,
                    const std::vector<std::string>& names, run::Evidence& evidence) {
@@ -47,30 +52,27 @@ void add_unfitting(std::string_view kind, const std::vector<std::string>& patter
       return scenario::fits_pattern(pattern, name);
     };
     if (std::any_of(names.begin(), names.end(), fits)) continue;
-    const std::string near = nearest_name(pattern, names);
-    evidence.doubts.push_back(
-        printable(fmt::format("there has been no {} \"{}\"{}", kind, pattern,
-                              near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near))));
+    evidence.doubts.push_back(absence_text(kind, pattern, nearest_name(pattern, names)));
   }
 }
 
 // A topic for dead letters need not exist, unless its name looks misspelt.
 void add_missing_topics(const std::vector<scenario::Outputs>& pipelines, const Lab& lab,
                         run::Evidence& evidence) {
+  std::set<std::string> named;
   for (const scenario::Outputs& one : pipelines) {
-    std::vector<std::string> named = one.from, others;
-    named.insert(named.end(), one.to.begin(), one.to.end());
-    for (const auto& [id, name] : lab.run().driver().watch().names()) {
-      if (std::ranges::count(named, name) == 0) others.push_back(name);
-    }
-    for (const std::string& topic : named) {
-      if (!lab.run().history().destinations_of(topic).empty()) continue;
-      const std::string near = nearest_name(topic, others);
-      (near.empty() ? evidence.remarks : evidence.doubts)
-          .push_back(printable(
-              fmt::format("there has been no topic \"{}\"{}", topic,
-                          near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near))));
-    }
+    named.insert(one.from.begin(), one.from.end());
+    named.insert(one.to.begin(), one.to.end());
+  }
+  std::vector<std::string> others;
+  for (const auto& [id, name] : lab.run().driver().watch().names()) {
+    if (!named.contains(name)) others.push_back(name);
+  }
+  for (const std::string& topic : named) {
+    if (!lab.run().history().destinations_of(topic).empty()) continue;
+    const std::string near = nearest_name(topic, others);
+    (near.empty() ? evidence.remarks : evidence.doubts)
+        .push_back(absence_text("topic", topic, near));
   }
 }
 

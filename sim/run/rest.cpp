@@ -74,7 +74,8 @@ bool has_writes_under_way(const world::World& world, const scenario::Driver& dri
     const world::Obstacle obstacle =
         only_writes ? world.obstacle(client, broker) : world::Obstacle::kNone;
     const server::ServerNode* server = checkers::server_at(world, broker);
-    return obstacle == world::Obstacle::kDelay || obstacle == world::Obstacle::kRetransmission ||
+    return (only_writes && world.saturated(client, broker)) ||
+           obstacle == world::Obstacle::kDelay || obstacle == world::Obstacle::kRetransmission ||
            (server != nullptr &&
             server->queued_writes(config->client.client_id) != rpc::Queue::kEmpty);
   });

@@ -250,6 +250,8 @@ class Builder {
                                    client::ClientConfigVariant config,
                                    std::unique_ptr<workload::Application> application,
                                    std::optional<ProducerConfig> beside = std::nullopt) {
+    if (auto* own = std::get_if<ProducerConfig>(&config)) own->models_send_buffer = true;
+    if (beside) beside->models_send_buffer = true;
     auto setup = std::make_shared<client::ClientSetup>();
     setup->config = std::move(config);
     setup->producer = std::move(beside);

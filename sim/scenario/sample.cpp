@@ -226,7 +226,8 @@ bool bound_by_fetches(const Model& model) {
         continue;
       const double cycle = round_trip + static_cast<double>(client.processing.per_poll.greatest());
       if (fills(client.config, ConfigKind::kConsumer, "max.partition.fetch.bytes", cycle) ||
-          fills(client.config, ConfigKind::kConsumer, "fetch.max.bytes", cycle))
+          fills(client.config, ConfigKind::kConsumer, "fetch.max.bytes",
+                cycle * static_cast<double>(partitions)))
         return true;
     }
   }
@@ -287,9 +288,9 @@ std::string_view tight_setting(const Model& model) {
     if (selection != nullptr &&
         std::max(selection->count.greatest(), selection->nth.greatest()) > 1)
       return "a fault counts messages";
-    if (unanswered && fault.action.as<faults::SetQuota>() != nullptr)
-      return "a quota may have throttled a producer with acks=0";
   }
+  if (unanswered && !model.faults.empty())
+    return "a fault may have filled the send buffer of a producer with acks=0";
   const double rate = bytes_per_second(model);
   const double seconds = static_cast<double>(model.duration.greatest()) / 1e9;
   if (static_cast<double>(model.disk.capacity.least()) < rate * seconds)

@@ -109,11 +109,11 @@ def test_aborted_records_are_not_delivered_to_a_read_committed_consumer(case):
             bank.write('value')
             bank.end(commit)
         reader, leader = lab.client('reader'), lab.leader()
-        asked = {'Partition': 0, 'FetchOffset': 4, 'PartitionMaxBytes': 1 << 20}
+        asked = {'Partition': 0, 'PartitionMaxBytes': 1 << 20}
         eventually(lambda: lab.partition()['high_watermark'] == 4, 'both markers')
         for offset in 0, 4, 0:
-            reader.ask(leader, 'Fetch', 4, IsolationLevel=isolation,
-                       Topics=[{'Topic': 'orders', 'Partitions': [asked | {'FetchOffset': offset}]}])
+            topics = [{'Topic': 'orders', 'Partitions': [asked | {'FetchOffset': offset}]}]
+            reader.ask(leader, 'Fetch', 4, IsolationLevel=isolation, Topics=topics)
         counts = lab.judge()['counts']
         same((counts['delivered twice'] + counts['possibly delivered twice'], counts['consumed']),
              (twice, consumed))

@@ -119,6 +119,12 @@ class Refusals(InFolder):
         for part in ('only producers and consumers', 'keys must be uniform', '"pause"'):
             self.assertIn(part, listed)
 
+    def test_java_clients_cannot_have_the_client_id_that_a_quota_names(self):
+        quota = fault(set_quota={'client.id': 'k', 'producer_byte_rate': '1MB/s'})
+        for config, said in ({'client.id': 'k'}, "a Java client's id is its name"), ({}, NO_JAVA):
+            clients = [{'producer': {'topic': 't', 'config': config}}]
+            self.assertIn(said, self.refusal('--clients', 'java', **quota, clients=clients))
+
     def test_options(self):
         kafka = ('--on', 'kafka', '--kafka-home')
         for said, *options in (

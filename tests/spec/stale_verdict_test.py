@@ -93,10 +93,29 @@ class SlowWithoutAcks(Case):
             self.assertEqual((counts['not stored'], counts['consumed']),
                              (0, counts['sent with acks=0']), more)
 
+    def test_a_buffer_that_drains_slowly_does_not_time_out(self):
+        link = {'from': 'client(producer-1)', 'to': 'brokers', 'bandwidth': '20KB/s'}
+        scenario = self.scenario('10KB', network={'links': [link]})
+        scenario['clients'][0]['producer']['config']['request.timeout.ms'] = 4000
+        counts = run(**scenario)['counts']
+        self.assertEqual((counts['not stored'], counts['consumed']), (0, 99))
+        self.assertLess(counts['longest end-to-end latency'], 42_000)
+
     def test_a_quota_is_named(self):
         report = text(**self.scenario('10KB', faults=self.quota('20KB/s')))
         self.assertIn('throttled by a quota', report)
         self.assertNotIn('send.buffer.bytes', report)
+
+
+class Quotas(Case):
+    FAULTS = [{'at': '0s', 'set quota': {'client.id': 'k', 'producer_byte_rate': '1MB/s'}}]
+
+    def test_the_client_id_of_a_copiers_producer_is_known(self):
+        for name, unknown in ('k', False), ('other', True):
+            report = text(topics=[{'name': 'in'}, {'name': 'out'}], faults=self.FAULTS,
+                          clients=[producer('in'),
+                                   copier(**{'producer config': {'client.id': name}})])
+            self.assertEqual("no client has the quota's client.id" in report, unknown)
 
 
 class SlowReads(Case):
@@ -189,7 +208,8 @@ class Expiry(Case):
 class RefusedCommits(Case):
     def test_the_search_for_the_coordinator_does_not_hide_the_error(self):
         for error in 'NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE':
-            fault = {'at': '10s', 'for': '15s', 'error code': {'api': 'OffsetCommit', 'error': error}}
+            fault = {'at': '10s', 'for': '15s',
+                     'error code': {'api': 'OffsetCommit', 'error': error}}
             result = run(clients=[producer(), member()], faults=[fault], phases=[{'chaos': '30s'}],
                          duration='90s')
             self.wait(result, 'without_offset_commits', 9, 16, error)
