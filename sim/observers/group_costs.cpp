@@ -5,6 +5,7 @@
 #include "engine/base/note_list.hpp"
 #include "engine/base/note_set.hpp"
 #include "engine/client/client_node.hpp"
+#include "engine/client/command.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/join_group.hpp"
