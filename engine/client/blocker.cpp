@@ -78,6 +78,12 @@ Blocker Producer::blocker(const Outlook& view, const PartitionQueue& queue) cons
   const auto oldest = std::find_if(requests_.begin(), requests_.end(),
                                    [&](const SentRequest& one) { return one.node == node; });
   if (oldest == requests_.end()) return out;
+  const Lane& lane = *std::ranges::find(lanes_, oldest->node, &Lane::node);
+  if (lane.request_full) {
+    out.window = Blocker::Window::kRequestSize;
+  } else if (is_full() && lane.in_flight < config_.max_in_flight_requests_per_connection) {
+    out.window = Blocker::Window::kBufferMemory;
+  }
   for (const SentBatch& batch : oldest->batches) {
     out.ahead.push_back({batch.topic, partitions_[batch.slot].partition});
   }
@@ -118,7 +124,14 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   const std::optional<std::uint32_t> slot = find(partition);
   if (!slot && !group_) return {.kind = Blocker::Kind::kMetadata};
   const bool rebalances = group_ && group_->preparation == GroupSide::Preparation::kCommitting;
-  if (!slot || (rebalances && holds_back())) return {.kind = Blocker::Kind::kAssignment};
+  if (!slot || (rebalances && holds_back())) {
+    const auto* classic = std::get_if<Membership>(&group_->place);
+    const TopicInfo* topic = view.metadata.find(partition.topic);
+    return {.kind = Blocker::Kind::kAssignment,
+            .skipped_assignment = classic != nullptr && classic->skipped_assignment() &&
+                                  topic != nullptr &&
+                                  partition.partition.value() < std::ssize(topic->partitions)};
+  }
   const Partition& p = partitions_[*slot];
   if (holds_back() || (p.state == State::kFailed && !policy()))
     return {.kind = Blocker::Kind::kPosition};
@@ -136,6 +149,8 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
     out = Blocker::on(view.outbound, {p.asked}, view.now);
   } else if (p.session) {
     out = Blocker::on(view.outbound, {*p.session}, view.now);
+    out.fetched_together =
+        std::ranges::find(sessions_, *p.session, &FetchSession::node)->partitions;
   } else if (info != nullptr && info->leader) {
     out = Blocker::on(view.outbound, {*info->leader}, view.now);
   }

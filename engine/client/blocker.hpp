@@ -41,6 +41,12 @@ struct Blocker {
   bool connects_again = false;  // an earlier attempt failed, so the timeout of this one is longer
   // The broker that has not answered its Metadata request.
   std::optional<NodeId> metadata_from = {};
+  // With kAssignment: the group's leader knows the partition, and sees no reason to rebalance.
+  bool skipped_assignment = false;
+  // The setting that limits what a producer has on its way to `node`.
+  enum class Window : std::uint8_t { kBatchSize, kRequestSize, kBufferMemory };
+  Window window = Window::kBatchSize;
+  std::int64_t fetched_together = 1;  // the partitions that a consumer fetches from `node`
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

@@ -47,7 +47,6 @@ void Consumer::learn_topic(Context& c, std::uint32_t slot) {
   const TopicInfo* topic = c.metadata.find(p.name.topic);
   if (topic == nullptr || topic->id.is_zero() || topic->id == p.topic_id) return;
   const bool recreated = !p.topic_id.is_zero() && !is_stand_in(p.topic_id);
-  if (recreated && lose_recreated(c, slot)) return;
   const auto drop = [slot](const auto& entry) { return entry.second == slot; };
   by_ref_.erase(std::remove_if(by_ref_.begin(), by_ref_.end(), drop), by_ref_.end());
   if (p.session) {
@@ -69,6 +68,8 @@ void Consumer::learn_topic(Context& c, std::uint32_t slot) {
   by_ref_.insert(std::lower_bound(by_ref_.begin(), by_ref_.end(), entry), entry);
   if (!recreated) return;
   const std::optional<Offset> position = std::exchange(p.position, std::nullopt);
+  if (p.state == State::kReset && p.reset.kind == SeekTarget::Kind::kCommitted)
+    return move(c, slot, p.reset, p.reset_cause);
   const bool reads = p.state == State::kFetching || p.state == State::kValidate;
   if (!position || !reads || !config_.keeps_stale_position) {
     return lose_position(c, slot, note::ResetCause::kNoPosition, PollError::Kind::kNoOffset);

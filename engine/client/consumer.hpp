@@ -186,7 +186,6 @@ class Consumer {
                        const std::vector<TopicPartition>& partitions);
   void take_over(Context& c, std::vector<TopicPartition> added);
   bool reconcile(Context& c, HeartbeatMembership& member);
-  bool lose_recreated(Context& c, std::uint32_t slot);
   void drop_given_up(Context& c);
   [[nodiscard]] bool commits_while_busy() const;
   void commit_periodically(Context& c);

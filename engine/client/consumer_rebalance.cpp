@@ -188,20 +188,6 @@ bool Consumer::reconcile(Context& c, HeartbeatMembership& member) {
   return false;
 }
 
-// By the newer protocol members have topics, not names: the coordinator says who reads a topic that
-// was made anew. True when the partition was such a one.
-bool Consumer::lose_recreated(Context& c, std::uint32_t slot) {
-  if (!partitions_[slot].owned_since) return false;
-  auto* member = std::get_if<HeartbeatMembership>(&group_->place);
-  if (member == nullptr) return false;
-  // Old metadata may name the former topic once more.
-  member->look_again();
-  group_->changes.push_back(
-      {OwnershipChange::Kind::kLost, group_->member().generation(), {partitions_[slot].name}});
-  drop(c, slot, note::RevokeCause::kLost);
-  return true;
-}
-
 // While offsets are committed before all partitions are given up, positions must not move past
 // them: the records would be read twice.
 bool Consumer::holds_back() const {

@@ -46,8 +46,6 @@ class HeartbeatMembership final : public Member {
   // The member has what the last to_reconcile() gave, and nothing else; the coordinator learns it
   // at once.
   void reconciled(Context& c, CoordinatorLink& link);
-  // The member has lost a partition that it may still be meant to have.
-  void look_again() { news_ = reconciling_ = true; }
 
   // A static member keeps its partitions until it is back or its session ends.
   bool leave(Context& c, CoordinatorLink& link, std::string_view reason) override;

@@ -43,6 +43,10 @@ class Membership final : public Member {
   // Whether join() is what the group waits for. The owner first lets go of what it must.
   [[nodiscard]] bool wants_to_join() const;
   [[nodiscard]] bool joining() const { return state_ == State::kJoining; }
+  // It is a static leader that returned and took the group's assignment as current (KIP-814).
+  [[nodiscard]] bool skipped_assignment() const {
+    return skipped_assignment_ && state_ == State::kMember && !rejoin_;
+  }
   // The member needs another rebalance.
   void rejoin(std::string_view reason);
   // Asks for a place in the next generation, as soon as a coordinator and the pause after a failure
@@ -103,6 +107,7 @@ class Membership final : public Member {
   std::vector<GroupMember> members_;
   std::vector<std::string> group_topics_;  // of all members
   std::optional<PartitionCounts> assigned_for_;
+  bool skipped_assignment_ = false;
   // Timers.
   Instant session_ends_{0}, heartbeat_at_{0};
   bool heartbeat_sent_ = false;

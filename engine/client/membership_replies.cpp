@@ -95,6 +95,7 @@ void Membership::admitted(Context& c, CoordinatorLink& link,
   heartbeat_at_ = c.now() + milliseconds(config_.heartbeat_interval_ms);
   protocol_ = response.protocol_name.value_or("");
   assigned_for_.reset();
+  skipped_assignment_ = response.skip_assignment;
   state_ = State::kSyncing;
   if (response.leader != member_id_) {
     send_sync(c, link, {});

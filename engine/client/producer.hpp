@@ -90,6 +90,7 @@ class Producer {
     NodeId node;
     Ring<std::uint32_t> ready;
     std::int64_t in_flight = 0;
+    bool request_full = false;  // max.request.size kept a batch out of the last request
     // With acks=0: the bytes that the broker may not have read, and those after the last probe.
     std::int64_t unread = 0;
     std::int64_t unprobed = 0;

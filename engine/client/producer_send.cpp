@@ -113,6 +113,7 @@ bool Producer::send_one(Context& c, std::size_t index) {
   }
   if (!has_room(c, lane) || !connected(c, lane)) return false;
   lane.stalled_since = kNever;
+  lane.request_full = false;
   std::vector<SentBatch> chosen;
   std::vector<std::uint32_t> moved;
   std::int64_t bytes = 0;
@@ -132,6 +133,7 @@ bool Producer::send_one(Context& c, std::size_t index) {
     const std::int64_t size = weighed(queue.waiting.front().size_bytes());
     if (!chosen.empty() && bytes + size > config_.max_request_size) {
       lane.ready.push_front(slot);
+      lane.request_full = true;
       break;
     }
     OutBatch batch = queue.waiting.pop_front();

@@ -28,11 +28,13 @@ constexpr std::array kExcuses = {
               "Offsets that the log cleaner has processed; for G6, T5 and K7, by the time of the "
               "commit or poll.",
               "scenarios/loss/missed-deletion.json"},
-    ExcuseRow{Excuse::kDeletedTopic, "deleted-topic",
-              "R3 R9 R13 R16 R19 G5 G6 T1 T2 T3 T4 T5 K1 K2 K7", "The topic was deleted.",
-              "Its partitions, the transactions that were open there, and the commit of a position "
-              "that a member kept from it.",
-              "scenarios/regression/topic-recreated.json"},
+    ExcuseRow{
+        Excuse::kDeletedTopic, "deleted-topic",
+        "R3 R9 R13 R16 R19 G1 G5 G6 G7 T1 T2 T3 T4 T5 K1 K2 K7", "The topic was deleted.",
+        "Its partitions, the transactions that were open there, the commit of a position that a "
+        "member kept from it, and a KIP-848 member's partition of that name until it is "
+        "revoked.",
+        "scenarios/regression/topic-recreated.json"},
     ExcuseRow{Excuse::kPositionReset, "position-reset", "K1 K2",
               "auto.offset.reset or a seek moved every consumer past the record.",
               "The offsets between the old and the new position.",

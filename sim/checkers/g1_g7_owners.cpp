@@ -88,6 +88,14 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
                            {at.event, owned.partition.ref, {}, owned.group.text()});
   }
 
+  // Whether this member or the other one only kept the name of the partition of a deleted topic.
+  static bool inherited(const Property& property, const Owned& owned, const ClusterState::At& at,
+                        bool by_other, Findings& findings) {
+    return (by_other || owned.partition.owner(at.node)->inherited) &&
+           findings.excuse(property, Excuse::kDeletedTopic,
+                           {at.event, owned.partition.ref, {}, owned.group.text()});
+  }
+
   void check_assigned(const ClusterState& state, const ClusterState::At& at,
                       const note::PartitionAssigned& n, Findings& findings) const {
     const GroupState& group = *state.groups().find(n.group);
@@ -101,6 +109,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       if (of_former_protocol(state, {group, partition}, at, owner.node, findings)) continue;
       const bool both_new = owner.assigned_in == n.generation;
       const Property property = both_new ? kOneOwner : kGivenUpFirst;
+      if (inherited(property, {group, partition}, at, owner.inherited, findings)) continue;
       if (excused(property, state, group, at, owner.node, member->joined, findings)) continue;
       tell(property, at, findings,
            {fmt::format("{} of {} was assigned to a member while another member of the same "
@@ -119,6 +128,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     // Who has lost it did not have to give it up.
     if (!released || released->cause == note::RevokeCause::kLost) return;
     if (released->node == at.node || released->member_of != n.generation) return;
+    if (inherited(kGivenUpFirst, {group, partition}, at, released->inherited, findings)) return;
     if (excused(kGivenUpFirst, state, group, at, released->node, released->joined, findings))
       return;
     tell(kGivenUpFirst, at, findings,
@@ -149,6 +159,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
                         {at.event, n.partition, {}, group.text()});
         continue;
       }
+      if (inherited(kOneOwner, {group, partition}, at, owner.inherited, findings)) continue;
       if (excused(kOneOwner, state, group, at, owner.node, owner.since, findings)) continue;
       tell(kOneOwner, at, findings,
            {fmt::format("{} of {} was assigned to a member before its owner revoked it",
@@ -171,6 +182,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       for (const Owner& owner : partition.owners) {
         if (owner.node == at.node || owner.assigned_in != n.generation) continue;
         if (of_former_protocol(state, {group, partition}, at, owner.node, findings)) continue;
+        if (inherited(kGivenUpFirst, {group, partition}, at, owner.inherited, findings)) continue;
         const std::uint64_t since = std::min(owner.since, partition.owner(at.node)->since);
         if (excused(kGivenUpFirst, state, group, at, owner.node, since, findings)) continue;
         tell(kGivenUpFirst, at, findings,

@@ -222,19 +222,24 @@ void GroupStates::apply(const At& at, const note::MemberJoined& n) {
 void GroupStates::apply(const At& at, const note::PartitionAssigned& n) {
   GroupPartition& one = partition(n.group, n.partition);
   std::erase_if(one.owners, [&](const Owner& owner) { return owner.node == at.node; });
-  one.owners.push_back({at.node, n.generation, at.event});
+  const auto& [lost_in, lost] = last_lost_;
+  const bool inherited = lost_in == at.event && lost.partition == n.partition.partition &&
+                         lost.topic != n.partition.topic && has_newer_protocol(at.node);
+  one.owners.push_back({at.node, n.generation, at.event, Offset(-1), inherited});
   remember(one.changes, at,
            fmt::format("was assigned the partition in generation {}", n.generation.value()));
 }
 
 void GroupStates::apply(const At& at, const note::PartitionRevoked& n) {
   GroupPartition& one = partition(n.group, n.partition);
+  const bool inherited = one.owner(at.node) != nullptr && one.owner(at.node)->inherited;
   std::erase_if(one.owners, [&](const Owner& owner) { return owner.node == at.node; });
   const GroupMember* member = group(n.group).member(at.node);
   one.released = {at.node, member == nullptr ? n.generation : member->generation,
-                  member == nullptr ? 0 : member->joined, n.cause};
+                  member == nullptr ? 0 : member->joined, n.cause, inherited};
   if (member != nullptr && member->outlived) one.released.reset();
   const bool lost = n.cause == note::RevokeCause::kLost;
+  if (lost) last_lost_ = {at.event, n.partition};
   remember(one.changes, at,
            lost ? "learned that it had lost the partition" : "revoked the partition");
 }

@@ -32,6 +32,9 @@ struct Owner {
   Generation assigned_in;   // the partition may have been kept through later generations
   std::uint64_t since = 0;  // event
   Offset began{-1};         // where the group had committed, as its coordinator told; -1: nothing
+  // A KIP-848 member reads by name, so it keeps a partition of a re-created topic without an
+  // assignment until it revokes the old one.
+  bool inherited = false;
   void describe(StateVisitor& v) const;
 };
 
@@ -53,6 +56,7 @@ struct GroupPartition {
     Generation member_of;
     std::uint64_t joined = 0;  // that generation, in this event
     note::RevokeCause cause = note::RevokeCause::kRevoked;
+    bool inherited = false;  // as of Owner
   };
   std::optional<Release> released;
   // The newest commit whose member knows that it is stored; none after its removal.
@@ -164,6 +168,7 @@ class GroupStates {
   [[nodiscard]] const Belongs* belongs(NodeIndex node) const;
   std::vector<Belongs> belongs_;
   std::optional<Uuid> offsets_topic_;
+  std::pair<std::uint64_t, PartitionRef> last_lost_;  // by a member, and in which event
 };
 
 }  // namespace logarium::checkers

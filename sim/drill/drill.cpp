@@ -9,7 +9,9 @@
 #include <utility>
 
 #include "engine/config/client_config.hpp"
+#include "engine/group/coordinator.hpp"
 #include "engine/metadata/partition.hpp"
+#include "engine/txn/records.hpp"
 #include "sim/explore/pool.hpp"
 #include "sim/judge/experiments.hpp"
 #include "sim/scenario/config_names.hpp"
@@ -107,7 +109,7 @@ std::map<std::string, Findings::FixTest> fixes_to_test(const Drill& drill,
     // No placement of replicas shortens a wait for the quorum, so other failures show more.
     const auto rank = [&drill](std::size_t failure, const ClientImpact& impact) {
       const bool shows = impact.longest_ms() > 0 && !drill.failures[failure].loses_quorum;
-      return std::tuple(impact.lost, shows, impact.longest_ms());
+      return std::tuple(impact.missing(), shows, impact.longest_ms());
     };
     for (const Findings::Row& row : findings.rows) {
       if (!exposes(drill.failures[row.failure], drill.layout, drill.layout.topics.at(risk.topic)))
@@ -117,7 +119,7 @@ std::map<std::string, Findings::FixTest> fixes_to_test(const Drill& drill,
         worst = {row.failure, impact, {}, {}};
       }
     }
-    const bool hit = worst.before.lost > 0 || worst.before.longest_ms() > 0;
+    const bool hit = worst.before.missing() > 0 || worst.before.longest_ms() > 0;
     if (hit && !risk.fix.empty()) out[risk.topic] = worst;
   }
   return out;
@@ -267,6 +269,25 @@ void note_weak_acks(Drill& drill) {
   }
 }
 
+// Without clients that need such a topic, no failure and no risk shows how it would be created.
+void note_unused_internal_topics(Drill& drill) {
+  const scenario::ConfigMap& config = drill.steady.cluster.config;
+  const auto add = [&](std::string_view topic, const char* name, std::int64_t min_isr,
+                       std::string_view users) {
+    const std::int64_t factor = scenario::config_number(config, name, 3);
+    if (!config.contains(name) || factor > min_isr ||
+        drill.layout.topics.contains(std::string(topic)))
+      return;
+    drill.notes.push_back(fmt::format(
+        "with {}={} the loss of one broker can stop {}; this scenario has none to show it", name,
+        factor, users));
+  };
+  add(txn::kStateTopic, "transaction.state.log.replication.factor",
+      scenario::config_number(config, "transaction.state.log.min.isr", 2), "transactions");
+  add(group::kOffsetsTopic, "offsets.topic.replication.factor",
+      scenario::config_number(config, "min.insync.replicas", 1), "consumer groups");
+}
+
 void note_topics(Drill& drill, std::string_view note, std::vector<std::string> names) {
   constexpr std::size_t kNamed = 10;
   if (names.empty()) return;
@@ -331,6 +352,7 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
   note_idle_topics(drill, options.lasts);
   note_brokers_without_rack(drill);
   note_weak_acks(drill);
+  note_unused_internal_topics(drill);
   return drill;
 }
 
@@ -346,7 +368,9 @@ Findings::FixTest::Waits Findings::FixTest::waits() const {
 
 bool Findings::FixTest::helps() const {
   if (!problem.empty() || after.lost > before.lost) return false;
-  return after.lost < before.lost || waits().after_ms + kNoiseMs < waits().before_ms;
+  // Records with acks=0 that a failure catches on their way are missing with any fix.
+  return after.lost < before.lost || 2 * after.not_stored < before.not_stored ||
+         waits().after_ms + kNoiseMs < waits().before_ms;
 }
 
 Findings run_drill(const Drill& drill, const DrillOptions& options) {

@@ -13,6 +13,7 @@ double to_seconds(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
 
 Json impact_json(const ClientImpact& impact) {
   return {{"lost", impact.lost},
+          {"not_stored", impact.not_stored},
           {"partitions", impact.partitions},
           {"partition_s", to_seconds(impact.partition_ms)},
           {"writes_s", to_seconds(impact.writes_ms)},

@@ -77,13 +77,15 @@ std::string details_text(const Drill& drill, const Findings& findings) {
            '\n';
     std::vector<std::pair<std::string, ClientImpact>> topics(one.topics.begin(), one.topics.end());
     std::stable_sort(topics.begin(), topics.end(), [](const auto& a, const auto& b) {
-      return std::pair(a.second.lost, a.second.longest_ms()) >
-             std::pair(b.second.lost, b.second.longest_ms());
+      return std::pair(a.second.missing(), a.second.longest_ms()) >
+             std::pair(b.second.missing(), b.second.longest_ms());
     });
     std::vector<std::string> names;
     for (const auto& [name, impact] : topics) {
-      names.push_back(fmt::format("{} {}{}", name, wait_text(impact.longest_ms(), "no wait"),
-                                  impact.lost > 0 ? fmt::format(" ({} lost)", impact.lost) : ""));
+      names.push_back(fmt::format(
+          "{} {}{}{}", name, wait_text(impact.longest_ms(), "no wait"),
+          impact.lost > 0 ? fmt::format(" ({} lost)", impact.lost) : "",
+          impact.not_stored > 0 ? fmt::format(" ({} not stored)", impact.not_stored) : ""));
     }
     if (!names.empty()) out += "    topics   " + some_of(std::move(names)) + '\n';
     for (const std::string& cause : one.causes) out += "    cause    " + printable(cause) + '\n';
@@ -101,12 +103,19 @@ std::string fix_text(const Drill& drill, const std::string& topic, const Finding
   if (!test.problem.empty())
     return fmt::format("not tested ({}): {}", title, printable(test.problem));
   const bool loss = test.before.lost > 0 || test.after.lost > 0;
-  return fmt::format(
+  std::string out = fmt::format(
       "{} ({}): {} waits {} instead of {}{}{}", test.helps() ? "tested" : "NO GAIN", title, topic,
       wait_text(test.waits().after_ms, "at most 1 s"),
       wait_text(test.waits().before_ms, "at most 1 s"), test.waits().kind,
       loss ? fmt::format(", and loses {} records instead of {}", test.after.lost, test.before.lost)
            : "");
+  if (test.before.not_stored > 0 || test.after.not_stored > 0) {
+    out += fmt::format("; {} records are not stored instead of {}", test.after.not_stored,
+                       test.before.not_stored);
+  }
+  if (!test.helps() && !test.after.cause.empty())
+    out += fmt::format("\n{:13}with the fix, {}", "", printable(test.after.cause));
+  return out;
 }
 
 // Topics with the same risks, fix and result share an entry, which shows the one that was hit
@@ -159,7 +168,7 @@ std::string risks_text(const Drill& drill, const Findings& findings) {
     const std::string& worst =
         *std::max_element(topics.begin(), topics.end(), [&](const auto& a, const auto& b) {
           const ClientImpact &x = findings.fixes.at(a).before, &y = findings.fixes.at(b).before;
-          return std::pair(x.lost, x.longest_ms()) < std::pair(y.lost, y.longest_ms());
+          return std::pair(x.missing(), x.longest_ms()) < std::pair(y.missing(), y.longest_ms());
         });
     out += "             " + fix_text(drill, worst, findings.fixes.at(worst)) + '\n';
   }

@@ -20,7 +20,7 @@
 namespace logarium::drill {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms, partitions,
-                                   partition_ms, lost)
+                                   partition_ms, lost, not_stored, cause)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
@@ -143,13 +143,17 @@ void add_waits(const Impact& impact, Measured& out) {
   const Impact::Wait* longest = nullptr;
   for_each_wait(impact, [&](const Impact::Wait& wait, const std::string& topic, auto figure) {
     const std::int64_t ms = wait.total.whole_ms();
-    for (ClientImpact* sum : {&out.all, &out.topics[topic]})
+    for (ClientImpact* sum : {&out.all, &out.topics[topic]}) {
+      if (ms > sum->longest_ms()) sum->cause = causes_of(wait).front();
       sum->*figure = std::max(sum->*figure, ms);
+    }
+    std::int64_t& outage = wait.topic.empty()
+                               ? outages[{wait.group.empty() ? wait.who : wait.group, -1}]
+                               : outages[{topic, wait.partition}];
+    outage = std::max(outage, without_batching(wait).whole_ms());
     if (!wait.topic.empty()) {
       std::int64_t& most = partitions[{topic, wait.partition}];
       most = std::max(most, ms);
-      std::int64_t& outage = outages[{topic, wait.partition}];
-      outage = std::max(outage, without_batching(wait).whole_ms());
     }
     if (longest == nullptr || wait.total > longest->total) longest = &wait;
   });
@@ -221,6 +225,11 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
   out.all.lost = outcome.counts["lost"];
   for (const auto& [name, topic] : layout.topics) {
     if (const std::int64_t lost = outcome.counts["lost in " + name]) out.topics[name].lost = lost;
+  }
+  for (const run::Records::Producer& one : outcome.records.producers) {
+    if (one.stored.unstored == 0) continue;
+    for (ClientImpact* sum : {&out.all, &out.topics[one.sent.topic]})
+      sum->not_stored += one.stored.unstored;
   }
   if (!wanted.trials.empty()) out.trials = trials_of(model, std::move(outcome), wanted.trials);
   return out;

@@ -22,7 +22,10 @@ struct ClientImpact {
   std::int64_t partitions = 0;    // whose writes or reads waited
   std::int64_t partition_ms = 0;  // the longer of both waits, summed over those partitions
   std::int64_t lost = 0;          // acknowledged records
+  std::int64_t not_stored = 0;    // records with acks=0
+  std::string cause;              // the main one of the longest wait
 
+  [[nodiscard]] std::int64_t missing() const { return lost + not_stored; }
   [[nodiscard]] std::int64_t longest_ms() const;
 };
 
@@ -54,7 +57,7 @@ struct Measured {
   std::map<std::string, ClientImpact> topics;
   std::int64_t failed = 0;  // records
   // As ClientImpact::partition_ms, without the time in which clients waited to fill a batch or
-  // fetch.
+  // fetch. The commits of a group or a transactional id count as one partition.
   std::int64_t outage_ms = 0;
   std::string errors;  // why they failed
   // The counts of kMissed and kDisordered that are not 0. They do not fail a run.

@@ -111,13 +111,14 @@ class RiskFinder {
   std::map<std::int64_t, std::int64_t> load_;  // replicas by broker
 };
 
-// The brokers' configs for these topics apply only when Kafka creates them.
+// The brokers' configs for these topics apply only when Kafka creates them. __consumer_offsets has
+// no min.insync.replicas of its own, so that of the brokers applies as to any topic.
 std::string remark_on_fix(const std::string& topic, const Layout::Topic& before,
                           const Layout::Topic& after) {
   if (topic != group::kOffsetsTopic && topic != txn::kStateTopic) return {};
   std::vector<std::string> steps;
   if (after.assignment != before.assignment) steps.emplace_back("reassign the partitions of");
-  if (after.min_insync_replicas != before.min_insync_replicas)
+  if (after.min_insync_replicas != before.min_insync_replicas && topic == txn::kStateTopic)
     steps.emplace_back("set min.insync.replicas on");
   if (steps.empty()) return {};
   return fmt::format("{} {}; the brokers' own configs for it apply only when Kafka creates it",

@@ -182,13 +182,14 @@ struct Partition {
   std::optional<Instant> unreplicated_since;
   std::vector<Period> unreplicated;  // that are over, longer than kStall
   Backlog uncommitted;               // the same records, also while `end` moves
-  Duration longest_replication;      // of one that has left `uncommitted`
+  Period longest_replication;        // of one that has left `uncommitted`
   Offset compacted_below;
   std::map<ReaderId, Reading> readings;
   Latencies end_to_end;  // from sending to the first delivery to each reader
 
-  [[nodiscard]] Duration longest_unreplicated(Instant now) const {
-    return std::max(longest_replication, uncommitted.oldest(now));
+  [[nodiscard]] Period longest_unreplicated(Instant now) const {
+    const bool longer = uncommitted.oldest(now) > longest_replication.length();
+    return longer ? Period{uncommitted.since(), now} : longest_replication;
   }
 };
 

@@ -17,27 +17,45 @@ std::size_t bin_of(std::uint64_t microseconds) {
   return static_cast<std::size_t>(shift) * kParts + (microseconds >> shift);
 }
 
-// The greatest that goes into the bin.
-std::uint64_t top_of(std::size_t bin) {
-  if (bin < 2 * kParts) return bin;
-  const std::size_t shift = bin / kParts - 1;
-  return ((bin % kParts + kParts + 1) << shift) - 1;
+// A bin is 2 to the power of this wide.
+int width_bits(std::size_t bin) {
+  return bin < 2 * kParts ? 0 : static_cast<int>(bin / kParts) - 1;
+}
+
+// The trailing bits of a place within the bin that are not kept.
+int dropped_bits(std::size_t bin) { return std::max(width_bits(bin) - 16, 0); }
+
+std::uint64_t bottom_of(std::size_t bin) {
+  return bin < 2 * kParts ? bin : (bin % kParts + kParts) << width_bits(bin);
+}
+
+Duration least_in(std::size_t bin, std::uint64_t place) {
+  return microseconds(static_cast<std::int64_t>(bottom_of(bin) + (place << dropped_bits(bin))));
+}
+
+Duration most_in(std::size_t bin, std::uint64_t place) {
+  return least_in(bin, place + 1) - microseconds(1);
 }
 
 }  // namespace
 
 void Latencies::add(Duration took, std::uint32_t times) {
-  const std::size_t bin =
-      bin_of(static_cast<std::uint64_t>(std::max<std::int64_t>(took.ns, 0)) / 1'000);
-  if (bin >= bins_.size()) bins_.resize(bin + 1);
-  bins_[bin] += times;
+  const std::uint64_t us = static_cast<std::uint64_t>(std::max<std::int64_t>(took.ns, 0)) / 1'000;
+  const std::size_t index = bin_of(us);
+  if (index >= bins_.size()) bins_.resize(index + 1);
+  const auto place = static_cast<std::uint16_t>((us - bottom_of(index)) >> dropped_bits(index));
+  Bin& bin = bins_[index];
+  bin = {bin.count + times, std::min(bin.least, place), std::max(bin.most, place)};
   count_ += times;
   longest_ = std::max(longest_, took);
 }
 
 void Latencies::add(const Latencies& other) {
   bins_.resize(std::max(bins_.size(), other.bins_.size()));
-  for (std::size_t bin = 0; bin < other.bins_.size(); ++bin) bins_[bin] += other.bins_[bin];
+  for (std::size_t i = 0; i < other.bins_.size(); ++i) {
+    const Bin &a = bins_[i], &b = other.bins_[i];
+    bins_[i] = {a.count + b.count, std::min(a.least, b.least), std::max(a.most, b.most)};
+  }
   count_ += other.count_;
   longest_ = std::max(longest_, other.longest_);
 }
@@ -46,25 +64,35 @@ Latencies Latencies::since(const Latencies& earlier) const {
   ENSURE(earlier.count_ <= count_);
   ENSURE(earlier.bins_.size() <= bins_.size());
   Latencies out = *this;
-  for (std::size_t bin = 0; bin < earlier.bins_.size(); ++bin) out.bins_[bin] -= earlier.bins_[bin];
+  for (std::size_t i = 0; i < earlier.bins_.size(); ++i)
+    out.bins_[i].count -= earlier.bins_[i].count;
   out.count_ -= earlier.count_;
-  while (!out.bins_.empty() && out.bins_.back() == 0) out.bins_.pop_back();
-  const auto top = out.bins_.empty() ? 0 : static_cast<std::int64_t>(top_of(out.bins_.size() - 1));
-  out.longest_ = std::min(longest_, microseconds(top));
+  while (!out.bins_.empty() && out.bins_.back().count == 0) out.bins_.pop_back();
+  out.longest_ = out.percentile(100);
   return out;
 }
 
-Duration Latencies::percentile(int percent) const {
+// REQUIRES: it is not empty.
+std::size_t Latencies::bin_at(int percent) const {
   ENSURE(percent >= 0 && percent <= 100);
   const std::uint64_t wanted = (count_ * static_cast<std::uint64_t>(percent) + 99) / 100;
-  std::uint64_t seen = 0;
-  for (std::size_t bin = 0; bin < bins_.size(); ++bin) {
-    seen += bins_[bin];
-    if (seen >= wanted && seen > 0) {
-      return std::min(longest_, microseconds(static_cast<std::int64_t>(top_of(bin))));
-    }
-  }
-  return {};
+  std::size_t bin = 0;
+  for (std::uint64_t seen = bins_[0].count; seen < wanted || seen == 0;)
+    seen += bins_.at(++bin).count;
+  return bin;
+}
+
+Duration Latencies::percentile(int percent) const {
+  if (count_ == 0) return {};
+  const std::size_t bin = bin_at(percent);
+  const Duration most = most_in(bin, bins_[bin].most);
+  return longest_ - most < microseconds(1) ? longest_ : most;
+}
+
+Duration Latencies::percentile_at_least(int percent) const {
+  if (count_ == 0) return {};
+  const std::size_t bin = bin_at(percent);
+  return least_in(bin, bins_[bin].least);
 }
 
 }  // namespace logarium::history

@@ -1,7 +1,8 @@
 #pragma once
-// Latencies: how long many things took, in little room: shares of them within 3 %, the longest
-// exactly.
+// Latencies: a histogram with logarithmic bins that are 3 % wide. Each bin keeps its least and
+// greatest value.
 
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
@@ -19,10 +20,18 @@ class Latencies {
   [[nodiscard]] std::uint64_t count() const { return count_; }
   // That many of a hundred took no longer, up to 3 % too much; 0 without any. REQUIRES: 0 to 100.
   [[nodiscard]] Duration percentile(int percent) const;
+  // The exact percentile is not below this.
+  [[nodiscard]] Duration percentile_at_least(int percent) const;
   [[nodiscard]] Duration longest() const { return longest_; }
 
  private:
-  std::vector<std::uint32_t> bins_;  // by logarithms; as many as were needed
+  struct Bin {
+    std::uint32_t count = 0;
+    std::uint16_t least = UINT16_MAX, most = 0;  // the leading bits of the place within the bin
+  };
+  [[nodiscard]] std::size_t bin_at(int percent) const;
+
+  std::vector<Bin> bins_;  // by logarithms; as many as were needed
   std::uint64_t count_ = 0;
   Duration longest_;
 };

@@ -120,9 +120,15 @@ std::string_view without_members(Facts& facts, const std::string& id, GroupFacts
   if (empty && !group.rebalancing) return "groups without members";
   // No member has a partition during a rebalance.
   if (group.topics.empty()) group.topics = group.committed;
-  std::erase_if(group.topics, [&facts](const std::string& topic) {
+  const auto is_missing = [&facts](const std::string& topic) {
     return metadata::is_internal(topic) || !facts.topics.contains(topic);
-  });
+  };
+  for (const std::string& topic : group.topics) {
+    if (is_missing(topic) && !std::ranges::all_of(group.topics, is_missing))
+      facts.notes.add(Notes::Kind::kLeftOut, "subscriptions to topics that were not imported",
+                      fmt::format("{} of {}", topic, id));
+  }
+  std::erase_if(group.topics, is_missing);
   if (group.topics.empty()) return "groups that are not known to read an imported topic";
   if (empty) {
     group.member_count = 2;
@@ -143,6 +149,10 @@ void add_groups(Facts& facts, std::set<std::string>& names, std::vector<scenario
       notes.add(Notes::Kind::kLeftOut, "client properties of groups that do not exist", id);
   }
   for (auto& [id, group] : facts.groups) {
+    if (group.coordinator && !facts.brokers.contains(*group.coordinator)) {
+      notes.add(Notes::Kind::kLeftOut, "brokers that are only named as a group's coordinator",
+                std::to_string(*group.coordinator));
+    }
     if (const std::string_view why = without_members(facts, id, group); !why.empty()) {
       notes.add(Notes::Kind::kLeftOut, std::string(why), id);
       continue;

@@ -44,6 +44,7 @@ struct GroupFacts {
   std::size_t member_count = 0;     // where only their number is known
   Properties config;                // what its members' protocol shows
   bool is_static = false;
+  std::optional<BrokerId> coordinator = {};
   std::map<std::string, std::string> owners = {};  // members, by "topic partition"
 };
 

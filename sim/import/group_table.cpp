@@ -212,6 +212,7 @@ bool GroupTable::take_state(const Words& words) {
   if (id - words.begin() < 2 || words.end() - id < 3 || !members) return false;
   GroupFacts& facts = group(words, static_cast<std::size_t>(id - words.begin()) - 1);
   facts.member_count = static_cast<std::size_t>(*members);
+  facts.coordinator = to_index(id->substr(1, id->size() - 2));
   const std::string assignor(id[1]);
   // Both protocols have "range"; it is the classic one's default.
   if (assignor != "-" && assignor != "range" && assignor == lower_case(assignor)) {

@@ -37,7 +37,12 @@ Result<> set_racks(Facts& facts, const std::vector<std::string>& racks) {
       }
       if (!facts.brokers.contains(*id))
         facts.notes.add(Notes::Kind::kAssumed, "brokers that only --rack names", std::string(word));
-      facts.brokers[*id].rack = name;
+      std::string& rack = facts.brokers[*id].rack;
+      if (!rack.empty() && rack != name) {
+        facts.notes.add(Notes::Kind::kMapped, "--rack replaces the broker.rack of brokers",
+                        std::string(word));
+      }
+      rack = name;
     }
   }
   return Ok{};

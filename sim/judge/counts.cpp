@@ -33,13 +33,6 @@ std::int64_t whole_seconds(Duration time) {
   return time.ns / kSecond + (time.ns % kSecond > 0 ? 1 : 0);
 }
 
-void add_latency(Counter::Counts& out, std::string_view kind, const history::Latencies& all) {
-  const Impact::Latency latency = Impact::Latency::of(all);
-  out[fmt::format("median {} latency", kind)] = latency.p50.whole_ms();
-  out[fmt::format("p99 {} latency", kind)] = latency.p99.whole_ms();
-  out[fmt::format("longest {} latency", kind)] = latency.max.whole_ms();
-}
-
 // A run does not wait for a topic without running subscribers. Its records wait until the deadline.
 Duration lag_drain_time(const Run& run) {
   const std::optional<Instant> healed = run.driver().healed_at();
@@ -114,7 +107,6 @@ std::string Counter::topic_of(Uuid id) const {
 }
 
 void Counter::add_writes(const Filter& filter, Counts& out) const {
-  history::Latencies latencies;
   for (const Records::Producer& one : outcome_.records.producers) {
     if (!has_topic(filter, one.sent.topic) || !has_client(filter, one.sent.client)) continue;
     out["acked"] += one.sent.acked;
@@ -128,9 +120,7 @@ void Counter::add_writes(const Filter& filter, Counts& out) const {
     out["stored twice"] += one.stored.stored_twice;
     out["possibly stored twice"] += one.stored.possibly_stored_twice;
     out["reordered"] += one.stored.reordered;
-    latencies.add(one.sent.latency);
   }
-  add_latency(out, "write", latencies);
 }
 
 // Coordinators and controllers acknowledge records, too, which no client's history has.
@@ -240,12 +230,11 @@ void Counter::add_waits(const Filter& filter, Counts& out) const {
 
 // Internal topics are left out: 50 partitions of one follow every broker.
 void Counter::add_partitions(const Filter& filter, Counts& out) const {
-  history::Latencies end_to_end;
   Duration unread, unreplicated;
   for (const auto& [ref, partition] : run_.history().partitions()) {
     if (!has_topic(filter, partition.topic)) continue;
-    end_to_end.add(partition.end_to_end);
-    unreplicated = std::max(unreplicated, partition.longest_unreplicated(run_.world().now()));
+    unreplicated =
+        std::max(unreplicated, partition.longest_unreplicated(run_.world().now()).length());
     for (const auto& [id, reading] : partition.readings) {
       if (!has_reader(filter, run_.history().readers()[id])) continue;
       for (const auto& [client, records] : reading.consumed) {
@@ -259,7 +248,6 @@ void Counter::add_partitions(const Filter& filter, Counts& out) const {
   }
   out["longest unreplicated"] = unreplicated.whole_ms();
   out["longest unread"] = unread.whole_ms();
-  add_latency(out, "end-to-end", end_to_end);
   for (const checkers::PartitionState& partition : run_.suite().state().partitions()) {
     const std::string& topic = partition.promise.name;
     if (filter.topic.empty() ? metadata::is_internal(topic) : filter.topic != topic) continue;
@@ -367,6 +355,7 @@ void Counter::add_cluster(Counts& out) const {
 Counter::Counts Counter::within(const Filter& filter) const {
   Counts out;
   add_writes(filter, out);
+  add_latencies(filter, out);
   add_losses(filter, out);
   add_reads(filter, out);
   add_values(filter, out);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -28,6 +29,8 @@ class Counter {
   [[nodiscard]] Duration time_of(const scenario::CountName& name) const;
   // By how much the count may be higher, because the wire leaves records in doubt.
   [[nodiscard]] std::int64_t margin_of(const scenario::CountName& name) const;
+  // A median or p99 latency may be as low as this, in ms. Empty for other counts.
+  [[nodiscard]] std::optional<std::int64_t> least_of(const scenario::CountName& name) const;
   // What the name narrows its count to that the run has never had, in a sentence; else empty.
   [[nodiscard]] std::string unknown_in(const scenario::CountName& name) const;
   // The kind of client that the count is about, if the run has none within the name; else empty.
@@ -57,6 +60,9 @@ class Counter {
   [[nodiscard]] std::string_view missing_measure(const Filter& filter) const;
   [[nodiscard]] bool any_group(const Filter& filter) const;
   [[nodiscard]] bool any_transactional(const Filter& filter) const;
+  [[nodiscard]] history::Latencies write_latencies(const Filter& filter) const;
+  [[nodiscard]] history::Latencies end_to_end_latencies(const Filter& filter) const;
+  void add_latencies(const Filter& filter, Counts& out) const;
   void add_writes(const Filter& filter, Counts& out) const;
   void add_losses(const Filter& filter, Counts& out) const;
   void add_reads(const Filter& filter, Counts& out) const;

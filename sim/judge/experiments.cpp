@@ -21,16 +21,20 @@ namespace {
 struct WaitList {
   std::vector<Impact::Wait> Impact::*waits;
   std::string_view subject;
+  // Of a list with the one slowest record: whether the report shows it.
+  bool (Impact::*shown)() const = nullptr;
 };
-constexpr std::array<WaitList, 8> kWaitLists = {
+constexpr std::array<WaitList, 9> kWaitLists = {
     {{&Impact::unwritable, "writes to {partition}"},
      {&Impact::unreadable, "reads of {partition} by {who}"},
      {&Impact::uncommitted, "transactions of {who}"},
      {&Impact::unacknowledged, "writes of {who} to {partition}"},
      {&Impact::offset_commits, "offset commits of {who}"},
      {&Impact::unreplicated, "new records of {partition}"},
-     {&Impact::longest_write, "the longest writes"},
-     {&Impact::longest_read, "the oldest unread records"}}};
+     {&Impact::longest_write, "the longest writes", &Impact::has_slow_write},
+     {&Impact::longest_replication, "the oldest uncommitted records",
+      &Impact::has_slow_replication},
+     {&Impact::longest_read, "the oldest unread records", &Impact::has_slow_read}}};
 
 // The wait in which a setting had its greatest part.
 struct Claim {
@@ -232,6 +236,8 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
     const std::vector<Impact::Wait>& any = after.impact.longest_write;
     out.after = any.empty() ? after.impact.writes.max : any.front().total;
   }
+  if (claim.list->waits == &Impact::longest_replication)
+    out.after = milliseconds(after.counts.at("longest unreplicated"));
   if (claim.list->waits == &Impact::longest_read) out.after = after.impact.longest_unread;
   // Any change moves some random choices, and with them a backoff or two.
   const Duration noise = std::min(milliseconds(500), claim.reason->lasted / 4);
@@ -253,15 +259,12 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
   for (const WaitList& list : kWaitLists) {
     for (const Impact::Wait& wait : outcome.impact.*list.waits) {
       if (list.waits == &Impact::unacknowledged && !wait.stuck() && !wait.lingers()) continue;
-      const bool one_write = list.waits == &Impact::longest_write;
-      const bool one_read = list.waits == &Impact::longest_read;
-      if (one_write && !outcome.impact.has_slow_write()) continue;
-      if (one_read && !outcome.impact.has_slow_read()) continue;
+      if (list.shown != nullptr && !(outcome.impact.*list.shown)()) continue;
       for (const Impact::Reason& reason : wait.reasons) {
         if (reason.cause.advice.setting.empty()) continue;
         Claim& claim = claims[reason.cause.advice.setting];
         if (claim.reason == nullptr ||
-            (!one_write && !one_read && reason.lasted > claim.reason->lasted))
+            (list.shown == nullptr && reason.lasted > claim.reason->lasted))
           claim = {&list, &wait, &reason};
       }
     }

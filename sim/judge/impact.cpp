@@ -75,8 +75,7 @@ class ImpactFinder {
       out_.unfetched.push_back({reader.clients.front(), reader.group, of.second, time});
     }
     add_commits();
-    add_longest_write();
-    add_longest_read();
+    add_longest();
     for (auto* list : {&out_.unwritable, &out_.unacknowledged, &out_.unreadable, &out_.uncommitted,
                        &out_.offset_commits, &out_.unreplicated}) {
       std::stable_sort(list->begin(), list->end(),
@@ -300,46 +299,49 @@ class ImpactFinder {
     keep(std::move(all), out_.unwritable);
   }
 
-  void add_longest_write() {
-    std::optional<std::pair<Party, Period>> longest;
-    for (const auto& [ref, partition] : run_.history().partitions()) {
-      for (const auto& [writer, waiter] : partition.waiters) {
-        const Period& one = waiter.longest_success();
-        if (one.length() > (longest ? longest->second.length() : kStall) &&
-            evidence_.covers(partition.topic))
-          longest = {{PartyKind::kWriter, writer, ref}, one};
+  // Of the records that waited for one step, the one that waited longest, if more than kStall.
+  struct Slowest {
+    Party party;
+    Period period;
+    void offer(const Party& other, const Period& one) {
+      if (one.length() > std::max(period.length(), kStall)) *this = {other, one};
+    }
+  };
+
+  void add_longest() {
+    const history::History& history = run_.history();
+    Slowest write, replication, read;
+    for (const auto& [ref, partition] : history.partitions()) {
+      if (!evidence_.covers(partition.topic)) continue;
+      for (const auto& [writer, waiter] : partition.waiters)
+        write.offer({PartyKind::kWriter, writer, ref}, waiter.longest_success());
+      replication.offer({PartyKind::kReplication, 0, ref}, partition.longest_unreplicated(now_));
+      for (const auto& [reader, reading] : partition.readings) {
+        if (!evidence_.lab) read.offer({PartyKind::kBacklog, reader, ref}, reading.longest_wait);
       }
     }
-    if (!longest) return;
-    const auto& [party, period] = *longest;
-    const history::ClientId client = run_.history().writers()[party.id].client;
-    Impact::Wait wait = wait_in(party.partition, client_name(run_, client), client);
-    add_period(wait, party, period);
-    keep(as_latency(std::move(wait)), out_.longest_write);
+    if (write.period.length() > kStall) {
+      const history::ClientId client = history.writers()[write.party.id].client;
+      out_.longest_write = {latency_of(write, client_name(run_, client), client)};
+    }
+    if (replication.period.length() > kStall)
+      out_.longest_replication = {latency_of(replication, "", 0)};
+    if (read.period.length() > kStall)
+      out_.longest_read = {latency_of(read, history.readers()[read.party.id].name, read.party.id)};
   }
 
-  // A timeout that did not end a wait does not decide a latency.
-  static Impact::Wait as_latency(Impact::Wait wait) {
+  [[nodiscard]] Impact::Wait latency_of(const Slowest& one, std::string who,
+                                        std::uint32_t id) const {
+    Impact::Wait wait = wait_in(one.party.partition, std::move(who), id);
+    const PartyKind kind =
+        one.party.kind == PartyKind::kBacklog ? PartyKind::kReader : one.party.kind;
+    add_stretch(wait, phases_of(one.party, one.period), kind, false);
+    sort_longest_first(wait.reasons);
+    // A timeout that did not end a wait does not decide a latency.
     for (Impact::Reason& reason : wait.reasons) {
       if (row_of(reason.cause.why).time != WhyRow::Time::kAdds) reason.cause.advice = {};
     }
     return wait;
-  }
-
-  void add_longest_read() {
-    if (evidence_.lab) return;
-    std::optional<std::pair<Party, Period>> longest;
-    for (const auto& [ref, partition] : run_.history().partitions()) {
-      for (const auto& [reader, reading] : partition.readings) {
-        if (reading.longest_wait.length() > (longest ? longest->second.length() : kStall))
-          longest = {{PartyKind::kBacklog, reader, ref}, reading.longest_wait};
-      }
-    }
-    if (!longest) return;
-    const auto& [party, period] = *longest;
-    Impact::Wait wait = wait_in(party.partition, run_.history().readers()[party.id].name, party.id);
-    add_stretch(wait, phases_of(party, period), PartyKind::kReader, false);
-    keep(as_latency(std::move(wait)), out_.longest_read);
   }
 
   // The time in which the reader would not have taken a record is no part of a stall.
@@ -461,8 +463,15 @@ bool Impact::has_slow_read() const {
   if (longest_read.empty()) return false;
   const Wait& wait = longest_read.front();
   const auto is_part = [&wait](const Wait& stall) { return stall.total * 2 >= wait.total; };
-  return row_of(wait.reasons.front().cause.why).time != WhyRow::Time::kNoWait &&
+  const Why why = wait.reasons.front().cause.why;
+  return (why == Why::kBusy || row_of(why).time != WhyRow::Time::kNoWait) &&
          std::ranges::none_of(unreadable, is_part);
+}
+
+bool Impact::has_slow_replication() const {
+  return !longest_replication.empty() &&
+         (unreplicated.empty() ||
+          longest_replication.front().total > unreplicated.front().total + kStall);
 }
 
 Impact::Latency Impact::Latency::of(const history::Latencies& latencies) {

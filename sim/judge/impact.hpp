@@ -75,8 +75,10 @@ struct Impact {
   std::vector<Wait> offset_commits;  // by member of a group
   std::vector<Wait> unreplicated;    // by partition that has readers; only with acks=0 or 1
   std::vector<Wait> longest_write;   // one, if a record took more than a second
-  std::vector<Wait>
-      longest_read;  // the same for a committed record until it was read; not in a lab
+  // The same for a record with acks=0 or 1 until it was committed.
+  std::vector<Wait> longest_replication;
+  // The same for a committed record until it was read; not in a lab.
+  std::vector<Wait> longest_read;
   Latency writes, end_to_end;
   // The longest that a committed record waited to be read, for whatever reason; by topic and
   // reader.
@@ -86,8 +88,10 @@ struct Impact {
 
   // Whether `longest_write` is far longer than any producer's time without acknowledgements.
   [[nodiscard]] bool has_slow_write() const;
-  // The same for `longest_read` and stalls, unless the application itself was too slow.
+  // The same for `longest_read` and stalls, unless no consumer was ready to read.
   [[nodiscard]] bool has_slow_read() const;
+  // The same for `longest_replication` and a high watermark that stood still.
+  [[nodiscard]] bool has_slow_replication() const;
 };
 
 [[nodiscard]] Impact impact_of(const Run& run, const Evidence& evidence);

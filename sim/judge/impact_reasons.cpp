@@ -27,6 +27,8 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
     return reason.lasted >= kStall || reason.lasted * 2 >= wait;
   }
+  // Each attempt costs a timeout.
+  if (why == Why::kStaleConnect) return reason.lasted * 2 >= milliseconds(advice.value);
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
                          reason.cause.why == Why::kLatePolls ||
                          advice.setting == "transaction.max.timeout.ms";

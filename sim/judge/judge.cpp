@@ -132,6 +132,23 @@ bool is_read_wait(std::string_view count) {
   return count == "longest unread" || count.ends_with("without reads");
 }
 
+// Why the count cannot tell whether the limit holds: it is from a sample, or a percentile whose bin
+// has the limit in it.
+std::optional<Reason> doubt_of(const Outcome& outcome, const Run& run, const Counter& counter,
+                               const std::string& name, Bound bound, std::int64_t limit) {
+  if (auto doubt = sampling_doubt(outcome, run.plan().model, name, bound, limit)) return doubt;
+  const std::int64_t seen = outcome.counts.at(name);
+  const std::int64_t least =
+      counter.least_of(scenario::parse_count_name(name).value()).value_or(seen);
+  const bool at_most = bound == Bound::kAtMost;
+  if (at_most ? seen <= limit || least > limit : seen < limit || least >= limit)
+    return std::nullopt;
+  return Reason{
+      fmt::format("cannot decide \"at {} {}\"", at_most ? "most" : "least",
+                  scenario::count_text(name, limit)),
+      fmt::format("it is between {} and {}", amount_text(name, least), amount_text(name, seen))};
+}
+
 // What the scenario wants to have happened and did not, and the expectations that cannot be
 // decided.
 std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& counter) {
@@ -139,7 +156,7 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
   const scenario::Expect& expect = run.plan().model.expect;
   for (const auto& [name, least] : expect.at_least) {
     if (!outcome.unavailable.empty() && is_traffic(name)) continue;
-    if (auto doubt = sampling_doubt(outcome, run.plan().model, name, Bound::kAtLeast, least)) {
+    if (auto doubt = doubt_of(outcome, run, counter, name, Bound::kAtLeast, least)) {
       out.push_back(*std::move(doubt));
     } else if (const std::int64_t seen = outcome.counts.at(name); seen < least) {
       out.push_back({fmt::format("expected at least {}, saw {}", scenario::count_text(name, least),
@@ -170,7 +187,7 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
         out.push_back(why);
       }
     }
-    if (auto doubt = sampling_doubt(outcome, run.plan().model, name, Bound::kAtMost, most)) {
+    if (auto doubt = doubt_of(outcome, run, counter, name, Bound::kAtMost, most)) {
       out.push_back(*std::move(doubt));
     }
     if (seen > most || seen + margin <= most) continue;
@@ -203,8 +220,7 @@ Excess too_much(const Outcome& outcome, const Run& run, const Counter& counter) 
   const bool converged = run.unrest().empty();
   for (const auto& [name, most] : run.plan().model.expect.at_most) {
     const std::int64_t seen = outcome.counts.at(name);
-    if (seen <= most || sampling_doubt(outcome, run.plan().model, name, Bound::kAtMost, most))
-      continue;
+    if (seen <= most || doubt_of(outcome, run, counter, name, Bound::kAtMost, most)) continue;
     const Count& count = *scenario::parse_count_name(name).value().count;
     const bool may_fall =
         count.has(Count::kMayFall) || (outcome.lab && count.has(Count::kMayFallInLab));

@@ -61,17 +61,6 @@ void add_unstored_sends(Outcome& outcome) {
       unstored, unstored == 1 ? "is" : "are"));
 }
 
-// Client impact shows only the time in which the high watermark stands still.
-void add_slow_replication(Outcome& outcome) {
-  const Duration longest = milliseconds(outcome.counts.at("longest unreplicated"));
-  const Duration shown = seconds(outcome.counts.at("seconds without replication"));
-  if (longest <= shown + history::kStall) return;
-  outcome.remarks.push_back(
-      fmt::format("records with acks=0 or 1 stayed above the high watermark for up to {} s, where "
-                  "no consumer gets them (\"longest unreplicated\")",
-                  in_seconds(longest, 1)));
-}
-
 // A real producer shows its records only when it sends them.
 void add_unseen_sends(Outcome& outcome, const scenario::Expect& expect) {
   const std::vector<Impact::Wait>& waits = outcome.impact.unacknowledged;
@@ -189,7 +178,6 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   if (std::string failed = failed_sends(outcome); !failed.empty())
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
-  add_slow_replication(outcome);
   if (const Duration stall = unseen_read_stall(outcome); stall > outcome.impact.longest_unread) {
     outcome.remarks.push_back(
         fmt::format("the exact run may have read stalls of up to {} s that this sample lacks: a "

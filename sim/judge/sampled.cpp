@@ -93,7 +93,7 @@ Duration unseen_read_stall(const Outcome& outcome) {
     for (const Impact::Reason& reason : wait.reasons) {
       const Why why = reason.cause.why;
       if (why == Why::kSilentBroker || why == Why::kPartitioned || why == Why::kDeadConnection ||
-          why == Why::kRetransmission)
+          why == Why::kRetransmission || why == Why::kStaleConnect)
         unanswered = unanswered + reason.lasted;
       if (why == Why::kLeaderDown) down = down + reason.lasted;
     }

@@ -295,6 +295,10 @@ Cause Blame::follow(const Request& request) const {
     } else if (!outlasts && loses_session(*broker)) {
       stuck->advice = session_timeout();
     }
+    if (!leads && partition != nullptr && stuck->why == Why::kSilentBroker &&
+        blocker.kind == BlockerKind::kConnection && blocker.connects_again &&
+        !reaches_any(request.client))
+      stuck->why = Why::kStaleConnect;
     return *stuck;
   }
   if (auto cause = locked_out(request, broker)) return *cause;
@@ -326,6 +330,12 @@ std::optional<Cause> Blame::unanswered_metadata(const Request& request,
                             request.config->request_timeout_ms, 2000);
   }
   return cause;
+}
+
+bool Blame::reaches_any(NodeIndex client) const {
+  return std::ranges::any_of(scene_.driver.roster().brokers, [&](NodeIndex one) {
+    return scene_.world.connected(client, one) && !silent(client, one);
+  });
 }
 
 // A client that reaches no broker cannot learn their new addresses until it bootstraps again.

@@ -113,6 +113,8 @@ class Blame {
   // Unknown unless the producer keeps new records waiting for memory.
   [[nodiscard]] Cause of_buffer(NodeIndex producer) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
+  // Why records with acks=0 or 1 stay above a high watermark that may be moving.
+  [[nodiscard]] Cause of_replication(PartitionRef ref) const;
   // Why a simulated reader stays behind. `cause` is that of of_read().
   [[nodiscard]] Cause of_backlog(history::ReaderId reader, PartitionRef ref,
                                  const Cause& cause) const;
@@ -165,12 +167,17 @@ class Blame {
   [[nodiscard]] Advice session_timeout() const;
   [[nodiscard]] bool is_forgotten(const PartitionState& partition) const;
   [[nodiscard]] bool runs(NodeIndex node) const;
+  [[nodiscard]] bool reaches_any(NodeIndex client) const;
   [[nodiscard]] world::Obstacle obstacle(NodeIndex from, NodeIndex to) const;
   [[nodiscard]] bool loses_session(NodeIndex broker) const;
   [[nodiscard]] std::optional<NodeIndex> leader_of(const PartitionState& partition) const;
   [[nodiscard]] const BrokerConfig& brokers() const;
   // Null for a real client, and for one that does not run.
   [[nodiscard]] const client::ClientNode* library(NodeIndex client) const;
+
+  // blame_throughput.cpp
+  [[nodiscard]] std::optional<Cause> write_limit(history::WriterId writer,
+                                                 const PartitionState& partition) const;
 
   // blame_security.cpp
   [[nodiscard]] std::optional<Cause> handshake(NodeIndex client, NodeIndex server) const;
@@ -182,6 +189,8 @@ class Blame {
   [[nodiscard]] Cause of_offset_commit(NodeIndex member, const std::string& group) const;
   [[nodiscard]] Cause of_consumer(history::ReaderId reader, NodeIndex client,
                                   const PartitionState& partition) const;
+  [[nodiscard]] std::optional<NodeIndex> owner_of(const history::Reader& reader,
+                                                  PartitionRef ref) const;
   [[nodiscard]] Cause of_assigned(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] Cause of_fetch(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] std::optional<Cause> refused(NodeIndex client) const;
@@ -196,6 +205,7 @@ class Blame {
   [[nodiscard]] static Cause in_step(Cause cause, Cause::Step step);
 
   // blame_groups.cpp
+  [[nodiscard]] std::optional<Cause> cut_off(const history::Reader& reader, NodeIndex member) const;
   [[nodiscard]] Cause of_group(const history::Reader& reader,
                                const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> of_member(const history::Reader& reader,

@@ -43,17 +43,6 @@ bool is_muted(const world::World& world, std::optional<NodeIndex> broker,
   return server != nullptr && server->queued_writes(config.client.client_id) == rpc::Queue::kMuted;
 }
 
-// What limits a producer whose requests all succeed.
-Cause of_throughput(const world::World& world, NodeIndex client, std::optional<NodeIndex> leader,
-                    const ProducerConfig& config) {
-  if (leader && world.saturated(client, *leader)) return {Why::kBandwidth, leader};
-  const bool answered = config.acks_number() != 0;
-  const std::int64_t bytes = answered ? config.batch_size : config.send_buffer_bytes;
-  const Advice advice{answered ? "batch.size" : "send.buffer.bytes", Advice::Scope::kClient, bytes,
-                      8 * bytes};
-  return {answered ? Why::kRoundTrips : Why::kSendBuffer, leader, bytes > 0 ? advice : Advice{}};
-}
-
 }  // namespace
 
 Cause Blame::in_step(Cause cause, Cause::Step step) {
@@ -250,16 +239,8 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
       cause.via && cause.step == Cause::Step::kRecords ? scene_.state.find(*cause.via) : nullptr;
   if (other != nullptr && other->leader != partition->leader && library(client)->buffer_is_full())
     return unserved(*partition, false).value_or(of_buffer(client));
-  const client::ClientNode* node = library(client);
-  const auto& waiters = history_.partitions().at(ref).waiters;
-  // Its batches are acknowledged one after another, and yet its oldest record is old.
-  const bool flows = waiters.contains(id) &&
-                     scene_.world.now() - waiters.at(id).last_success() < history::kStall / 2;
-  if (cause.why == Why::kUnknown && flows && node != nullptr &&
-      scene_.world.now() - waiters.at(id).last_succeeded_since() > history::kStall) {
-    return of_throughput(scene_.world, client, leader_of(*partition),
-                         *node->setup()->producer_config());
-  }
+  if (auto limit = cause.why == Why::kUnknown ? write_limit(id, *partition) : std::nullopt)
+    return *limit;
   // The producer refused the record itself, or has given its batch up already.
   const bool gave_up =
       (cause.why == Why::kUnknown || cause.why == Why::kLinger) && writer.last_error != 0;
@@ -402,43 +383,29 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
              : cause;
 }
 
+std::optional<NodeIndex> Blame::owner_of(const history::Reader& reader, PartitionRef ref) const {
+  if (!reader.joins) return NodeIndex(reader.clients.front());
+  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
+  const checkers::GroupPartition* shared = group == nullptr ? nullptr : group->find(ref);
+  if (shared == nullptr || shared->owners.empty()) return std::nullopt;
+  return shared->owners.back().node;
+}
+
 Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   const history::Reader& reader = history_.readers()[id];
   const PartitionState& partition = *scene_.state.find(ref);
-  if (!reader.joins) return of_consumer(id, NodeIndex(reader.clients.front()), partition);
-  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
-  const checkers::GroupPartition* shared = group == nullptr ? nullptr : group->find(ref);
-  const Cause cause = shared == nullptr || shared->owners.empty()
-                          ? of_group(reader, partition)
-                          : of_consumer(id, shared->owners.back().node, partition);
+  const std::optional<NodeIndex> owner = owner_of(reader, ref);
+  Cause cause = owner ? of_consumer(id, *owner, partition) : of_group(reader, partition);
+  if (!reader.joins) return cause;
+  if (owner && cause.why == Why::kPartitioned && cause.advice.setting.empty() &&
+      cut_off(reader, *owner))
+    cause.advice = member_timeout(reader, *owner);
   // The rebalances, and the work on the same records once more, follow from the late polls.
   const history::Reader::LatePolls& late = reader.late_polls;
   const bool follows = cause.why == Why::kBusy || cause.why == Why::kRebalance ||
                        cause.why == Why::kNoOwner || cause.why == Why::kInitialDelay ||
                        cause.why == Why::kSlowMember;
   return late.lately && follows ? of_late_polls(late) : cause;
-}
-
-// A broker holds no fetch while it has records, so the reader waits for one on its way.
-Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cause) const {
-  if (cause.why != Why::kFetchWait || !cause.advice.setting.empty() || !cause.node) return cause;
-  const history::Reader& reader = history_.readers()[id];
-  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
-  const checkers::GroupPartition* shared = group == nullptr ? nullptr : group->find(ref);
-  const NodeIndex client = reader.joins && shared != nullptr && !shared->owners.empty()
-                               ? shared->owners.back().node
-                               : NodeIndex(reader.clients.front());
-  const ConsumerConfig* config = consumer_config(client);
-  const bool flows = scene_.world.now() - *history_.reading(id, ref)->waiting < history::kStall / 2;
-  if (config == nullptr || !flows) return cause;
-  if (scene_.world.saturated(*cause.node, client)) return {Why::kBandwidth, cause.node};
-  const bool whole = config->fetch_max_bytes < config->max_partition_fetch_bytes;
-  const std::int64_t bytes = scene_.driver.plan().model.sample *
-                             (whole ? config->fetch_max_bytes : config->max_partition_fetch_bytes);
-  return {Why::kFetchSize,
-          cause.node,
-          {whole ? "fetch.max.bytes" : "max.partition.fetch.bytes", Advice::Scope::kClient, bytes,
-           std::max<std::int64_t>(8 * bytes, 1 << 20)}};
 }
 
 Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,

@@ -132,6 +132,15 @@ bool Blame::holds_place(const history::Reader& reader, NodeIndex member) const {
   });
 }
 
+// Whether a network partition separates the member from its coordinator.
+std::optional<Cause> Blame::cut_off(const history::Reader& reader, NodeIndex member) const {
+  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
+  if (group == nullptr || !group->coordinator) return std::nullopt;
+  const std::optional<Cause> cause = silent(member, *group->coordinator);
+  if (!cause || cause->why != Why::kPartitioned) return std::nullopt;
+  return in_step(*cause, Cause::Step::kJoin);
+}
+
 // What keeps one member from taking part in its group.
 std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex member) const {
   const auto [known, fresh] = members_.try_emplace({reader.name, member});
@@ -140,10 +149,17 @@ std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex m
 }
 
 std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex member) const {
-  if (holds_place(reader, member))
+  if (holds_place(reader, member)) {
+    constexpr ErrorCode kUnreleased = ErrorCode::kUnreleasedInstanceId;
+    const auto* next = scene_.state.node(member).up ? member_application(member) : nullptr;
+    if (next != nullptr && next->group_error() == kUnreleased)
+      return Cause{Why::kUnreleased, member, member_timeout(reader, member), kUnreleased};
     return Cause{Why::kMemberDied, member, member_timeout(reader, member)};
+  }
   if (scene_.world.paused(member))
     return Cause{Why::kMemberHangs, member, member_timeout(reader, member)};
+  if (scene_.world.application(member) == nullptr)
+    return real_ != nullptr && real_->connected(member) ? cut_off(reader, member) : std::nullopt;
   const ConsumerConfig* config = consumer_config(member);
   if (config == nullptr || member_application(member)->group_error() != ErrorCode::kNone) {
     return std::nullopt;
@@ -222,7 +238,8 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
   for (const history::ClientId id : reader.clients) {
     std::optional<Cause> cause = of_member(reader, NodeIndex(id));
     const bool absent =
-        cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs);
+        cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs ||
+                  cause->why == Why::kUnreleased);
     if (cause && !(stable && absent) && may_delay(scene_, reader, NodeIndex(id), partition.ref))
       return *cause;
   }
@@ -258,6 +275,11 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     const ConsumerConfig* own = consumer_config(member);
     if (own == nullptr || application->group_error() != ErrorCode::kNone) continue;
     config = own;
+    if (library(member)
+            ->read_blocker(partition.ref, scene_.world.clock(member).monotonic)
+            .skipped_assignment &&
+        group->state == note::GroupState::kStable && shared == nullptr)
+      return {Why::kSkippedAssignment, member};
     const bool awaited = group->state != note::GroupState::kStable;
     const bool slow =
         !application->group_history()->commits_now() &&

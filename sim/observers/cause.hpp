@@ -84,6 +84,13 @@ enum class Why : std::uint8_t {
   kBandwidth,
   kSendBuffer,
   kFetchSize,
+  kSkippedAssignment,
+  kRequestSize,
+  kBufferSize,
+  kReplicaFetchSize,
+  kPollSize,
+  kUnreleased,
+  kStaleConnect,
 };
 
 struct WhyRow {

@@ -234,6 +234,7 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
   if (const auto* ended = note.get_if<note::ProcessEnded>()) {
     next_look_ = scene.world.now();
     clues_.refusals.erase(node);
+    clues_.refused_commits.erase(node);
     std::erase_if(clues_.unauthenticated,
                   [node](const auto& one) { return one.first.first == node; });
     if (scene.world.application(node) == nullptr) return;
@@ -365,6 +366,8 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     const std::optional<Instant>& since = partition.unreplicated_since;
     if (since && now - *since >= kWorthBlaming)
       add({Kind::kLeader, 0, ref}, blame.of_high_watermark(ref), now);
+    if (partition.uncommitted.oldest(now) > kWorthBlaming * 3)
+      add({Kind::kReplication, 0, ref}, blame.of_replication(ref), now);
   }
   for (const auto& [who, waiter] : history.commit_waiters()) {
     // A real client's next attempt will show whether its transaction is waiting now.

@@ -26,7 +26,8 @@ class CauseLog {
       kLeader,
       kProducerId,
       kBuffer,
-      kBacklog  // a reader that is behind, whether it makes progress or not
+      kBacklog,     // a reader that is behind, whether it makes progress or not
+      kReplication  // the same for a partition's followers
     };
     Kind kind = Kind::kWriter;
     std::uint32_t id = 0;  // a WriterId, a ReaderId, or the client's node

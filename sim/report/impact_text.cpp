@@ -157,10 +157,12 @@ std::string impact_text(const Outcome& outcome) {
       waits_text("commits", "offsets of {who} stalled", grouped(impact.offset_commits, any), start);
   const std::string writes = latency_text("produce", impact.writes);
   const std::string reads = latency_text("end-to-end", impact.end_to_end);
-  if (out.empty() && writes.empty() && reads.empty() && !impact.has_slow_write()) return {};
+  if (out.empty() && writes.empty() && reads.empty() && !impact.has_slow_write() &&
+      !impact.has_slow_replication())
+    return {};
   if (out.empty() && impact.has_slow_write()) {
     out = "  no outage, but some writes took more than a second\n";
-  } else if (out.empty() && impact.has_slow_read()) {
+  } else if (out.empty() && (impact.has_slow_read() || impact.has_slow_replication())) {
     out = "  no stall, but some records waited more than a second to be read\n";
   } else if (out.empty()) {
     out = outcome.lab
@@ -170,6 +172,9 @@ std::string impact_text(const Outcome& outcome) {
   if (impact.has_slow_write())
     out += waits_text("writes", "one record of {who} waited", grouped(impact.longest_write, any),
                       start);
+  if (impact.has_slow_replication())
+    out += waits_text("reads", "one record stayed above the high watermark",
+                      grouped(impact.longest_replication, any), start);
   if (impact.has_slow_read())
     out += waits_text("reads", "one record was unread by {who}", grouped(impact.longest_read, any),
                       start);

@@ -197,6 +197,7 @@ Json availability_json(const Impact& impact) {
           {"without_offset_commits", waits_json(impact.offset_commits, "client")},
           {"without_replication", waits_json(impact.unreplicated, "")},
           {"longest_write", waits_json(impact.longest_write, "client")},
+          {"longest_replication", waits_json(impact.longest_replication, "")},
           {"longest_read", waits_json(impact.longest_read, "reader")}};
 }
 

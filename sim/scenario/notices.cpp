@@ -12,6 +12,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/config/value_text.hpp"
 #include "engine/group/coordinator.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
@@ -291,6 +292,24 @@ void add_small_buffers(const Model& model, std::vector<std::string>& out) {
   }
 }
 
+// With those that need a value of another property which the client does not have.
+std::set<std::string> unused_properties(const Model& model) {
+  std::set<std::string> out(model.unused_client_configs.begin(), model.unused_client_configs.end());
+  const auto needs = [&out](const ConfigMap& config, const char* name, const char* other,
+                            std::string_view value) {
+    const auto given = config.find(other);
+    const bool may_have = given != config.end() &&
+                          (given->second.text.empty() || lower_case(given->second.text) == value);
+    if (config.contains(name) && !may_have) out.insert(name);
+  };
+  for (const Client& client : model.clients) {
+    needs(client.config, "group.remote.assignor", "group.protocol", "consumer");
+    needs(client.config, "send.buffer.bytes", "acks", "0");
+    needs(client.producer_config, "send.buffer.bytes", "acks", "0");
+  }
+  return out;
+}
+
 }  // namespace
 
 std::vector<std::string> notices(const Model& model) {
@@ -301,9 +320,9 @@ std::vector<std::string> notices(const Model& model) {
     out.push_back("the brokers are those that the assignments name: " +
                   ids_text(model.cluster.broker_ids));
   }
-  if (!model.unused_client_configs.empty()) {
+  if (const std::set<std::string> unused = unused_properties(model); !unused.empty()) {
     out.push_back(printable(fmt::format("client properties without effect in a simulation: {}",
-                                        fmt::join(model.unused_client_configs, ", "))));
+                                        fmt::join(unused, ", "))));
   }
   for (const auto& [name, value] : model.cluster.config) {
     const std::string why = other_modes_config(model.cluster, name);
