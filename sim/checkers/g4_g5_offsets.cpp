@@ -69,7 +69,10 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
       const auto& reset = note.get<note::PositionReset>();
       const GroupState* group = state.groups().group_of(at.node);
       if (group == nullptr) return;
-      if (reset.cause == note::ResetCause::kRecreated)
+      // Validation cuts such a position to the leader's log end, which may not be committed yet.
+      if (reset.cause == note::ResetCause::kRecreated ||
+          (reset.cause == note::ResetCause::kTruncation &&
+           kept_.contains({group->ref, reset.partition, reset.from})))
         kept_.emplace(group->ref, reset.partition, reset.to);
       // Stale metadata can lead a member back to a deleted topic, where it starts without a
       // position.

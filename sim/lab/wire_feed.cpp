@@ -270,9 +270,19 @@ void WireFeed::look(history::History& history) {
 
 // ---- what a client waits for --------------------------------------------------------------------
 
-client::Blocker WireFeed::connecting(PartitionRef ref) const {
+client::Blocker WireFeed::connecting(NodeIndex client, PartitionRef ref) const {
   const std::optional<NodeIndex> leader = leader_of(ref);
   if (!leader) return {BlockerKind::kMetadata};
+  // A client that has only connections to brokers that are down cannot know the leader.
+  const std::map<Ledger::Line, Line>& lines = peers_.at(client).lines;
+  const auto is_dead = [this](const auto& one) { return is_down(one.second.broker); };
+  const auto is_new = [](const auto& one) { return !one.second.answered; };
+  if (const auto attempt = std::ranges::find_if(lines, is_new);
+      attempt != lines.end() && !is_down(*leader) && std::ranges::all_of(lines, is_dead)) {
+    return {.kind = BlockerKind::kConnection,
+            .node = run_.world().node_id(attempt->second.broker),
+            .connects_again = true};
+  }
   return {.kind = BlockerKind::kConnection, .node = run_.world().node_id(*leader)};
 }
 
@@ -295,7 +305,8 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
     }
     if (waits_here) return blocker;
   }
-  if (error == protocol::ErrorCode::kNone || cannot_connect(client, ref)) return connecting(ref);
+  if (error == protocol::ErrorCode::kNone || cannot_connect(client, ref))
+    return connecting(client, ref);
   return {.kind = BlockerKind::kRetryBackoff, .error = error};
 }
 
@@ -307,7 +318,7 @@ client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const
     return {
         .kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker), .error = *error};
   }
-  if (cannot_connect(client, ref)) return connecting(ref);
+  if (cannot_connect(client, ref)) return connecting(client, ref);
   return {.error = reads_.last_error(client, ref)};
 }
 

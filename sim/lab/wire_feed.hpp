@@ -94,7 +94,7 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] bool is_cut_off(NodeIndex client, NodeIndex broker) const;
   [[nodiscard]] std::optional<NodeIndex> leader_of(PartitionRef ref) const;
   [[nodiscard]] bool cannot_connect(NodeIndex client, PartitionRef ref) const;
-  [[nodiscard]] client::Blocker connecting(PartitionRef ref) const;
+  [[nodiscard]] client::Blocker connecting(NodeIndex client, PartitionRef ref) const;
 
   run::Run& run_;
   const Ledger& ledger_;

@@ -132,12 +132,13 @@ bool Blame::holds_place(const history::Reader& reader, NodeIndex member) const {
   });
 }
 
-// Whether a network partition separates the member from its coordinator.
+// Whether a network partition separates the member from its coordinator, or did until lately.
 std::optional<Cause> Blame::cut_off(const history::Reader& reader, NodeIndex member) const {
   const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
   if (group == nullptr || !group->coordinator) return std::nullopt;
   const std::optional<Cause> cause = silent(member, *group->coordinator);
-  if (!cause || cause->why != Why::kPartitioned) return std::nullopt;
+  if (!cause || (cause->why != Why::kPartitioned && cause->why != Why::kRetransmission))
+    return std::nullopt;
   return in_step(*cause, Cause::Step::kJoin);
 }
 

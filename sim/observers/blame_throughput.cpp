@@ -6,7 +6,6 @@
 #include "engine/client/client_node.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/workload/group_consumer_application.hpp"
-#include "sim/workload/transaction_history.hpp"
 
 namespace logarium::run {
 namespace {
@@ -32,6 +31,17 @@ Advice lowest(std::vector<FetchLimit> limits) {
   std::ranges::stable_sort(limits, {}, total);
   if (2 * total(limits[1]) < 3 * total(limits[0])) return {};
   return larger(limits[0].setting, limits[0].scope, limits[0].bytes, 1 << 20);
+}
+
+// The follower in the ISR with the shortest log.
+std::optional<NodeIndex> last_follower(const checkers::PartitionState& partition) {
+  const checkers::ReplicaState* last = nullptr;
+  for (const NodeId id : partition.replicas) {
+    const checkers::ReplicaState* replica = partition.replica(id);
+    if (replica == nullptr || id == partition.leader || !partition.in(partition.isr, id)) continue;
+    if (last == nullptr || replica->log_end < last->log_end) last = replica;
+  }
+  return last == nullptr ? std::nullopt : std::optional(last->node);
 }
 
 }  // namespace
@@ -73,15 +83,12 @@ Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cau
   const std::optional<NodeIndex> client = owner_of(history_.readers()[id], ref);
   const ConsumerConfig* config = client ? consumer_config(*client) : nullptr;
   if (config == nullptr || (cause.why != Why::kBusy && cause.why != Why::kFetchWait)) return cause;
-  const client::Blocker blocker =
-      library(*client)->read_blocker(ref, scene_.world.clock(*client).monotonic);
   const std::int64_t sample = scene_.driver.plan().model.sample;
   if (cause.why == Why::kBusy) {
     const auto* member = member_application(*client);
-    const auto* made = member == nullptr ? nullptr : member->transaction_history();
-    const bool commits = member != nullptr && (member->group_history()->commits_now() ||
-                                               (made != nullptr && made->calling()));
-    if (!commits || blocker.kind != client::Blocker::Kind::kPoll) return cause;
+    if (member == nullptr) return cause;
+    const auto& [records, work, whole] = member->last_cycle();
+    if (records < config->max_poll_records || work * 2 >= whole) return cause;
     return {Why::kPollSize,
             {},
             larger("max.poll.records", Advice::Scope::kClient, sample * config->max_poll_records)};
@@ -90,6 +97,8 @@ Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cau
   const bool flows = scene_.world.now() - *history_.reading(id, ref)->waiting < kFlowing;
   if (!flows || !cause.advice.setting.empty() || !cause.node) return cause;
   if (scene_.world.saturated(*cause.node, *client)) return {Why::kBandwidth, cause.node};
+  const client::Blocker blocker =
+      library(*client)->read_blocker(ref, scene_.world.clock(*client).monotonic);
   return {
       Why::kFetchSize, cause.node,
       lowest({{"max.partition.fetch.bytes", Advice::Scope::kClient,
@@ -99,12 +108,17 @@ Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cau
 }
 
 Cause Blame::of_replication(PartitionRef ref) const {
-  const Cause cause = of_high_watermark(ref);
+  Cause cause = of_high_watermark(ref);
   const std::optional<Instant>& since = history_.partitions().at(ref).unreplicated_since;
-  if (!since || scene_.world.now() - *since >= kFlowing || cause.why != Why::kFollower ||
+  const bool healthy = cause.why == Why::kUnknown || cause.why == Why::kFollower;
+  if (!since || scene_.world.now() - *since >= kFlowing || !healthy ||
       !cause.advice.setting.empty())
     return cause;
-  if (scene_.world.saturated(*leader_of(*scene_.state.find(ref)), *cause.node))
+  const PartitionState* partition = scene_.state.find(ref);
+  cause.node =
+      partition == nullptr || partition->deleted ? std::nullopt : last_follower(*partition);
+  if (!cause.node) return {};
+  if (scene_.world.saturated(*leader_of(*partition), *cause.node))
     return {Why::kBandwidth, cause.node};
   const std::int64_t sample = scene_.driver.plan().model.sample;
   return {Why::kReplicaFetchSize, cause.node,

@@ -129,11 +129,11 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kReplicaFetchSize, "round trips",
      "follower {node} gets one fetch per round trip, and the leader has more records", kAdds},
     {Why::kPollSize, "round trips",
-     "the application commits once per poll, and more records are fetched already", kAdds},
+     "polls are full, and the application waits for a commit after each", kAdds},
     {Why::kUnreleased, "member died",
      "{node} restarted while its old session lasts, and was refused with {error}", kHides},
     {Why::kStaleConnect, "no response",
-     "the client keeps connecting to {node}, which no longer leads and does not answer, and "
+     "the client keeps connecting to {node}, which does not answer and is not the leader, and "
      "meanwhile asks no other broker for metadata",
      kHides},
     {Why::kSendBuffer, "round trips",

@@ -37,10 +37,10 @@ constexpr NoteSet kWithClues =
 
 // Whether no request of the client could reach a leader.
 bool keeps_from_sending(const Cause& cause) {
-  constexpr Why kWhys[] = {Why::kLeaderDown,         Why::kNoLeader,          Why::kNoMajority,
-                           Why::kNoController,       Why::kPartitioned,       Why::kSilentBroker,
-                           Why::kExpiredCertificate, Why::kSlowHandshake,     Why::kUnauthenticated,
-                           Why::kNoEnsemble,         Why::kControllerFailover};
+  constexpr Why kWhys[] = {
+      Why::kLeaderDown,      Why::kNoLeader,     Why::kNoMajority,         Why::kNoController,
+      Why::kPartitioned,     Why::kSilentBroker, Why::kExpiredCertificate, Why::kSlowHandshake,
+      Why::kUnauthenticated, Why::kNoEnsemble,   Why::kControllerFailover, Why::kStaleConnect};
   return std::count(std::begin(kWhys), std::end(kWhys), cause.why) > 0;
 }
 

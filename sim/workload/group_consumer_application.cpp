@@ -70,6 +70,8 @@ void GroupConsumerApplication::poll(Instant now, Calls& out) {
     group_.given_up(partition, Ownership::End::kRevoked, now);
     std::erase_if(places_, [&](const Place& place) { return place.partition == partition; });
   }
+  last_cycle_ = std::exchange(cycle_, {});
+  last_cycle_.whole = now - polled_at_;
   auto call = std::make_shared<client::Poll>();
   call->wait = load_.poll_wait;
   out.add(CommandId(next_command_++), std::move(call));
@@ -104,7 +106,7 @@ void GroupConsumerApplication::take(const client::PollResult& polled, Instant no
   }
   for (const client::PolledBatch& batch : polled.batches) read(batch, now);
   errors_ += polled.errors.size();
-  records_ = polled.records;
+  records_ = cycle_.records = polled.records;
   const bool first_commits =
       records_ == 0 || load_.commits == GroupLoad::Commits::kBeforeProcessing;
   if (first_commits && owes_commit()) {
@@ -152,7 +154,8 @@ Duration GroupConsumerApplication::work(Instant now) {
     total = total + load_.per_record.draw(random_);
   }
   constexpr std::int64_t kMinuteInMs = 60'000;
-  return total + load_.more_per_minute / kMinuteInMs * (now - started_at_).whole_ms();
+  cycle_.work = total + load_.more_per_minute / kMinuteInMs * (now - started_at_).whole_ms();
+  return cycle_.work;
 }
 
 void GroupConsumerApplication::process(Instant now, Calls& out) {

@@ -2,6 +2,7 @@
 """Clusters whose weakness a drill must show. Runs $LOGARIUM."""
 
 import json
+import re
 import unittest
 
 from late_verdict_test import QUICK, SHORT, WRITER
@@ -34,6 +35,31 @@ class Drill(Case):
         worst = self.worst(scenario, '--only', 'broker')
         # At least until the leader is fenced.
         self.assertGreater(worst['records']['not stored'], 7 * 20)
+
+    def test_a_fix_for_a_topic_with_acks_0_is_tested_on_the_records_that_are_not_stored(self):
+        text = report('broker', topics=[{'name': 't', 'replication.factor': 1}],
+                      clients=[producer(rate='5/s', config={'acks': 0})])
+        self.assertRegex(text, r'topics   t no wait.* \(\d+ not stored\)')
+        after, before = re.search(r'(\d+) records are not stored instead of (\d+)', text).groups()
+        # Those of the 15 s before the power loss were not synced.
+        self.assertGreaterEqual(int(before), (15 + 60) * 5)
+        self.assertLess(int(after), int(before))
+
+    def test_waits_for_commits_count_in_the_order(self):
+        cluster = {'brokers': 4, 'per broker': [{'broker': i, 'rack': r}
+                                                for i, r in enumerate('abcd', 1)]}
+        offsets = {'name': '__consumer_offsets', 'assignment': [[3, 4]],
+                   'config': {'min.insync.replicas': 2}}
+        topics = [{'name': 't', 'assignment': [[1, 2]]}, offsets]
+        worst = self.worst({'cluster': cluster, 'topics': topics, 'clients': [KEYED, member()]},
+                           '--only', 'rack')
+        self.assertIn(worst['name'], ('rack-c', 'rack-d'))
+
+    def test_a_weak_internal_topic_that_no_client_uses_is_named(self):
+        for factor, named in (1, True), (3, False):
+            config = {'transaction.state.log.replication.factor': factor}
+            text = report('disk', '--no-advice', cluster={'config': config})
+            self.assertEqual('the loss of one broker can stop transactions' in text, named)
 
     def test_the_advice_for_an_internal_topic_says_how_to_change_it(self):
         config = {'offsets.topic.replication.factor': 1, 'transaction.state.log.min.isr': 3}

@@ -348,6 +348,15 @@ class Import(unittest.TestCase):
         self.assertEqual(self.groups(warning + rows + state), [('g', 5, 'pay_in')])
         self.assertEqual(self.groups(warning + rows), [('g', 2, 'pay_in')])
         self.assertIn('groups that were rebalancing: g', self.notes)
+        self.assertNotIn('not imported', self.notes)
+        self.groups(warning + rows + 'g refunds 0 1 2 1 - - -\n' + state.replace('(7)', '(8)'))
+        self.assertIn('topics that were not imported: refunds of g', self.notes)
+        self.assertIn("only named as a group's coordinator: 8", self.notes)
+
+    def test_a_rack_option_that_overrides_a_file_is_noted(self):
+        for rack, noted in ('x', False), ('y', True):
+            self.imported(CLEAN, '--rack', f'{rack}=7', servers=['node.id=7\nbroker.rack=x\n'])
+            self.assertEqual('--rack replaces the broker.rack of brokers: 7' in self.notes, noted)
 
     def test_a_cluster_on_zookeeper_keeps_its_mode(self):
         server = 'broker.id=7\nzookeeper.connect=z:2181\nzookeeper.session.timeout.ms=6000\n'

@@ -27,7 +27,8 @@ class RecreatedTopic(Case):
 
     def test_a_consumer_keeps_its_position(self):
         for reader, name in (({'consumer': {'assign': 't', 'config': EARLIEST}}, 'consumer-1'),
-                             (member(config=EARLIEST), 'g')):
+                             (member(config=EARLIEST), 'g'),
+                             (member(config={**EARLIEST, 'group.protocol': 'consumer'}), 'g')):
             result = run(**self.scenario(reader, '20s'))
             self.assertAlmostEqual(result['counts']['skipped'], 160, delta=2, msg=name)
             self.assertEqual(list(reader_in(result, name)['skip_reasons']), [KEPT])
@@ -45,8 +46,12 @@ class RecreatedTopic(Case):
         self.assertAlmostEqual(reasons[KEPT], 135, delta=15)
 
     def test_the_commit_of_a_kept_position_is_no_violation(self):
-        for seed in 2984, 6832, 18939, 44062:
+        for seed in 2984, 6832, 18939, 44062, 96402:
             self.assertEqual(run(**Generator(seed).scenario())['violations'], [], seed)
+
+    def test_a_member_without_a_position_asks_for_the_committed_offset_again(self):
+        result = run(**Generator(26124).scenario())
+        self.assertEqual((result['violations'], result['counts']['inputs doubled']), ([], 0))
 
     def test_a_consumer_without_a_reset_policy_stops_and_skips_nothing(self):
         reader = {'consumer': {'assign': 't', 'config': {'auto.offset.reset': 'none'}}}

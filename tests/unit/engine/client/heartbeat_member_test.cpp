@@ -318,21 +318,20 @@ TEST_CASE("what a member said that it does not have may belong to others by now"
   CHECK(test.noted<note::PartitionAssigned>().empty());
 }
 
-TEST_CASE("whose the partitions of a topic are that was made anew, the coordinator says") {
+TEST_CASE(
+    "a member keeps the partitions of a re-created topic until the coordinator revokes them") {
   HeartbeatTest test(Properties{{"metadata.max.age.ms", "1000"}});
   test.join();
   test.topics["t"].id = Uuid{8, 8};
   test.poll();
   test.advance(seconds(1));
-  const auto lost = test.changes();
-  REQUIRE(lost.size() == 2);
-  CHECK(lost[0].kind == Kind::kLost);
-  CHECK(test.noted<note::PartitionRevoked>().size() == 2);
+  CHECK(test.answers.empty());
+  CHECK(test.noted<note::PartitionAssigned>().size() == 4);
   test.advance(seconds(4));
   test.accept(2, Numbers{1}, Uuid{8, 8});
-  test.poll();
-  CHECK(test.changes().at(0).partitions == std::vector<TopicPartition>{kBoth[1]});
-  CHECK(test.noted<note::PartitionAssigned>().size() == 3);
+  const auto revoked = test.changes();
+  CHECK(revoked.at(0).kind == Kind::kRevoked);
+  CHECK(revoked.at(0).partitions == std::vector<TopicPartition>{kBoth[0]});
 }
 
 TEST_CASE("a member with a pattern tells the names of the topics that match") {

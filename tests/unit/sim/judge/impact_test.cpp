@@ -151,9 +151,23 @@ TEST_CASE("percentiles are near, the longest is exact") {
   for (const int percent : {1, 50, 90, 99}) {
     const Duration exact = milliseconds(percent * 10);
     CHECK(latencies.percentile(percent) >= exact);
+    CHECK(latencies.percentile_at_least(percent) <= exact);
+    CHECK(latencies.percentile_at_least(percent).ns >= exact.ns * 96 / 100);
     CHECK(latencies.percentile(percent).ns <= exact.ns * 104 / 100);
   }
   CHECK(latencies.percentile(100) == seconds(1));
+}
+
+TEST_CASE("a percentile of equal values is that value, also after histograms are added") {
+  for (const Duration usual : {microseconds(40), milliseconds(2107), seconds(3)}) {
+    history::Latencies most, outlier;
+    most.add(usual, 200);
+    outlier.add(usual * 2);
+    outlier.add(most);
+    CHECK(outlier.percentile(99) == usual);
+    CHECK(outlier.percentile_at_least(99) == usual);
+    CHECK(outlier.since(most).percentile(50) == usual * 2);
+  }
 }
 
 TEST_CASE("a fault that never strikes is told, and makes a strict run inconclusive") {

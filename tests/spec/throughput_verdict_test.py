@@ -1,0 +1,169 @@
+#!/usr/bin/env python3
+"""Clients and followers that fall behind although all requests succeed, and causes that outlast
+their fault. The figures follow from each scenario's numbers. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from verdict_test import Case, call, copier, member, producer, run
+
+KILOBYTES = {'value size': 1000}
+
+
+def placed(partitions=1):
+    return [{'name': 't', 'partitions': partitions, 'assignment': [[1, 2, 3]] * partitions}]
+
+
+def distant(node, one_way):
+    return {'links': [{'from': a, 'to': b, 'latency': one_way}
+                      for a, b in {(node, 'brokers'), ('brokers', node)}]}
+
+
+def explained(**scenario):
+    return run('--explain', duration='300s', phases=[{'chaos': '20s'}], **scenario)
+
+
+class Limits(Case):
+    def assert_decides(self, result, kind, setting):
+        """It is the only setting that the wait names, and a higher value halves the wait."""
+        causes = result['availability'][kind][0]['causes']
+        self.assertEqual({one['setting'] for one in causes if 'setting' in one}, {setting}, causes)
+        self.assertLess(sum(one['lasted_s'] for one in causes if one['why'] == 'unknown'), 2)
+        tried = next(one for one in result['experiments'] if one['setting'] == setting)
+        self.assertLess(tried['after_s'], tried['before_s'] / 2, tried)
+        return tried
+
+    def test_a_producer(self):
+        # 300 KB/s are 30 KB per round trip.
+        for partitions, config in ((1, {'buffer.memory': 16384}),
+                                   (1, {'batch.size': 2100}),
+                                   (12, {'max.request.size': 20000,
+                                         'max.in.flight.requests.per.connection': 1})):
+            result = explained(topics=placed(partitions),
+                               network=distant('client(producer-1)', '50ms'),
+                               clients=[producer(rate='300/s', config=config, **KILOBYTES)])
+            self.assert_decides(result, 'longest_write', next(iter(config)))
+
+    def reads(self, partitions, config, **more):
+        spread = {'logarium.partitioner': 'round-robin'}
+        return explained(topics=placed(partitions), network=distant('client(consumer-1)', '50ms'),
+                         clients=[producer(rate='600/s', config=spread, **KILOBYTES),
+                                  {'consumer': {'assign': 't', 'config': config}}], **more)
+
+    def test_the_lowest_limit_of_a_fetch_is_named(self):
+        config = {'fetch.max.bytes': 30000, 'max.partition.fetch.bytes': 15000}
+        self.assert_decides(self.reads(6, config), 'longest_read', 'fetch.max.bytes')
+        self.assert_decides(self.reads(1, config), 'longest_read', 'max.partition.fetch.bytes')
+        result = self.reads(1, {}, cluster={'config': {'fetch.max.bytes': 30000}})
+        tried = self.assert_decides(result, 'longest_read', 'fetch.max.bytes')
+        self.assertEqual(tried['from'], '30000')
+
+    def test_none_of_two_equal_limits_is(self):
+        result = self.reads(1, {'fetch.max.bytes': 30000, 'max.partition.fetch.bytes': 30000})
+        self.wait(result, 'longest_read', 15, 35, 'round trips')
+
+    def test_a_commit_after_each_small_poll(self):
+        # A commit takes 40 ms, and a record comes every 20 ms.
+        one = {'max.poll.records': 1}
+        network = distant('clients', '20ms')
+        for topics, clients in (
+                (placed(), [producer(rate='50/s'), member(commit='after processing', config=one)]),
+                ([{'name': 'in'}, {'name': 'out'}],
+                 [producer('in', rate='25/s'), copier(**{'consumer config': one})])):
+            result = explained(topics=topics, network=network, clients=clients)
+            self.assert_decides(result, 'longest_read', 'max.poll.records')
+
+    def test_slow_processing_is_no_matter_of_polls(self):
+        slow = member(commit='after processing', processing={'per record': '20ms'},
+                      config={'max.poll.records': 10})
+        scenario = {'duration': '300s', 'phases': [{'chaos': '20s'}],
+                    'clients': [producer(rate='100/s'), slow]}
+        # Half of the records of 20 s, and those of the group's start.
+        self.wait(run(**scenario), 'longest_read', 20, 27, 'busy')
+        report = call(['run'], scenario).stdout
+        self.assertIn('the application is processing other records', report)
+        self.assertNotIn('no client waited', report)
+
+    def test_followers(self):
+        # 10 KB in 200 ms are half of what is written.
+        leader_only = {'acks': 1, 'enable.idempotence': False}
+        result = explained(topics=placed(), network=distant('brokers', '100ms'),
+                           cluster={'config': {'replica.fetch.max.bytes': 10000}},
+                           clients=[producer(rate='100/s', config=leader_only, **KILOBYTES)])
+        self.assert_decides(result, 'longest_replication', 'replica.fetch.max.bytes')
+        self.assertAlmostEqual(result['availability']['longest_replication'][0]['total_s'] * 1000,
+                               result['counts']['longest unreplicated'], delta=1)
+
+
+class Percentiles(Case):
+    def verdict(self, limit, **scenario):
+        return run(expect={'at most': {'median write latency': limit}}, **scenario)
+
+    def test_an_outlier_does_not_move_the_median(self):
+        late = {'api': 'Produce', 'messages': 'response', 'count': 1, 'by': '1s'}
+        scenario = {'duration': '120s', 'faults': [{'at': '20s', 'latency': late}],
+                    'clients': [producer(rate='12/m', config={'linger.ms': 2100})]}
+        self.assertTrue(self.verdict('2130ms', **scenario)['as_expected'])
+        self.assertIn('expected at most', str(self.verdict('2095ms', **scenario)))
+
+    def test_a_limit_within_the_error_is_not_decided(self):
+        scenario = {'clients': [producer(config={'linger.ms': 2000, 'batch.size': 1_000_000})]}
+        median = run(**scenario)['counts']['median write latency']
+        self.assertAlmostEqual(median, 1000, delta=50)
+        self.assertTrue(self.verdict(f'{median}ms', **scenario)['as_expected'])
+        self.assertEqual(self.verdict(f'{median - 1}ms', **scenario)['verdict'], 'inconclusive')
+        self.assertIn('expected at most', str(self.verdict(f'{median - 35}ms', **scenario)))
+
+
+class Members(Case):
+    KEYED = producer(rate='20/s', keys={'uniform': [0, 99]}, config={'metadata.max.age.ms': 2000})
+
+    def test_a_static_leader_overlooks_partitions_that_were_added_while_it_was_down(self):
+        for added_at, overlooked in ('10s', True), ('16s', False):
+            result = run(
+                duration='40s',
+                clients=[self.KEYED, member(static=True, config={'metadata.max.age.ms': 5000})],
+                faults=[{'at': '8s', 'for': '6s', 'stop': 'client(consumer-1)'},
+                        {'at': added_at, 'add partitions': {'topic': 't', 'partitions': 2}}])
+            self.assertEqual('KIP-814' in str(result['availability']), overlooked)
+            self.assertEqual(result['as_expected'], not overlooked)
+
+    def test_a_static_member_of_kip_848_is_refused_after_a_crash(self):
+        result = run(topics=placed(4), duration='100s',
+                     clients=[self.KEYED,
+                              member(count=2, static=True, config={'group.protocol': 'consumer'})],
+                     faults=[{'at': '20s', 'for': '5s', 'crash': 'client(consumer-1)'}])
+        cause = self.wait(result, 'without_reads', 39, 52, 'member died',
+                          'group.consumer.session.timeout.ms')
+        self.assertEqual(cause['error'], 'UNRELEASED_INSTANCE_ID')
+
+    def test_the_session_timeout_ends_the_stall_of_a_member_that_is_cut_off(self):
+        cut = {'from': 'client(consumer-1)', 'to': 'brokers'}
+        result = run(topics=placed(4), duration='100s',
+                     clients=[self.KEYED, member(count=2, config={'session.timeout.ms': 20000})],
+                     faults=[{'at': '12s', 'for': '60s', 'cut': cut}])
+        self.wait(result, 'without_reads', 17, 24, 'leader not reached', 'session.timeout.ms')
+
+    def test_properties_that_need_another_one_are_named(self):
+        def report(writes, reads):
+            clients = [producer(config={'send.buffer.bytes': 9000, **writes}),
+                       member(config={'group.remote.assignor': 'range', **reads})]
+            return call(['run'], {'clients': clients, 'duration': '10s'}).stdout
+        self.assertIn('without effect in a simulation: group.remote.assignor, send.buffer.bytes',
+                      report({}, {}))
+        self.assertNotIn('without effect', report({'acks': 0}, {'group.protocol': 'consumer'}))
+
+
+class DeadLeaders(Case):
+    def test_connects_to_two_dead_leaders_keep_a_producer_from_new_metadata(self):
+        topics = [{'name': 't', 'partitions': 2, 'assignment': [[1, 5, 6], [2, 6, 5]]}]
+        result = run(cluster={'brokers': 6}, topics=topics, duration='200s',
+                     clients=[producer(rate='6/s', count=6, keys={'uniform': [0, 999]})],
+                     faults=[{'at': '15s', 'for': '150s',
+                              'power loss': [f'broker({i})' for i in range(1, 5)]}])
+        cause = self.wait(result, 'without_acks', 70, 152, 'no response',
+                          'socket.connection.setup.timeout.max.ms')
+        self.assertIn('asks no other broker for metadata', cause['text'])
+
+
+if __name__ == '__main__':
+    unittest.main()
