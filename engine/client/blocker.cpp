@@ -149,8 +149,6 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
     out = Blocker::on(view.outbound, {p.asked}, view.now);
   } else if (p.session) {
     out = Blocker::on(view.outbound, {*p.session}, view.now);
-    out.fetched_together =
-        std::ranges::find(sessions_, *p.session, &FetchSession::node)->partitions;
   } else if (info != nullptr && info->leader) {
     out = Blocker::on(view.outbound, {*info->leader}, view.now);
   }

@@ -46,7 +46,6 @@ struct Blocker {
   // The setting that limits what a producer has on its way to `node`.
   enum class Window : std::uint8_t { kBatchSize, kRequestSize, kBufferMemory };
   Window window = Window::kBatchSize;
-  std::int64_t fetched_together = 1;  // the partitions that a consumer fetches from `node`
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

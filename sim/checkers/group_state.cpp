@@ -213,6 +213,9 @@ void GroupStates::apply(const At& at, const note::OffsetForgotten& n) {
 // ---- what members tell --------------------------------------------------------------------------
 
 void GroupStates::apply(const At& at, const note::MemberJoined& n) {
+  for (GroupPartition& one : group(n.group).partitions) {
+    for (Owner& owner : one.owners) owner.inherited = owner.inherited && owner.node != at.node;
+  }
   std::vector<GroupMember>& members = group(n.group).members;
   std::erase_if(members, [&](const GroupMember& member) { return member.node == at.node; });
   members.push_back({at.node, n.member, n.generation, at.event});

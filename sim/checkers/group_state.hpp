@@ -33,7 +33,7 @@ struct Owner {
   std::uint64_t since = 0;  // event
   Offset began{-1};         // where the group had committed, as its coordinator told; -1: nothing
   // A KIP-848 member reads by name, so it keeps a partition of a re-created topic without an
-  // assignment until it revokes the old one.
+  // assignment. It gets no new epoch before it has revoked the old one.
   bool inherited = false;
   void describe(StateVisitor& v) const;
 };

@@ -367,7 +367,8 @@ Findings::FixTest::Waits Findings::FixTest::waits() const {
 }
 
 bool Findings::FixTest::helps() const {
-  if (!problem.empty() || after.lost > before.lost) return false;
+  if (!problem.empty() || after.lost > before.lost || after.not_stored > 2 * before.not_stored)
+    return false;
   // Records with acks=0 that a failure catches on their way are missing with any fix.
   return after.lost < before.lost || 2 * after.not_stored < before.not_stored ||
          waits().after_ms + kNoiseMs < waits().before_ms;

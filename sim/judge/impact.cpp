@@ -126,6 +126,8 @@ class ImpactFinder {
                               fmt::arg("error", cause.error == protocol::ErrorCode::kNone
                                                     ? "a failed attempt"
                                                     : protocol::name_of(cause.error)));
+    if (cause.why == Why::kMemberDied && cause.error != protocol::ErrorCode::kNone)
+      reason.text += fmt::format("; its next process gets {}", protocol::name_of(cause.error));
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;
     if (cause.via)
       reason.text =

@@ -11,7 +11,7 @@ using Phase = CauseLog::Phase;
 // Equal apart from the advice and, unless they are the point, the last error and broker.
 bool same_cause(const Cause& a, const Cause& b) {
   return a.why == b.why && a.node == b.node && a.via == b.via && a.step == b.step &&
-         (a.error == b.error || a.why == Why::kRetryBackoff);
+         (a.error == b.error || a.why == Why::kRetryBackoff || a.why == Why::kMemberDied);
 }
 
 // A timeout is named only if the cause ended with it, or would have with a shorter one. A backoff
@@ -70,6 +70,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
       hidden.push_back(of_request ? hiding - timed_out : hiding);
       advised.emplace_back();
     }
+    if (phase->cause.why == Why::kMemberDied && known->cause.error == protocol::ErrorCode::kNone)
+      known->cause.error = phase->cause.error;
     known->lasted = known->lasted + (phase->to - phase->from);
     Duration& applied = advised[static_cast<std::size_t>(known - out.begin())];
     // A timer that has only just begun does not replace the one that ran out before it.

@@ -273,12 +273,18 @@ void WireFeed::look(history::History& history) {
 client::Blocker WireFeed::connecting(NodeIndex client, PartitionRef ref) const {
   const std::optional<NodeIndex> leader = leader_of(ref);
   if (!leader) return {BlockerKind::kMetadata};
-  // A client that has only connections to brokers that are down cannot know the leader.
+  // A client that connects to a replica that is down, and not to the leader, has old metadata.
   const std::map<Ledger::Line, Line>& lines = peers_.at(client).lines;
-  const auto is_dead = [this](const auto& one) { return is_down(one.second.broker); };
-  const auto is_new = [](const auto& one) { return !one.second.answered; };
-  if (const auto attempt = std::ranges::find_if(lines, is_new);
-      attempt != lines.end() && !is_down(*leader) && std::ranges::all_of(lines, is_dead)) {
+  const auto& replicas = run_.suite().state().find(ref)->replicas;
+  const auto to_leader = [&](const auto& one) {
+    return !one.second.answered && one.second.broker == *leader;
+  };
+  const auto in_vain = [&](const auto& one) {
+    return !one.second.answered && is_down(one.second.broker) &&
+           std::ranges::count(replicas, run_.world().node_id(one.second.broker)) > 0;
+  };
+  if (const auto attempt = std::ranges::find_if(lines, in_vain);
+      attempt != lines.end() && !is_down(*leader) && std::ranges::none_of(lines, to_leader)) {
     return {.kind = BlockerKind::kConnection,
             .node = run_.world().node_id(attempt->second.broker),
             .connects_again = true};

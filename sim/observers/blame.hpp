@@ -31,6 +31,8 @@ namespace logarium::run {
 
 // A healthy disk or follower needs some milliseconds.
 inline constexpr Duration kUnusual = milliseconds(200);
+// A consumer or follower is behind if a record has waited longer for it.
+inline constexpr Duration kBehind = milliseconds(600);
 
 // What the wire shows of real clients.
 class RealClients {
@@ -113,12 +115,11 @@ class Blame {
   // Unknown unless the producer keeps new records waiting for memory.
   [[nodiscard]] Cause of_buffer(NodeIndex producer) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;
-  // Why records with acks=0 or 1 stay above a high watermark that may be moving.
+  // Why records with acks=0 or 1 stay above the high watermark, whether it moves or not.
   [[nodiscard]] Cause of_replication(PartitionRef ref) const;
   // Why a simulated reader stays behind. `cause` is that of of_read().
   [[nodiscard]] Cause of_backlog(history::ReaderId reader, PartitionRef ref,
                                  const Cause& cause) const;
-  [[nodiscard]] Cause of_high_watermark(PartitionRef ref) const;
   [[nodiscard]] Cause of_commit(const history::Committer& who) const;
   [[nodiscard]] Cause of_transaction(NodeIndex producer) const;
   // What keeps happening to the client's requests, if `cause` is only its consequence.
@@ -166,6 +167,7 @@ class Blame {
   [[nodiscard]] Advice timeout_of(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Advice session_timeout() const;
   [[nodiscard]] bool is_forgotten(const PartitionState& partition) const;
+  [[nodiscard]] Cause of_high_watermark(PartitionRef ref) const;
   [[nodiscard]] bool runs(NodeIndex node) const;
   [[nodiscard]] bool reaches_any(NodeIndex client) const;
   [[nodiscard]] world::Obstacle obstacle(NodeIndex from, NodeIndex to) const;
@@ -176,6 +178,16 @@ class Blame {
   [[nodiscard]] const client::ClientNode* library(NodeIndex client) const;
 
   // blame_throughput.cpp
+  // The partitions of one leader in which a consumer is behind. They take turns in full responses.
+  struct Lagging {
+    std::int64_t partitions = 0;
+    bool flows = false;  // one of them has just moved
+  };
+  // The leader itself stands for its followers.
+  [[nodiscard]] Lagging lagging_at(NodeIndex leader, NodeIndex fetcher) const;
+  // Of the brokers, or of a simulated consumer.
+  [[nodiscard]] Advice configured(const char* setting,
+                                  std::optional<NodeIndex> consumer = {}) const;
   [[nodiscard]] std::optional<Cause> write_limit(history::WriterId writer,
                                                  const PartitionState& partition) const;
 
@@ -222,6 +234,7 @@ class Blame {
   const history::History& history_;
   const Clues& clues_;
   const RealClients* real_;
+  mutable std::optional<std::map<std::pair<NodeIndex, NodeIndex>, Lagging>> lagging_;
   // Nothing changes while a Blame lives, and thousands of partitions ask the same.
   mutable std::map<std::pair<NodeIndex, NodeIndex>, world::Obstacle> obstacles_;
   mutable std::map<std::pair<std::string, NodeIndex>, std::optional<Cause>> members_;

@@ -153,9 +153,9 @@ std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex 
   if (holds_place(reader, member)) {
     constexpr ErrorCode kUnreleased = ErrorCode::kUnreleasedInstanceId;
     const auto* next = scene_.state.node(member).up ? member_application(member) : nullptr;
-    if (next != nullptr && next->group_error() == kUnreleased)
-      return Cause{Why::kUnreleased, member, member_timeout(reader, member), kUnreleased};
-    return Cause{Why::kMemberDied, member, member_timeout(reader, member)};
+    const bool refused = next != nullptr && next->group_error() == kUnreleased;
+    return Cause{Why::kMemberDied, member, member_timeout(reader, member),
+                 refused ? kUnreleased : ErrorCode::kNone};
   }
   if (scene_.world.paused(member))
     return Cause{Why::kMemberHangs, member, member_timeout(reader, member)};
@@ -239,8 +239,7 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
   for (const history::ClientId id : reader.clients) {
     std::optional<Cause> cause = of_member(reader, NodeIndex(id));
     const bool absent =
-        cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs ||
-                  cause->why == Why::kUnreleased);
+        cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs);
     if (cause && !(stable && absent) && may_delay(scene_, reader, NodeIndex(id), partition.ref))
       return *cause;
   }

@@ -4,7 +4,9 @@
 #include <vector>
 
 #include "engine/client/client_node.hpp"
+#include "engine/config/value_text.hpp"
 #include "sim/observers/blame.hpp"
+#include "sim/scenario/config_names.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::run {
@@ -18,19 +20,14 @@ Advice larger(std::string_view setting, Advice::Scope scope, std::int64_t value,
   return {setting, scope, value, std::max(8 * value, least)};
 }
 
-struct FetchLimit {
-  std::string_view setting;
-  Advice::Scope scope;
-  std::int64_t bytes;
-  std::int64_t times = 1;  // in one response
-};
-
-// The limit that decides the size of a response. None does if another one is about as low.
-Advice lowest(std::vector<FetchLimit> limits) {
-  const auto total = [](const FetchLimit& one) { return one.bytes * one.times; };
-  std::ranges::stable_sort(limits, {}, total);
-  if (2 * total(limits[1]) < 3 * total(limits[0])) return {};
-  return larger(limits[0].setting, limits[0].scope, limits[0].bytes, 1 << 20);
+// The limit that decides the size of a response; `each` applies to each of `partitions`. None does
+// if another one is about as low.
+Advice lowest(const Advice& each, std::int64_t partitions, std::vector<Advice> limits) {
+  limits.push_back(each);
+  const auto bytes = [&](const Advice& one) { return one.value * (one == each ? partitions : 1); };
+  std::ranges::stable_sort(limits, {}, bytes);
+  if (2 * bytes(limits[1]) < 3 * bytes(limits[0])) return {};
+  return larger(limits[0].setting, limits[0].scope, limits[0].value, 1 << 20);
 }
 
 // The follower in the ISR with the shortest log.
@@ -79,53 +76,78 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   return Cause{Why::kRoundTrips, leader, advice.other > advice.value ? advice : Advice{}};
 }
 
+// As the scenario has it; the nodes of a sampled run have lower limits.
+Advice Blame::configured(const char* setting, std::optional<NodeIndex> consumer) const {
+  using scenario::ConfigKind;
+  const scenario::Model& model = scene_.driver.plan().model;
+  const scenario::ConfigMap& config =
+      consumer ? model.clients[scene_.driver.roster().client_of.at(*consumer)].config
+               : model.cluster.config;
+  const ConfigKind kind = consumer ? ConfigKind::kConsumer : ConfigKind::kServer;
+  const std::int64_t usual =
+      whole_number(scenario::find_config(kind, setting)->default_value).value_or(0);
+  return {setting, consumer ? Advice::Scope::kClient : Advice::Scope::kBroker,
+          scenario::config_number(config, setting, usual)};
+}
+
+Blame::Lagging Blame::lagging_at(NodeIndex leader, NodeIndex fetcher) const {
+  if (!lagging_) {
+    const Instant now = scene_.world.now();
+    auto& all = lagging_.emplace();
+    for (const auto& [ref, partition] : history_.partitions()) {
+      const PartitionState* state = partition.listed ? scene_.state.find(ref) : nullptr;
+      const std::optional<NodeIndex> from = state == nullptr ? std::nullopt : leader_of(*state);
+      const auto add = [&](std::optional<NodeIndex> to, std::optional<Instant> moved) {
+        if (!from || !to || !moved) return;
+        Lagging& one = all[{*from, *to}];
+        one = {one.partitions + 1, one.flows || now - *moved < kFlowing};
+      };
+      if (partition.uncommitted.oldest(now) > kBehind) add(from, partition.unreplicated_since);
+      for (const auto& [id, reading] : partition.readings) {
+        if (reading.backlog.oldest(now) > kBehind)
+          add(owner_of(history_.readers()[id], ref), reading.waiting);
+      }
+    }
+  }
+  const auto found = lagging_->find({leader, fetcher});
+  return found == lagging_->end() ? Lagging{} : found->second;
+}
+
 Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cause) const {
   const std::optional<NodeIndex> client = owner_of(history_.readers()[id], ref);
   const ConsumerConfig* config = client ? consumer_config(*client) : nullptr;
-  if (config == nullptr || (cause.why != Why::kBusy && cause.why != Why::kFetchWait)) return cause;
-  const std::int64_t sample = scene_.driver.plan().model.sample;
-  if (cause.why == Why::kBusy) {
-    const auto* member = member_application(*client);
-    if (member == nullptr) return cause;
+  if (config == nullptr) return cause;
+  if (const auto* member = cause.why == Why::kBusy ? member_application(*client) : nullptr) {
     const auto& [records, work, whole] = member->last_cycle();
     if (records < config->max_poll_records || work * 2 >= whole) return cause;
-    return {Why::kPollSize,
-            {},
-            larger("max.poll.records", Advice::Scope::kClient, sample * config->max_poll_records)};
+    const Advice limit = configured("max.poll.records", client);
+    return {Why::kPollSize, {}, larger(limit.setting, limit.scope, limit.value)};
   }
   // A broker holds no fetch while it has records, so the reader waits for one on its way.
-  const bool flows = scene_.world.now() - *history_.reading(id, ref)->waiting < kFlowing;
-  if (!flows || !cause.advice.setting.empty() || !cause.node) return cause;
+  if (cause.why != Why::kFetchWait || !cause.advice.setting.empty() || !cause.node) return cause;
+  const Lagging behind = lagging_at(*cause.node, *client);
+  if (!behind.flows) return cause;
   if (scene_.world.saturated(*cause.node, *client)) return {Why::kBandwidth, cause.node};
-  const client::Blocker blocker =
-      library(*client)->read_blocker(ref, scene_.world.clock(*client).monotonic);
-  return {
-      Why::kFetchSize, cause.node,
-      lowest({{"max.partition.fetch.bytes", Advice::Scope::kClient,
-               sample * config->max_partition_fetch_bytes, blocker.fetched_together},
-              {"fetch.max.bytes", Advice::Scope::kClient, sample * config->fetch_max_bytes},
-              {"fetch.max.bytes", Advice::Scope::kBroker, sample * brokers().fetch_max_bytes}})};
+  return {Why::kFetchSize, cause.node,
+          lowest(configured("max.partition.fetch.bytes", client), behind.partitions,
+                 {configured("fetch.max.bytes", client), configured("fetch.max.bytes")})};
 }
 
 Cause Blame::of_replication(PartitionRef ref) const {
-  Cause cause = of_high_watermark(ref);
-  const std::optional<Instant>& since = history_.partitions().at(ref).unreplicated_since;
-  const bool healthy = cause.why == Why::kUnknown || cause.why == Why::kFollower;
-  if (!since || scene_.world.now() - *since >= kFlowing || !healthy ||
-      !cause.advice.setting.empty())
-    return cause;
+  const Cause cause = of_high_watermark(ref);
   const PartitionState* partition = scene_.state.find(ref);
-  cause.node =
-      partition == nullptr || partition->deleted ? std::nullopt : last_follower(*partition);
-  if (!cause.node) return {};
-  if (scene_.world.saturated(*leader_of(*partition), *cause.node))
-    return {Why::kBandwidth, cause.node};
-  const std::int64_t sample = scene_.driver.plan().model.sample;
-  return {Why::kReplicaFetchSize, cause.node,
-          lowest({{"replica.fetch.max.bytes", Advice::Scope::kBroker,
-                   sample * brokers().replica_fetch_max_bytes},
-                  {"replica.fetch.response.max.bytes", Advice::Scope::kBroker,
-                   sample * brokers().replica_fetch_response_max_bytes}})};
+  if ((cause.why != Why::kUnknown && cause.why != Why::kFollower) ||
+      !cause.advice.setting.empty() || partition == nullptr || partition->deleted)
+    return cause;
+  const std::optional<NodeIndex> leader = leader_of(*partition),
+                                 follower = last_follower(*partition);
+  if (!leader || !follower || !runs(*follower) || silent(*leader, *follower)) return cause;
+  const Lagging behind = lagging_at(*leader, *leader);
+  if (!behind.flows) return cause;
+  if (scene_.world.saturated(*leader, *follower)) return {Why::kBandwidth, follower};
+  return {Why::kReplicaFetchSize, follower,
+          lowest(configured("replica.fetch.max.bytes"), behind.partitions,
+                 {configured("replica.fetch.response.max.bytes")})};
 }
 
 }  // namespace logarium::run

@@ -130,8 +130,6 @@ constexpr WhyRow kWhyRows[] = {
      "follower {node} gets one fetch per round trip, and the leader has more records", kAdds},
     {Why::kPollSize, "round trips",
      "polls are full, and the application waits for a commit after each", kAdds},
-    {Why::kUnreleased, "member died",
-     "{node} restarted while its old session lasts, and was refused with {error}", kHides},
     {Why::kStaleConnect, "no response",
      "the client keeps connecting to {node}, which does not answer and is not the leader, and "
      "meanwhile asks no other broker for metadata",

@@ -89,7 +89,6 @@ enum class Why : std::uint8_t {
   kBufferSize,
   kReplicaFetchSize,
   kPollSize,
-  kUnreleased,
   kStaleConnect,
 };
 

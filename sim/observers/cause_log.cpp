@@ -353,8 +353,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     const history::Partition& partition = history.partitions().at(ref);
     for (const auto& [reader, reading] : partition.readings) {
       const bool stalls = reading.waiting && now - *reading.waiting >= kWorthBlaming;
-      const bool lags =
-          real == nullptr && reading.waiting && reading.backlog.oldest(now) > kWorthBlaming * 3;
+      const bool lags = real == nullptr && reading.waiting && reading.backlog.oldest(now) > kBehind;
       if (!stalls && !lags) continue;
       const Cause cause = blame.of_read(reader, ref);
       if (stalls) add({Kind::kReader, reader, ref}, cause, now);
@@ -365,8 +364,8 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     }
     const std::optional<Instant>& since = partition.unreplicated_since;
     if (since && now - *since >= kWorthBlaming)
-      add({Kind::kLeader, 0, ref}, blame.of_high_watermark(ref), now);
-    if (partition.uncommitted.oldest(now) > kWorthBlaming * 3)
+      add({Kind::kLeader, 0, ref}, blame.of_replication(ref), now);
+    if (partition.uncommitted.oldest(now) > kBehind)
       add({Kind::kReplication, 0, ref}, blame.of_replication(ref), now);
   }
   for (const auto& [who, waiter] : history.commit_waiters()) {

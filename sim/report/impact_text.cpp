@@ -162,7 +162,9 @@ std::string impact_text(const Outcome& outcome) {
     return {};
   if (out.empty() && impact.has_slow_write()) {
     out = "  no outage, but some writes took more than a second\n";
-  } else if (out.empty() && (impact.has_slow_read() || impact.has_slow_replication())) {
+  } else if (out.empty() && impact.has_slow_replication()) {
+    out = "  no stall, but some records waited more than a second to be committed\n";
+  } else if (out.empty() && impact.has_slow_read()) {
     out = "  no stall, but some records waited more than a second to be read\n";
   } else if (out.empty()) {
     out = outcome.lab

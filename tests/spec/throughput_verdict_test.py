@@ -15,7 +15,7 @@ def placed(partitions=1):
 
 def distant(node, one_way):
     return {'links': [{'from': a, 'to': b, 'latency': one_way}
-                      for a, b in {(node, 'brokers'), ('brokers', node)}]}
+                      for a, b in sorted({(node, 'brokers'), ('brokers', node)})]}
 
 
 def explained(**scenario):
@@ -43,16 +43,19 @@ class Limits(Case):
                                clients=[producer(rate='300/s', config=config, **KILOBYTES)])
             self.assert_decides(result, 'longest_write', next(iter(config)))
 
-    def reads(self, partitions, config, **more):
-        spread = {'logarium.partitioner': 'round-robin'}
+    def reads(self, partitions, config, keys=999, **more):
         return explained(topics=placed(partitions), network=distant('client(consumer-1)', '50ms'),
-                         clients=[producer(rate='600/s', config=spread, **KILOBYTES),
+                         clients=[producer(rate='600/s', keys={'uniform': [0, keys]},
+                                           config={'batch.size': 4000}, **KILOBYTES),
                                   {'consumer': {'assign': 't', 'config': config}}], **more)
 
     def test_the_lowest_limit_of_a_fetch_is_named(self):
         config = {'fetch.max.bytes': 30000, 'max.partition.fetch.bytes': 15000}
         self.assert_decides(self.reads(6, config), 'longest_read', 'fetch.max.bytes')
         self.assert_decides(self.reads(1, config), 'longest_read', 'max.partition.fetch.bytes')
+        # Idle partitions take no room in a response.
+        self.assert_decides(self.reads(6, config, keys=0), 'longest_read',
+                            'max.partition.fetch.bytes')
         result = self.reads(1, {}, cluster={'config': {'fetch.max.bytes': 30000}})
         tried = self.assert_decides(result, 'longest_read', 'fetch.max.bytes')
         self.assertEqual(tried['from'], '30000')
@@ -85,13 +88,23 @@ class Limits(Case):
 
     def test_followers(self):
         # 10 KB in 200 ms are half of what is written.
-        leader_only = {'acks': 1, 'enable.idempotence': False}
-        result = explained(topics=placed(), network=distant('brokers', '100ms'),
-                           cluster={'config': {'replica.fetch.max.bytes': 10000}},
-                           clients=[producer(rate='100/s', config=leader_only, **KILOBYTES)])
-        self.assert_decides(result, 'longest_replication', 'replica.fetch.max.bytes')
-        self.assertAlmostEqual(result['availability']['longest_replication'][0]['total_s'] * 1000,
-                               result['counts']['longest unreplicated'], delta=1)
+        writer = producer(rate='100/s', keys={'uniform': [0, 999]}, **KILOBYTES,
+                          config={'acks': 1, 'enable.idempotence': False})
+        for partitions, config in ((1, {'replica.fetch.max.bytes': 10000}),
+                                   (8, {'replica.fetch.response.max.bytes': 10000,
+                                        'replica.fetch.max.bytes': 5000})):
+            result = explained(topics=placed(partitions), network=distant('brokers', '100ms'),
+                               cluster={'config': config}, clients=[writer])
+            self.assert_decides(result, 'longest_replication', next(iter(config)))
+            wait = result['availability']['longest_replication'][0]
+            self.assertAlmostEqual(wait['total_s'] * 1000,
+                                   result['counts']['longest unreplicated'], delta=1)
+
+    def test_a_sampled_run_names_the_value_of_the_scenario(self):
+        reader = member(commit='after processing', config={'max.poll.records': 3})
+        result = run('--sample', '4', network=distant('clients', '40ms'), duration='200s',
+                     phases=[{'chaos': '20s'}], clients=[producer(), reader])
+        self.assertEqual(result['availability']['longest_read'][0]['causes'][0]['value'], '3')
 
 
 class Percentiles(Case):
@@ -128,13 +141,13 @@ class Members(Case):
             self.assertEqual(result['as_expected'], not overlooked)
 
     def test_a_static_member_of_kip_848_is_refused_after_a_crash(self):
-        result = run(topics=placed(4), duration='100s',
-                     clients=[self.KEYED,
-                              member(count=2, static=True, config={'group.protocol': 'consumer'})],
-                     faults=[{'at': '20s', 'for': '5s', 'crash': 'client(consumer-1)'}])
-        cause = self.wait(result, 'without_reads', 39, 52, 'member died',
-                          'group.consumer.session.timeout.ms')
-        self.assertEqual(cause['error'], 'UNRELEASED_INSTANCE_ID')
+        members = member(count=2, static=True, config={'group.protocol': 'consumer'})
+        for down in '5s', '35s':
+            result = run(topics=placed(4), duration='100s', clients=[self.KEYED, members],
+                         faults=[{'at': '20s', 'for': down, 'crash': 'client(consumer-1)'}])
+            cause = self.wait(result, 'without_reads', 39, 52, 'member died',
+                              'group.consumer.session.timeout.ms')
+            self.assertIn('UNRELEASED_INSTANCE_ID', cause['text'])
 
     def test_the_session_timeout_ends_the_stall_of_a_member_that_is_cut_off(self):
         cut = {'from': 'client(consumer-1)', 'to': 'brokers'}
