@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/client/heartbeat_membership.hpp"
 #include "engine/config/rules.hpp"
 
 namespace logarium::client {
@@ -133,7 +134,11 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
   if (first.what.generation >= 0) member.refused(c, error);
   // A heartbeat brings the newest epoch, which the next attempt has (KIP-848).
   const bool again = protocol::is_retriable(error) || error == ErrorCode::kStaleMemberEpoch;
-  if (!again || first.what.purpose == Purpose::kPeriodic) {
+  // With KIP-848 a deleted partition does not hold up its revocation.
+  const bool deleted = error == ErrorCode::kUnknownTopicOrPartition &&
+                       dynamic_cast<HeartbeatMembership*>(&member) != nullptr &&
+                       first.what.purpose == Purpose::kRebalance;
+  if (!again || deleted || first.what.purpose == Purpose::kPeriodic) {
     finish(error);
     return;
   }

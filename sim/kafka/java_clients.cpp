@@ -119,6 +119,13 @@ void JavaClients::testify(const lab::Lab& lab, history::History& history,
     writer.sent += unsent;
     writer.failed += unsent;
     writer.errors = client.errors;
+    std::int64_t late = -writer.failed - writer.unknown;
+    for (const auto& [error, records] : client.errors) late += records;
+    if (late <= 0) continue;
+    evidence.remarks.push_back(
+        fmt::format("{} records had expired in {} before their acknowledgement came; they count as "
+                    "acknowledged and as failed",
+                    late, name));
   }
 }
 

@@ -6,6 +6,7 @@
 #include "engine/protocol/messages/join_group.hpp"
 #include "sim/judge/evidence.hpp"
 #include "sim/lab/relay.hpp"
+#include "sim/scenario/build.hpp"
 #include "sim/world/subjects.hpp"
 
 namespace logarium::lab {
@@ -26,6 +27,7 @@ Client& Clients::named(const std::string& id) {
   Client& client = clients_[id];
   client.id = id;
   client.node = run_.add_foreign_client(id, relay_node(std::move(name)));
+  scenario::set_links_of(run_.world(), run_.plan().model, run_.driver().roster(), id);
   for (const MirrorClients& mirror : mirrors_) {
     if (!run::fits_any(mirror.ids, id)) continue;
     client.mirrors = true;

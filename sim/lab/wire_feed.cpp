@@ -67,6 +67,7 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
     own.answered = true;
     refusing.erase(own.broker);
   }
+  peers_[client.node].timed_out.erase(own.broker);
   end_attempts(own.asked.front().entry);
   const Instant due = own.asked.front().due;
   own.asked.pop_front();
@@ -86,7 +87,10 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   // A client that closes while a response is overdue has probably timed out.
   const bool finished =
       by_client && now - due <= history::kStall && !peer.refusing.contains(own.broker);
-  if (!finished && !own.asked.empty()) timestamps_.broke(client.node, due);
+  if (!finished && !own.asked.empty()) {
+    timestamps_.broke(client.node, due);
+    peer.timed_out.insert(own.broker);
+  }
   reads_.closed(line, client,
                 [&](PartitionRef ref) { return finished && !cannot_connect(client.node, ref); });
   commits_.closed(line);
@@ -185,8 +189,9 @@ std::optional<NodeIndex> WireFeed::leader_of(PartitionRef ref) const {
 bool WireFeed::cannot_connect(NodeIndex client, PartitionRef ref) const {
   const std::optional<NodeIndex> leader = leader_of(ref);
   if (!leader) return true;
-  for (const auto& [id, line] : peers_.at(client).lines) {
-    if (line.broker == *leader && line.answered) return false;
+  const Peer& peer = peers_.at(client);
+  for (const auto& [id, line] : peer.lines) {
+    if (line.broker == *leader && line.answered && !peer.timed_out.contains(*leader)) return false;
   }
   return is_down(*leader) || !run_.world().node(*leader)->listens(0) || is_cut_off(client, *leader);
 }

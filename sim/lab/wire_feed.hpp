@@ -82,6 +82,8 @@ class WireFeed final : public run::RealClients {
     std::map<Ledger::Line, Line> lines;  // that are open
     std::map<PartitionRef, Writing> writing;
     std::set<NodeIndex> refusing;  // brokers that have refused its last login
+    // Brokers whose connection it has given up, until they answer. An idle one may stay open.
+    std::set<NodeIndex> timed_out;
   };
 
   [[nodiscard]] history::History& history() { return run_.clients().history(); }

@@ -185,9 +185,9 @@ class Blame {
   };
   // The leader itself stands for its followers.
   [[nodiscard]] Lagging lagging_at(NodeIndex leader, NodeIndex fetcher) const;
-  // Of the brokers, or of a simulated consumer.
-  [[nodiscard]] Advice configured(const char* setting,
-                                  std::optional<NodeIndex> consumer = {}) const;
+  // Of a broker or a simulated consumer.
+  [[nodiscard]] Advice configured(const char* setting, NodeIndex node) const;
+  [[nodiscard]] std::optional<Cause> poll_limit(NodeIndex client) const;
   [[nodiscard]] std::optional<Cause> write_limit(history::WriterId writer,
                                                  const PartitionState& partition) const;
 

@@ -239,8 +239,10 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
       cause.via && cause.step == Cause::Step::kRecords ? scene_.state.find(*cause.via) : nullptr;
   if (other != nullptr && other->leader != partition->leader && library(client)->buffer_is_full())
     return unserved(*partition, false).value_or(of_buffer(client));
-  if (auto limit = cause.why == Why::kUnknown ? write_limit(id, *partition) : std::nullopt)
-    return *limit;
+  const bool healthy =
+      cause.why == Why::kUnknown || (cause.why == Why::kFollower && cause.advice.setting.empty() &&
+                                     runs(*cause.node) && !unwritable(partition));
+  if (auto limit = healthy ? write_limit(id, *partition) : std::nullopt) return *limit;
   // The producer refused the record itself, or has given its batch up already.
   const bool gave_up =
       (cause.why == Why::kUnknown || cause.why == Why::kLinger) && writer.last_error != 0;

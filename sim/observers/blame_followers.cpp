@@ -34,7 +34,12 @@ Advice Blame::replica_lag() const {
 Cause Blame::awaited(NodeIndex leader, NodeIndex follower) const {
   if (obstacle(leader, follower) == world::Obstacle::kDelay) return {Why::kSlowNetwork, follower};
   const std::int64_t least = brokers().replica_fetch_min_bytes;
-  if (least <= 1) return {Why::kFollower, follower};
+  if (least <= 1) {
+    const world::World& world = scene_.world;
+    if (world.saturated(leader, follower)) return {Why::kBandwidth, follower};
+    if (world.disk_slowed(follower)) return {Why::kSlowDisk, follower};
+    return {world.slowed(follower) ? Why::kSlowProcess : Why::kFollower, follower};
+  }
   return {Why::kReplicaFetchWait,
           follower,
           {"replica.fetch.min.bytes", Advice::Scope::kBroker, least, 1}};

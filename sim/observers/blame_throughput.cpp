@@ -72,22 +72,26 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   if (window == Window::kBufferMemory)
     return Cause{Why::kBufferSize, leader, larger("buffer.memory", kClient, config.buffer_memory)};
   Advice advice = larger("batch.size", kClient, config.batch_size);
-  advice.other = std::min(advice.other, config.buffer_memory / 2);
+  advice.other = std::min(advice.other, config.buffer_memory / 4);
   return Cause{Why::kRoundTrips, leader, advice.other > advice.value ? advice : Advice{}};
 }
 
 // As the scenario has it; the nodes of a sampled run have lower limits.
-Advice Blame::configured(const char* setting, std::optional<NodeIndex> consumer) const {
+Advice Blame::configured(const char* setting, NodeIndex node) const {
   using scenario::ConfigKind;
   const scenario::Model& model = scene_.driver.plan().model;
-  const scenario::ConfigMap& config =
-      consumer ? model.clients[scene_.driver.roster().client_of.at(*consumer)].config
-               : model.cluster.config;
-  const ConfigKind kind = consumer ? ConfigKind::kConsumer : ConfigKind::kServer;
-  const std::int64_t usual =
-      whole_number(scenario::find_config(kind, setting)->default_value).value_or(0);
-  return {setting, consumer ? Advice::Scope::kClient : Advice::Scope::kBroker,
-          scenario::config_number(config, setting, usual)};
+  const auto& clients = scene_.driver.roster().client_of;
+  const bool consumes = clients.contains(node);
+  const auto* row =
+      scenario::find_config(consumes ? ConfigKind::kConsumer : ConfigKind::kServer, setting);
+  std::int64_t value = scenario::config_number(
+      consumes ? model.clients[clients.at(node)].config : model.cluster.config, setting,
+      whole_number(row->default_value).value_or(0));
+  for (const scenario::BrokerOverride& own : model.cluster.per_broker) {
+    if (scene_.state.server_index(NodeId(static_cast<std::int32_t>(own.broker))) == node)
+      value = scenario::config_number(own.config, setting, value);
+  }
+  return {setting, consumes ? Advice::Scope::kClient : Advice::Scope::kBroker, value};
 }
 
 Blame::Lagging Blame::lagging_at(NodeIndex leader, NodeIndex fetcher) const {
@@ -113,24 +117,34 @@ Blame::Lagging Blame::lagging_at(NodeIndex leader, NodeIndex fetcher) const {
   return found == lagging_->end() ? Lagging{} : found->second;
 }
 
+// Empty if the application mostly waits for records, or would get no more from a larger poll.
+std::optional<Cause> Blame::poll_limit(NodeIndex client) const {
+  const auto* member = member_application(client);
+  if (member == nullptr) return std::nullopt;
+  const auto& [all, between_polls, work, polls, records] = member->time_use();
+  if (work * 2 >= all) return Cause{Why::kBusy};
+  if (between_polls * 2 < all || polls == 0) return std::nullopt;
+  // Such a wait is no single round trip.
+  if (between_polls - work > kFlowing * polls) return Cause{Why::kOwnWrites};
+  if (2 * records <= polls * consumer_config(client)->max_poll_records) return std::nullopt;
+  const Advice limit = configured("max.poll.records", client);
+  return Cause{Why::kPollSize, {}, larger(limit.setting, limit.scope, limit.value)};
+}
+
 Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cause) const {
   const std::optional<NodeIndex> client = owner_of(history_.readers()[id], ref);
-  const ConsumerConfig* config = client ? consumer_config(*client) : nullptr;
-  if (config == nullptr) return cause;
-  if (const auto* member = cause.why == Why::kBusy ? member_application(*client) : nullptr) {
-    const auto& [records, work, whole] = member->last_cycle();
-    if (records < config->max_poll_records || work * 2 >= whole) return cause;
-    const Advice limit = configured("max.poll.records", client);
-    return {Why::kPollSize, {}, larger(limit.setting, limit.scope, limit.value)};
-  }
   // A broker holds no fetch while it has records, so the reader waits for one on its way.
-  if (cause.why != Why::kFetchWait || !cause.advice.setting.empty() || !cause.node) return cause;
-  const Lagging behind = lagging_at(*cause.node, *client);
+  const bool fetches = cause.why == Why::kFetchWait && cause.advice.setting.empty();
+  if (!client || consumer_config(*client) == nullptr || (cause.why != Why::kBusy && !fetches))
+    return cause;
+  if (auto limit = fetches ? std::nullopt : poll_limit(*client)) return *limit;
+  const std::optional<NodeIndex> leader = leader_of(*scene_.state.find(ref));
+  const Lagging behind = leader ? lagging_at(*leader, *client) : Lagging{};
   if (!behind.flows) return cause;
-  if (scene_.world.saturated(*cause.node, *client)) return {Why::kBandwidth, cause.node};
-  return {Why::kFetchSize, cause.node,
-          lowest(configured("max.partition.fetch.bytes", client), behind.partitions,
-                 {configured("fetch.max.bytes", client), configured("fetch.max.bytes")})};
+  if (scene_.world.saturated(*leader, *client)) return {Why::kBandwidth, leader};
+  return {Why::kFetchSize, leader,
+          lowest(configured("max.partition.fetch.bytes", *client), behind.partitions,
+                 {configured("fetch.max.bytes", *client), configured("fetch.max.bytes", *leader)})};
 }
 
 Cause Blame::of_replication(PartitionRef ref) const {
@@ -146,8 +160,9 @@ Cause Blame::of_replication(PartitionRef ref) const {
   if (!behind.flows) return cause;
   if (scene_.world.saturated(*leader, *follower)) return {Why::kBandwidth, follower};
   return {Why::kReplicaFetchSize, follower,
-          lowest(configured("replica.fetch.max.bytes"), behind.partitions,
-                 {configured("replica.fetch.response.max.bytes")})};
+          lowest(configured("replica.fetch.max.bytes", *follower), behind.partitions,
+                 {configured("replica.fetch.response.max.bytes", *follower),
+                  configured("fetch.max.bytes", *leader)})};
 }
 
 }  // namespace logarium::run

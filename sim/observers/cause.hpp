@@ -89,6 +89,7 @@ enum class Why : std::uint8_t {
   kBufferSize,
   kReplicaFetchSize,
   kPollSize,
+  kOwnWrites,
   kStaleConnect,
 };
 

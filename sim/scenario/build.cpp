@@ -575,4 +575,21 @@ Built build(const Plan& plan, const BuildOptions& options) {
   return Builder(plan, options).build();
 }
 
+void set_links_of(world::World& world, const Model& model, const Roster& roster,
+                  const std::string& client_id) {
+  const world::NodeIndex client = roster.foreign.at(client_id);
+  for (const Link& link : model.network.links) {
+    const world::LinkOptions options = link_options(link.latency, link.loss, link.bandwidth);
+    if (names_foreign(link.from, client_id)) {
+      for (const world::NodeIndex to : static_nodes(link.to, roster)) {
+        if (to != client) world.set_link(client, to, options);
+      }
+    }
+    if (!names_foreign(link.to, client_id)) continue;
+    for (const world::NodeIndex from : static_nodes(link.from, roster)) {
+      if (from != client) world.set_link(from, client, options);
+    }
+  }
+}
+
 }  // namespace logarium::scenario

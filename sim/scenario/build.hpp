@@ -72,4 +72,8 @@ struct BuildOptions {
 };
 [[nodiscard]] Built build(const Plan& plan, const BuildOptions& options = {});
 
+// Gives a real client, which comes later, the `network.links` that name it.
+void set_links_of(world::World& world, const Model& model, const Roster& roster,
+                  const std::string& client_id);
+
 }  // namespace logarium::scenario

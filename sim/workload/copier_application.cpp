@@ -115,7 +115,7 @@ void CopierApplication::processed(Instant now, Calls& out) {
     send_output(now, out);
     if (inputs_.empty() || load_.per_record.is_zero()) continue;
     done_at_ = now + load_.per_record.draw(random_);
-    cycle_.work = cycle_.work + (done_at_ - now);
+    using_.work = using_.work + (done_at_ - now);
     return;
   }
   stage_ = Stage::kSending;

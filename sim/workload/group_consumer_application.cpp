@@ -30,6 +30,8 @@ void GroupConsumerApplication::ended(const Now& now) {
   const bool unfinished = works() || (task_ == Task::kCommitting && next_ == Next::kProcess);
   if (unfinished) group_.abandoned(polls_);
   group_.process_ended(now.monotonic);
+  using_ = used_ = {};
+  asked_at_ = {};
   places_.clear();
   revoked_.clear();
   done_at_ = kNever;
@@ -70,8 +72,12 @@ void GroupConsumerApplication::poll(Instant now, Calls& out) {
     group_.given_up(partition, Ownership::End::kRevoked, now);
     std::erase_if(places_, [&](const Place& place) { return place.partition == partition; });
   }
-  last_cycle_ = std::exchange(cycle_, {});
-  last_cycle_.whole = now - polled_at_;
+  if (asked_at_ > started_at_ && polled_at_ >= asked_at_) {
+    using_.all = using_.all + (now - asked_at_);
+    using_.between_polls = using_.between_polls + (now - polled_at_);
+  }
+  if (using_.all >= milliseconds(500)) used_ = std::exchange(using_, {});
+  asked_at_ = now;
   auto call = std::make_shared<client::Poll>();
   call->wait = load_.poll_wait;
   out.add(CommandId(next_command_++), std::move(call));
@@ -106,7 +112,9 @@ void GroupConsumerApplication::take(const client::PollResult& polled, Instant no
   }
   for (const client::PolledBatch& batch : polled.batches) read(batch, now);
   errors_ += polled.errors.size();
-  records_ = cycle_.records = polled.records;
+  records_ = polled.records;
+  using_.records += records_;
+  using_.polls += records_ > 0 ? 1 : 0;
   const bool first_commits =
       records_ == 0 || load_.commits == GroupLoad::Commits::kBeforeProcessing;
   if (first_commits && owes_commit()) {
@@ -154,8 +162,9 @@ Duration GroupConsumerApplication::work(Instant now) {
     total = total + load_.per_record.draw(random_);
   }
   constexpr std::int64_t kMinuteInMs = 60'000;
-  cycle_.work = total + load_.more_per_minute / kMinuteInMs * (now - started_at_).whole_ms();
-  return cycle_.work;
+  total = total + load_.more_per_minute / kMinuteInMs * (now - started_at_).whole_ms();
+  using_.work = using_.work + total;
+  return total;
 }
 
 void GroupConsumerApplication::process(Instant now, Calls& out) {

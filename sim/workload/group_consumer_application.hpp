@@ -65,12 +65,13 @@ class GroupConsumerApplication : public Application {
   [[nodiscard]] Duration poll_gap(Instant now) const {
     return idle() ? Duration{} : (done_at_ == kNever ? now : std::max(now, done_at_)) - polled_at_;
   }
-  // From the answer to a poll until the next poll.
-  struct Cycle {
-    std::int64_t records = 0;
-    Duration work, whole;  // the rest of it is spent waiting for commits and outputs
+  // How it has spent a stretch of time, of at least half a second once it has run that long.
+  struct TimeUse {
+    Duration all;
+    Duration between_polls, work;  // apart from the work, it waits for commits and outputs there
+    std::int64_t polls = 0, records = 0;  // the polls that gave records
   };
-  [[nodiscard]] const Cycle& last_cycle() const { return last_cycle_; }
+  [[nodiscard]] const TimeUse& time_use() const { return used_.all.ns > 0 ? used_ : using_; }
   // Errors that polls raised for single partitions.
   [[nodiscard]] std::uint64_t errors() const { return errors_; }
 
@@ -118,7 +119,8 @@ class GroupConsumerApplication : public Application {
   std::int64_t records_ = 0;             // of the poll that is worked on
   std::uint32_t polls_ = 0;
   Instant started_at_, polled_at_;
-  Cycle cycle_, last_cycle_;
+  Instant asked_at_;  // for the last poll
+  TimeUse using_, used_;
   Instant done_at_ = kNever;  // with the records of the last poll
   Instant stop_by_ = kNever;  // asked to stop: whether it is done or not
   client::ErrorCode group_error_ = client::ErrorCode::kNone;

@@ -4,6 +4,7 @@
 // at which its IoDone is made, so what a crash keeps is exactly what was answered plus a seeded
 // prefix of what was not.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -71,6 +72,10 @@ class Disk {
   // For checkers and tests.
   [[nodiscard]] const FileSystem& files() const { return files_; }
   [[nodiscard]] std::size_t queued() const { return queue_.size(); }
+  [[nodiscard]] bool slowed() const {
+    return std::ranges::any_of(
+        faults_, [](const auto& one) { return one.second.kind == FaultKind::kDiskSlow; });
+  }
   // How long it has worked without a rest; 0 when it is idle.
   [[nodiscard]] Duration busy_for(Instant now) const {
     return idle() ? Duration{} : now - busy_since_;

@@ -141,6 +141,7 @@ class World {
   [[nodiscard]] Duration disk_busy_for(NodeIndex node) const {
     return at(node).disk.busy_for(now_);
   }
+  [[nodiscard]] bool disk_slowed(NodeIndex node) const { return at(node).disk.slowed(); }
   [[nodiscard]] Duration disk_backlog(NodeIndex node) const { return at(node).disk.backlog(); }
   [[nodiscard]] bool slowed(NodeIndex node) const { return at(node).slow_factor > 1; }
   // Messages sent so far from one node to another. Entries keep their places; new ones come last.

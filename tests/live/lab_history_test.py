@@ -1,8 +1,10 @@
 """Real clients are accounted for like simulated ones: skips, repeats, order, waits and outputs.
 Where the application can count for itself, the lab's figure must be the same."""
 
+import json
 import socket
 import sys
+import tempfile
 import time
 
 import labs
@@ -195,6 +197,35 @@ def test_writer_that_gives_records_up_still_waits(case):
         felt = max(later - earlier for earlier, later in zip(acked, acked[1:]))
         told = verdict['availability']['without_writes'][0]['total_s']
         check(seconds - 1 < told < felt + 2, f'{told} s, and the application waited for {felt} s')
+
+
+def test_idle_connection_to_a_leader_without_power_hides_no_wait():
+    with Lab() as lab:
+        leader = lab.leader()
+        idle, shop = lab.client(), lab.client()
+        idle.ask(leader, 'ApiVersions', 2)
+        shop.produce(records(5))
+        lab.fault({'label': 'off', 'power loss': f'broker({leader})', 'for': '5s'})
+        shop.write(records(5, 5), broker=leader)
+        time.sleep(1.5)
+        shop.close()
+        lab.wait({'broker unfenced': leader}, after='off')
+        verdict = lab.judge(expect={'at most': {'seconds without writes': 2}})
+        has(verdict, as_expected=False)
+
+
+def test_links_apply_to_the_real_clients_that_they_name():
+    links = [{'from': 'client(far)', 'to': 'brokers', 'latency': '150ms'},
+             {'from': 'brokers', 'to': 'client(far)', 'latency': '100ms'}]
+    with tempfile.NamedTemporaryFile('w', suffix='.json') as file:
+        json.dump({'name': 'far', 'topics': [{'name': 'orders'}], 'network': {'links': links}}, file)
+        file.flush()
+        with Lab(file.name) as lab:
+            far = lab.client('far')
+            far.produce(records(1))
+            began = time.monotonic()
+            far.produce(records(1, 1))
+            check(time.monotonic() - began >= 0.25, 'a round trip over both links')
 
 
 def test_writer_that_has_finished_is_not_said_to_wait():

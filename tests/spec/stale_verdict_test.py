@@ -49,6 +49,16 @@ class RecreatedTopic(Case):
         for seed in 2984, 6832, 18939, 44062, 96402:
             self.assertEqual(run(**Generator(seed).scenario())['violations'], [], seed)
 
+    def test_partitions_that_are_gone_do_not_hold_up_a_kip_848_member(self):
+        result = run(topics=[{'name': 't', 'partitions': 4}], duration='50s',
+                     clients=[producer(keys={'uniform': [0, 99]}),
+                              member(count=2, config={**EARLIEST, 'group.protocol': 'consumer'})],
+                     faults=[{'at': '8s', 'delete topic': 't'},
+                             {'at': '8500ms', 'create topic': {'name': 't', 'partitions': 2}}])
+        self.assertEqual((result['verdict'], result['counts']['undelivered']), ('pass', 0))
+        # Two heartbeat intervals: one to revoke, one to assign.
+        self.assertLess(result['counts']['longest unread'], 11_000)
+
     def test_a_member_without_a_position_asks_for_the_committed_offset_again(self):
         result = run(**Generator(26124).scenario())
         self.assertEqual((result['violations'], result['counts']['inputs doubled']), ([], 0))

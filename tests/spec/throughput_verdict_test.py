@@ -75,6 +75,33 @@ class Limits(Case):
             result = explained(topics=topics, network=network, clients=clients)
             self.assert_decides(result, 'longest_read', 'max.poll.records')
 
+    def test_an_application_without_work_is_not_busy(self):
+        small = {'max.partition.fetch.bytes': 3000}
+        for reader in (member(commit='after processing', config=small),
+                       member(config={**small, 'max.poll.records': 1}),
+                       {'consumer': {'assign': 't', 'config': {**small, 'max.poll.records': 1}}}):
+            result = explained(topics=placed(), network=distant('client(consumer-1)', '25ms'),
+                               clients=[producer(rate='100/s', **KILOBYTES), reader])
+            self.assert_decides(result, 'longest_read', 'max.partition.fetch.bytes')
+            causes = result['availability']['longest_read'][0]['causes']
+            self.assertLess(sum(one['lasted_s'] for one in causes if one['why'] == 'busy'), 1)
+
+    def test_a_follower_that_a_fault_slows_a_little_is_named(self):
+        slow = {'at': '0s', 'for': '60s', 'disk slow': {'target': 'broker(3)', 'by': '60ms'}}
+        result = run(topics=placed(), duration='300s', phases=[{'chaos': '60s'}], faults=[slow],
+                     clients=[producer(rate='30/s', config={'batch.size': 1100}, **KILOBYTES)])
+        # A batch takes 60 ms or more, so about half of the records wait for the fault's end.
+        cause = self.wait(result, 'longest_write', 25, 40, 'slow disk')
+        self.assertEqual(cause['node'], 'broker-3')
+
+    def test_a_follower_has_its_own_limits(self):
+        own = [{'broker': 3, 'config': {'replica.fetch.max.bytes': 10000}}]
+        writer = producer(rate='100/s', config={'acks': 1, 'enable.idempotence': False}, **KILOBYTES)
+        result = explained(topics=placed(), network=distant('brokers', '100ms'),
+                           cluster={'per broker': own}, clients=[writer])
+        tried = self.assert_decides(result, 'longest_replication', 'replica.fetch.max.bytes')
+        self.assertEqual(tried['from'], '10000')
+
     def test_slow_processing_is_no_matter_of_polls(self):
         slow = member(commit='after processing', processing={'per record': '20ms'},
                       config={'max.poll.records': 10})
