@@ -68,6 +68,7 @@ void WireFeed::answered(Ledger::Line line, const Message& request, const Message
     refusing.erase(own.broker);
   }
   peers_[client.node].timed_out.erase(own.broker);
+  peers_[client.node].unheard = false;
   end_attempts(own.asked.front().entry);
   const Instant due = own.asked.front().due;
   own.asked.pop_front();
@@ -90,6 +91,7 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   if (!finished && !own.asked.empty()) {
     timestamps_.broke(client.node, due);
     peer.timed_out.insert(own.broker);
+    peer.unheard = true;
   }
   reads_.closed(line, client,
                 [&](PartitionRef ref) { return finished && !cannot_connect(client.node, ref); });
@@ -275,25 +277,9 @@ void WireFeed::look(history::History& history) {
 
 // ---- what a client waits for --------------------------------------------------------------------
 
-client::Blocker WireFeed::connecting(NodeIndex client, PartitionRef ref) const {
+client::Blocker WireFeed::connecting(PartitionRef ref) const {
   const std::optional<NodeIndex> leader = leader_of(ref);
   if (!leader) return {BlockerKind::kMetadata};
-  // A client that connects to a replica that is down, and not to the leader, has old metadata.
-  const std::map<Ledger::Line, Line>& lines = peers_.at(client).lines;
-  const auto& replicas = run_.suite().state().find(ref)->replicas;
-  const auto to_leader = [&](const auto& one) {
-    return !one.second.answered && one.second.broker == *leader;
-  };
-  const auto in_vain = [&](const auto& one) {
-    return !one.second.answered && is_down(one.second.broker) &&
-           std::ranges::count(replicas, run_.world().node_id(one.second.broker)) > 0;
-  };
-  if (const auto attempt = std::ranges::find_if(lines, in_vain);
-      attempt != lines.end() && !is_down(*leader) && std::ranges::none_of(lines, to_leader)) {
-    return {.kind = BlockerKind::kConnection,
-            .node = run_.world().node_id(attempt->second.broker),
-            .connects_again = true};
-  }
   return {.kind = BlockerKind::kConnection, .node = run_.world().node_id(*leader)};
 }
 
@@ -316,8 +302,17 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
     }
     if (waits_here) return blocker;
   }
-  if (error == protocol::ErrorCode::kNone || cannot_connect(client, ref))
-    return connecting(client, ref);
+  // Without new metadata it still tries the former leader, where the wire shows no connect.
+  const checkers::PartitionState* partition = run_.suite().state().find(ref);
+  for (const NodeIndex broker : peer.timed_out) {
+    const world::World& world = run_.world();
+    if (peer.unheard && partition != nullptr && broker != leader_of(ref) &&
+        (world.paused(broker) || world.state(broker) == world::ProcessState::kOff) &&
+        std::ranges::count(partition->replicas, world.node_id(broker)) > 0)
+      return {
+          .kind = BlockerKind::kConnection, .node = world.node_id(broker), .connects_again = true};
+  }
+  if (error == protocol::ErrorCode::kNone || cannot_connect(client, ref)) return connecting(ref);
   return {.kind = BlockerKind::kRetryBackoff, .error = error};
 }
 
@@ -329,7 +324,7 @@ client::Blocker WireFeed::read_blocker(NodeIndex client, PartitionRef ref) const
     return {
         .kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker), .error = *error};
   }
-  if (cannot_connect(client, ref)) return connecting(client, ref);
+  if (cannot_connect(client, ref)) return connecting(ref);
   return {.error = reads_.last_error(client, ref)};
 }
 

@@ -84,6 +84,7 @@ class WireFeed final : public run::RealClients {
     std::set<NodeIndex> refusing;  // brokers that have refused its last login
     // Brokers whose connection it has given up, until they answer. An idle one may stay open.
     std::set<NodeIndex> timed_out;
+    bool unheard = false;  // no broker has answered it since the last of those timeouts
   };
 
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
@@ -96,7 +97,7 @@ class WireFeed final : public run::RealClients {
   [[nodiscard]] bool is_cut_off(NodeIndex client, NodeIndex broker) const;
   [[nodiscard]] std::optional<NodeIndex> leader_of(PartitionRef ref) const;
   [[nodiscard]] bool cannot_connect(NodeIndex client, PartitionRef ref) const;
-  [[nodiscard]] client::Blocker connecting(NodeIndex client, PartitionRef ref) const;
+  [[nodiscard]] client::Blocker connecting(PartitionRef ref) const;
 
   run::Run& run_;
   const Ledger& ledger_;
