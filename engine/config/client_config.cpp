@@ -446,8 +446,7 @@ std::vector<std::string> unused_client_configs(const Properties& properties, Cli
   std::vector<std::string> out;
   for (const auto& [name, value] : properties) {
     const bool for_newer = name == "group.remote.assignor" && !newer;
-    // A real socket has its own send buffer.
-    if (for_newer || name == "send.buffer.bytes" || is_unused(name, role)) out.push_back(name);
+    if (for_newer || is_unused(name, role)) out.push_back(name);
   }
   return out;
 }

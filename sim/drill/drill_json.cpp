@@ -30,6 +30,7 @@ Json failure_json(const Failure& failure, const Measured& one) {
               {"reason", one.reason},
               {"digest", to_hex(one.digest)},
               {"failed", one.failed},
+              {"outage_s", to_seconds(one.outage_ms)},
               {"errors", one.errors},
               {"records", one.records},
               {"p99_write_latency_s", to_seconds(one.p99_write_ms)},

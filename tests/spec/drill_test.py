@@ -108,8 +108,11 @@ class Drill(unittest.TestCase):
             ],
         )
         self.assertEqual((names[0], names[-1]), ('rack-a', 'none'))
-        ranks = [(one['lost'], one['partition_s']) for one in self.failures.values()]
+        ranks = [(one['lost'], one['outage_s']) for one in self.failures.values()]
         self.assertEqual(ranks, sorted(ranks, reverse=True))
+        for one in self.failures.values():
+            # There is one group.
+            self.assertAlmostEqual(one['outage_s'], one['partition_s'] + one['commits_s'], 3)
         self.assertGreater(self.failures['rack-a']['topics']['single']['lost'], 0)
         self.assertEqual(self.failures['none']['topics'], {})
         self.assertEqual(self.done.returncode, 1)

@@ -146,7 +146,7 @@ class Producers(Case):
                       clients=[producer(rate='500/s', **{'value size': 1000})],
                       faults=[{'at': '2s', 'for': '2s', 'pause': 'leader(t-0)'}])
         self.assertIn('t-0: unavailable for', report)
-        self.assertIn('one batch of the partition per round trip', report)
+        self.assertIn('one batch of the partition per request', report)
 
 
 class OldVersions(Case):

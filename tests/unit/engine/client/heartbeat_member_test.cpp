@@ -320,7 +320,7 @@ TEST_CASE("what a member said that it does not have may belong to others by now"
 
 TEST_CASE(
     "a member keeps the partitions of a re-created topic until the coordinator revokes them") {
-  HeartbeatTest test(Properties{{"metadata.max.age.ms", "1000"}});
+  HeartbeatTest test(Properties{{"metadata.max.age.ms", "1000"}, {"enable.auto.commit", "false"}});
   test.join();
   test.topics["t"].id = Uuid{8, 8};
   test.poll();
@@ -328,7 +328,9 @@ TEST_CASE(
   CHECK(test.answers.empty());
   CHECK(test.noted<note::PartitionAssigned>().size() == 4);
   test.advance(seconds(4));
+  test.answers.clear();  // the poll has timed out
   test.accept(2, Numbers{1}, Uuid{8, 8});
+  test.poll();
   const auto revoked = test.changes();
   CHECK(revoked.at(0).kind == Kind::kRevoked);
   CHECK(revoked.at(0).partitions == std::vector<TopicPartition>{kBoth[0]});
