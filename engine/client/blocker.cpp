@@ -139,7 +139,7 @@ Blocker Consumer::blocker(const Outlook& view, PartitionRef partition) const {
   for (const Fetched& one : fetched_) {
     const bool ahead = one.from == p.session && p.last_error == ErrorCode::kNone;
     if (p.state == State::kFetching && (one.slot == *slot || ahead))
-      return {.kind = Blocker::Kind::kPoll};
+      return {.kind = Blocker::Kind::kPoll, .node = one.from};
   }
   const PartitionInfo* info = view.metadata.find(p.name.topic, p.name.partition);
   Blocker out{.kind = Blocker::Kind::kMetadata};

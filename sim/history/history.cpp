@@ -301,6 +301,13 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     reading.first_position = to;
     reading.positioned_at = now;
   }
+  if (why == Skip::kRecreated && to > reading.next && reading.passed.empty()) {
+    reading.passed = reading.backlog;
+    reading.passed_to = to;
+  } else if (to < reading.passed_to && !reading.passed.empty()) {
+    reading.backlog = std::exchange(reading.passed, {});
+    reading.next = to;
+  }
   reading.next = std::max(reading.next, std::min(to, partition.end));
   if (reading.next < partition.end) return begin_wait(ref, partition, reading, now);
   // A reader that begins at the end has not waited for the records that were there before it.

@@ -160,6 +160,9 @@ struct Reading {
   };
   std::vector<Stall> stalls;
   Backlog backlog;
+  // The backlog when it kept a position from a deleted topic; it may still come back for that.
+  Backlog passed;
+  Offset passed_to;
   Period longest_wait;  // of a record
 };
 

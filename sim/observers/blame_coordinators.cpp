@@ -240,8 +240,9 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
   if (other != nullptr && other->leader != partition->leader && library(client)->buffer_is_full())
     return unserved(*partition, false).value_or(of_buffer(client));
   const bool healthy =
-      cause.why == Why::kUnknown || (cause.why == Why::kFollower && cause.advice.setting.empty() &&
-                                     runs(*cause.node) && !unwritable(partition));
+      cause.why == Why::kUnknown ||
+      (cause.why == Why::kFollower && cause.advice.setting.empty() && runs(*cause.node) &&
+       !unwritable(partition) && !silent(*leader_of(*partition), *cause.node));
   if (auto limit = healthy ? write_limit(id, *partition) : std::nullopt) return *limit;
   // The producer refused the record itself, or has given its batch up already.
   const bool gave_up =
@@ -399,8 +400,11 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   const std::optional<NodeIndex> owner = owner_of(reader, ref);
   Cause cause = owner ? of_consumer(id, *owner, partition) : of_group(reader, partition);
   if (!reader.joins) return cause;
+  const auto could_take_over = [&](history::ClientId other) {
+    return runs(NodeIndex(other)) && !cut_off(reader, NodeIndex(other));
+  };
   if (owner && cause.why == Why::kPartitioned && cause.advice.setting.empty() &&
-      cut_off(reader, *owner))
+      cut_off(reader, *owner) && std::ranges::any_of(reader.clients, could_take_over))
     cause.advice = member_timeout(reader, *owner);
   // The rebalances, and the work on the same records once more, follow from the late polls.
   const history::Reader::LatePolls& late = reader.late_polls;
@@ -483,10 +487,14 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
   const Offset next = history_.reading(id, partition.ref)->next;
   Cause cause = follow(request);
   const ConsumerConfig* config = consumer_config(request.client);
-  if (cause.why == Why::kFormerLeader) {
+  const checkers::ReplicaState* asked =
+      cause.why == Why::kFormerLeader ? partition.replica(*request.blocker.node) : nullptr;
+  const bool follows = asked != nullptr && asked->open && !asked->leading;
+  if (follows && asked->high_watermark > next && request.blocker.error == ErrorCode::kNone) {
+    cause = {};  // it serves the reader as a leader would
+  } else if (cause.why == Why::kFormerLeader) {
     // Such a broker answers each fetch, with nothing.
-    const checkers::ReplicaState* replica = partition.replica(*request.blocker.node);
-    if (replica != nullptr && replica->open && !replica->leading) cause.why = Why::kLaggingReplica;
+    if (follows) cause.why = Why::kLaggingReplica;
     cause.advice =
         config == nullptr
             ? Advice{}

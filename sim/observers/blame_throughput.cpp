@@ -55,10 +55,19 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   const Instant now = scene_.world.now();
   const Window window =
       node->write_blocker(partition.ref, scene_.world.clock(client).monotonic).window;
-  // Partitions take turns in full requests, so each may wait for long.
-  const bool flows = now - waiter.last_success() < kFlowing || window == Window::kRequestSize;
-  if (!flows || now - waiter.last_succeeded_since() <= history::kStall) return std::nullopt;
   const std::optional<NodeIndex> leader = leader_of(partition);
+  const auto flows = [&](PartitionRef ref) {
+    const PartitionState* other = scene_.state.find(ref);
+    const auto& all = history_.partitions().at(ref).waiters;
+    return other != nullptr && other->leader == partition.leader && all.contains(id) &&
+           now - all.at(id).last_success() < kFlowing;
+  };
+  if (now - waiter.last_succeeded_since() <= history::kStall) return std::nullopt;
+  // Partitions take turns in full requests, so each may wait for long.
+  if (!flows(partition.ref) &&
+      (window != Window::kRequestSize ||
+       std::ranges::none_of(history_.partitions_of(history_.writers()[id].topic), flows)))
+    return std::nullopt;
   if (leader && scene_.world.saturated(client, *leader)) return Cause{Why::kBandwidth, leader};
   const ProducerConfig& config = *node->setup()->producer_config();
   if (config.acks_number() == 0) {
@@ -125,7 +134,8 @@ std::optional<Cause> Blame::poll_limit(NodeIndex client) const {
   if (work * 2 >= all) return Cause{Why::kBusy};
   if (between_polls * 2 < all || polls == 0) return std::nullopt;
   // Such a wait is no single round trip.
-  if (between_polls - work > kFlowing * polls) return Cause{Why::kOwnWrites};
+  if (member->copy_history() != nullptr && between_polls - work > kFlowing * polls)
+    return Cause{Why::kOwnWrites};
   if (2 * records <= polls * consumer_config(client)->max_poll_records) return std::nullopt;
   const Advice limit = configured("max.poll.records", client);
   return Cause{Why::kPollSize, {}, larger(limit.setting, limit.scope, limit.value)};
@@ -141,10 +151,14 @@ Cause Blame::of_backlog(history::ReaderId id, PartitionRef ref, const Cause& cau
   const std::optional<NodeIndex> leader = leader_of(*scene_.state.find(ref));
   const Lagging behind = leader ? lagging_at(*leader, *client) : Lagging{};
   if (!behind.flows) return cause;
-  if (scene_.world.saturated(*leader, *client)) return {Why::kBandwidth, leader};
-  return {Why::kFetchSize, leader,
+  // It may read from a follower.
+  const std::optional<NodeId> asked =
+      library(*client)->read_blocker(ref, scene_.world.clock(*client).monotonic).node;
+  const NodeIndex broker = asked ? scene_.state.server_index(*asked).value_or(*leader) : *leader;
+  if (scene_.world.saturated(broker, *client)) return {Why::kBandwidth, broker};
+  return {Why::kFetchSize, broker,
           lowest(configured("max.partition.fetch.bytes", *client), behind.partitions,
-                 {configured("fetch.max.bytes", *client), configured("fetch.max.bytes", *leader)})};
+                 {configured("fetch.max.bytes", *client), configured("fetch.max.bytes", broker)})};
 }
 
 Cause Blame::of_replication(PartitionRef ref) const {

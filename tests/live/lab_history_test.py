@@ -218,7 +218,8 @@ def test_links_apply_to_the_real_clients_that_they_name():
     links = [{'from': 'clients', 'to': 'brokers', 'latency': '150ms'},
              {'from': 'brokers', 'to': 'clients', 'latency': '100ms'}]
     with tempfile.NamedTemporaryFile('w', suffix='.json') as file:
-        json.dump({'name': 'far', 'topics': [{'name': 'orders'}], 'network': {'links': links}}, file)
+        json.dump({'name': 'far', 'topics': [{'name': 'orders'}], 'network': {'links': links}},
+                  file)
         file.flush()
         with Lab(file.name) as lab:
             far = lab.client('far')

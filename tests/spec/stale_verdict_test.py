@@ -59,6 +59,18 @@ class RecreatedTopic(Case):
         # Two heartbeat intervals: one to revoke, one to assign.
         self.assertLess(result['counts']['longest unread'], 11_000)
 
+    def test_records_that_a_member_comes_back_for_have_waited(self):
+        reader = member(commit='after processing',
+                        config={**EARLIEST, 'group.protocol': 'consumer'})
+        result = run(topics=PLACED, duration='100s', phases=[{'chaos': '30s'}],
+                     clients=[producer(rate='50/s', config={'metadata.max.age.ms': 200}), reader],
+                     faults=[{'at': '6s', 'for': '10s', 'pause': 'client(consumer-1)'},
+                             {'at': '7s', 'delete topic': 't'},
+                             {'at': '7100ms', 'create topic': PLACED[0]}])
+        self.assertEqual(result['counts']['skipped'], 0)
+        # From the new topic's first record to the end of the pause.
+        self.assertAlmostEqual(result['counts']['longest unread'], 8500, delta=700)
+
     def test_a_member_without_a_position_asks_for_the_committed_offset_again(self):
         result = run(**Generator(26124).scenario())
         self.assertEqual((result['violations'], result['counts']['inputs doubled']), ([], 0))

@@ -94,9 +94,31 @@ class Limits(Case):
         cause = self.wait(result, 'longest_write', 25, 40, 'slow disk')
         self.assertEqual(cause['node'], 'broker-3')
 
+    def test_full_requests_do_not_explain_a_follower_that_is_cut_off(self):
+        topics = [{**placed(12)[0], 'config': {'min.insync.replicas': 3}}]
+        writer = producer(rate='100/s', keys={'uniform': [0, 999]}, **KILOBYTES,
+                          config={'max.request.size': 20000})
+        result = run(topics=topics, clients=[writer], duration='100s',
+                     faults=[{'at': '5s', 'for': '20s',
+                              'cut': {'from': 'broker(3)', 'to': 'broker(1)'}}])
+        self.assertEqual({one['why'] for one in result['availability']['without_writes']},
+                         {'followers do not answer'})
+
+    def test_the_link_of_a_consumer_that_reads_from_a_follower(self):
+        selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
+        cluster = {'racks': ['a', 'b', 'c'], 'config': {'replica.selector.class': selector}}
+        narrow = {'from': 'broker(3)', 'to': 'client(consumer-1)', 'bandwidth': '50KB/s'}
+        config = {'client.rack': 'c', 'max.partition.fetch.bytes': 10000}
+        result = explained(cluster=cluster, topics=placed(), network={'links': [narrow]},
+                           clients=[producer(rate='100/s', **KILOBYTES),
+                                    {'consumer': {'assign': 't', 'config': config}}])
+        cause = self.wait(result, 'longest_read', 18, 26, 'slow network')
+        self.assertEqual(cause['node'], 'broker-3')
+
     def test_a_follower_has_its_own_limits(self):
         own = [{'broker': 3, 'config': {'replica.fetch.max.bytes': 10000}}]
-        writer = producer(rate='100/s', config={'acks': 1, 'enable.idempotence': False}, **KILOBYTES)
+        writer = producer(rate='100/s', **KILOBYTES,
+                          config={'acks': 1, 'enable.idempotence': False})
         result = explained(topics=placed(), network=distant('brokers', '100ms'),
                            cluster={'per broker': own}, clients=[writer])
         tried = self.assert_decides(result, 'longest_replication', 'replica.fetch.max.bytes')
@@ -182,6 +204,14 @@ class Members(Case):
                      clients=[self.KEYED, member(count=2, config={'session.timeout.ms': 20000})],
                      faults=[{'at': '12s', 'for': '60s', 'cut': cut}])
         self.wait(result, 'without_reads', 17, 24, 'leader not reached', 'session.timeout.ms')
+
+    def test_it_does_not_if_all_members_are_cut_off(self):
+        result = run(topics=placed(4), duration='100s',
+                     clients=[self.KEYED, member(count=2, config={'session.timeout.ms': 20000})],
+                     faults=[{'at': '12s', 'for': '30s',
+                              'cut': {'from': ['client(consumer-1)', 'client(consumer-2)'],
+                                      'to': 'brokers'}}])
+        self.wait(result, 'without_reads', 30, 45, 'not reached')
 
     def test_properties_that_need_another_one_are_named(self):
         def report(writes, reads):
