@@ -117,7 +117,7 @@ class HttpProxy final : public Proxy {
   void stop(std::function<void()> done) override {
     stopping_ = true;
     services_.instances.remove_all();
-    await_end(Clock::now() + kStopMax, std::move(done));
+    await_end(Clock::now() + kStopMax, done);
   }
 
  private:
