@@ -90,7 +90,7 @@ struct Impact {
   [[nodiscard]] bool has_slow_write() const;
   // The same for `longest_read` and stalls, unless no consumer was ready to read.
   [[nodiscard]] bool has_slow_read() const;
-  // The same for `longest_replication` and a high watermark that stood still.
+  // The same for `longest_replication` and a stalled high watermark.
   [[nodiscard]] bool has_slow_replication() const;
 };
 
