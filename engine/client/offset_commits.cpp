@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
-#include "engine/client/heartbeat_membership.hpp"
 #include "engine/config/rules.hpp"
 
 namespace logarium::client {
@@ -134,9 +133,8 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
   if (first.what.generation >= 0) member.refused(c, error);
   // A heartbeat brings the newest epoch, which the next attempt has (KIP-848).
   const bool again = protocol::is_retriable(error) || error == ErrorCode::kStaleMemberEpoch;
-  // With KIP-848 a deleted partition does not hold up its revocation.
   const bool deleted = error == ErrorCode::kUnknownTopicOrPartition &&
-                       dynamic_cast<HeartbeatMembership*>(&member) != nullptr &&
+                       !member.waits_for_deleted_partitions() &&
                        first.what.purpose == Purpose::kRebalance;
   if (!again || deleted || first.what.purpose == Purpose::kPeriodic) {
     finish(error);

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <algorithm>
 
 #include "engine/base/json_string.hpp"
 #include "sim/cli/verbs.hpp"
@@ -44,6 +45,20 @@ ExitCode list(const ScenarioVerb& verb) {
   return good ? ExitCode::kAsExpected : ExitCode::kBadInput;
 }
 
+scenario::Model exported(const scenario::Model& model, std::uint64_t seed) {
+  scenario::Model out = with_own_labels(scenario::resolve(model, seed).model);
+  std::erase_if(out.expect.happened, [&](const std::string& what) {
+    const auto has_it = [&what](const scenario::Model& one) {
+      return std::ranges::count(one.faults, what, &scenario::Fault::label) > 0;
+    };
+    if (!has_it(model) || has_it(out)) return false;
+    complain(fmt::format("note: seed {} has no fault \"{}\", so expect.happened leaves it out",
+                         seed, what));
+    return true;
+  });
+  return out;
+}
+
 // Reads each file and hands it on; problems of all of them are told.
 template <class Show>
 ExitCode each(const ScenarioVerb& verb, Show&& show) {
@@ -82,7 +97,7 @@ ExitCode scenario(const ScenarioVerb& verb) {
     case ScenarioVerb::What::kExport:
       return each(verb, [&](const std::string&, const scenario::Model& model) {
         const auto seed = verb.seed.value_or(static_cast<std::uint64_t>(model.seed));
-        return scenario::write(with_own_labels(scenario::resolve(model, seed).model));
+        return scenario::write(exported(model, seed));
       });
   }
   return ExitCode::kOwnFailure;

@@ -25,14 +25,14 @@ namespace logarium::cli {
 namespace {
 
 // Complained of when it does.
-bool junit_overwrites(std::string_view verb, const CiOutput& ci, const std::string& results) {
+bool junit_overwrites(const CiOutput& ci, const std::string& results) {
   if (ci.junit.empty() || results.empty()) return false;
   std::error_code error;
   const auto resolved = [&error](const std::string& path) {
     return std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
   };
   if (resolved(ci.junit) != resolved(results) || error) return false;
-  complain(fmt::format("{}: --junit {} would overwrite the results file", verb, ci.junit));
+  complain(fmt::format("sweep: --junit {} would overwrite the results file", ci.junit));
   return true;
 }
 
@@ -68,7 +68,7 @@ std::optional<SweepPlan> plan_of(const SweepVerb& verb) {
     complain("sweep: --shrink writes scenarios to the current folder, which is not writable");
     return std::nullopt;
   }
-  if (junit_overwrites("sweep", verb.ci, verb.results)) return std::nullopt;
+  if (junit_overwrites(verb.ci, verb.results)) return std::nullopt;
   out.limits.until_failure = verb.until_failure;
   if (verb.time.empty()) return out;
   const scenario::UnitValue time = scenario::parse_unit(scenario::Unit::kDuration, verb.time);
@@ -202,7 +202,6 @@ ExitCode merge(const MergeVerb& verb) {
   const Progress clock(0, "seeds");
   std::vector<explore::KeptResults> files;
   for (const std::string& path : verb.files) {
-    if (junit_overwrites("sweep merge", verb.ci, path)) return ExitCode::kBadInput;
     Result<explore::ResultsFile> file = explore::ResultsFile::read(path);
     if (!file) {
       complain("sweep merge: " + file.error().message);

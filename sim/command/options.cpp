@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <charconv>
 #include <exception>
+#include <filesystem>
+#include <fstream>
 #include <new>
 
 #include "engine/config/definition.hpp"
@@ -49,6 +52,35 @@ CLI::Validator in_library() {
             return std::string();
           },
           ""};
+}
+
+// A forgotten name would make the next argument, an input, the file to write.
+CLI::Validator keeps_inputs(bool writes_database) {
+  const auto problem = [writes_database](std::string& path) -> std::string {
+    std::error_code error;
+    if (!std::filesystem::is_regular_file(path, error)) return {};
+    std::string start(16, '\0');
+    std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
+    if (!writes_database && start.starts_with("SQLite format 3"))
+      return "this would overwrite the results file or run file " + path;
+    const bool is_json = path.ends_with(".json") && start.find_first_of("{/") < start.find('<');
+    return is_json ? "this would overwrite " + path + ", which may be a scenario" : "";
+  };
+  return {problem, ""};
+}
+
+// CLI11 would read 010 as an octal number.
+void read_numbers_as_decimal(CLI::App& app) {
+  for (CLI::Option* option : app.get_options()) {
+    const std::string type = option->get_type_name().substr(0, option->get_type_name().find(':'));
+    if (type != "INT" && type != "UINT" && type != "N") continue;
+    option->transform([](std::string text) {
+      if (text.find_first_not_of("0123456789") != std::string::npos || text.empty()) return text;
+      return text.substr(std::min(text.find_first_not_of('0'), text.size() - 1));
+    });
+  }
+  for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; }))
+    read_numbers_as_decimal(*command);
 }
 
 // "logarium sweep: there is no option --sheeds; did you mean --seeds?", of an option that the
@@ -144,7 +176,8 @@ void add_json(CLI::App& app, Format& format) {
 void add_html(CLI::App& app, std::string& path) {
   app.add_option("--html", path, "Also write the report as one page, with plots over time")
       ->type_name("FILE")
-      ->check([](const std::string& given) { return given.empty() ? "a path is required" : ""; });
+      ->check([](const std::string& given) { return given.empty() ? "a path is required" : ""; })
+      ->check(keeps_inputs(false));
 }
 
 CLI::Option& add_seed(CLI::App& app, std::optional<std::uint64_t>& seed, const std::string& help,
@@ -200,7 +233,8 @@ void add_rules_on(CLI::App& app, bool& rules_on) {
 }
 
 void add_ci(CLI::App& app, CiOutput& ci) {
-  app.add_option("--junit", ci.junit, "Write the results as JUnit XML for continuous integration");
+  app.add_option("--junit", ci.junit, "Write the results as JUnit XML for continuous integration")
+      ->check(keeps_inputs(false));
   app.add_flag("--github", ci.github, "Print unexpected results as GitHub Actions annotations");
 }
 
@@ -208,7 +242,8 @@ void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen) {
   CLI::App& run = *app.add_subcommand("run", "Run a scenario and print its verdict");
   add_scenarios(run, "SCENARIO", verb.scenario, "Scenario file, or a folder of them").required();
   add_seed(run, verb.seed, "Seed; by default the scenario's");
-  run.add_option("--record", verb.record, "Write a run file for the viewer");
+  run.add_option("--record", verb.record, "Write a run file for the viewer")
+      ->check(keeps_inputs(true));
   add_html(run, verb.html);
   run.add_flag("--verify", verb.verify, "Run twice and compare the digests");
   run.add_flag("--explain", verb.explain,
@@ -231,6 +266,7 @@ int run_program(int argc, char** argv, const ChosenVerb& chosen,
     app.set_version_flag("--version", "logarium " LOGARIUM_VERSION);
     app.require_subcommand(1);
     add_commands(app);
+    read_numbers_as_decimal(app);
     return parse_and_run(app, argc, argv, chosen);
   } catch (const std::bad_alloc& failure) {
     // Only commands that run scenarios have a limit.

@@ -15,6 +15,7 @@
 #include "sim/explore/pool.hpp"
 #include "sim/judge/experiments.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/sample.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
 namespace logarium::drill {
@@ -107,15 +108,18 @@ std::map<std::string, Findings::FixTest> fixes_to_test(const Drill& drill,
   for (const Risk& risk : drill.risks.topics) {
     Findings::FixTest worst;
     // No placement of replicas shortens a wait for the quorum, so other failures show more.
-    const auto rank = [&drill](std::size_t failure, const ClientImpact& impact) {
+    const auto rank = [&drill](std::size_t failure, const ClientImpact& impact,
+                               std::int64_t more_ms) {
       const bool shows = impact.longest_ms() > 0 && !drill.failures[failure].loses_quorum;
-      return std::tuple(impact.missing(), shows, impact.longest_ms());
+      return std::tuple(impact.missing(), shows, impact.longest_ms() + more_ms);
     };
     for (const Findings::Row& row : findings.rows) {
       if (!exposes(drill.failures[row.failure], drill.layout, drill.layout.topics.at(risk.topic)))
         continue;
       const ClientImpact impact = impact_on(row.measured, risk.topic);
-      if (rank(row.failure, impact) > rank(worst.failure, worst.before)) {
+      // Of about equal waits, that of the worst failure counts.
+      const std::int64_t noise = worst.before.longest_ms() > 0 ? kNoiseMs : 0;
+      if (rank(row.failure, impact, 0) > rank(worst.failure, worst.before, noise)) {
         worst = {row.failure, impact, {}, {}};
       }
     }
@@ -352,6 +356,8 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
   note_idle_topics(drill, options.lasts);
   note_brokers_without_rack(drill);
   note_weak_acks(drill);
+  if (const std::string_view tight = scenario::tight_setting(drill.steady); !tight.empty())
+    drill.notes.push_back(scenario::batches_notice(tight));
   note_unused_internal_topics(drill);
   return drill;
 }

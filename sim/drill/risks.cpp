@@ -26,7 +26,7 @@ class RiskFinder {
   }
 
   [[nodiscard]] std::vector<std::string> kinds(const Layout::Topic& topic) const {
-    const std::int64_t factor = std::ssize(topic.assignment.front());
+    const std::int64_t factor = scenario::fewest_replicas(topic.assignment);
     if (factor == 1) return {"replication factor 1"};
     std::vector<std::string> out;
     const bool tight = topic.min_insync_replicas >= factor;
@@ -44,7 +44,7 @@ class RiskFinder {
   // Changes the topic, and returns how. More replicas are preferred to a lower min.insync.replicas,
   // and that never falls below 2.
   std::string fix(Layout::Topic& topic) {
-    const std::int64_t before = std::ssize(topic.assignment.front());
+    const std::int64_t before = scenario::fewest_replicas(topic.assignment);
     const bool tight = before == 1 || topic.min_insync_replicas >= before;
     const std::int64_t factor =
         tight ? std::max(before, std::min<std::int64_t>(3, std::ssize(layout_.brokers))) : before;
@@ -56,7 +56,7 @@ class RiskFinder {
     bool moved = false;
     for (ReplicaIds& replicas : topic.assignment) {
       if (before > 1 && survivors(replicas) < topic.min_insync_replicas) {
-        ReplicaIds spread = filled({replicas.front()}, before, replicas);
+        ReplicaIds spread = filled({replicas.front()}, std::ssize(replicas), replicas);
         if (survivors(spread) > survivors(replicas)) {
           replicas = std::move(spread);
           moved = true;
@@ -70,7 +70,7 @@ class RiskFinder {
       for (ReplicaIds& replicas : more.assignment) replicas = filled(replicas, factor + 1, {});
       if (kinds(more).empty()) topic = std::move(more);
     }
-    if (const std::int64_t after = std::ssize(topic.assignment.front()); after != before)
+    if (const std::int64_t after = scenario::fewest_replicas(topic.assignment); after != before)
       changes.insert(changes.begin(), fmt::format("replication factor {}", after));
     if (moved) changes.emplace_back("replicas spread over the racks");
     return fmt::format("{}", fmt::join(changes, " and "));
@@ -150,7 +150,8 @@ Risks risks_of(const scenario::Model& steady, const Layout& layout) {
       out.topics.push_back({topic.name, std::move(kinds), std::move(fix), after,
                             finder.kinds(after), remark_on_fix(topic.name, before, after)});
     }
-    topic.replication_factor = scenario::Number::constant(std::ssize(after.assignment.front()));
+    topic.replication_factor =
+        scenario::Number::constant(scenario::fewest_replicas(after.assignment));
     topic.assignment = std::move(after.assignment);
     if (after.min_insync_replicas != before.min_insync_replicas)
       topic.config["min.insync.replicas"].text = std::to_string(after.min_insync_replicas);

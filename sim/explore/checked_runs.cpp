@@ -31,6 +31,15 @@ std::vector<run::CheckedRun> checked_runs(const SweepResult& result, const Swept
                    "some seeds are missing: " + result.missing,
                    fmt::format("{} run {} --seed {}", scenario::program_command(), of.command_words,
                                result.first_missing)});
+  } else if (result.stopped == Stopped::kInterrupted || (result.seeds == 0 && result.asked > 0)) {
+    out.push_back(
+        {of.scenario,
+         of.file,
+         std::nullopt,
+         run::Verdict::kInconclusive,
+         false,
+         fmt::format("the sweep stopped after {} of {} seeds", result.seeds, result.asked),
+         {}});
   }
   return out;
 }

@@ -28,6 +28,10 @@ void Notes::add(Kind kind, std::string text, std::string subject) {
     note->subjects.push_back(std::move(subject));
 }
 
+bool Notes::has(std::string_view text) const {
+  return std::ranges::count(notes_, text, &Note::text) > 0;
+}
+
 std::vector<std::string> Notes::lines() const {
   constexpr std::size_t kSubjectsShown = 100;
   constexpr std::array<std::pair<Kind, std::string_view>, 3> kKinds = {

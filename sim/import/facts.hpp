@@ -55,6 +55,7 @@ class Notes {
   void add(Kind kind, std::string text) { add(kind, std::move(text), {}); }
   // Notes with the same text become one, which lists their subjects.
   void add(Kind kind, std::string text, std::string subject);
+  [[nodiscard]] bool has(std::string_view text) const;
   // "assumed: ...", in the order of the kinds, without control characters.
   [[nodiscard]] std::vector<std::string> lines() const;
 
@@ -67,6 +68,8 @@ class Notes {
   };
   std::vector<Note> notes_;
 };
+
+inline constexpr const char* kRecovered = "offline or under-replicated partitions have recovered";
 
 struct Facts {
   std::map<BrokerId, BrokerFacts> brokers;

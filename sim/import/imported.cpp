@@ -93,6 +93,8 @@ Result<Imported> imported(Facts facts, const ImportOptions& options) {
   model.story = "An imported cluster. Its file begins with what the import assumed.";
   for (const std::string& what : facts.unread)
     model.story += fmt::format(" The import could not read {}.", what);
+  if (facts.notes.has(kRecovered))
+    model.story += " Some partitions were offline or under-replicated; here they have recovered.";
   if (facts.librdkafka)
     model.story += " For clients on librdkafka, request.timeout.ms stands for socket.timeout.ms.";
   model.topics = scenario_topics(facts);

@@ -219,7 +219,11 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
     for (const BrokerId voter : voters) facts.brokers.try_emplace(voter);
   }
   if (id && !rack.empty() && !is_placeholder(rack)) {
-    facts.brokers[*id].rack = rack;
+    if (const std::string before = std::exchange(facts.brokers[*id].rack, rack);
+        !before.empty() && before != rack) {
+      facts.notes.add(Notes::Kind::kAssumed, "of two racks for one broker, the later one applies",
+                      std::to_string(*id));
+    }
   } else if (!rack.empty()) {
     facts.notes.add(Notes::Kind::kLeftOut, "broker.rack, as it or the broker's id is not known",
                     file);

@@ -90,9 +90,7 @@ class ClusterReader {
         static_cast<std::int32_t>(partition.replica_nodes.size());
     if (live_.contains(partition.leader_id)) leaders_[{topic, index}] = partition.leader_id;
     if (partition.leader_id < 0 || partition.isr_nodes.size() < partition.replica_nodes.size()) {
-      facts_.notes.add(Notes::Kind::kAssumed,
-                       "offline or under-replicated partitions have recovered",
-                       fmt::format("{}-{}", topic, index));
+      facts_.notes.add(Notes::Kind::kAssumed, kRecovered, fmt::format("{}-{}", topic, index));
     }
     return Ok{};
   }

@@ -29,7 +29,7 @@ constexpr std::array<LabelRow, 20> kLabels = {{{"Topic", Label::kTopic},
                                                {"ReplicationFactor", Label::kReplicationFactor},
                                                {"Replication Factor", Label::kReplicationFactor},
                                                {"Configs", Label::kConfigs},
-                                               {"MarkedForDeletion", Label::kOther},
+                                               {"MarkedForDeletion", Label::kDeleted},
                                                {"Partition", Label::kPartition},
                                                {"Leader", Label::kLeader},
                                                {"Adding Replicas", Label::kAdding},
@@ -208,6 +208,8 @@ std::string TopicLines::add_topic() {
   topic.replication_factor = factor;
   topic.config = usable_configs(scenario::ConfigKind::kTopic, configs_in(value(Label::kConfigs)),
                                 facts_.notes);
+  if (value(Label::kDeleted).starts_with("true"))
+    facts_.notes.add(Notes::Kind::kAssumed, "topics that are marked for deletion stay", topic_);
   found_ = true;
   return {};
 }
@@ -234,8 +236,7 @@ std::string TopicLines::add_partition() {
   remove(Label::kObservers, "observers never become replicas");
   const bool led = !has(Label::kLeader) || to_index(value(Label::kLeader));
   if (!led || (has(Label::kIsr) && ids_in(value(Label::kIsr)).size() < replicas.size())) {
-    facts_.notes.add(Notes::Kind::kAssumed, "offline or under-replicated partitions have recovered",
-                     name);
+    facts_.notes.add(Notes::Kind::kAssumed, kRecovered, name);
   }
   if (has(Label::kIsr) && (!has(Label::kElr) || value(Label::kElr).starts_with("N/A")) &&
       !facts_.elr) {

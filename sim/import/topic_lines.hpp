@@ -35,6 +35,7 @@ class TopicLines {
     kAdding,
     kRemoving,
     kObservers,
+    kDeleted,
     kOther,
   };
 

@@ -40,21 +40,6 @@ Result<> keep_fitting(Facts& facts, const std::vector<std::string>& patterns) {
   return Error{fmt::format("--topic {}: there is no such topic", *unused.begin())};
 }
 
-// Removes the last of the replicas that share a rack with most others, so no rack loss gets worse
-// than it has to.
-void remove_replica(const Facts& facts, Replicas& replicas) {
-  const auto in_rack_of = [&](BrokerId id) {
-    const std::string& rack = facts.brokers.at(id).rack;
-    return std::ranges::count_if(replicas, [&](BrokerId other) {
-      return !rack.empty() && facts.brokers.at(other).rack == rack;
-    });
-  };
-  const auto most =
-      std::ranges::max_element(replicas.rbegin(), std::prev(replicas.rend()), {}, in_rack_of);
-  replicas.erase(std::next(most).base());
-}
-
-// The partitions of a scenario's topic have one replication factor.
 void settle_factor(const std::string& name, TopicFacts& topic, std::int32_t otherwise,
                    Facts& facts) {
   Notes& notes = facts.notes;
@@ -76,12 +61,9 @@ void settle_factor(const std::string& name, TopicFacts& topic, std::int32_t othe
   }
   topic.replication_factor = static_cast<std::int32_t>(least);
   if (least == most) return;
-  for (auto& [index, replicas] : topic.replicas) {
-    while (replicas.size() > least) remove_replica(facts, replicas);
-  }
-  notes.add(Notes::Kind::kMapped,
-            "where partitions differ in their number of replicas, all get the smallest",
-            fmt::format("{} has {} instead of up to {}", name, least, most));
+  notes.add(Notes::Kind::kAssumed,
+            "no reassignment is in progress where partitions differ in their number of replicas",
+            fmt::format("{} has {} to {}", name, least, most));
 }
 
 }  // namespace

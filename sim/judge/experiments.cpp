@@ -8,7 +8,6 @@
 #include <memory>
 #include <utility>
 
-#include "engine/config/value_text.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
@@ -43,13 +42,6 @@ struct Claim {
   const Impact::Reason* reason = nullptr;
 };
 
-// REQUIRES: the configs are resolved, and the kind has this one.
-std::int64_t value_in(const scenario::ConfigMap& config, scenario::ConfigKind kind,
-                      const std::string& name) {
-  return scenario::config_number(
-      config, name, whole_number(scenario::find_config(kind, name)->default_value).value_or(0));
-}
-
 std::vector<std::string> settings_for(const scenario::Model& resolved, const Advice& advice,
                                       std::int64_t value) {
   constexpr std::array<std::string_view, 3> kScopes = {"broker", "topic", "client"};
@@ -57,8 +49,8 @@ std::vector<std::string> settings_for(const scenario::Model& resolved, const Adv
                                               kScopes[static_cast<std::size_t>(advice.scope)],
                                               advice.setting, value_text(advice, value))};
   if (!advice.bound.empty() &&
-      value < value_in(resolved.cluster.config, scenario::ConfigKind::kServer,
-                       std::string(advice.bound)))
+      value < scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kServer,
+                                      std::string(advice.bound)))
     out.push_back(fmt::format("broker:{}={}", advice.bound, value));
   return out;
 }
@@ -95,7 +87,7 @@ Changes changes_in(const scenario::Model& resolved, const scenario::Model& chang
   Changes out;
   const auto add = [&](const auto& before, const auto& after, ConfigKind kind) {
     if (!after.contains(name) || after.at(name).text != value_text(advice, value)) return;
-    const std::int64_t own = value_in(before, kind, name);
+    const std::int64_t own = scenario::config_number(before, kind, name);
     out.blamed = out.blamed || own == advice.value;
     out.wrong_way = out.wrong_way || (own != value && (own < value) == (value < advice.value));
   };
@@ -113,7 +105,8 @@ std::vector<std::string> for_some_topics(const scenario::Model& model,
                                          const scenario::Model& resolved, const Claim& claim,
                                          std::int64_t value) {
   const std::string name(claim.reason->cause.advice.setting);
-  const std::int64_t shared = value_in(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
+  const std::int64_t shared =
+      scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
   std::vector<std::string> out;
   bool raises = false;
   for (const scenario::Topic& topic : resolved.topics) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <string>
 
+#include "sim/judge/refusals.hpp"
 #include "sim/scenario/faults/network.hpp"
 
 namespace logarium::run {
@@ -89,6 +90,8 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
     if (faults[i].lasted && (!counted || fault.lasts || fault.until))
       out.push_back({at + *faults[i].lasted, "end of " + text, Happening::Kind::kFault});
   }
+  for (const scenario::LateAnswer& late : run.driver().late_answers())
+    out.push_back({late.answered, late_answer_text(run, late)});
   for (Milestones::Entry entry : run.milestones().entries()) {
     const auto fuzzed = [&](PartitionRef ref) {
       return run.suite().state().is_fuzzed(topic_name(outcome, ref.topic));

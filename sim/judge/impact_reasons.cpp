@@ -86,7 +86,8 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     const bool rounds =
         (of_request && milliseconds(advice.value) * 2 <= whole) ||
         (phase->cause.why == Why::kSlowMember && (phase->to - phase->from) * 10 <= whole);
-    if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds) {
+    const bool follows = phase->cause.recovering && phase->to - phase->from < kStall * 3;
+    if (row_of(phase->cause.why).time == WhyRow::Time::kHides && !rounds && !follows) {
       hiding = hiding + (phase->to - phase->from);
       if (of_request) timed_out = timed_out + (phase->to - phase->from);
     }

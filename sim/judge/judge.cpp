@@ -309,6 +309,8 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
     if (lost && run.plan().model.budget == scenario::BudgetKind::kKeep) {
       outcome.reasons.push_back(
           {"data loss within the fault budget", outcome.explained[0].explanation});
+    } else {
+      outcome.loss_unexpected = lost && outcome.expected == to_string(Verdict::kPass);
     }
     if (unread && outcome.violation_count == 0) little.push_back(*unread);
     if (outcome.violation_count == 0 && outcome.unavailable.empty() && !run.unrest().empty())

@@ -44,6 +44,10 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "the broker that it names was the leader already";
     case IdleFault::Kind::kNoFollower:
       return "the ISR had no matching broker other than the leader";
+    case IdleFault::Kind::kUnaffected:
+      return "its target was down, or already in that state";
+    case IdleFault::Kind::kNoDenial:
+      return "no request was denied";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }
@@ -114,7 +118,7 @@ Reason reason_of(const Outcome& outcome) {
     const checkers::Violation& first = outcome.violations.front();
     return {std::string(first.property.id), first.explanation};
   }
-  if (!outcome.reasons.empty()) return outcome.reasons.front();
+  if (!outcome.reasons.empty() && !outcome.loss_unexpected) return outcome.reasons.front();
   if (!outcome.explained.empty()) return {"explained loss", main_explanation(outcome)};
   if (!outcome.unavailable.empty()) {
     return {"explained unavailability", outcome.unavailable.front().explanation};

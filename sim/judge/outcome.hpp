@@ -58,7 +58,9 @@ struct IdleFault {
     kRefused,
     kNotNeeded,
     kLeadsAlready,
-    kNoFollower
+    kNoFollower,
+    kUnaffected,
+    kNoDenial,
   };
   std::string name;
   Kind kind = Kind::kNeverFired;
@@ -120,9 +122,10 @@ struct Outcome {
   bool verdict_fits = false;
   // A limit or a pipeline's outputs are not met, and more time would not change that.
   bool expectation_failed = false;
-  std::string expected;         // the scenario's words: "pass", "fail: R3"
-  std::vector<Reason> reasons;  // why it is inconclusive or not as expected
-  bool not_read_back = false;   // it fails only because `"read back"` was not met
+  std::string expected;          // the scenario's words: "pass", "fail: R3"
+  std::vector<Reason> reasons;   // why it is inconclusive or not as expected
+  bool not_read_back = false;    // it fails only because `"read back"` was not met
+  bool loss_unexpected = false;  // it fails for an explained loss, and no reason says so
   std::uint64_t digest = 0;
   std::uint64_t events = 0;
   // One record in so many was simulated. Numbers of records are multiplied by it; offsets are not.
@@ -167,9 +170,8 @@ struct Outcome {
 [[nodiscard]] std::string with_topic_names(std::string text,
                                            const std::map<Uuid, std::string>& names);
 
-// Why the run is not as it should be: its first violation; else the first reason, or
-// what was lost or cannot be led any more, or the verdict that was expected; empty when all is
-// well.
+// Why the run is not as it should be: its first violation; else an unexpected loss or unavailable
+// partition, the first reason, or the verdict that was expected; empty when all is well.
 [[nodiscard]] Reason reason_of(const Outcome& outcome);
 
 }  // namespace logarium::run

@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <type_traits>
 
+#include "engine/base/time_text.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "engine/protocol/messages/alter_client_quotas.hpp"
@@ -208,11 +210,19 @@ bool is_used(const scenario::Model& model, const std::string& topic) {
   });
 }
 
-bool has_client_id(const Run& run, const std::string& id) {
+// Whether a client has the quota's client id, and sends the requests that it limits.
+bool limits_a_client(const Run& run, const scenario::faults::SetQuota& quota) {
+  const std::string& id = quota.client_id;
+  const bool of_all = quota.request_percentage || quota.controller_mutation_rate;
   for (NodeIndex node(0); node.value() < run.world().size(); node = node.next()) {
     const auto* setup = dynamic_cast<const client::ClientSetup*>(run.world().setup(node).get());
     if (setup == nullptr) continue;
-    const auto has_it = [&id](const auto& config) { return config.client.client_id == id; };
+    const auto has_it = [&]<class Config>(const Config& config) {
+      const bool limited = std::is_same_v<Config, ProducerConfig>
+                               ? quota.producer_byte_rate.has_value()
+                               : quota.consumer_byte_rate.has_value();
+      return config.client.client_id == id && (limited || of_all);
+    };
     if (std::visit(has_it, setup->config) || (setup->producer && has_it(*setup->producer)))
       return true;
   }
@@ -222,7 +232,7 @@ bool has_client_id(const Run& run, const std::string& id) {
 bool is_quota_of_nobody(const Run& run, const scenario::Action& action) {
   const auto* quota = action.as<scenario::faults::SetQuota>();
   return quota != nullptr && !quota->client_id.empty() && quota->client_id != "<default>" &&
-         !has_client_id(run, quota->client_id);
+         !limits_a_client(run, *quota);
 }
 
 void add_refusal(std::vector<Refusal>& refusals, Refusal refusal) {
@@ -257,7 +267,7 @@ NotDone not_done_of(const Run& run, std::size_t fault) {
 std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
   const workload::AdminApplication* admin = admin_of(run);
   const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
-  if (admin == nullptr || asked.commands.empty()) return std::nullopt;
+  if (admin == nullptr || asked.commands.empty() || asked.continued_other) return std::nullopt;
   if (asked.needless == asked.applied) return IdleFault::Kind::kNotNeeded;
   if (is_quota_of_nobody(run, run.plan().model.faults[fault].action))
     return IdleFault::Kind::kNoTarget;
@@ -269,6 +279,18 @@ std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
     if (!out) out = IdleFault::Kind::kNotNeeded;
   }
   return out;
+}
+
+std::string late_answer_text(const Run& run, const scenario::LateAnswer& late) {
+  const workload::AdminApplication::Outcome* outcome = admin_of(run)->outcome(late.command);
+  const bool answered = outcome != nullptr && !is_uncertain(decision_in(*outcome).error);
+  const scenario::Action& action = run.plan().model.faults[late.fault].action;
+  const bool undoes =
+      action.descriptor().can_last() &&
+      std::ranges::count(run.driver().outcomes()[late.fault].commands, late.command) == 0;
+  return fmt::format("the request {}{} {} after {} s", undoes ? "that ends " : "of ",
+                     words_of(action), answered ? "is answered" : "times out",
+                     in_seconds(late.answered - late.asked, 1));
 }
 
 std::vector<Refusal> refusals_of(const Run& run) {

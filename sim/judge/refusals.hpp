@@ -3,6 +3,7 @@
 // applied, for the request was sent; what the scenario is about may not have happened all the same.
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "sim/judge/outcome.hpp"
@@ -24,6 +25,8 @@ struct NotDone {
 [[nodiscard]] NotDone not_done_of(const Run& run, std::size_t fault);
 // Set if the cluster has refused each of the fault's requests, or they changed nothing for anybody.
 [[nodiscard]] std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault);
+// "the request of delete topic orders is answered after 30.0 s"
+[[nodiscard]] std::string late_answer_text(const Run& run, const scenario::LateAnswer& late);
 [[nodiscard]] Reason reason_for(const Refusal& refusal);
 
 }  // namespace logarium::run

@@ -178,12 +178,8 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   if (std::string failed = failed_sends(outcome); !failed.empty())
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
-  if (const Duration stall = unseen_read_stall(outcome); stall > outcome.impact.longest_unread) {
-    outcome.remarks.push_back(
-        fmt::format("the exact run may have read stalls of up to {} s that this sample lacks: a "
-                    "single record that is committed as its broker stops answering causes one",
-                    in_seconds(stall, 1)));
-  }
+  for (std::string& remark : sampling_remarks(outcome, run.plan().model))
+    outcome.remarks.push_back(std::move(remark));
   if (evidence.real_clients && evidence.clients.empty())
     add_unseen_sends(outcome, run.plan().model.expect);
   for (const Impact::UnseenRead& one : outcome.impact.unfetched) {

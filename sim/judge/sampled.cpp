@@ -8,7 +8,9 @@
 #include <cstdlib>
 #include <initializer_list>
 
+#include "engine/base/time_text.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/sample.hpp"
 
@@ -24,6 +26,26 @@ void multiply(std::int64_t factor, std::initializer_list<std::int64_t*> numbers)
 std::int64_t records_margin(std::int64_t seen, std::int64_t factor) {
   const std::int64_t simulated = seen / factor;
   return factor * (3 + std::llround(2 * std::sqrt(static_cast<double>(simulated))));
+}
+
+// For how long a consumer may stall in the exact run although it does not in the sample. If a
+// record is committed just as its broker stops answering, its consumer waits as long as producers
+// do. A sample seldom has such a record.
+Duration unseen_read_stall(const Outcome& outcome) {
+  Duration longest;
+  if (outcome.records.consumers.empty()) return longest;
+  for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
+    Duration unanswered, down;
+    for (const Impact::Reason& reason : wait.reasons) {
+      const Why why = reason.cause.why;
+      if (why == Why::kSilentBroker || why == Why::kPartitioned || why == Why::kDeadConnection ||
+          why == Why::kRetransmission || why == Why::kStaleConnect)
+        unanswered = unanswered + reason.lasted;
+      if (why == Why::kLeaderDown) down = down + reason.lasted;
+    }
+    if (unanswered.ns > 0) longest = std::max(longest, unanswered + down);
+  }
+  return longest;
 }
 
 // A tenth and half a second beyond the resolution, in the count's unit.
@@ -85,21 +107,28 @@ std::string_view bottleneck_of(const Outcome& outcome) {
 
 }  // namespace
 
-Duration unseen_read_stall(const Outcome& outcome) {
-  Duration longest;
-  if (outcome.sample == 1 || outcome.records.consumers.empty()) return longest;
-  for (const Impact::Wait& wait : outcome.impact.unacknowledged) {
-    Duration unanswered, down;
-    for (const Impact::Reason& reason : wait.reasons) {
-      const Why why = reason.cause.why;
-      if (why == Why::kSilentBroker || why == Why::kPartitioned || why == Why::kDeadConnection ||
-          why == Why::kRetransmission || why == Why::kStaleConnect)
-        unanswered = unanswered + reason.lasted;
-      if (why == Why::kLeaderDown) down = down + reason.lasted;
-    }
-    if (unanswered.ns > 0) longest = std::max(longest, unanswered + down);
+std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario::Model& model) {
+  std::vector<std::string> out;
+  if (outcome.sample == 1) return out;
+  if (const Duration stall = unseen_read_stall(outcome); stall > outcome.impact.longest_unread) {
+    out.push_back(
+        fmt::format("the exact run may have read stalls of up to {} s that this sample lacks: a "
+                    "single record that is committed as its broker stops answering causes one",
+                    in_seconds(stall, 1)));
   }
-  return longest;
+  std::string_view limit = bottleneck_of(outcome);
+  if (limit.empty()) limit = scenario::tight_setting(model);
+  if (!limit.empty()) out.push_back(scenario::batches_notice(limit));
+  const auto acks_one = [](const scenario::Client& client) {
+    return scenario::config_number(client.config, "acks", -1) == 1;
+  };
+  if (outcome.counts.at("lost") == 0 && outcome.counts.at("leader changes") > 0 &&
+      std::ranges::any_of(model.clients, acks_one)) {
+    out.emplace_back(
+        "the exact run may lose records: with acks=1 a change of leader can lose the last few, "
+        "and a sample rarely has one of them; run with --sample 1");
+  }
+  return out;
 }
 
 void weigh_records(Outcome& outcome) {
@@ -157,6 +186,9 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
              !tight.empty() && count.has(Count::kOfWaits | Count::kOfRecords) &&
              !(happened && (bound == Bound::kAtLeast || count.name == "lost"))) {
     why = fmt::format("{}, and a sample has other batches than the exact run", tight);
+  } else if (happened && count.unit == Count::kSeconds && count.has(Count::kOfWaits) &&
+             seen <= wait_margin(outcome, model, parsed, seen, 0) + 1) {
+    why = "the sample has only a short wait, which may be below a second in the exact run";
   } else if (count.has(Count::kOfRequests) && !reached) {
     why = "a sampled run has fewer requests and batches";
   } else if (count.has(Count::kOfRecords | Count::kOfWaits) && !happened) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/judge/outcome.hpp"
 #include "sim/scenario/model.hpp"
@@ -14,10 +15,9 @@ namespace logarium::run {
 // Multiplies every number of records by outcome.sample. REQUIRES: its counts are filled in.
 void weigh_records(Outcome& outcome);
 
-// For how long a consumer may stall in the exact run although it does not in the sample. If a
-// record is committed just as its broker stops answering, its consumer waits as long as producers
-// do. A sample seldom has such a record. Zero for an exact run.
-[[nodiscard]] Duration unseen_read_stall(const Outcome& outcome);
+// Where the exact run may differ from this one by more than usual; empty for an exact run.
+[[nodiscard]] std::vector<std::string> sampling_remarks(const Outcome& outcome,
+                                                        const scenario::Model& model);
 
 enum class Bound : std::uint8_t { kAtLeast, kAtMost };
 // Why the exact run may lie on the other side of the limit; empty when it does not, and always in

@@ -171,12 +171,20 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   const bool restarted = replica != nullptr && replica->leader_epoch == LeaderEpoch(-1);
   if (!leader || !runs(*leader) || restarted) {
     if (auto cause = without_controller(leader)) return cause;
-    if (!leader) return Cause{Why::kNoLeader};
-    const bool successor =
-        std::any_of(partition.replicas.begin(), partition.replicas.end(), [&](NodeId id) {
-          return partition.in(partition.isr, id) && runs(*scene_.state.server_index(id));
-        });
-    return Cause{Why::kLeaderDown, leader, successor ? session_timeout() : Advice{}};
+    const bool successor = std::ranges::any_of(partition.replicas, [&](NodeId id) {
+      return (partition.in(partition.isr, id) || partition.promise.unclean_leader_election) &&
+             runs(*scene_.state.server_index(id));
+    });
+    if (leader) return Cause{Why::kLeaderDown, leader, successor ? session_timeout() : Advice{}};
+    Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
+    // Enabling unclean elections starts none: the controller looks for them periodically.
+    if (successor && partition.promise.unclean_leader_election && !scene_.state.has_zookeeper()) {
+      cause.advice = {
+          "unclean.leader.election.interval.ms", Advice::Scope::kBroker,
+          brokers().unclean_leader_election_interval_ms,
+          std::min<std::int64_t>(brokers().unclean_leader_election_interval_ms / 2, 2000)};
+    }
+    return cause;
   }
   const std::int64_t in_sync = std::popcount(partition.isr.value());
   if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
@@ -185,11 +193,22 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;
   const std::optional<NodeIndex> held_back = throttled_out_of_isr(partition, *leader);
-  return Cause{held_back ? Why::kThrottledOutOfIsr : Why::kUnderMinIsr,
-               held_back ? held_back : leader,
-               Advice{of_transactions ? "transaction.state.log.min.isr" : "min.insync.replicas",
-                      of_transactions || of_groups ? Advice::Scope::kBroker : Advice::Scope::kTopic,
-                      min_isr, in_sync}};
+  Cause cause{held_back ? Why::kThrottledOutOfIsr : Why::kUnderMinIsr,
+              held_back ? held_back : leader,
+              Advice{of_transactions ? "transaction.state.log.min.isr" : "min.insync.replicas",
+                     of_transactions || of_groups ? Advice::Scope::kBroker : Advice::Scope::kTopic,
+                     min_isr, in_sync}};
+  cause.recovering = !held_back && all_replicas_run(partition);
+  return cause;
+}
+
+// They also reach the controller and the leader.
+bool Blame::all_replicas_run(const PartitionState& partition) const {
+  const std::optional<NodeIndex> leader = leader_of(partition);
+  return std::ranges::all_of(partition.replicas, [&](NodeId id) {
+    const std::optional<NodeIndex> node = scene_.state.server_index(id);
+    return node && !loses_session(*node) && (!leader || node == leader || !silent(*node, *leader));
+  });
 }
 
 std::optional<Cause> Blame::silent(NodeIndex client, NodeIndex broker) const {

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "engine/client/client_node.hpp"
-#include "engine/config/value_text.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -91,11 +90,9 @@ Advice Blame::configured(const char* setting, NodeIndex node) const {
   const scenario::Model& model = scene_.driver.plan().model;
   const auto& clients = scene_.driver.roster().client_of;
   const bool consumes = clients.contains(node);
-  const auto* row =
-      scenario::find_config(consumes ? ConfigKind::kConsumer : ConfigKind::kServer, setting);
   std::int64_t value = scenario::config_number(
-      consumes ? model.clients[clients.at(node)].config : model.cluster.config, setting,
-      whole_number(row->default_value).value_or(0));
+      consumes ? model.clients[clients.at(node)].config : model.cluster.config,
+      consumes ? ConfigKind::kConsumer : ConfigKind::kServer, setting);
   for (const scenario::BrokerOverride& own : model.cluster.per_broker) {
     if (scene_.state.server_index(NodeId(static_cast<std::int32_t>(own.broker))) == node)
       value = scenario::config_number(own.config, setting, value);

@@ -135,6 +135,7 @@ struct Cause {
   protocol::ErrorCode error = protocol::ErrorCode::kNone;
   std::optional<PartitionRef> via = {};  // the partition in trouble, if it is another one
   Step step = Step::kRecords;
+  bool recovering = false;  // the missing replicas run again, so it follows from what came before
 
   bool operator==(const Cause&) const = default;
 };

@@ -328,8 +328,12 @@ void ClientFeed::look_at_producer(const Scene& scene, NodeIndex node, history::W
 void ClientFeed::look(const Scene& scene) {
   transactions_.pass_time(scene.world.now());
   for (std::uint32_t i = 0; i < clients_.size(); ++i) {
-    const Client& client = clients_[i];
-    if (client.writer) look_at_producer(scene, NodeIndex(i), *client.writer);
+    Client& client = clients_[i];
+    if (client.writer) {
+      // An application begins a record before its client has an event for it.
+      count_sent(*scene.world.application(NodeIndex(i))->history(), client, scene.world.now());
+      look_at_producer(scene, NodeIndex(i), *client.writer);
+    }
     if (client.commits_since)
       commit_waiter(NodeIndex(i)).waits(*client.commits_since, scene.world.now());
   }

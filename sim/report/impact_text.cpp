@@ -78,7 +78,8 @@ std::string reasons_of(const Impact::Wait& wait) {
             : fmt::format(" ({}={})", advice.setting, value_text(advice, advice.value)));
     rest = rest - reason->lasted;
   }
-  if (shown.size() > 1 && rest > shown.back()->lasted)
+  if ((shown.size() > 1 && rest > shown.back()->lasted) ||
+      (rest > history::kStall * 3 && rest * 10 > wait.total))
     out += fmt::format("{:13}{}: other causes; --json lists them\n", "", brief(rest));
   return out;
 }

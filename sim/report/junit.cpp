@@ -24,6 +24,10 @@ std::string github_text(std::string_view text, GithubPart part) {
   return out;
 }
 
+std::string name_of(const CheckedRun& one) {
+  return one.seed ? fmt::format("seed {}", *one.seed) : "remaining seeds";
+}
+
 bool unclear(const CheckedRun& one) {
   return !one.as_expected && one.verdict == Verdict::kInconclusive && !one.expectation_failed;
 }
@@ -41,8 +45,8 @@ std::string to_junit(const std::vector<CheckedRun>& runs) {
       runs.size(), failures, errors);
   for (const CheckedRun& one : runs) {
     const std::string begin =
-        fmt::format("<testcase classname=\"{}\" name=\"seed {}\" file=\"{}\"",
-                    markup_text(one.scenario), one.seed, markup_text(one.file));
+        fmt::format("<testcase classname=\"{}\" name=\"{}\" file=\"{}\"", markup_text(one.scenario),
+                    name_of(one), markup_text(one.file));
     if (one.as_expected) {
       out += begin + "/>\n";
       continue;
@@ -59,7 +63,7 @@ std::string to_annotations(const std::vector<CheckedRun>& runs) {
   for (const CheckedRun& one : runs) {
     if (one.as_expected) continue;
     const std::string title =
-        fmt::format("{}, seed {}: {}", one.scenario, one.seed, to_string(one.verdict));
+        fmt::format("{}, {}: {}", one.scenario, name_of(one), to_string(one.verdict));
     out += fmt::format(
         "::error file={},title={}::{}%0A{}\n", github_text(one.file, GithubPart::kField),
         github_text(title, GithubPart::kField), github_text(one.reason, GithubPart::kMessage),

@@ -3,6 +3,7 @@
 // the lines that GitHub shows beside a change.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,7 @@ namespace logarium::run {
 struct CheckedRun {
   std::string scenario;  // its name
   std::string file;
-  std::uint64_t seed = 0;
+  std::optional<std::uint64_t> seed;  // empty: it stands for seeds that did not run
   Verdict verdict = Verdict::kPass;
   bool as_expected = false;
   std::string reason;               // why it is not as expected

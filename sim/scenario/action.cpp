@@ -95,6 +95,10 @@ Action::Subjects Action::subjects() const {
   return out;
 }
 
+std::int64_t fewest_replicas(const std::vector<std::vector<std::int64_t>>& assignment) {
+  return std::ssize(*std::ranges::min_element(assignment, {}, &std::vector<std::int64_t>::size));
+}
+
 void Action::fields(Visitor& v) {
   static constexpr auto kGet = [](const void* self) {
     const auto& all = AllFaults::kDescriptors;

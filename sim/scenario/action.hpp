@@ -17,9 +17,7 @@
 namespace logarium::scenario {
 
 class Visitor;
-class Backend;
 struct Field;
-struct Hit;
 struct Injection;
 struct Validation;
 enum class TextKind : std::uint8_t;
@@ -43,6 +41,10 @@ struct Topic {
   bool implied = false;  // an internal topic that the file does not list
   void fields(Visitor& v);
 };
+
+// The replication factor of its least replicated partition. REQUIRES: it is not empty.
+[[nodiscard]] std::int64_t fewest_replicas(
+    const std::vector<std::vector<std::int64_t>>& assignment);
 
 // New members that one group may get in the course of a run.
 inline constexpr std::int64_t kJoiningMax = 20;
@@ -135,7 +137,7 @@ struct FaultType {
   // Leaves the nodes that it affected in the Hit. False when nothing took effect.
   virtual bool apply(Injection& in) const = 0;
   // Required of a type that can last.
-  virtual void undo(Backend& /*backend*/, const Hit& /*hit*/) const {}
+  virtual void undo(Injection& /*in*/) const {}
 
   // `to` or `target`, which mean the same where messages are selected.
   [[nodiscard]] const std::vector<std::string>& receivers() const {

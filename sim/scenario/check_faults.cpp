@@ -43,9 +43,7 @@ void check_topic(const Topic& topic, const std::string& path, const Names& names
         names.broker(id, here, findings);
         if (!seen.insert(id).second) findings.add_at(here, "a broker is listed twice");
       }
-      if (topic.assignment[p].size() != topic.assignment[0].size()) {
-        findings.add_at(here, "all partitions must have the same number of replicas");
-      }
+      if (seen.empty()) findings.add_at(here, "a partition needs a replica");
     }
     return;
   }

@@ -9,6 +9,7 @@ std::optional<CommandId> Commands::give(world::World& world, CommandRef command,
   if (given_ >= kPerRunMax) return std::nullopt;
   const CommandId id(workload::kFirstOwnerCommand + given_++);
   if (!world.command(asked.node, id, std::move(command))) return std::nullopt;
+  asked.at = world.now();
   open_.emplace(id, std::move(asked));
   return id;
 }
@@ -33,7 +34,7 @@ std::vector<Commands::Answered> Commands::take_answers(const world::EventView& e
     const auto* answer = std::get_if<Answer>(&action);
     if (answer == nullptr) continue;
     if (auto open = open_.extract(answer->command)) {
-      out.push_back({std::move(open.mapped()), answer->result});
+      out.push_back({open.key(), std::move(open.mapped()), answer->result});
     }
   }
   return out;

@@ -15,8 +15,10 @@ class Commands {
     std::size_t fault = 0;  // index into the plan's faults
     world::NodeIndex node;
     CommandRef then;  // for the same node, once this is answered; null: nothing
+    Instant at = {};  // set by give()
   };
   struct Answered {
+    CommandId id;
     Asked asked;
     CommandResultRef result;
   };

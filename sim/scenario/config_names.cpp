@@ -191,4 +191,9 @@ std::int64_t config_number(const ConfigMap& config, const std::string& name,
   return found == config.end() ? otherwise : whole_number(found->second.text).value_or(otherwise);
 }
 
+std::int64_t config_number(const ConfigMap& config, ConfigKind kind, const std::string& name) {
+  return config_number(config, name,
+                       whole_number(find_config(kind, name)->default_value).value_or(0));
+}
+
 }  // namespace logarium::scenario

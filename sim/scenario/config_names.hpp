@@ -55,5 +55,8 @@ struct ConfigOwner {
 // A config's value as a number. REQUIRES: the configs are resolved.
 [[nodiscard]] std::int64_t config_number(const ConfigMap& config, const std::string& name,
                                          std::int64_t otherwise);
+// The same, or else its default. REQUIRES: the kind has this config.
+[[nodiscard]] std::int64_t config_number(const ConfigMap& config, ConfigKind kind,
+                                         const std::string& name);
 
 }  // namespace logarium::scenario

@@ -250,6 +250,8 @@ void Driver::hear_answers(const world::EventView& event) {
       outcome.tally.seen = outcome.tally.hits += static_cast<std::uint64_t>(ended->sessions);
       outcome.early = std::max(outcome.early, ended->early);
     }
+    if (event.node == roster_->admin && event.time - answered.asked.at > seconds(1))
+      late_answers_.push_back({answered.asked.fault, answered.id, answered.asked.at, event.time});
     if (answered.asked.then != nullptr) plan_for(event.time, Give{std::move(answered.asked)});
   }
 }

@@ -53,10 +53,12 @@ struct FaultOutcome {
   std::uint64_t not_applied = 0;    // its target named nothing, or was in no state for it
   std::uint64_t over_budget = 0;    // left out to keep the budget
   std::uint64_t leads_already = 0;  // not applied, with Hit::leads_already
-  std::uint64_t needless = 0;       // applied, but AdminFault::changes_nothing()
+  std::uint64_t unaffected = 0;  // not applied, since its nodes were down or already in that state
+  std::uint64_t needless = 0;    // applied, but AdminFault::changes_nothing()
   std::vector<CommandId> commands;  // given to the admin client, in this order
   world::Tally tally;               // with Fires::kOnEachHit: of the times that it has ended
   Duration early;                   // expire: the most that a deadline came before its time
+  bool continued_other = false;     // it kept the state of another fault beyond that one's end
   bool withdrawn = false;           // it fires no more
   std::uint64_t occurrences = 0;    // that its `when` had counted by then
 };
@@ -68,6 +70,13 @@ struct Progress {
   bool on = false;                // it goes on and is not spent
   bool asking = false;            // a node has not answered it yet
   std::uint64_t occurrences = 0;  // that its `when` has counted
+};
+
+// A request of the admin client that took more than a second.
+struct LateAnswer {
+  std::size_t fault = 0;
+  CommandId command;
+  Instant asked, answered;
 };
 
 enum class Openness : std::uint8_t {
@@ -158,6 +167,7 @@ class Driver final : public world::Observer {
   // Whether what `expect.happened` names did: a note by its name, or a fault by its label.
   [[nodiscard]] bool happened(const std::string& what) const;
   [[nodiscard]] const std::vector<Realised>& realised() const { return realised_; }
+  [[nodiscard]] const std::vector<LateAnswer>& late_answers() const { return late_answers_; }
   // The schedule as it happened, as a scenario with explicit times and nodes.
   [[nodiscard]] Model realised_model() const;
   void describe(StateVisitor& v) const;
@@ -248,6 +258,7 @@ class Driver final : public world::Observer {
   std::vector<Random> random_;  // of each fault
   std::vector<FaultOutcome> outcomes_;
   std::vector<Realised> realised_;
+  std::vector<LateAnswer> late_answers_;
   std::map<std::size_t, Running> running_;
   std::size_t next_running_ = 0;
   std::uint64_t strikes_ = 0;

@@ -1,6 +1,7 @@
 // Driver: applying faults, ending them, healing.
 
 #include <algorithm>
+#include <functional>
 
 #include "engine/metadata/image.hpp"
 #include "engine/server/lifecycle.hpp"
@@ -70,7 +71,10 @@ class Driver::Injector final : public Schedule {
 
   bool aim() { return fault_.action->aim(injection_); }
   bool apply() { return fault_.action->apply(injection_); }
-  void undo() { fault_.action->undo(backend_, injection_.hit); }
+  void undo(std::size_t running) {
+    ending_ = running;
+    fault_.action->undo(injection_);
+  }
   [[nodiscard]] const std::vector<CommandId>& requests() const { return backend_.requests(); }
 
   bool end_labelled(const std::string& label) override {
@@ -93,6 +97,17 @@ class Driver::Injector final : public Schedule {
              without(running.hit.nodes, nodes).empty();
     });
   }
+  const FaultType* continued_by(const std::function<bool(const Active&)>& test) override {
+    for (auto one = driver_.running_.rbegin(); one != driver_.running_.rend(); ++one) {
+      const Fault& other = driver_.plan_->model.faults[one->second.fault];
+      const FaultType* type = other.action.operator->();
+      if (!test({*type, one->second.hit, one->first > ending_, other.lasts || other.until}))
+        continue;
+      driver_.outcomes_[one->second.fault].continued_other = true;
+      return type;
+    }
+    return nullptr;
+  }
   void send_away(const std::vector<NodeIndex>& members) override {
     if (!fault_.lasts) driver_.away_.insert(members.begin(), members.end());
   }
@@ -106,6 +121,7 @@ class Driver::Injector final : public Schedule {
   const Fault& fault_;
   WorldBackend backend_;
   Injection injection_;
+  std::size_t ending_ = 0;  // its former key in running_
 };
 
 void Driver::apply_late(world::World& world, Running& running) {
@@ -187,6 +203,9 @@ void Driver::fire(world::World& world, std::size_t index) {
   if (!done) {
     ++outcome.not_applied;
     if (hit.leads_already) ++outcome.leads_already;
+    if (named &&
+        (kind.layer == Descriptor::Layer::kProcess || kind.layer == Descriptor::Layer::kClock))
+      ++outcome.unaffected;
     return;
   }
   for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);
@@ -227,7 +246,7 @@ void Driver::end_running(world::World& world, std::size_t key) {
   realised.lasted = world.now() - *ready_at_ - realised.at;
   add(outcomes_[running.fault].tally, tally_of(world, running));
   if (plan_->model.faults[running.fault].until) triggers_.disarm(key_of_running(key));
-  Injector(*this, world, running.fault, running.hit).undo();
+  Injector(*this, world, running.fault, running.hit).undo(key);
 }
 
 void Driver::withdraw(world::World& world, std::size_t index) {

@@ -51,9 +51,7 @@ void add_min_isr(const Model& model, std::vector<std::string>& out) {
     const std::optional<std::int64_t> wanted =
         constant("min.insync.replicas", {&topic.config, &model.cluster.config});
     std::int64_t replicas = topic.replication_factor.greatest();
-    for (const auto& placed : topic.assignment) {
-      replicas = static_cast<std::int64_t>(placed.size());
-    }
+    if (!topic.assignment.empty()) replicas = fewest_replicas(topic.assignment);
     if (!wanted || *wanted <= replicas) continue;
     out.push_back(fmt::format(
         "min.insync.replicas={} is capped at {} for {}, its replication factor (as in Kafka)",

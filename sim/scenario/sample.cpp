@@ -399,6 +399,13 @@ std::string sample_notice(const Model& model) {
   return out;
 }
 
+std::string batches_notice(std::string_view why) {
+  return fmt::format(
+      "{}, and a sample has other batches than the exact run, whose waits and failed sends may "
+      "differ widely; run with --sample 1",
+      why);
+}
+
 BrokerConfig weighed(BrokerConfig config, const Model& model) {
   config.record_weight = model.sample;
   for (std::int64_t* bytes : {&config.replica_fetch_min_bytes, &config.replica_fetch_max_bytes,

@@ -45,6 +45,8 @@ struct Resolution {
 // What the scenario sets so tightly that the result may depend on the number of batches, or on the
 // bytes of their headers; else empty.
 [[nodiscard]] std::string_view tight_setting(const Model& model);
+// What the reader must know if `why` is a tight setting, or a bottleneck that the run had.
+[[nodiscard]] std::string batches_notice(std::string_view why);
 // The time for one record as the time for all that it stands for.
 [[nodiscard]] Number weighed(Number per_record, const Model& model);
 // How many batches the exact run writes for each one that is simulated.

@@ -65,7 +65,9 @@ Result<Database> Database::open(const std::string& path, Mode mode) {
   const int flags =
       mode == Mode::kRead ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
   sqlite3* connection = nullptr;
-  const int opened = sqlite3_open_v2(path.c_str(), &connection, flags, nullptr);
+  // SQLite would take these names as a database in memory and as a URI.
+  const std::string file = path == ":memory:" || path.starts_with("file:") ? "./" + path : path;
+  const int opened = sqlite3_open_v2(file.c_str(), &connection, flags, nullptr);
   Database out;
   out.connection_.reset(connection);
   if (opened != SQLITE_OK) return error_of(connection);

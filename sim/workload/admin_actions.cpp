@@ -91,15 +91,22 @@ MessageRef elect_leader(const std::optional<TopicPartition>& partition, Election
   return request;
 }
 
-MessageRef reassign(const TopicPartition& partition,
-                    const std::optional<std::vector<NodeId>>& replicas) {
+MessageRef reassign(const std::vector<Reassignment>& all) {
   auto request = std::make_shared<protocol::AlterPartitionReassignmentsRequest>();
   request->timeout_ms = kTimeoutMs;
-  protocol::AlterPartitionReassignmentsRequest::ReassignablePartition entry;
-  entry.partition_index = partition.partition.value();
-  if (replicas) entry.replicas = numbers(*replicas);
-  request->topics.push_back({partition.topic, {entry}});
+  for (const auto& [partition, replicas] : all) {
+    if (request->topics.empty() || request->topics.back().name != partition.topic)
+      request->topics.push_back({partition.topic, {}});
+    auto& entry = request->topics.back().partitions.emplace_back();
+    entry.partition_index = partition.partition.value();
+    if (replicas) entry.replicas = numbers(*replicas);
+  }
   return request;
+}
+
+MessageRef reassign(const TopicPartition& partition,
+                    const std::optional<std::vector<NodeId>>& replicas) {
+  return reassign({{partition, replicas}});
 }
 
 MessageRef list_reassignments() {

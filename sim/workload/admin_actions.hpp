@@ -38,6 +38,11 @@ enum class Election : std::uint8_t { kPreferred, kUnclean };
 // Moves the partition to these replicas, preferred leader first; empty cancels a reassignment.
 [[nodiscard]] MessageRef reassign(const TopicPartition& partition,
                                   const std::optional<std::vector<NodeId>>& replicas);
+struct Reassignment {
+  TopicPartition partition;
+  std::optional<std::vector<NodeId>> replicas;
+};
+[[nodiscard]] MessageRef reassign(const std::vector<Reassignment>& all);
 [[nodiscard]] MessageRef list_reassignments();
 // An empty value removes the entry.
 [[nodiscard]] MessageRef alter_topic_config(const std::string& topic, const std::string& name,

@@ -1,7 +1,11 @@
 #include "sim/workload/admin_application.hpp"
 
+#include <algorithm>
+#include <cstdint>
 #include <utility>
+
 #include "engine/base/state_visitor.hpp"
+#include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/protocol/messages/create_topics.hpp"
 #include "engine/protocol/messages/describe_cluster.hpp"
 #include "engine/protocol/messages/metadata.hpp"
@@ -10,6 +14,38 @@ namespace logarium::workload {
 
 using client::AdminResult;
 using client::ErrorCode;
+
+namespace {
+
+// Kafka creates a topic only with one replication factor. A reassignment adds the other replicas.
+TopicSpec with_one_factor(TopicSpec topic) {
+  std::size_t least = SIZE_MAX;
+  for (const auto& replicas : topic.assignment) least = std::min(least, replicas.size());
+  for (auto& replicas : topic.assignment) replicas.resize(least);
+  return topic;
+}
+
+std::vector<Reassignment> further_replicas(const std::vector<TopicSpec>& topics) {
+  std::vector<Reassignment> out;
+  for (const TopicSpec& topic : topics) {
+    const TopicSpec created = with_one_factor(topic);
+    for (std::size_t i = 0; i < topic.assignment.size(); ++i) {
+      if (topic.assignment[i] == created.assignment[i]) continue;
+      out.push_back(
+          {{topic.name, PartitionIndex(static_cast<std::int32_t>(i))}, topic.assignment[i]});
+    }
+  }
+  return out;
+}
+
+bool is_accepted(const protocol::AlterPartitionReassignmentsResponse& response) {
+  const auto has_error = [](const auto& one) { return one.error_code != ErrorCode::kNone; };
+  return !has_error(response) && std::ranges::none_of(response.responses, [&](const auto& topic) {
+    return std::ranges::any_of(topic.partitions, has_error);
+  });
+}
+
+}  // namespace
 
 AdminApplication::AdminApplication(AdminLoad load) : load_(std::move(load)) {}
 
@@ -27,7 +63,7 @@ std::vector<TopicSpec> AdminApplication::next_topics() const {
     const TopicSpec& topic = load_.topics[i];
     partitions += topic.assignment.empty() ? topic.partitions : std::ssize(topic.assignment);
     if (partitions > kPartitionsPerRequestMax && !out.empty()) break;
-    out.push_back(topic);
+    out.push_back(with_one_factor(topic));
   }
   return out;
 }
@@ -40,6 +76,9 @@ void AdminApplication::ask(Calls& out) {
       break;
     case Phase::kTopics:
       call->request = create_topics(next_topics());
+      break;
+    case Phase::kReplicas:
+      call->request = reassign(further_replicas(load_.topics));
       break;
     case Phase::kLeaders:
       call->request = describe_topics(load_.topics);
@@ -78,7 +117,10 @@ void AdminApplication::on_answer(const Now& now, CommandId id, const CommandResu
     phase_ = load_.topics.empty() ? Phase::kReady : Phase::kTopics;
   } else if (phase_ == Phase::kTopics) {
     topics_made_ += next_topics().size();
-    if (topics_made_ == load_.topics.size()) phase_ = Phase::kLeaders;
+    if (topics_made_ == load_.topics.size())
+      phase_ = further_replicas(load_.topics).empty() ? Phase::kLeaders : Phase::kReplicas;
+  } else if (phase_ == Phase::kReplicas) {
+    phase_ = Phase::kLeaders;
   } else {
     phase_ = Phase::kReady;
   }
@@ -95,6 +137,8 @@ bool AdminApplication::content(const AdminResult& result) {
     }
     case Phase::kTopics:
       return topics_created(response);
+    case Phase::kReplicas:
+      return is_accepted(protocol::as<protocol::AlterPartitionReassignmentsResponse>(response));
     case Phase::kLeaders:
       return leaders_there(response);
     case Phase::kReady:
@@ -130,7 +174,10 @@ bool AdminApplication::leaders_there(const Message& message) const {
       if (topic.name != spec.name || topic.error_code != ErrorCode::kNone) continue;
       good = !topic.partitions.empty();
       for (const auto& partition : topic.partitions) {
-        good = good && partition.leader_id >= 0 &&
+        const auto index = static_cast<std::size_t>(partition.partition_index);
+        const bool placed = index >= spec.assignment.size() ||
+                            partition.replica_nodes.size() >= spec.assignment[index].size();
+        good = good && placed && partition.leader_id >= 0 &&
                partition.isr_nodes.size() == partition.replica_nodes.size();
       }
     }

@@ -49,8 +49,9 @@ class AdminApplication final : public Application {
   [[nodiscard]] const Outcome* outcome(CommandId id) const;
 
  private:
-  // kBrokers -> kTopics -> kLeaders -> kReady; each asks again until it is content.
-  enum class Phase : std::uint8_t { kBrokers, kTopics, kLeaders, kReady };
+  // kBrokers -> kTopics -> kReplicas, if the partitions of a topic differ in their number ->
+  // kLeaders -> kReady; each asks again until it is content.
+  enum class Phase : std::uint8_t { kBrokers, kTopics, kLeaders, kReady, kReplicas };
 
   // As many as one request may create.
   [[nodiscard]] std::vector<TopicSpec> next_topics() const;

@@ -114,6 +114,11 @@ bool DeleteRecords::changes_nothing(const metadata::Image& image, const world::W
 
 void CreateTopic::validate(const Validation& check) const {
   check_topic(topic, check.at, check.names, check.findings);
+  for (std::size_t i = 1; i < topic.assignment.size(); ++i) {
+    if (topic.assignment[i].size() == topic.assignment[0].size()) continue;
+    check.refuse(Validation::item("assignment", i),
+                 "all partitions must have the same number of replicas");
+  }
 }
 
 void SetQuota::fields(Visitor& v) {

@@ -24,8 +24,14 @@ struct ClockOffset final : Described<ClockOffset, WallClockFault> {
   bool apply(Injection& in) const override {
     return in.for_each_node(&Backend::offset_clock, by.duration());
   }
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const NodeIndex node : hit.nodes) backend.restore_offset(node);
+  void undo(Injection& in) const override {
+    for (const NodeIndex node : in.hit.nodes) {
+      if (const auto* other = other_on<ClockOffset>(in, node)) {
+        in.backend.offset_clock(node, other->by.duration());
+      } else {
+        in.backend.restore_offset(node);
+      }
+    }
   }
 };
 
@@ -52,8 +58,14 @@ struct ClockDrift final : Described<ClockDrift> {
   bool apply(Injection& in) const override {
     return in.for_each_node(&Backend::drift_clock, drift.value());
   }
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const NodeIndex node : hit.nodes) backend.restore_drift(node);
+  void undo(Injection& in) const override {
+    for (const NodeIndex node : in.hit.nodes) {
+      if (const auto* other = other_on<ClockDrift>(in, node)) {
+        in.backend.drift_clock(node, other->drift.value());
+      } else {
+        in.backend.restore_drift(node);
+      }
+    }
   }
 };
 

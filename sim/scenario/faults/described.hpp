@@ -2,6 +2,7 @@
 // The list of all types of faults, and what their functions are given.
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,15 @@ class Schedule {
   virtual bool end_labelled(const std::string& label) = 0;
   virtual bool end_at(const std::vector<world::NodeIndex>& nodes) = 0;
   virtual bool end_of_type(const Descriptor& type, const std::vector<world::NodeIndex>& nodes) = 0;
+  struct Active {
+    const FaultType& fault;
+    const Hit& hit;
+    bool later = false;  // it began after the fault that asks
+    bool ends = false;   // it has `for` or `until`
+  };
+  // For undo(): the newest other active fault that passes the test, or null. That fault keeps the
+  // state from now on, which counts as its effect.
+  virtual const FaultType* continued_by(const std::function<bool(const Active&)>& test) = 0;
   // Members that are away stay down when chaos ends. A fault with `for` sends none away.
   virtual void send_away(const std::vector<world::NodeIndex>& members) = 0;
   virtual void bring_back(const std::vector<world::NodeIndex>& members) = 0;
@@ -124,6 +134,15 @@ struct Described : Base {
     return std::make_unique<T>(static_cast<const T&>(*this));
   }
 };
+
+// For undo(): the newest other fault of this type that is active on the node, or null.
+template <class T>
+const T* other_on(Injection& in, NodeIndex node) {
+  return static_cast<const T*>(in.schedule.continued_by([node](const Schedule::Active& other) {
+    return &other.fault.descriptor() == &T::kDescriptor &&
+           std::ranges::count(other.hit.nodes, node) > 0;
+  }));
+}
 
 // ---- keys that several types share --------------------------------------------------------------
 

@@ -23,8 +23,8 @@ struct LastingDiskFault : NodeFault {
       in.hit.running.push_back(in.backend.begin(node, fault));
     return !in.hit.nodes.empty();
   }
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const world::FaultId fault : hit.running) backend.end(fault);
+  void undo(Injection& in) const override {
+    for (const world::FaultId fault : in.hit.running) in.backend.end(fault);
   }
 };
 

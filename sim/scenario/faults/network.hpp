@@ -43,8 +43,8 @@ struct LastingLinkFault : BetweenNodes {
   // Sets the kind and its amounts.
   virtual void describe(const Injection& in, world::LinkFault& fault) const = 0;
   bool apply(Injection& in) const override;
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const world::FaultId fault : hit.running) backend.end(fault);
+  void undo(Injection& in) const override {
+    for (const world::FaultId fault : in.hit.running) in.backend.end(fault);
   }
 };
 
@@ -189,8 +189,8 @@ struct InjectedError final : Described<InjectedError, FaultType>, MessageSelecti
   void validate(const Validation& check) const override;
   bool aim(Injection& in) const override;
   bool apply(Injection& in) const override;
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const world::FaultId fault : hit.running) backend.end(fault);
+  void undo(Injection& in) const override {
+    for (const world::FaultId fault : in.hit.running) in.backend.end(fault);
   }
 };
 

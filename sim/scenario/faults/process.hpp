@@ -5,10 +5,20 @@
 
 namespace logarium::scenario::faults {
 
+// For undo(): whether a later fault with an end of its own keeps the process down.
+inline bool stays_down(Injection& in, NodeIndex node) {
+  return in.schedule.continued_by([node](const Schedule::Active& other) {
+    return other.later && other.ends && other.fault.descriptor().span == Span::kDowntime &&
+           std::ranges::count(other.hit.nodes, node) > 0;
+  }) != nullptr;
+}
+
 // Its process starts again when the fault ends.
 struct ProcessDeath : NodeFault {
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const NodeIndex node : hit.nodes) backend.start(node);
+  void undo(Injection& in) const override {
+    for (const NodeIndex node : in.hit.nodes) {
+      if (!stays_down(in, node)) in.backend.start(node);
+    }
   }
 };
 
@@ -52,8 +62,10 @@ struct Restart final : Described<Restart> {
 // The shutdown may take longer than the fault.
 struct GracefulStop : NodeFault {
   bool apply(Injection& in) const override { return in.for_each_node(&Backend::stop); }
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const NodeIndex node : hit.nodes) backend.start_when_stopped(node);
+  void undo(Injection& in) const override {
+    for (const NodeIndex node : in.hit.nodes) {
+      if (!stays_down(in, node)) in.backend.start_when_stopped(node);
+    }
   }
 };
 
@@ -68,8 +80,15 @@ struct Pause final : Described<Pause> {
       Descriptor("pause", "target", "Suspends the process (SIGSTOP).",
                  {Layer::kProcess, Span::kLasting, Harm::kNone, Fires::kWhenInjected});
   bool apply(Injection& in) const override { return in.for_each_node(&Backend::pause); }
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const NodeIndex node : hit.nodes) backend.resume(node);
+  void undo(Injection& in) const override {
+    for (const NodeIndex node : in.hit.nodes) {
+      // An earlier pause has been resumed, or this one would not have applied.
+      const auto paused_again = [node](const Schedule::Active& other) {
+        return other.later && &other.fault.descriptor() == &kDescriptor &&
+               std::ranges::count(other.hit.nodes, node) > 0;
+      };
+      if (in.schedule.continued_by(paused_again) == nullptr) in.backend.resume(node);
+    }
   }
 };
 
@@ -93,8 +112,14 @@ struct SlowNode final : Described<SlowNode> {
   bool apply(Injection& in) const override {
     return in.for_each_node(&Backend::slow, factor.value());
   }
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const NodeIndex node : hit.nodes) backend.restore_speed(node);
+  void undo(Injection& in) const override {
+    for (const NodeIndex node : in.hit.nodes) {
+      if (const auto* other = other_on<SlowNode>(in, node)) {
+        in.backend.slow(node, other->factor.value());
+      } else {
+        in.backend.restore_speed(node);
+      }
+    }
   }
 };
 

@@ -59,10 +59,15 @@ bool RevokeCredentials::apply(Injection& in) const {
                             workload::delete_scram_credential({user, kScramMechanisms[1]}));
 }
 
-void RevokeCredentials::undo(Backend& backend, const Hit&) const {
+void RevokeCredentials::undo(Injection& in) const {
+  const auto same_user = [this](const Schedule::Active& other) {
+    const auto* revoked = dynamic_cast<const RevokeCredentials*>(&other.fault);
+    return revoked != nullptr && revoked->user == user;
+  };
+  if (in.schedule.continued_by(same_user) != nullptr) return;
   for (const security::ScramMechanism mechanism : kScramMechanisms) {
-    const SaltedPassword password = salted_password_of(backend.secret(), {user, mechanism});
-    backend.revert(
+    const SaltedPassword password = salted_password_of(in.backend.secret(), {user, mechanism});
+    in.backend.revert(
         workload::set_scram_credential({user, mechanism}, password.salt, password.salted));
   }
 }
@@ -85,8 +90,32 @@ void AclChange::check_against_start(const Validation& check, bool present) const
   }
 }
 
-MessageRef AclChange::creation() const { return workload::create_acls(acls_of(acl)); }
-MessageRef AclChange::deletion() const { return workload::delete_acls(acls_of(acl)); }
+std::vector<security::Acl> AclChange::released(Injection& in) const {
+  std::vector<security::Acl> out = acls_of(acl);
+  std::erase_if(out, [&](const security::Acl& one) {
+    return in.schedule.continued_by([&](const Schedule::Active& other) {
+      return &other.fault.descriptor() == &descriptor() &&
+             std::ranges::count(acls_of(static_cast<const AclChange&>(other.fault).acl), one) > 0;
+    }) != nullptr;
+  });
+  return out;
+}
+
+bool AddAcl::apply(Injection& in) const {
+  return in.backend.request(workload::create_acls(acls_of(acl)), nullptr);
+}
+
+void AddAcl::undo(Injection& in) const {
+  if (const auto acls = released(in); !acls.empty()) in.backend.revert(workload::delete_acls(acls));
+}
+
+bool RemoveAcl::apply(Injection& in) const {
+  return in.backend.request(workload::delete_acls(acls_of(acl)), nullptr);
+}
+
+void RemoveAcl::undo(Injection& in) const {
+  if (const auto acls = released(in); !acls.empty()) in.backend.revert(workload::create_acls(acls));
+}
 
 void TlsFault::validate(const Validation& check) const {
   if (uses_tls(protocol_of(check.model.cluster.security))) return;

@@ -2,7 +2,9 @@
 // Faults of credentials, ACLs and TLS.
 
 #include <string>
+#include <vector>
 
+#include "engine/security/acl.hpp"
 #include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::scenario::faults {
@@ -24,7 +26,7 @@ struct RevokeCredentials final : Described<RevokeCredentials, AdminFault> {
   }
   [[nodiscard]] bool heals() const override { return true; }
   bool apply(Injection& in) const override;
-  void undo(Backend& backend, const Hit& hit) const override;
+  void undo(Injection& in) const override;
 };
 
 struct AclChange : AdminFault {
@@ -33,8 +35,8 @@ struct AclChange : AdminFault {
   void fields(Visitor& v) override { acl.fields(v); }
   // `present`: whether the cluster must have these ACLs at the start.
   void check_against_start(const Validation& check, bool present) const;
-  [[nodiscard]] MessageRef creation() const;
-  [[nodiscard]] MessageRef deletion() const;
+  // For undo(): its ACLs, without those of other active faults of its type.
+  [[nodiscard]] std::vector<security::Acl> released(Injection& in) const;
 };
 
 struct AddAcl final : Described<AddAcl, AclChange> {
@@ -43,8 +45,8 @@ struct AddAcl final : Described<AddAcl, AclChange> {
                  {Layer::kAdmin, Span::kLasting, Harm::kNone, Fires::kWhenInjected});
   void validate(const Validation& check) const override { check_against_start(check, false); }
   [[nodiscard]] bool heals() const override { return !acl.deny.empty(); }
-  bool apply(Injection& in) const override { return in.backend.request(creation(), nullptr); }
-  void undo(Backend& backend, const Hit&) const override { backend.revert(deletion()); }
+  bool apply(Injection& in) const override;
+  void undo(Injection& in) const override;
 };
 
 struct RemoveAcl final : Described<RemoveAcl, AclChange> {
@@ -53,8 +55,8 @@ struct RemoveAcl final : Described<RemoveAcl, AclChange> {
                  {Layer::kAdmin, Span::kLasting, Harm::kNone, Fires::kWhenInjected});
   void validate(const Validation& check) const override { check_against_start(check, true); }
   [[nodiscard]] bool heals() const override { return !acl.allow.empty(); }
-  bool apply(Injection& in) const override { return in.backend.request(deletion(), nullptr); }
-  void undo(Backend& backend, const Hit&) const override { backend.revert(creation()); }
+  bool apply(Injection& in) const override;
+  void undo(Injection& in) const override;
 };
 
 struct TlsFault : NodeFault {
@@ -63,8 +65,8 @@ struct TlsFault : NodeFault {
 };
 
 struct LastingTlsFault : TlsFault {
-  void undo(Backend& backend, const Hit& hit) const override {
-    for (const world::FaultId fault : hit.running) backend.end(fault);
+  void undo(Injection& in) const override {
+    for (const world::FaultId fault : in.hit.running) in.backend.end(fault);
   }
 };
 

@@ -75,6 +75,9 @@ class CallLog final : public Backend, public Schedule {
   bool end_of_type(const Descriptor& type, const std::vector<NodeIndex>& nodes) override {
     return log("end " + std::string(type.name), nodes.front());
   }
+  const FaultType* continued_by(const std::function<bool(const Active&)>&) override {
+    return nullptr;
+  }
   bool end_labelled(const std::string& label) override { return log("end " + label); }
   bool end_at(const std::vector<NodeIndex>& nodes) override { return log("end at", nodes.front()); }
   void send_away(const std::vector<NodeIndex>&) override {}
@@ -117,7 +120,7 @@ std::string calls_of(const std::string& fault) {
   const scenario::Action& action = file.model.faults.front().action;
   REQUIRE(action->aim(injection));
   REQUIRE(action->apply(injection));
-  action->undo(log, hit);
+  action->undo(injection);
   return log.calls;
 }
 
