@@ -21,7 +21,7 @@ rules=(truncate-by-leader-epoch read-below-high-watermark answer-after-high-wate
 patches=("$here"/patches/*.patch)
 mapfile -t patches < <(basename -s .patch -- "${patches[@]}")
 # Short runs first.
-scenarios=(quick ends-and-distances rare members groups chaos combined beyond-budget)
+scenarios=(quick ends-and-distances steady rare members groups chaos combined beyond-budget)
 
 say() { printf '%s\n' "$*" >&2; }
 usage() {

@@ -55,6 +55,12 @@ class Drill(Case):
                            '--only', 'rack')
         self.assertIn(worst['name'], ('rack-c', 'rack-d'))
 
+    def test_the_least_replicated_partition_decides_the_risk(self):
+        topics = [{'name': 't', 'partitions': 2, 'assignment': [[1, 2, 3], [2]]}]
+        text = report('broker', topics=topics)
+        self.assertRegex(text, r't: replication factor 1\n +advice +replication factor 3')
+        self.assertIn('tested (broker 2 lost)', text)
+
     def test_a_weak_internal_topic_that_no_client_uses_is_named(self):
         for factor, named in (1, True), (3, False):
             config = {'transaction.state.log.replication.factor': factor}

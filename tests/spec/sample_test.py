@@ -55,6 +55,26 @@ class Sampling(unittest.TestCase):
             self.assertAlmostEqual(sampled['counts'][name], wanted, delta=0.15 * wanted, msg=name)
         return exact, sampled
 
+    def test_a_limit_of_the_sample_is_named_without_an_expectation(self):
+        far = scenario({'value size': '3000B', 'rate': '1000/s'}, network={'latency': '20ms'})
+        for command, options in ('run', ()), ('drill', ('--only', 'broker', '--no-advice')):
+            text = self.program(far, '--sample', 20, *options, command=command).stdout
+            self.assertIn('may differ widely', text)
+        self.assertNotIn('may differ widely', self.program(scenario(), '--sample', 20).stdout)
+
+    def test_a_loss_with_acks_1_that_the_sample_may_miss_is_named(self):
+        for acks, named in (1, True), ('all', False):
+            model = scenario({'config': {'acks': acks}}, faults=CRASH)
+            text = self.program(model, '--sample', 100).stdout
+            self.assertEqual('the exact run may lose records' in text, named, text)
+
+    def test_a_stall_just_above_a_second_decides_no_limit(self):
+        def code(pause):
+            faults = [{'at': '8s', 'for': pause, 'pause': 'members(g)'}]
+            model = scenario(faults=faults, expect={'at most': {'seconds without reads': 0}})
+            return self.program(model, '--sample', 10).returncode
+        self.assertEqual((code('1200ms'), code('4s')), (INCONCLUSIVE, FAILED))
+
     def test_records_and_outages_are_those_of_the_exact_run(self):
         exact, sampled = self.assert_alike(
             scenario(faults=CRASH), {'acked': 7900, 'consumed': 7900, 'seconds without writes': 8})

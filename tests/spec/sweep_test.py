@@ -72,6 +72,57 @@ class Sweeps(unittest.TestCase):
         _, range_of_one = self.sweep(self.mixed, "--seeds", "3..3", code=None)
         self.assertEqual(one, range_of_one)
 
+    def test_a_leading_zero_does_not_make_a_number_octal(self):
+        done = self.run_program("run", self.mixed, "--seed", "010", "--json")
+        self.assertEqual(json.loads(done.stdout)["seed"], 10)
+
+    def test_an_unexpected_loss_is_the_failure_whatever_else_is_missed(self):
+        alone = {"from": "leader(orders-0)", "to": "follower(orders-0)"}
+        acks_one = {"acks": 1, "enable.idempotence": False}
+        lossy = CALM | {
+            "duration": "60s",
+            "phases": [{"chaos": "15s"}],
+            "clients": [{"producer": {"topic": "orders", "rate": "20/s", "config": acks_one}}],
+            "faults": [
+                {"at": "1s", "for": "2s", "cut": alone},
+                {"at": "2s", "for": "12s", "crash": "leader(orders-0)"},
+            ],
+        }
+        for expect in {"at most": {"leader changes": 0}}, {"at least": {"acked": 9999}}:
+            path = self.write("lossy.json", lossy | {"expect": expect})
+            _, result = self.sweep(path, "--seeds", "1")
+            self.assertIn("explained loss", result["groups"][0]["reason"])
+
+    def test_no_output_overwrites_an_input(self):
+        self.run_program("sweep", self.mixed, "--seeds", "1", "--results", self.kept)
+        before = self.mixed.read_bytes(), self.kept.read_bytes()
+        for command in (
+            ("sweep", self.mixed, "--seeds", "1", "--junit", self.mixed),
+            ("sweep", "merge", "--junit", self.kept, "other.results"),
+            ("run", "--html", self.mixed, self.mixed),
+            ("run", "--record", self.mixed, self.mixed),
+        ):
+            self.assertIn("would overwrite", self.run_program(*command, code=3).stderr)
+        self.assertEqual((self.mixed.read_bytes(), self.kept.read_bytes()), before)
+
+    def test_results_are_a_file_whatever_their_name(self):
+        self.run_program("sweep", self.mixed, "--seeds", "1", "--results", ":memory:")
+        self.assertTrue((self.folder / ":memory:").is_file())
+
+    def test_junit_shows_a_sweep_that_ran_no_seed(self):
+        self.run_program(
+            "sweep", self.mixed, "--seeds", "1..9", "--time", "1ns", "--junit", "out.xml", code=2
+        )
+        self.assertIn('errors="1"', (self.folder / "out.xml").read_text())
+
+    def test_an_export_is_valid_without_a_fault_that_was_expected(self):
+        rare = {"label": "k", "at": "0s", "chance": "0.01%", "crash": "broker(1)"}
+        path = self.write("rare.json", CALM | {"faults": [rare], "expect": {"happened": ["k"]}})
+        done = self.run_program("scenario", "export", path, code=0)
+        self.assertIn('no fault "k"', done.stderr)
+        path.write_text(done.stdout)
+        self.run_program("scenario", "validate", path, code=0)
+
     def test_a_misspelt_option_is_answered_with_the_nearest_one(self):
         for wrong, right in [
             (["sweep", self.mixed, "--sheeds", "1..3"], "--seeds"),

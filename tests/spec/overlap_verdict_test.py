@@ -1,0 +1,163 @@
+#!/usr/bin/env python3
+"""Faults that overlap, come late or change nothing, and the settings behind a failover. The figures
+follow from each scenario's numbers. Finds the program in $LOGARIUM."""
+
+import json
+import unittest
+
+from verdict_test import Case, call, member, producer, run
+
+SECURED = {'security': {'protocol': 'sasl', 'reauthenticate': '2s'}}
+DENY = {'user': 'p', 'deny': 'write', 'topic': 't'}
+
+
+def during(start, end, **fault):
+    return {'at': f'{start}s', 'for': f'{end - start}s', **fault}
+
+
+def secured(*faults):
+    return run(cluster=SECURED, strict=True, clients=[producer(name='p', rate='10/s')],
+               phases=[{'chaos': '40s'}], faults=list(faults))
+
+
+def idle(result):
+    return [one['why'] for one in result['faults_without_effect']]
+
+
+class Overlaps(Case):
+    def test_a_permission_returns_when_the_last_fault_ends(self):
+        removed = {'remove acl': {'user': 'p', 'allow': 'all', 'topic': '*'}}
+        for fault in ({'add acl': DENY}, removed):
+            result = secured(during(10, 20, **fault), during(15, 30, **fault))
+            self.assertAlmostEqual(result['counts']['failed'], 200, delta=2)
+            self.assertEqual(idle(result), [])
+
+    def test_a_short_fault_leaves_the_shared_acl_of_a_long_one(self):
+        result = secured(during(10, 30, **{'add acl': {**DENY, 'deny': ['write', 'alter']}}),
+                         during(15, 20, **{'add acl': DENY}))
+        self.assertAlmostEqual(result['counts']['failed'], 200, delta=2)
+
+    def test_it_still_removes_its_other_acls(self):
+        result = secured(during(10, 30, **{'add acl': {**DENY, 'deny': 'alter'}}),
+                         during(15, 20, **{'add acl': {**DENY, 'deny': ['write', 'alter']}}))
+        self.assertAlmostEqual(result['counts']['failed'], 50, delta=2)
+
+    def test_credentials_return_when_the_last_fault_ends(self):
+        revoke = {'revoke credentials': 'p'}
+        result = secured(during(10, 20, **revoke), during(15, 30, **revoke))
+        self.wait(result, 'without_writes', 18, 22, 'authentication failed')
+        self.assertEqual(idle(result), [])
+
+    def outage(self, *faults):
+        result = run(topics=[{'name': 't', 'assignment': [[1]]}], clients=[producer()],
+                     phases=[{'chaos': '50s'}], duration='120s', faults=list(faults))
+        return result['availability']['without_writes'][0]['stretches'][-1]['to_s'] - \
+            result['ready_s']
+
+    def test_a_process_stays_down_until_the_later_fault_ends(self):
+        crash = during(10, 20, crash='broker(1)')
+        self.assertAlmostEqual(self.outage(crash, during(15, 40, **{'power loss': 'broker(1)'})),
+                               41, delta=1.5)
+        restart = {'at': '11s', 'restart': 'broker(1)'}
+        self.assertAlmostEqual(self.outage(crash, restart, during(15, 40, crash='broker(1)')),
+                               41, delta=1.5)
+
+    def test_a_later_fault_without_an_end_does_not_keep_it_down(self):
+        self.assertAlmostEqual(
+            self.outage(during(10, 25, crash='broker(1)'), {'at': '15s', 'wipe': 'broker(1)'}),
+            26, delta=1.5)
+
+    def test_a_second_pause_outlasts_the_first(self):
+        self.assertAlmostEqual(
+            self.outage(during(10, 14, pause='broker(1)'), {'at': '11s', 'resume': 'broker(1)'},
+                        during(13, 18, pause='broker(1)')), 18, delta=0.5)
+
+    def test_a_node_stays_slow_after_a_shorter_fault(self):
+        def slow(start, end, factor):
+            return during(start, end, **{'slow node': {'target': 'broker(1)', 'factor': factor}})
+
+        def slowed(*faults):
+            return run(clients=[producer()], phases=[{'chaos': '25s'}],
+                       faults=list(faults))['counts']['slow node']
+        self.assertAlmostEqual(slowed(slow(1, 21, 2), slow(3, 5, 3)) / slowed(slow(1, 21, 2)), 1,
+                               delta=0.1)
+
+
+class WithoutEffect(Case):
+    def test_an_acl_that_denies_no_request(self):
+        result = secured(during(10, 20, **{'add acl': {**DENY, 'topic': 'tt'}}))
+        self.assertEqual(idle(result), ['no request was denied'])
+        self.assertEqual(result['verdict'], 'inconclusive')
+
+    def test_an_operation_that_waits_for_the_quorum(self):
+        result = secured(during(5, 35, crash='majority'), during(10, 20, **{'add acl': DENY}))
+        self.assertEqual(idle(result), ['no request was denied'])
+        self.assertRegex(json.dumps(result['timeline']),
+                         r'the request of add acl p is answered after 2[5-8]\.\d s')
+
+    def test_a_quota_on_what_the_client_does_not_send(self):
+        def with_quota(name):
+            quota = {'client.id': 'producer-1', name: '1KB/s'}
+            return idle(run(clients=[producer()], faults=[{'at': '1s', 'set quota': quota}]))
+        self.assertEqual(with_quota('consumer_byte_rate'), ['it found no target'])
+        self.assertEqual(with_quota('producer_byte_rate'), [])
+
+    def test_a_crash_of_a_process_that_is_down(self):
+        result = run(clients=[producer()], faults=[
+            during(1, 5, crash='broker(1)'), during(2, 3, label='again', crash='broker(1)')])
+        self.assertEqual(idle(result), ['its target was down, or already in that state'])
+
+
+class Failovers(Case):
+    def gain(self, setting, **scenario):
+        result = run('--explain', clients=[producer(), member()], **scenario)
+        tried = next(one for one in result['experiments'] if one['setting'] == setting)
+        self.assertIn(setting, json.dumps(result['availability']['without_writes']))
+        return tried['before_s'] - tried['after_s']
+
+    def behind(self, unclean, *faults):
+        topic = {'name': 't', 'assignment': [[1, 2]],
+                 'config': {'unclean.leader.election.enable': unclean}}
+        return {'topics': [topic], 'phases': [{'chaos': '70s'}], 'duration': '200s', 'faults': [
+            during(5, 21, stop='broker(2)'), {'at': '20s', 'crash': 'broker(1)'}, *faults]}
+
+    def test_an_unclean_election_waits_for_the_session(self):
+        self.assertGreater(self.gain('broker.session.timeout.ms', **self.behind(True)), 4)
+
+    def test_enabling_it_waits_for_the_next_check(self):
+        change = {'topic': 't', 'config': {'unclean.leader.election.enable': True}}
+        scenario = self.behind(False, {'at': '35s', 'change config': change})
+        self.assertGreater(self.gain('unclean.leader.election.interval.ms', **scenario), 30)
+        # The causes that the text leaves out are a sixth of the wait.
+        self.assertRegex(call(['run'], {'clients': [producer()], **scenario}).stdout,
+                         r'\d\.\d s: other causes')
+
+    def test_restarted_brokers_wait_for_their_old_sessions(self):
+        self.assertGreater(self.gain(
+            'broker.session.timeout.ms', cluster={'roles': 'combined'},
+            topics=[{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}],
+            faults=[during(10, 30, crash=['broker(1)', 'broker(2)'])],
+            phases=[{'chaos': '50s'}], duration='120s'), 4)
+
+
+class UnevenTopics(Case):
+    def test_each_partition_has_its_own_replicas(self):
+        topic = {'name': 't', 'partitions': 3, 'assignment': [[1, 2, 3], [1], [1, 3]]}
+        for options in ((), ('--metadata', 'zookeeper')):
+            result = run(*options, topics=[topic], phases=[{'chaos': '60s'}], duration='150s',
+                         clients=[producer(keys={'uniform': [0, 99]})],
+                         faults=[during(5, 55, crash='broker(1)')])
+            waits = {one['partition']: one['total_s']
+                     for one in result['availability']['without_writes']}
+            self.assertEqual([name for name in waits if waits[name] > 30], [1], waits)
+            self.assertEqual(result['verdict'], 'pass')
+
+    def test_a_fault_cannot_create_one(self):
+        create = {'name': 'u', 'partitions': 2, 'assignment': [[1, 2], [1]]}
+        done = call(['run'], {'faults': [{'at': '1s', 'create topic': create}]})
+        self.assertEqual(done.returncode, 3)
+        self.assertIn('the same number of replicas', done.stderr)
+
+
+if __name__ == '__main__':
+    unittest.main()
