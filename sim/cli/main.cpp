@@ -62,17 +62,12 @@ void add_compare(CLI::App& app, Verbs& verbs) {
                 "With several --vary: one change at a time, against the first value of each")
       ->needs("--vary");
   add_json(compare, verbs.compare.format);
-  compare
-      .add_flag_callback(
-          "--csv", [&verbs] { verbs.compare.format = Format::kCsv; },
-          "Print a line for each count and variant")
-      ->excludes("--json");
-  compare
-      .add_flag_callback(
-          "--html", [&verbs] { verbs.compare.format = Format::kHtml; },
-          "Print a self-contained HTML page with plots")
-      ->excludes("--json")
-      ->excludes("--csv");
+  compare.add_flag_callback(
+      "--csv", [&verbs] { verbs.compare.format = Format::kCsv; },
+      "Print a line for each count and variant");
+  compare.add_flag_callback(
+      "--html", [&verbs] { verbs.compare.format = Format::kHtml; },
+      "Print a self-contained HTML page with plots");
   add_kafka_to_compare(compare, verbs.compare, verbs.chosen);
 }
 

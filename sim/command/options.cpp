@@ -54,19 +54,16 @@ CLI::Validator in_library() {
           ""};
 }
 
-// A forgotten name would make the next argument, an input, the file to write.
-CLI::Validator keeps_inputs(bool writes_database) {
-  const auto problem = [writes_database](std::string& path) -> std::string {
-    std::error_code error;
-    if (!std::filesystem::is_regular_file(path, error)) return {};
-    std::string start(16, '\0');
-    std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
-    if (!writes_database && start.starts_with("SQLite format 3"))
-      return "this would overwrite the results file or run file " + path;
-    const bool is_json = path.ends_with(".json") && start.find_first_of("{/") < start.find('<');
-    return is_json ? "this would overwrite " + path + ", which may be a scenario" : "";
-  };
-  return {problem, ""};
+// If the name of the JUnit file is forgotten, the next argument, an input, takes its place.
+std::string overwritten_input(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return {};
+  std::string start(16, '\0');
+  std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
+  if (start.starts_with("SQLite format 3"))
+    return "this would overwrite the results file or run file " + path;
+  const bool is_json = path.ends_with(".json") && start.find('<') == std::string::npos;
+  return is_json ? "this would overwrite " + path + ", which may be a scenario" : "";
 }
 
 // CLI11 would read 010 as an octal number.
@@ -176,8 +173,7 @@ void add_json(CLI::App& app, Format& format) {
 void add_html(CLI::App& app, std::string& path) {
   app.add_option("--html", path, "Also write the report as one page, with plots over time")
       ->type_name("FILE")
-      ->check([](const std::string& given) { return given.empty() ? "a path is required" : ""; })
-      ->check(keeps_inputs(false));
+      ->check([](const std::string& given) { return given.empty() ? "a path is required" : ""; });
 }
 
 CLI::Option& add_seed(CLI::App& app, std::optional<std::uint64_t>& seed, const std::string& help,
@@ -234,7 +230,7 @@ void add_rules_on(CLI::App& app, bool& rules_on) {
 
 void add_ci(CLI::App& app, CiOutput& ci) {
   app.add_option("--junit", ci.junit, "Write the results as JUnit XML for continuous integration")
-      ->check(keeps_inputs(false));
+      ->check(overwritten_input);
   app.add_flag("--github", ci.github, "Print unexpected results as GitHub Actions annotations");
 }
 
@@ -242,8 +238,7 @@ void add_run(CLI::App& app, RunVerb& verb, ChosenVerb& chosen) {
   CLI::App& run = *app.add_subcommand("run", "Run a scenario and print its verdict");
   add_scenarios(run, "SCENARIO", verb.scenario, "Scenario file, or a folder of them").required();
   add_seed(run, verb.seed, "Seed; by default the scenario's");
-  run.add_option("--record", verb.record, "Write a run file for the viewer")
-      ->check(keeps_inputs(true));
+  run.add_option("--record", verb.record, "Write a run file for the viewer");
   add_html(run, verb.html);
   run.add_flag("--verify", verb.verify, "Run twice and compare the digests");
   run.add_flag("--explain", verb.explain,

@@ -26,18 +26,20 @@ class RiskFinder {
   }
 
   [[nodiscard]] std::vector<std::string> kinds(const Layout::Topic& topic) const {
-    const std::int64_t factor = scenario::fewest_replicas(topic.assignment);
-    if (factor == 1) return {"replication factor 1"};
-    std::vector<std::string> out;
-    const bool tight = topic.min_insync_replicas >= factor;
-    if (tight) out.emplace_back("min.insync.replicas equals the replication factor");
-    std::int64_t left = factor;
-    for (const ReplicaIds& replicas : topic.assignment) left = std::min(left, survivors(replicas));
-    if (left == 0) {
-      out.emplace_back("all replicas in one rack");
-    } else if (!tight && left < topic.min_insync_replicas) {
-      out.emplace_back("too few replicas outside one rack");
+    bool single = false, tight = false, one_rack = false, few = false;
+    for (const ReplicaIds& replicas : topic.assignment) {
+      single = single || replicas.size() == 1;
+      if (replicas.size() == 1) continue;
+      const bool needs_all = topic.min_insync_replicas >= std::ssize(replicas);
+      tight = tight || needs_all;
+      one_rack = one_rack || survivors(replicas) == 0;
+      few = few || (!needs_all && survivors(replicas) < topic.min_insync_replicas);
     }
+    std::vector<std::string> out;
+    if (single) out.emplace_back("replication factor 1");
+    if (tight) out.emplace_back("min.insync.replicas equals the replication factor");
+    if (one_rack) out.emplace_back("all replicas in one rack");
+    if (few && !one_rack) out.emplace_back("too few replicas outside one rack");
     return out;
   }
 
@@ -55,7 +57,7 @@ class RiskFinder {
     }
     bool moved = false;
     for (ReplicaIds& replicas : topic.assignment) {
-      if (before > 1 && survivors(replicas) < topic.min_insync_replicas) {
+      if (replicas.size() > 1 && survivors(replicas) < topic.min_insync_replicas) {
         ReplicaIds spread = filled({replicas.front()}, std::ssize(replicas), replicas);
         if (survivors(spread) > survivors(replicas)) {
           replicas = std::move(spread);

@@ -110,7 +110,9 @@ std::optional<std::string> joined_at_width(const TextLines& lines, LineWidth mea
   if (!wrapped) return std::nullopt;
   // `fold -s` also wraps behind blanks, and keeps them.
   const auto folded = [&](std::size_t i) {
-    return has_more(i) && described[i + 1] && (lines[i].ends_with(' ') || lines[i].ends_with('\t'));
+    if (!has_more(i)) return false;
+    const bool ids = lines[i + 1].find_first_not_of("0123456789,") == std::string_view::npos;
+    return (described[i + 1] || ids) && (lines[i].ends_with(' ') || lines[i].ends_with('\t'));
   };
   return joined_while(lines, [&](std::size_t first, std::size_t i) {
     return described[first] && (full(i) || folded(i));

@@ -253,7 +253,7 @@ void Counter::add_partitions(const Filter& filter, Counts& out) const {
     if (filter.topic.empty() ? metadata::is_internal(topic) : filter.topic != topic) continue;
     if (run_.suite().state().is_fuzzed(topic)) continue;
     out["leader changes"] += partition.leader_changes;
-    out["isr changes"] += partition.isr_changes;
+    out["isr changes"] += run_.isr_changes(partition);
   }
 }
 

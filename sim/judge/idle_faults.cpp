@@ -5,11 +5,9 @@
 #include <set>
 #include <string>
 
-#include "engine/base/note_security.hpp"
 #include "sim/judge/refusals.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
-#include "sim/scenario/faults/security.hpp"
 
 namespace logarium::run {
 namespace {
@@ -30,21 +28,8 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
   return false;
 }
 
-// As never_done(), or the fault only takes permissions away, and no request needed them.
-std::optional<IdleFault::Kind> in_vain(const Run& run, std::size_t fault) {
-  if (const auto kind = never_done(run, fault)) return kind;
-  const scenario::Action& action = run.plan().model.faults[fault].action;
-  const auto* change = action.as<scenario::faults::AclChange>();
-  if (change == nullptr || run.driver().outcomes()[fault].applied == 0) return std::nullopt;
-  const bool adds = action.as<scenario::faults::AddAcl>() != nullptr;
-  if (!(adds ? change->acl.allow : change->acl.deny).empty() ||
-      run.driver().happened(std::string(note::RequestDenied::kKind.name)))
-    return std::nullopt;
-  return IdleFault::Kind::kNoDenial;
-}
-
 std::uint64_t hits_of(const Run& run, std::size_t fault) {
-  return run.driver().outcomes()[fault].applied == 0 || in_vain(run, fault)
+  return run.driver().outcomes()[fault].applied == 0 || never_done(run, fault)
              ? 0
              : run.driver().progress(run.world(), fault).tally.hits;
 }
@@ -78,7 +63,7 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];
     if (outcome.over_budget > 0 || hits_of(run, i) > 0) continue;
     if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
-    const std::optional<Kind> not_done = in_vain(run, i);
+    const std::optional<Kind> not_done = never_done(run, i);
     const IdleFault idle{name_of(fault), not_done.value_or(why_idle(fault.action, outcome)),
                          model.strict && !fault.optional};
     const bool vague = idle.kind == Kind::kHitNothing && !names_what_it_hits(fault.action);

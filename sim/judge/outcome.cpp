@@ -47,7 +47,7 @@ std::string_view to_string(IdleFault::Kind kind) {
     case IdleFault::Kind::kUnaffected:
       return "its target was down, or already in that state";
     case IdleFault::Kind::kNoDenial:
-      return "no request was denied";
+      return "no request was denied while it lasted";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }

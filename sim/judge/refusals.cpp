@@ -235,6 +235,23 @@ bool is_quota_of_nobody(const Run& run, const scenario::Action& action) {
          !limits_a_client(run, *quota);
 }
 
+std::optional<IdleFault::Kind> never_carried_out(const Run& run,
+                                                 const workload::AdminApplication& admin,
+                                                 std::size_t fault) {
+  const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
+  if (asked.needless == asked.applied) return IdleFault::Kind::kNotNeeded;
+  if (is_quota_of_nobody(run, run.plan().model.faults[fault].action))
+    return IdleFault::Kind::kNoTarget;
+  std::optional<IdleFault::Kind> out;
+  for (const CommandId command : asked.commands) {
+    const auto answer = answer_to(admin, command, run.plan().model.faults[fault].action);
+    if (!answer || decision_in(*admin.outcome(command)).changed_something()) return std::nullopt;
+    if (answer->error != ErrorCode::kNone) out = IdleFault::Kind::kRefused;
+    if (!out) out = IdleFault::Kind::kNotNeeded;
+  }
+  return out;
+}
+
 void add_refusal(std::vector<Refusal>& refusals, Refusal refusal) {
   const auto same = std::find_if(refusals.begin(), refusals.end(), [&](const Refusal& other) {
     return other.action == refusal.action && other.error == refusal.error &&
@@ -267,18 +284,12 @@ NotDone not_done_of(const Run& run, std::size_t fault) {
 std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
   const workload::AdminApplication* admin = admin_of(run);
   const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
-  if (admin == nullptr || asked.commands.empty() || asked.continued_other) return std::nullopt;
-  if (asked.needless == asked.applied) return IdleFault::Kind::kNotNeeded;
-  if (is_quota_of_nobody(run, run.plan().model.faults[fault].action))
-    return IdleFault::Kind::kNoTarget;
-  std::optional<IdleFault::Kind> out;
-  for (const CommandId command : asked.commands) {
-    const auto answer = answer_to(*admin, command, run.plan().model.faults[fault].action);
-    if (!answer || decision_in(*admin->outcome(command)).changed_something()) return std::nullopt;
-    if (answer->error != ErrorCode::kNone) out = IdleFault::Kind::kRefused;
-    if (!out) out = IdleFault::Kind::kNotNeeded;
-  }
-  return out;
+  if (admin == nullptr || asked.commands.empty()) return std::nullopt;
+  const std::optional<IdleFault::Kind> kind =
+      asked.continued_other ? std::nullopt : never_carried_out(run, *admin, fault);
+  const auto* operation = run.plan().model.faults[fault].action.as<scenario::faults::AdminFault>();
+  const bool denied_none = operation != nullptr && operation->only_denies() && asked.denials == 0;
+  return kind || !denied_none ? kind : IdleFault::Kind::kNoDenial;
 }
 
 std::string late_answer_text(const Run& run, const scenario::LateAnswer& late) {

@@ -39,6 +39,21 @@ std::string out_of_sequence(const Outcome& outcome) {
   return count > kNamed ? fmt::format("{} and {} more", found, count - kNamed) : found;
 }
 
+// Only the run shows when a fault with `when` or `after` begins.
+void add_triggered_cut_short(Outcome& outcome, const Run& run) {
+  std::set<std::string> named;
+  for (const scenario::Realised& one : run.driver().realised()) {
+    const scenario::Fault& fault = run.plan().model.faults[one.fault];
+    const Duration left = run.plan().chaos - one.at;
+    if (fault.at || fault.optional || !fault.lasts || fault.lasts->duration() <= left ||
+        one.lasted.value_or(left) < left || !run.driver().healed_at() ||
+        !named.insert(name_of(fault)).second)
+      continue;
+    outcome.remarks.push_back(fmt::format("a fault was cut short: {} had {} s before chaos ended",
+                                          name_of(fault), in_seconds(left, 1)));
+  }
+}
+
 std::string_view limits_behind(protocol::ErrorCode error) {
   switch (error) {
     case protocol::ErrorCode::kMessageTooLarge:
@@ -115,6 +130,7 @@ void add_notices(Outcome& outcome, const Run& run) {
                       name_of(model.faults[i]), to_string(cut->left), cut->advice));
     }
   }
+  if (!outcome.lab) add_triggered_cut_short(outcome, run);
   if (spared > 0) {
     outcome.remarks.push_back(
         fmt::format("{} faults were skipped, because they would exceed the fault budget", spared));

@@ -172,13 +172,15 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   if (!leader || !runs(*leader) || restarted) {
     if (auto cause = without_controller(leader)) return cause;
     const bool successor = std::ranges::any_of(partition.replicas, [&](NodeId id) {
-      return (partition.in(partition.isr, id) || partition.promise.unclean_leader_election) &&
-             runs(*scene_.state.server_index(id));
+      const NodeIndex node = *scene_.state.server_index(id);
+      if (partition.in(partition.isr, id) && leader) return runs(node);
+      return partition.promise.unclean_leader_election && !loses_session(node) &&
+             (leader || is_active(id));
     });
     if (leader) return Cause{Why::kLeaderDown, leader, successor ? session_timeout() : Advice{}};
     Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
     // Enabling unclean elections starts none: the controller looks for them periodically.
-    if (successor && partition.promise.unclean_leader_election && !scene_.state.has_zookeeper()) {
+    if (successor && !scene_.state.has_zookeeper()) {
       cause.advice = {
           "unclean.leader.election.interval.ms", Advice::Scope::kBroker,
           brokers().unclean_leader_election_interval_ms,
@@ -200,6 +202,15 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
                      min_isr, in_sync}};
   cause.recovering = !held_back && all_replicas_run(partition);
   return cause;
+}
+
+// For the active controller: registered, unfenced and not shutting down.
+bool Blame::is_active(NodeId broker) const {
+  const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
+  const server::ServerNode* server =
+      controller ? checkers::server_at(scene_.world, *controller) : nullptr;
+  const metadata::ImageRef image = server == nullptr ? nullptr : server->committed_image();
+  return image != nullptr && image->broker(broker) != nullptr && image->broker(broker)->active();
 }
 
 // They also reach the controller and the leader.

@@ -169,6 +169,7 @@ class Blame {
   [[nodiscard]] bool is_forgotten(const PartitionState& partition) const;
   [[nodiscard]] Cause of_high_watermark(PartitionRef ref) const;
   [[nodiscard]] bool runs(NodeIndex node) const;
+  [[nodiscard]] bool is_active(NodeId broker) const;
   [[nodiscard]] bool all_replicas_run(const PartitionState& partition) const;
   [[nodiscard]] bool reaches_any(NodeIndex client) const;
   [[nodiscard]] world::Obstacle obstacle(NodeIndex from, NodeIndex to) const;

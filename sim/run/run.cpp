@@ -56,6 +56,7 @@ Run::State::State(const State& other)
       milestones(other.milestones),
       real(other.real),
       rest(other.rest),
+      isr_changes_at_ready(other.isr_changes_at_ready),
       unrest(other.unrest),
       awaited(other.awaited),
       broken(other.broken),
@@ -70,6 +71,11 @@ Run::State::State(const State& other)
 // A node that broke off in the middle of a step is judged by that alone.
 void Run::State::on_event(const world::EventView& event) {
   if (event.broken) return;
+  if (!isr_changes_at_ready && driver.ready_at()) {
+    std::vector<std::uint32_t>& changes = isr_changes_at_ready.emplace();
+    for (const auto& partition : suite.state().partitions())
+      changes.push_back(partition.isr_changes);
+  }
   suite.on_event(world, event);
   const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};
   const bool has_notes = !event.effects->notes.empty();
@@ -136,6 +142,13 @@ bool Run::step() {
     state.over = true;
   }
   return !state.over;
+}
+
+std::uint32_t Run::isr_changes(const checkers::PartitionState& partition) const {
+  const auto& before = state_->isr_changes_at_ready;
+  if (!before) return 0;
+  return partition.isr_changes -
+         (partition.index < before->size() ? (*before)[partition.index] : 0);
 }
 
 void Run::to_end() {

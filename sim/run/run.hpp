@@ -80,6 +80,8 @@ class Run {
   [[nodiscard]] const CauseLog& causes() const { return state_->causes; }
   [[nodiscard]] const Milestones& milestones() const { return state_->milestones; }
   [[nodiscard]] const RestWatch& rest() const { return state_->rest; }
+  // Since the cluster was ready.
+  [[nodiscard]] std::uint32_t isr_changes(const checkers::PartitionState& partition) const;
   // Why the run did not come to rest; empty when it did. Meaningful when over.
   [[nodiscard]] const std::string& unrest() const { return state_->unrest; }
   // An ENSURE that failed outside of the world's steps, in the driver or in a checker's full form.
@@ -109,6 +111,7 @@ class Run {
     Milestones milestones;
     RealClients* real = nullptr;
     RestWatch rest;
+    std::optional<std::vector<std::uint32_t>> isr_changes_at_ready;  // by PartitionState::index
     std::string unrest;
     std::string awaited;
     std::optional<std::string> broken;

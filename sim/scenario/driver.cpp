@@ -156,6 +156,8 @@ void Driver::become_ready(world::World& world) {
   stage_ = Stage::kChaos;
   ready_at_ = world.now();
   learn_names(world);
+  // Those that set up partitions with more replicas than the others of their topic.
+  notes_seen_[note_index<note::ReassignmentCompleted>()] = 0;
   agenda_.clear();
   const Instant ready = world.now();
   const Model& model = plan_->model;

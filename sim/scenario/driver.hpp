@@ -27,6 +27,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/note_security.hpp"
 #include "sim/scenario/budget.hpp"
 #include "sim/scenario/build.hpp"
 #include "sim/scenario/commands.hpp"
@@ -55,6 +56,7 @@ struct FaultOutcome {
   std::uint64_t leads_already = 0;  // not applied, with Hit::leads_already
   std::uint64_t unaffected = 0;  // not applied, since its nodes were down or already in that state
   std::uint64_t needless = 0;    // applied, but AdminFault::changes_nothing()
+  std::uint64_t denials = 0;     // requests that were denied while it lasted
   std::vector<CommandId> commands;  // given to the admin client, in this order
   world::Tally tally;               // with Fires::kOnEachHit: of the times that it has ended
   Duration early;                   // expire: the most that a deadline came before its time
@@ -194,6 +196,7 @@ class Driver final : public world::Observer {
     std::size_t realised = 0;
     Hit hit;
     std::uint64_t effects_before = 0;  // the world's count of `hit.effect`
+    std::uint64_t denials_before = 0;
   };
   // Triggers make faults fire, and end what runs.
   [[nodiscard]] static Triggers::Key key_of_fault(std::size_t index) { return 2 * index; }
@@ -227,7 +230,14 @@ class Driver final : public world::Observer {
   static void add(world::Tally& sum, const world::Tally& more);
   template <class Predicate>
   bool end_those(world::World& world, const Predicate& ends);
+  [[nodiscard]] bool ends_now(const world::World& world, const Running& running) const;
   void end_running(world::World& world, std::size_t key);
+  // REQUIRES: it has been taken out of running_.
+  void end(world::World& world, std::size_t key, Running running);
+  bool end_at(world::World& world, const std::vector<world::NodeIndex>& nodes);
+  [[nodiscard]] std::uint64_t denials() const {
+    return notes_seen(note_index<note::RequestDenied>());
+  }
   void heal(world::World& world);
   void heal_quorum(world::World& world);
   void start_down_nodes(world::World& world, const std::set<world::NodeIndex>& spared);

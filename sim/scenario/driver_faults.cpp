@@ -1,7 +1,6 @@
 // Driver: applying faults, ending them, healing.
 
 #include <algorithm>
-#include <functional>
 
 #include "engine/metadata/image.hpp"
 #include "engine/server/lifecycle.hpp"
@@ -10,6 +9,7 @@
 #include "sim/scenario/driver.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/process.hpp"
+#include "sim/scenario/faults/schedule.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -35,6 +35,51 @@ std::uint64_t effects_of(const world::World& world, const Hit& hit) {
   return hit.effect ? world.fault_counts().of(*hit.effect) : 0;
 }
 
+bool has_end(const Fault& fault, const Model& model) {
+  const auto ends_it = [&fault](const Fault& other) {
+    const auto* end = other.action.as<faults::End>();
+    return end != nullptr && end->label == fault.label;
+  };
+  return fault.lasts || fault.until || std::ranges::any_of(model.faults, ends_it);
+}
+
+// Whether a heal of `nodes` ends a fault of messages: one of them is on a side that the fault
+// names, or they are all the brokers of a side that it leaves open.
+bool is_healed(const Action& action, const Hit& hit, const std::vector<NodeIndex>& nodes,
+               const std::vector<NodeIndex>& brokers) {
+  const auto heals = [&](const std::vector<NodeIndex>& side, bool named) {
+    const std::vector<NodeIndex> left = without(side, nodes);
+    if (named) return left.size() < side.size();
+    return without(side, brokers).size() < side.size() && without(left, brokers) == left;
+  };
+  return heals(hit.from, !action->from.empty()) ||
+         heals(action.descriptor().is_link() ? hit.to : hit.nodes, !action->receivers().empty());
+}
+
+// Takes the part that affects these nodes out of the hit.
+Hit split_off(Hit& hit, const std::vector<NodeIndex>& nodes) {
+  Hit part{.nodes = {},
+           .from = {},
+           .to = {},
+           .running = {},
+           .effect = {},
+           .incarnations = hit.incarnations};
+  const bool one_each = hit.running.size() == hit.nodes.size();
+  for (std::ptrdiff_t i = 0; i < std::ssize(hit.nodes);) {
+    const auto node = hit.nodes.begin() + i;
+    if (std::ranges::count(nodes, *node) == 0) {
+      ++i;
+      continue;
+    }
+    part.nodes.push_back(*node);
+    hit.nodes.erase(node);
+    if (!one_each) continue;
+    part.running.push_back(*(hit.running.begin() + i));
+    hit.running.erase(hit.running.begin() + i);
+  }
+  return part;
+}
+
 // A random majority of the nodes.
 std::set<NodeIndex> majority(std::vector<NodeIndex> nodes, Random& random) {
   for (std::size_t i = nodes.size(); i > 1; --i) {
@@ -47,12 +92,15 @@ std::set<NodeIndex> majority(std::vector<NodeIndex> nodes, Random& random) {
 
 template <class Predicate>
 bool Driver::end_those(world::World& world, const Predicate& ends) {
-  std::vector<std::size_t> keys;
-  for (const auto& [key, running] : running_) {
-    if (ends(running)) keys.push_back(key);
-  }
-  for (const std::size_t key : keys) end_running(world, key);
-  return !keys.empty();
+  // None of them keeps a state for another.
+  std::vector<std::pair<std::size_t, Running>> ending;
+  std::erase_if(running_, [&](const auto& one) {
+    if (!ends(one.second)) return false;
+    ending.push_back(one);
+    return true;
+  });
+  for (auto& [key, running] : ending) end(world, key, std::move(running));
+  return !ending.empty();
 }
 
 // What one fault acts on: the world, and this driver's schedule.
@@ -71,8 +119,8 @@ class Driver::Injector final : public Schedule {
 
   bool aim() { return fault_.action->aim(injection_); }
   bool apply() { return fault_.action->apply(injection_); }
-  void undo(std::size_t running) {
-    ending_ = running;
+  void undo(std::size_t realised) {
+    ending_ = realised;
     fault_.action->undo(injection_);
   }
   [[nodiscard]] const std::vector<CommandId>& requests() const { return backend_.requests(); }
@@ -83,13 +131,7 @@ class Driver::Injector final : public Schedule {
     });
   }
   bool end_at(const std::vector<NodeIndex>& nodes) override {
-    const auto touches = [&nodes](const std::vector<NodeIndex>& others) {
-      return std::find_first_of(nodes.begin(), nodes.end(), others.begin(), others.end()) !=
-             nodes.end();
-    };
-    return driver_.end_those(world_, [&touches](const Running& running) {
-      return touches(running.hit.nodes) || touches(running.hit.from) || touches(running.hit.to);
-    });
+    return driver_.end_at(world_, nodes);
   }
   bool end_of_type(const Descriptor& type, const std::vector<NodeIndex>& nodes) override {
     return driver_.end_those(world_, [&](const Running& running) {
@@ -97,17 +139,22 @@ class Driver::Injector final : public Schedule {
              without(running.hit.nodes, nodes).empty();
     });
   }
-  const FaultType* continued_by(const std::function<bool(const Active&)>& test) override {
+  std::vector<Active> others(std::optional<NodeIndex> on) const override {
+    std::vector<Active> out;
     for (auto one = driver_.running_.rbegin(); one != driver_.running_.rend(); ++one) {
-      const Fault& other = driver_.plan_->model.faults[one->second.fault];
-      const FaultType* type = other.action.operator->();
-      if (!test({*type, one->second.hit, one->first > ending_, other.lasts || other.until}))
-        continue;
-      driver_.outcomes_[one->second.fault].continued_other = true;
-      return type;
+      const Running& running = one->second;
+      if (on && std::ranges::count(running.hit.nodes, *on) == 0) continue;
+      const Fault& other = model().faults[running.fault];
+      out.push_back({other.action.operator->(), &running.hit, running.fault,
+                     running.realised > ending_, has_end(other, model()),
+                     driver_.ends_now(world_, running)});
     }
-    return nullptr;
+    return out;
   }
+  void continues(const Active& other) override {
+    if (!other.ends_now) driver_.outcomes_[other.index].continued_other = true;
+  }
+  const Model& model() const override { return driver_.plan_->model; }
   void send_away(const std::vector<NodeIndex>& members) override {
     if (!fault_.lasts) driver_.away_.insert(members.begin(), members.end());
   }
@@ -121,7 +168,7 @@ class Driver::Injector final : public Schedule {
   const Fault& fault_;
   WorldBackend backend_;
   Injection injection_;
-  std::size_t ending_ = 0;  // its former key in running_
+  std::size_t ending_ = 0;  // its index in realised_
 };
 
 void Driver::apply_late(world::World& world, Running& running) {
@@ -182,6 +229,13 @@ void Driver::fire(world::World& world, std::size_t index) {
   if (fault.every && outcome.fired < static_cast<std::uint64_t>(fault.times.value())) {
     plan_for(world.now() + Duration{fault.every->draw(random_[index])}, Fire{index});
   }
+  // A crash or pause that begins as the last one ends must find its process running.
+  if (kind.layer == Descriptor::Layer::kProcess) {
+    end_those(world, [&](const Running& running) {
+      return &plan_->model.faults[running.fault].action.descriptor() == &kind &&
+             ends_now(world, running);
+    });
+  }
   Hit hit;
   Injector injector(*this, world, index, hit);
   if (!injector.aim()) {
@@ -230,23 +284,52 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   if (fault.action.descriptor().span == Descriptor::Span::kInstant) return;
   const std::size_t key = next_running_++;
   const std::uint64_t effects = effects_of(world, hit);
-  running_.emplace(key, Running{index, realised_.size() - 1, std::move(hit), effects});
+  for (const NodeIndex node : hit.nodes) hit.incarnations[node] = world.incarnation(node);
+  running_.emplace(key, Running{index, realised_.size() - 1, std::move(hit), effects, denials()});
   if (fault.lasts) plan_for(world.now() + fault.lasts->duration(), End{key});
   if (!fault.until) return;
   if (!triggers_.arm(key_of_running(key), *fault.until, watch_)) plan_for(world.now(), End{key});
   heeded_ = heeded_ | triggers_.interests();
 }
 
+bool Driver::ends_now(const world::World& world, const Running& running) const {
+  const std::optional<Number>& lasts = plan_->model.faults[running.fault].lasts;
+  return lasts && *ready_at_ + realised_[running.realised].at + lasts->duration() <= world.now();
+}
+
 void Driver::end_running(world::World& world, std::size_t key) {
-  const auto found = running_.find(key);
-  if (found == running_.end()) return;
-  Running running = std::move(found->second);
-  running_.erase(found);
+  if (auto found = running_.extract(key)) end(world, key, std::move(found.mapped()));
+}
+
+void Driver::end(world::World& world, std::size_t key, Running running) {
   Realised& realised = realised_[running.realised];
   realised.lasted = world.now() - *ready_at_ - realised.at;
-  add(outcomes_[running.fault].tally, tally_of(world, running));
+  FaultOutcome& outcome = outcomes_[running.fault];
+  add(outcome.tally, tally_of(world, running));
+  outcome.denials += denials() - running.denials_before;
   if (plan_->model.faults[running.fault].until) triggers_.disarm(key_of_running(key));
-  Injector(*this, world, running.fault, running.hit).undo(key);
+  Injector(*this, world, running.fault, running.hit).undo(running.realised);
+}
+
+// A fault of messages ends as a whole. Any other goes on at its other nodes.
+bool Driver::end_at(world::World& world, const std::vector<NodeIndex>& nodes) {
+  const auto action_of = [this](const Running& running) -> const Action& {
+    return plan_->model.faults[running.fault].action;
+  };
+  bool any = end_those(world, [&](const Running& running) {
+    const Action& action = action_of(running);
+    if (action.descriptor().hits_messages())
+      return is_healed(action, running.hit, nodes, roster_->brokers);
+    return !running.hit.nodes.empty() && without(running.hit.nodes, nodes).empty();
+  });
+  for (auto& [key, running] : running_) {
+    if (action_of(running).descriptor().hits_messages()) continue;
+    Hit part = split_off(running.hit, nodes);
+    if (part.nodes.empty()) continue;
+    Injector(*this, world, running.fault, part).undo(running.realised);
+    any = true;
+  }
+  return any;
 }
 
 void Driver::withdraw(world::World& world, std::size_t index) {

@@ -452,10 +452,10 @@ void Model::fields(Visitor& v) {
   v.text({"proves", "The property that is violated only with the scenario's rules off."}, proves,
          TextKind::kProperty);
   v.flag({"wire", "Serialises and parses every message."}, wire);
-  v.flag(
-      {"strict",
-       "A fault that never fires makes the run inconclusive; one that is cut short is an error."},
-      strict);
+  v.flag({"strict",
+          "A fault that never fires makes the run inconclusive; an `at` fault that is cut short is "
+          "an error."},
+         strict);
   cluster_fields(v);
   v.integer({"fuzzers", "Clients that send random requests, valid and invalid, during chaos."},
             fuzzers, {Unit::kCount, 0, 100});

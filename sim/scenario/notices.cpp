@@ -53,9 +53,12 @@ void add_min_isr(const Model& model, std::vector<std::string>& out) {
     std::int64_t replicas = topic.replication_factor.greatest();
     if (!topic.assignment.empty()) replicas = fewest_replicas(topic.assignment);
     if (!wanted || *wanted <= replicas) continue;
+    const auto has_more = [replicas](const auto& placed) { return std::ssize(placed) > replicas; };
+    const bool uneven = std::ranges::any_of(topic.assignment, has_more);
     out.push_back(fmt::format(
-        "min.insync.replicas={} is capped at {} for {}, its replication factor (as in Kafka)",
-        *wanted, replicas, printable(topic.name)));
+        "min.insync.replicas={} is capped at {} for {}{}, {} replication factor (as in Kafka)",
+        *wanted, replicas, uneven ? "some partitions of " : "", printable(topic.name),
+        uneven ? "their" : "its"));
   }
 }
 

@@ -254,6 +254,13 @@ bool World::slow(NodeIndex node, std::int64_t factor, FaultTag tag) {
   if (process.slow_factor == factor) return false;
   const bool was_slow = process.slow_factor > 1;
   process.slow_factor = factor;
+  // The input that it is handling gets the new speed, too.
+  if (const Instant done = now_ + options_.handling_time * factor; process.busy_until > done) {
+    process.busy_until = done;
+    process.draining = false;
+    if (!process.waiting.empty()) schedule_drain(node);
+    reschedule_wake(node);
+  }
   if (was_slow) ended(FaultKind::kSlowNode, process.slow_tag);
   if (factor > 1) {
     process.slow_tag = tag;

@@ -56,10 +56,17 @@ class Drill(Case):
         self.assertIn(worst['name'], ('rack-c', 'rack-d'))
 
     def test_the_least_replicated_partition_decides_the_risk(self):
-        topics = [{'name': 't', 'partitions': 2, 'assignment': [[1, 2, 3], [2]]}]
+        topics = [{'name': 't', 'partitions': 2, 'assignment': [[2, 1, 3], [2]]}]
         text = report('broker', topics=topics)
         self.assertRegex(text, r't: replication factor 1\n +advice +replication factor 3')
         self.assertIn('tested (broker 2 lost)', text)
+
+    def test_each_partition_adds_its_own_risk(self):
+        cluster = {'brokers': 6, 'racks': ['a', 'b', 'c']}
+        topics = [{'name': 't', 'partitions': 2, 'assignment': [[1, 4], [2]]}]
+        self.assertRegex(report('rack', cluster=cluster, topics=topics),
+                         r't: replication factor 1; all replicas in one rack\n +advice +'
+                         r'replication factor 3 and replicas spread')
 
     def test_a_weak_internal_topic_that_no_client_uses_is_named(self):
         for factor, named in (1, True), (3, False):

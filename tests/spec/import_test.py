@@ -257,7 +257,7 @@ class Import(unittest.TestCase):
             + reassignment(('pay_in', 0, [0, 7, 40]), ('new', 0, [7]))
         )
         self.assertEqual(
-            [topic['assignment'] for topic in scenario['topics']], [[[7]], [[0, 7], [7, 40]]]
+            [topic['assignment'] for topic in scenario['topics']], [[[7]], [[0, 7, 40], [7, 40]]]
         )
         self.assertIn('the last one holds: pay_in-0', self.notes)
         self.assertIn('pay_in has 2 instead of up to 3', self.notes)
@@ -286,11 +286,10 @@ class Import(unittest.TestCase):
         self.imported(CLEAN + label + present + proposed)
         self.assertNotIn('is no plan', self.notes)
 
-    def test_partitions_with_more_replicas_keep_their_racks(self):
-        longer = CLEAN + reassignment(('pay_in', 0, [40, 0, 7]))
-        for racks, first in (['a=40,0', 'b=7'], [40, 7]), (['a=40', 'b=0,7'], [40, 0]):
-            scenario = self.imported(longer, '--rack', racks[0], '--rack', racks[1])
-            self.assertEqual(scenario['topics'][0]['assignment'], [first, [7, 40]])
+    def test_partitions_with_more_replicas_keep_them(self):
+        scenario = self.imported(CLEAN + reassignment(('pay_in', 0, [40, 0, 7])))
+        self.assertEqual(scenario['topics'][0]['assignment'], [[40, 0, 7], [7, 40]])
+        self.assertIn('pay_in has 2 to 3', self.notes)
 
     def test_the_topic_of_transactions_is_drilled_without_a_producer(self):
         state = (

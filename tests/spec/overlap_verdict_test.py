@@ -9,6 +9,7 @@ from verdict_test import Case, call, member, producer, run
 
 SECURED = {'security': {'protocol': 'sasl', 'reauthenticate': '2s'}}
 DENY = {'user': 'p', 'deny': 'write', 'topic': 't'}
+NO_DENIAL = 'no request was denied while it lasted'
 
 
 def during(start, end, **fault):
@@ -42,6 +43,11 @@ class Overlaps(Case):
                          during(15, 20, **{'add acl': {**DENY, 'deny': ['write', 'alter']}}))
         self.assertAlmostEqual(result['counts']['failed'], 50, delta=2)
 
+    def test_opposite_changes_leave_the_acls_of_the_start(self):
+        result = secured(during(10, 20, **{'add acl': DENY}),
+                         during(15, 25, **{'remove acl': DENY}))
+        self.assertAlmostEqual(result['counts']['failed'], 50, delta=2)
+
     def test_credentials_return_when_the_last_fault_ends(self):
         revoke = {'revoke credentials': 'p'}
         result = secured(during(10, 20, **revoke), during(15, 30, **revoke))
@@ -63,9 +69,36 @@ class Overlaps(Case):
                                41, delta=1.5)
 
     def test_a_later_fault_without_an_end_does_not_keep_it_down(self):
+        off = {'at': '15s', 'power loss': 'broker(1)'}
+        # The client's attempt to connect to the machine without power takes up to 10 s more.
+        self.assertAlmostEqual(self.outage(during(10, 25, crash='broker(1)'), off), 30, delta=5)
+
+    def test_it_does_if_the_process_has_run_in_between(self):
         self.assertAlmostEqual(
-            self.outage(during(10, 25, crash='broker(1)'), {'at': '15s', 'wipe': 'broker(1)'}),
-            26, delta=1.5)
+            self.outage(during(10, 30, crash='broker(1)'), {'at': '12s', 'restart': 'broker(1)'},
+                        {'at': '25s', 'crash': 'broker(1)'}), 51, delta=1.5)
+
+    def test_a_fault_begins_as_the_last_one_ends(self):
+        for kind in 'crash', 'pause':
+            faults = [during(start, start + 10, **{kind: 'broker(1)'}) for start in (5, 15)]
+            self.assertAlmostEqual(self.outage(*faults), 26, delta=1.5)
+
+    def test_a_very_slow_node_recovers_when_its_fault_ends(self):
+        slow = {'slow node': {'target': 'broker(1)', 'factor': 1_000_000}}
+        self.assertAlmostEqual(self.outage(during(5, 7, **slow)), 7, delta=0.3)
+
+    def test_a_heal_ends_only_the_faults_of_its_nodes(self):
+        def healed(node, fault):
+            return self.outage(during(5, 35, **fault), {'at': '20s', 'heal': node})
+        both = {'crash': ['broker(1)', 'broker(2)']}
+        self.assertAlmostEqual(healed('broker(2)', both), 36, delta=1.5)
+        self.assertAlmostEqual(healed('broker(1)', both), 21, delta=1.5)
+        error = {'error code': {'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS'}}
+        self.assertAlmostEqual(healed('controller(1001)', error), 35.5, delta=1)
+        self.assertAlmostEqual(healed('brokers', error), 20.5, delta=1)
+        cut = {'cut': {'from': 'client(producer-1)'}}
+        self.assertGreaterEqual(healed('broker(3)', cut), 35)
+        self.assertLess(healed('client(producer-1)', cut), 35)
 
     def test_a_second_pause_outlasts_the_first(self):
         self.assertAlmostEqual(
@@ -79,19 +112,37 @@ class Overlaps(Case):
         def slowed(*faults):
             return run(clients=[producer()], phases=[{'chaos': '25s'}],
                        faults=list(faults))['counts']['slow node']
-        self.assertAlmostEqual(slowed(slow(1, 21, 2), slow(3, 5, 3)) / slowed(slow(1, 21, 2)), 1,
-                               delta=0.1)
+        whole = slowed(slow(1, 21, 2))
+        self.assertAlmostEqual(slowed(slow(1, 21, 2), slow(3, 5, 3)) / whole, 1, delta=0.1)
+        self.assertAlmostEqual(slowed(slow(1, 9, 2), slow(3, 21, 2)) / whole, 1, delta=0.1)
 
 
 class WithoutEffect(Case):
     def test_an_acl_that_denies_no_request(self):
         result = secured(during(10, 20, **{'add acl': {**DENY, 'topic': 'tt'}}))
-        self.assertEqual(idle(result), ['no request was denied'])
+        self.assertEqual(idle(result), [NO_DENIAL])
         self.assertEqual(result['verdict'], 'inconclusive')
+
+    def test_the_denials_of_another_time_do_not_count(self):
+        result = secured(during(5, 10, **{'add acl': DENY}),
+                         during(20, 30, **{'add acl': {**DENY, 'topic': 'tt'}}))
+        self.assertEqual(idle(result), [NO_DENIAL])
+
+    def test_a_second_revocation_that_ends_with_the_first(self):
+        result = secured(*({'at': at, 'label': f'at-{at}', 'revoke credentials': 'p'}
+                           for at in ('5s', '9s')))
+        self.assertEqual(idle(result), ['the cluster was in that state already'])
+
+    def test_a_triggered_fault_that_chaos_cuts_short(self):
+        for length, cut in ('30s', True), ('3s', False):
+            result = run(clients=[producer()], phases=[{'chaos': '10s'}], faults=[
+                during(4, 5, label='first', pause='broker(1)'),
+                {'after': 'first', 'for': length, 'crash': 'broker(2)'}])
+            self.assertEqual('had 6.0 s before chaos ended' in str(result['remarks']), cut)
 
     def test_an_operation_that_waits_for_the_quorum(self):
         result = secured(during(5, 35, crash='majority'), during(10, 20, **{'add acl': DENY}))
-        self.assertEqual(idle(result), ['no request was denied'])
+        self.assertEqual(idle(result), [NO_DENIAL])
         self.assertRegex(json.dumps(result['timeline']),
                          r'the request of add acl p is answered after 2[5-8]\.\d s')
 
@@ -132,6 +183,12 @@ class Failovers(Case):
         self.assertRegex(call(['run'], {'clients': [producer()], **scenario}).stdout,
                          r'\d\.\d s: other causes')
 
+    def test_no_check_elects_a_replica_that_is_not_registered(self):
+        topic = {'name': 't', 'assignment': [[1]],
+                 'config': {'unclean.leader.election.enable': True}}
+        result = run(topics=[topic], clients=[producer()], faults=[during(5, 7, stop='broker(1)')])
+        self.wait(result, 'without_writes', 9, 15, 'no leader')
+
     def test_restarted_brokers_wait_for_their_old_sessions(self):
         self.assertGreater(self.gain(
             'broker.session.timeout.ms', cluster={'roles': 'combined'},
@@ -151,6 +208,11 @@ class UnevenTopics(Case):
                      for one in result['availability']['without_writes']}
             self.assertEqual([name for name in waits if waits[name] > 30], [1], waits)
             self.assertEqual(result['verdict'], 'pass')
+
+    def test_setting_them_up_is_not_part_of_the_run(self):
+        result = run(topics=[{'name': 't', 'partitions': 2, 'assignment': [[1, 2, 3], [1]]}],
+                     clients=[producer()], expect={'happened': ['reassignment completed']})
+        self.assertEqual((result['counts']['isr changes'], result['verdict']), (0, 'inconclusive'))
 
     def test_a_fault_cannot_create_one(self):
         create = {'name': 'u', 'partitions': 2, 'assignment': [[1, 2], [1]]}

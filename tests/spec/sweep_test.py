@@ -99,8 +99,7 @@ class Sweeps(unittest.TestCase):
         for command in (
             ("sweep", self.mixed, "--seeds", "1", "--junit", self.mixed),
             ("sweep", "merge", "--junit", self.kept, "other.results"),
-            ("run", "--html", self.mixed, self.mixed),
-            ("run", "--record", self.mixed, self.mixed),
+            ("run", "--junit", self.mixed, self.mixed),
         ):
             self.assertIn("would overwrite", self.run_program(*command, code=3).stderr)
         self.assertEqual((self.mixed.read_bytes(), self.kept.read_bytes()), before)

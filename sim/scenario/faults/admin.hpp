@@ -27,6 +27,8 @@ struct AdminFault : FaultType {
                                              const world::World& /*world*/) const {
     return false;
   }
+  // Whether its only effect is that requests are denied.
+  [[nodiscard]] virtual bool only_denies() const { return false; }
   // Whether the end of chaos undoes it, if it still lasts.
   [[nodiscard]] virtual bool heals() const { return false; }
 };

@@ -3,6 +3,7 @@
 // backend does what it is asked; it knows no scenario, trigger or budget.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,7 +20,8 @@ struct Hit {
   std::vector<world::NodeIndex> from, to;  // of links
   std::vector<world::FaultId> running;     // in the backend
   std::optional<world::FaultKind> effect;  // its hits are the backend's count of this effect
-  bool leads_already = false;              // an election did nothing, since `to` names the leader
+  std::map<world::NodeIndex, Incarnation> incarnations;  // of `nodes`, when it was applied
+  bool leads_already = false;  // an election did nothing, since `to` names the leader
 };
 
 // A result of type bool says whether the call took effect: a process that is down cannot crash.

@@ -7,35 +7,28 @@
 
 namespace logarium::scenario::faults {
 
-struct WallClockFault : NodeFault {
+template <class Base>
+struct WallClockFault : Base {
   Number by = Number::constant(0);
 
   void fields(Visitor& v) override {
     constexpr std::int64_t kMax = seconds(86'400 * 400LL).ns;
-    NodeFault::fields(v);
+    Base::fields(v);
     by_key(v, by, {Unit::kDuration, -kMax, kMax});
   }
 };
 
-struct ClockOffset final : Described<ClockOffset, WallClockFault> {
+struct ClockOffset final : Described<ClockOffset, WallClockFault<NodeSetting>> {
   static constexpr auto kDescriptor =
       Descriptor("clock offset", "", "Clock skew: offsets the wall clock.",
                  {Layer::kClock, Span::kLasting, Harm::kNone, Fires::kWhenInjected});
-  bool apply(Injection& in) const override {
-    return in.for_each_node(&Backend::offset_clock, by.duration());
+  bool set(Backend& backend, NodeIndex node) const override {
+    return backend.offset_clock(node, by.duration());
   }
-  void undo(Injection& in) const override {
-    for (const NodeIndex node : in.hit.nodes) {
-      if (const auto* other = other_on<ClockOffset>(in, node)) {
-        in.backend.offset_clock(node, other->by.duration());
-      } else {
-        in.backend.restore_offset(node);
-      }
-    }
-  }
+  void restore(Backend& backend, NodeIndex node) const override { backend.restore_offset(node); }
 };
 
-struct ClockStep final : Described<ClockStep, WallClockFault> {
+struct ClockStep final : Described<ClockStep, WallClockFault<NodeFault>> {
   static constexpr auto kDescriptor =
       Descriptor("clock step", "", "The wall clock jumps.",
                  {Layer::kClock, Span::kRecorded, Harm::kNone, Fires::kWhenInjected});
@@ -44,7 +37,7 @@ struct ClockStep final : Described<ClockStep, WallClockFault> {
   }
 };
 
-struct ClockDrift final : Described<ClockDrift> {
+struct ClockDrift final : Described<ClockDrift, NodeSetting> {
   static constexpr auto kDescriptor =
       Descriptor("clock drift", "", "The wall clock and the monotonic clock run faster or slower.",
                  {Layer::kClock, Span::kLasting, Harm::kNone, Fires::kWhenInjected});
@@ -55,18 +48,10 @@ struct ClockDrift final : Described<ClockDrift> {
     v.number({"drift", "Drift rate; a positive one is faster.", Need::kRequired}, drift,
              {Unit::kDrift, -500'000, 500'000});
   }
-  bool apply(Injection& in) const override {
-    return in.for_each_node(&Backend::drift_clock, drift.value());
+  bool set(Backend& backend, NodeIndex node) const override {
+    return backend.drift_clock(node, drift.value());
   }
-  void undo(Injection& in) const override {
-    for (const NodeIndex node : in.hit.nodes) {
-      if (const auto* other = other_on<ClockDrift>(in, node)) {
-        in.backend.drift_clock(node, other->drift.value());
-      } else {
-        in.backend.restore_drift(node);
-      }
-    }
-  }
+  void restore(Backend& backend, NodeIndex node) const override { backend.restore_drift(node); }
 };
 
 struct Expire final : Described<Expire, FaultType> {

@@ -2,7 +2,6 @@
 // The list of all types of faults, and what their functions are given.
 
 #include <algorithm>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,14 +25,18 @@ class Schedule {
   virtual bool end_at(const std::vector<world::NodeIndex>& nodes) = 0;
   virtual bool end_of_type(const Descriptor& type, const std::vector<world::NodeIndex>& nodes) = 0;
   struct Active {
-    const FaultType& fault;
-    const Hit& hit;
-    bool later = false;  // it began after the fault that asks
-    bool ends = false;   // it has `for` or `until`
+    const FaultType* fault = nullptr;
+    const Hit* hit = nullptr;
+    std::size_t index = 0;  // in the plan
+    bool later = false;     // it began after the fault that is ending
+    bool ends = false;      // by `for`, `until` or an `end`
+    bool ends_now = false;
   };
-  // For undo(): the newest other active fault that passes the test, or null. That fault keeps the
-  // state from now on, which counts as its effect.
-  virtual const FaultType* continued_by(const std::function<bool(const Active&)>& test) = 0;
+  // The other faults that are active, the newest first; with a node, those that affect it.
+  [[nodiscard]] virtual std::vector<Active> others(std::optional<world::NodeIndex> on) const = 0;
+  // It keeps a state beyond the end of another fault, which counts as its effect.
+  virtual void continues(const Active& other) = 0;
+  [[nodiscard]] virtual const Model& model() const = 0;
   // Members that are away stay down when chaos ends. A fault with `for` sends none away.
   virtual void send_away(const std::vector<world::NodeIndex>& members) = 0;
   virtual void bring_back(const std::vector<world::NodeIndex>& members) = 0;
@@ -135,14 +138,34 @@ struct Described : Base {
   }
 };
 
-// For undo(): the newest other fault of this type that is active on the node, or null.
-template <class T>
-const T* other_on(Injection& in, NodeIndex node) {
-  return static_cast<const T*>(in.schedule.continued_by([node](const Schedule::Active& other) {
-    return &other.fault.descriptor() == &T::kDescriptor &&
-           std::ranges::count(other.hit.nodes, node) > 0;
-  }));
-}
+// It sets a value of its nodes. Of several active ones of a type the newest applies.
+struct NodeSetting : NodeFault {
+  virtual bool set(Backend& backend, NodeIndex node) const = 0;
+  virtual void restore(Backend& backend, NodeIndex node) const = 0;
+
+  bool apply(Injection& in) const final {
+    return in.for_each_node(
+        [&](NodeIndex node) { return set(in.backend, node) || other_on(in, node) != nullptr; });
+  }
+  void undo(Injection& in) const final {
+    for (const NodeIndex node : in.hit.nodes) {
+      if (const NodeSetting* other = other_on(in, node)) {
+        other->set(in.backend, node);
+      } else {
+        restore(in.backend, node);
+      }
+    }
+  }
+
+ private:
+  [[nodiscard]] const NodeSetting* other_on(const Injection& in, NodeIndex node) const {
+    for (const Schedule::Active& other : in.schedule.others(node)) {
+      if (&other.fault->descriptor() == &descriptor())
+        return static_cast<const NodeSetting*>(other.fault);
+    }
+    return nullptr;
+  }
+};
 
 // ---- keys that several types share --------------------------------------------------------------
 

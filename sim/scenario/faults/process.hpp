@@ -3,14 +3,17 @@
 
 #include "sim/scenario/faults/described.hpp"
 
+#include <algorithm>
+
 namespace logarium::scenario::faults {
 
-// For undo(): whether a later fault with an end of its own keeps the process down.
-inline bool stays_down(Injection& in, NodeIndex node) {
-  return in.schedule.continued_by([node](const Schedule::Active& other) {
-    return other.later && other.ends && other.fault.descriptor().span == Span::kDowntime &&
-           std::ranges::count(other.hit.nodes, node) > 0;
-  }) != nullptr;
+// For undo(): whether a later fault keeps the process down. One without an end of its own does so
+// only if the process has run in between, so that a wipe leaves the restart to the crash before it.
+inline bool stays_down(const Injection& in, NodeIndex node) {
+  return std::ranges::any_of(in.schedule.others(node), [&](const Schedule::Active& other) {
+    return other.later && other.fault->descriptor().span == Span::kDowntime &&
+           (other.ends || other.hit->incarnations.at(node) != in.hit.incarnations.at(node));
+  });
 }
 
 // Its process starts again when the fault ends.
@@ -83,11 +86,10 @@ struct Pause final : Described<Pause> {
   void undo(Injection& in) const override {
     for (const NodeIndex node : in.hit.nodes) {
       // An earlier pause has been resumed, or this one would not have applied.
-      const auto paused_again = [node](const Schedule::Active& other) {
-        return other.later && &other.fault.descriptor() == &kDescriptor &&
-               std::ranges::count(other.hit.nodes, node) > 0;
+      const auto paused_again = [](const Schedule::Active& other) {
+        return other.later && &other.fault->descriptor() == &kDescriptor;
       };
-      if (in.schedule.continued_by(paused_again) == nullptr) in.backend.resume(node);
+      if (std::ranges::none_of(in.schedule.others(node), paused_again)) in.backend.resume(node);
     }
   }
 };
@@ -99,7 +101,7 @@ struct Resume final : Described<Resume> {
   bool apply(Injection& in) const override { return in.for_each_node(&Backend::resume); }
 };
 
-struct SlowNode final : Described<SlowNode> {
+struct SlowNode final : Described<SlowNode, NodeSetting> {
   static constexpr auto kDescriptor =
       Descriptor("slow node", "target", "Multiplies the processing time of each input by a factor.",
                  {Layer::kProcess, Span::kLasting, Harm::kNone, Fires::kWhenInjected});
@@ -109,18 +111,10 @@ struct SlowNode final : Described<SlowNode> {
     NodeFault::fields(v);
     factor_key(v, factor);
   }
-  bool apply(Injection& in) const override {
-    return in.for_each_node(&Backend::slow, factor.value());
+  bool set(Backend& backend, NodeIndex node) const override {
+    return backend.slow(node, factor.value());
   }
-  void undo(Injection& in) const override {
-    for (const NodeIndex node : in.hit.nodes) {
-      if (const auto* other = other_on<SlowNode>(in, node)) {
-        in.backend.slow(node, other->factor.value());
-      } else {
-        in.backend.restore_speed(node);
-      }
-    }
-  }
+  void restore(Backend& backend, NodeIndex node) const override { backend.restore_speed(node); }
 };
 
 }  // namespace logarium::scenario::faults

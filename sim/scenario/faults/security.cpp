@@ -40,6 +40,10 @@ bool is_removed(const Model& model, const security::Acl& acl) {
   });
 }
 
+MessageRef change_of(const std::vector<security::Acl>& acls, bool adds) {
+  return adds ? workload::create_acls(acls) : workload::delete_acls(acls);
+}
+
 }  // namespace
 
 void RevokeCredentials::validate(const Validation& check) const {
@@ -60,11 +64,10 @@ bool RevokeCredentials::apply(Injection& in) const {
 }
 
 void RevokeCredentials::undo(Injection& in) const {
-  const auto same_user = [this](const Schedule::Active& other) {
-    const auto* revoked = dynamic_cast<const RevokeCredentials*>(&other.fault);
-    return revoked != nullptr && revoked->user == user;
-  };
-  if (in.schedule.continued_by(same_user) != nullptr) return;
+  for (const Schedule::Active& other : in.schedule.others({})) {
+    const auto* revoked = dynamic_cast<const RevokeCredentials*>(other.fault);
+    if (revoked != nullptr && revoked->user == user) return in.schedule.continues(other);
+  }
   for (const security::ScramMechanism mechanism : kScramMechanisms) {
     const SaltedPassword password = salted_password_of(in.backend.secret(), {user, mechanism});
     in.backend.revert(
@@ -90,31 +93,23 @@ void AclChange::check_against_start(const Validation& check, bool present) const
   }
 }
 
-std::vector<security::Acl> AclChange::released(Injection& in) const {
-  std::vector<security::Acl> out = acls_of(acl);
-  std::erase_if(out, [&](const security::Acl& one) {
-    return in.schedule.continued_by([&](const Schedule::Active& other) {
-      return &other.fault.descriptor() == &descriptor() &&
-             std::ranges::count(acls_of(static_cast<const AclChange&>(other.fault).acl), one) > 0;
-    }) != nullptr;
+bool AclChange::apply(Injection& in) const {
+  return in.backend.request(change_of(acls_of(acl), adds()), nullptr);
+}
+
+void AclChange::undo(Injection& in) const {
+  const std::vector<security::Acl> at_start = acls_of(in.schedule.model());
+  std::vector<security::Acl> acls = acls_of(acl);
+  std::erase_if(acls, [&](const security::Acl& one) {
+    for (const Schedule::Active& other : in.schedule.others({})) {
+      const auto* change = dynamic_cast<const AclChange*>(other.fault);
+      if (change == nullptr || std::ranges::count(acls_of(change->acl), one) == 0) continue;
+      if (change->adds() == adds()) in.schedule.continues(other);
+      return change->adds() == adds();
+    }
+    return (std::ranges::count(at_start, one) > 0) == adds();
   });
-  return out;
-}
-
-bool AddAcl::apply(Injection& in) const {
-  return in.backend.request(workload::create_acls(acls_of(acl)), nullptr);
-}
-
-void AddAcl::undo(Injection& in) const {
-  if (const auto acls = released(in); !acls.empty()) in.backend.revert(workload::delete_acls(acls));
-}
-
-bool RemoveAcl::apply(Injection& in) const {
-  return in.backend.request(workload::delete_acls(acls_of(acl)), nullptr);
-}
-
-void RemoveAcl::undo(Injection& in) const {
-  if (const auto acls = released(in); !acls.empty()) in.backend.revert(workload::create_acls(acls));
+  if (!acls.empty()) in.backend.revert(change_of(acls, !adds()));
 }
 
 void TlsFault::validate(const Validation& check) const {

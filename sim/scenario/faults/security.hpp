@@ -2,9 +2,7 @@
 // Faults of credentials, ACLs and TLS.
 
 #include <string>
-#include <vector>
 
-#include "engine/security/acl.hpp"
 #include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::scenario::faults {
@@ -35,8 +33,12 @@ struct AclChange : AdminFault {
   void fields(Visitor& v) override { acl.fields(v); }
   // `present`: whether the cluster must have these ACLs at the start.
   void check_against_start(const Validation& check, bool present) const;
-  // For undo(): its ACLs, without those of other active faults of its type.
-  [[nodiscard]] std::vector<security::Acl> released(Injection& in) const;
+  [[nodiscard]] virtual bool adds() const = 0;
+  [[nodiscard]] bool heals() const final { return !(adds() ? acl.deny : acl.allow).empty(); }
+  [[nodiscard]] bool only_denies() const final { return (adds() ? acl.allow : acl.deny).empty(); }
+  bool apply(Injection& in) const final;
+  // Each ACL becomes what the newest active fault that names it says, or what it was at the start.
+  void undo(Injection& in) const final;
 };
 
 struct AddAcl final : Described<AddAcl, AclChange> {
@@ -44,9 +46,7 @@ struct AddAcl final : Described<AddAcl, AclChange> {
       Descriptor("add acl", "", "Creates ACLs, for example one that denies an operation.",
                  {Layer::kAdmin, Span::kLasting, Harm::kNone, Fires::kWhenInjected});
   void validate(const Validation& check) const override { check_against_start(check, false); }
-  [[nodiscard]] bool heals() const override { return !acl.deny.empty(); }
-  bool apply(Injection& in) const override;
-  void undo(Injection& in) const override;
+  [[nodiscard]] bool adds() const override { return true; }
 };
 
 struct RemoveAcl final : Described<RemoveAcl, AclChange> {
@@ -54,9 +54,7 @@ struct RemoveAcl final : Described<RemoveAcl, AclChange> {
       Descriptor("remove acl", "", "Deletes ACLs.",
                  {Layer::kAdmin, Span::kLasting, Harm::kNone, Fires::kWhenInjected});
   void validate(const Validation& check) const override { check_against_start(check, true); }
-  [[nodiscard]] bool heals() const override { return !acl.allow.empty(); }
-  bool apply(Injection& in) const override;
-  void undo(Injection& in) const override;
+  [[nodiscard]] bool adds() const override { return false; }
 };
 
 struct TlsFault : NodeFault {

@@ -60,7 +60,7 @@ void add_topics_of_standbys(const Sites& sites, Models& models) {
       if (client.kind != ClientKind::kProducer || topic == nullptr) continue;
       const Number replicas = topic->assignment.empty()
                                   ? topic->replication_factor
-                                  : Number::constant(std::ssize(topic->assignment.front()));
+                                  : Number::constant(fewest_replicas(topic->assignment));
       for (const std::size_t site : reach_of(sites, home, client)) {
         if (declared(models[site], client.topic) == nullptr)
           models[site].topics.push_back(copy_for(models[site], *topic, replicas));

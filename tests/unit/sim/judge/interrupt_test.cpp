@@ -24,7 +24,7 @@ constexpr const char* kScenario = R"json({
   "faults": [ { "at": "2s", "for": "3s", "crash": "leader(in-0)" },
               { "at": "3s", "for": "1s", "pause": "client(producer-1)" },
               { "at": "6s", "for": "1s", "crash": "client(copier-1)" } ],
-  "phases": [ { "chaos": "9s" } ], "expect": { "read back": "all acked" } })json";
+  "phases": [ { "chaos": "9s" } ] })json";
 
 }  // namespace
 

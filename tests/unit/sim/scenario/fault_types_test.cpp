@@ -16,6 +16,7 @@ namespace {
 class CallLog final : public Backend, public Schedule {
  public:
   std::string calls;
+  Model empty;
 
   world::ProcessState state(NodeIndex) const override { return world::ProcessState::kUp; }
   bool has_run(NodeIndex) const override { return true; }
@@ -75,9 +76,9 @@ class CallLog final : public Backend, public Schedule {
   bool end_of_type(const Descriptor& type, const std::vector<NodeIndex>& nodes) override {
     return log("end " + std::string(type.name), nodes.front());
   }
-  const FaultType* continued_by(const std::function<bool(const Active&)>&) override {
-    return nullptr;
-  }
+  std::vector<Active> others(std::optional<NodeIndex>) const override { return {}; }
+  void continues(const Active&) override {}
+  const Model& model() const override { return empty; }
   bool end_labelled(const std::string& label) override { return log("end " + label); }
   bool end_at(const std::vector<NodeIndex>& nodes) override { return log("end at", nodes.front()); }
   void send_away(const std::vector<NodeIndex>&) override {}
