@@ -67,7 +67,7 @@ constexpr std::array kExcuses = {
               "The process that enforces a timeout was paused or slowed, or its clock was wrong.",
               "That process, until the timeout has passed again after the fault.",
               "scenarios/excuses/paused-process.json"},
-    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 L3",
+    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 L3 L7",
               "A bit flipped in a file of the replica.",
               "That replica. R9 and R19 excuse one difference for each bit.",
               "scenarios/excuses/bit-rot.json"},

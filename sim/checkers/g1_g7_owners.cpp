@@ -77,13 +77,11 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
     return findings.excuse(property, excuse, scope_of(state, group, at.event));
   }
 
-  // An empty group that changes its protocol counts its generations anew.
-  static bool of_former_protocol(const ClusterState& state, const Owned& owned,
-                                 const ClusterState::At& at, NodeIndex other, Findings& findings) {
-    const GroupStates& groups = state.groups();
+  // A group that was deleted, or changed its protocol while empty, counts its generations anew.
+  static bool of_former_group(const Owned& owned, const ClusterState::At& at, NodeIndex other,
+                              Findings& findings) {
     const GroupMember* member = owned.group.member(other);
     return member != nullptr && member->outlived &&
-           groups.has_newer_protocol(other) != groups.has_newer_protocol(at.node) &&
            findings.excuse(kOneOwner, Excuse::kExpelledMember,
                            {at.event, owned.partition.ref, {}, owned.group.text()});
   }
@@ -106,7 +104,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       const GroupMember* member = group.member(owner.node);
       if (member == nullptr || owner.node == at.node || member->generation != n.generation)
         continue;
-      if (of_former_protocol(state, {group, partition}, at, owner.node, findings)) continue;
+      if (of_former_group({group, partition}, at, owner.node, findings)) continue;
       const bool both_new = owner.assigned_in == n.generation;
       const Property property = both_new ? kOneOwner : kGivenUpFirst;
       if (inherited(property, {group, partition}, at, owner.inherited, findings)) continue;
@@ -181,7 +179,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       if (partition.owner(at.node) == nullptr) continue;
       for (const Owner& owner : partition.owners) {
         if (owner.node == at.node || owner.assigned_in != n.generation) continue;
-        if (of_former_protocol(state, {group, partition}, at, owner.node, findings)) continue;
+        if (of_former_group({group, partition}, at, owner.node, findings)) continue;
         if (inherited(kGivenUpFirst, {group, partition}, at, owner.inherited, findings)) continue;
         const std::uint64_t since = std::min(owner.since, partition.owner(at.node)->since);
         if (excused(kGivenUpFirst, state, group, at, owner.node, since, findings)) continue;

@@ -165,6 +165,9 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
                                       last_written(*records), c.coordinated_since});
       if (!overdue(c.moment, since, c.bounds.progress)) continue;
       std::optional<Excuse> excuse;
+      const ReplicaState* leader = records->leader ? records->replica(*records->leader) : nullptr;
+      if (leader != nullptr && serves_rot(c.world, partition.ref, leader->node))
+        excuse = Excuse::kBitRot;
       if (records->misled()) excuse = Excuse::kCorruptHeader;
       if (explained_unavailability(c.state, c.world, *records)) excuse = Excuse::kNoLeader;
       if (c.findings.excuse(kLagDrains, excuse,

@@ -239,10 +239,11 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
       cause.via && cause.step == Cause::Step::kRecords ? scene_.state.find(*cause.via) : nullptr;
   if (other != nullptr && other->leader != partition->leader && library(client)->buffer_is_full())
     return unserved(*partition, false).value_or(of_buffer(client));
+  const std::optional<NodeIndex> leader = leader_of(*partition);
   const bool healthy =
       cause.why == Why::kUnknown ||
-      (cause.why == Why::kFollower && cause.advice.setting.empty() && runs(*cause.node) &&
-       !unwritable(partition) && !silent(*leader_of(*partition), *cause.node));
+      (cause.why == Why::kFollower && cause.advice.setting.empty() && leader && runs(*cause.node) &&
+       !unwritable(partition) && !silent(*leader, *cause.node));
   if (auto limit = healthy ? write_limit(id, *partition) : std::nullopt) return *limit;
   // The producer refused the record itself, or has given its batch up already.
   const bool gave_up =

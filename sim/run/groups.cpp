@@ -9,6 +9,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/config/client_config.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::run {
@@ -123,8 +124,8 @@ std::string partition_missing_in(const world::World& world, const checkers::Clus
                        to_string(name));
   }
   if (lost.empty() && read >= partition.ghost_end) return {};
-  return fmt::format("{} has not read {} to its end{}", world.name(owner->second), to_string(name),
-                     lost);
+  return fmt::format("{} has not read {} to its end{}{}", world.name(owner->second),
+                     to_string(name), rot_text(world, partition), lost);
 }
 
 // A member that the group went on without keeps its partitions until it hears of that.
@@ -266,6 +267,13 @@ std::vector<std::string> members_that_stopped(const world::World& world,
     }
   }
   return out;
+}
+
+std::string_view rot_text(const world::World& world, const checkers::PartitionState& partition) {
+  const checkers::ReplicaState* leader =
+      partition.leader ? partition.replica(*partition.leader) : nullptr;
+  const bool rotten = leader != nullptr && checkers::serves_rot(world, partition.ref, leader->node);
+  return rotten ? ", and bits flipped in it on the leader's disk" : "";
 }
 
 }  // namespace logarium::run

@@ -50,4 +50,8 @@ struct AutoCommits {
 [[nodiscard]] std::string_view no_position_text(const world::World& world, world::NodeIndex client,
                                                 PartitionRef partition);
 
+// To add where a consumer has not read the partition; empty unless its leader serves bit rot.
+[[nodiscard]] std::string_view rot_text(const world::World& world,
+                                        const checkers::PartitionState& partition);
+
 }  // namespace logarium::run

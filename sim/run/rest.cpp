@@ -258,12 +258,6 @@ std::string places_missing(const world::World& world, const scenario::Driver& dr
   return {};
 }
 
-std::string_view rot_text(const world::World& world, const PartitionState& partition) {
-  const ReplicaState* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
-  const bool rotten = leader != nullptr && checkers::serves_rot(world, partition.ref, leader->node);
-  return rotten ? ", and bits flipped in it on the leader's disk" : "";
-}
-
 // Who reads a partition has read all of it. (A quorum that alone was healed may leave consumers
 // without the leader.)
 std::string reads_missing(const world::World& world, const scenario::Driver& driver,

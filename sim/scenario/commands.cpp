@@ -15,8 +15,11 @@ std::optional<CommandId> Commands::give(world::World& world, CommandRef command,
 }
 
 bool Commands::any_of(std::size_t fault) const {
-  return std::any_of(open_.begin(), open_.end(),
-                     [fault](const auto& one) { return one.second.fault == fault; });
+  return any_of([fault](std::size_t other) { return other == fault; });
+}
+
+bool Commands::any_of(const std::function<bool(std::size_t)>& test) const {
+  return std::ranges::any_of(open_, [&test](const auto& one) { return test(one.second.fault); });
 }
 
 std::optional<Commands::Asked> Commands::take_deferred() {

@@ -2,6 +2,7 @@
 // Commands: what faults have asked of nodes (the admin client, or servers) and is not answered yet.
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <vector>
 
@@ -32,6 +33,8 @@ class Commands {
   [[nodiscard]] bool any_deferred() const { return !deferred_.empty(); }
   [[nodiscard]] bool empty() const { return open_.empty(); }
   [[nodiscard]] bool any_of(std::size_t fault) const;
+  // The same of the faults that pass the test.
+  [[nodiscard]] bool any_of(const std::function<bool(std::size_t)>& test) const;
   // Those that the event answers.
   [[nodiscard]] std::vector<Answered> take_answers(const world::EventView& event);
   void process_ended(world::NodeIndex node);

@@ -86,6 +86,7 @@ bool Driver::step(world::World& world) {
   if (stage_ == Stage::kStarting && may_be_ready_) check_ready(world);
   if (stage_ != Stage::kStarting && !watch_.unnamed().empty()) learn_names(world);
   if (triggers_.wants_faults()) look_at_faults(world);
+  if (!to_undo_.empty() && next_due() > world.now() && !changes_permissions()) undo_waiting(world);
   // A command that follows an answer is on the agenda for this instant, and goes first.
   if (commands_.any_deferred() && next_due() > world.now()) give_deferred(world);
   return stage_ != Stage::kOver;
@@ -252,6 +253,9 @@ void Driver::hear_answers(const world::EventView& event) {
       outcome.tally.seen = outcome.tally.hits += static_cast<std::uint64_t>(ended->sessions);
       outcome.early = std::max(outcome.early, ended->early);
     }
+    // It lasts until the request that undoes it is carried out.
+    if (outcome.denials_at_end && std::ranges::count(outcome.commands, answered.id) == 0)
+      outcome.denials += denials() - *std::exchange(outcome.denials_at_end, std::nullopt);
     if (event.node == roster_->admin && event.time - answered.asked.at > seconds(1))
       late_answers_.push_back({answered.asked.fault, answered.id, answered.asked.at, event.time});
     if (answered.asked.then != nullptr) plan_for(event.time, Give{std::move(answered.asked)});

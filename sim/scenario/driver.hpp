@@ -56,13 +56,14 @@ struct FaultOutcome {
   std::uint64_t leads_already = 0;  // not applied, with Hit::leads_already
   std::uint64_t unaffected = 0;  // not applied, since its nodes were down or already in that state
   std::uint64_t needless = 0;    // applied, but AdminFault::changes_nothing()
-  std::uint64_t denials = 0;     // requests that were denied while it lasted
-  std::vector<CommandId> commands;  // given to the admin client, in this order
-  world::Tally tally;               // with Fires::kOnEachHit: of the times that it has ended
-  Duration early;                   // expire: the most that a deadline came before its time
-  bool continued_other = false;     // it kept the state of another fault beyond that one's end
-  bool withdrawn = false;           // it fires no more
-  std::uint64_t occurrences = 0;    // that its `when` had counted by then
+  std::uint64_t denials = 0;     // requests that were denied until it was undone
+  std::optional<std::uint64_t> denials_at_end;  // of the whole run, when it last ended
+  std::vector<CommandId> commands;              // given to the admin client, in this order
+  world::Tally tally;             // with Fires::kOnEachHit: of the times that it has ended
+  Duration early;                 // expire: the most that a deadline came before its time
+  bool continued_other = false;   // it kept the state of another fault beyond that one's end
+  bool withdrawn = false;         // it fires no more
+  std::uint64_t occurrences = 0;  // that its `when` had counted by then
 };
 
 // Where a fault stands now.
@@ -234,6 +235,8 @@ class Driver final : public world::Observer {
   void end_running(world::World& world, std::size_t key);
   // REQUIRES: it has been taken out of running_.
   void end(world::World& world, std::size_t key, Running running);
+  [[nodiscard]] bool changes_permissions() const;
+  void undo_waiting(world::World& world);
   bool end_at(world::World& world, const std::vector<world::NodeIndex>& nodes);
   [[nodiscard]] std::uint64_t denials() const {
     return notes_seen(note_index<note::RequestDenied>());
@@ -270,6 +273,7 @@ class Driver final : public world::Observer {
   std::vector<Realised> realised_;
   std::vector<LateAnswer> late_answers_;
   std::map<std::size_t, Running> running_;
+  std::vector<Running> to_undo_;  // they have ended while changes_permissions()
   std::size_t next_running_ = 0;
   std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;

@@ -35,6 +35,10 @@ std::uint64_t effects_of(const world::World& world, const Hit& hit) {
   return hit.effect ? world.fault_counts().of(*hit.effect) : 0;
 }
 
+bool needs_running_process(const Descriptor& kind) {
+  return kind.span == Descriptor::Span::kDowntime || &kind == &faults::Pause::kDescriptor;
+}
+
 bool has_end(const Fault& fault, const Model& model) {
   const auto ends_it = [&fault](const Fault& other) {
     const auto* end = other.action.as<faults::End>();
@@ -58,12 +62,8 @@ bool is_healed(const Action& action, const Hit& hit, const std::vector<NodeIndex
 
 // Takes the part that affects these nodes out of the hit.
 Hit split_off(Hit& hit, const std::vector<NodeIndex>& nodes) {
-  Hit part{.nodes = {},
-           .from = {},
-           .to = {},
-           .running = {},
-           .effect = {},
-           .incarnations = hit.incarnations};
+  Hit part;
+  part.incarnations = hit.incarnations;
   const bool one_each = hit.running.size() == hit.nodes.size();
   for (std::ptrdiff_t i = 0; i < std::ssize(hit.nodes);) {
     const auto node = hit.nodes.begin() + i;
@@ -229,10 +229,10 @@ void Driver::fire(world::World& world, std::size_t index) {
   if (fault.every && outcome.fired < static_cast<std::uint64_t>(fault.times.value())) {
     plan_for(world.now() + Duration{fault.every->draw(random_[index])}, Fire{index});
   }
-  // A crash or pause that begins as the last one ends must find its process running.
-  if (kind.layer == Descriptor::Layer::kProcess) {
+  // A fault that begins as another one ends must find its process running.
+  if (needs_running_process(kind)) {
     end_those(world, [&](const Running& running) {
-      return &plan_->model.faults[running.fault].action.descriptor() == &kind &&
+      return needs_running_process(plan_->model.faults[running.fault].action.descriptor()) &&
              ends_now(world, running);
     });
   }
@@ -258,7 +258,7 @@ void Driver::fire(world::World& world, std::size_t index) {
     ++outcome.not_applied;
     if (hit.leads_already) ++outcome.leads_already;
     if (named &&
-        (kind.layer == Descriptor::Layer::kProcess || kind.layer == Descriptor::Layer::kClock))
+        (kind.layer == Descriptor::Layer::kProcess || kind.layer == Descriptor::Layer::kMember))
       ++outcome.unaffected;
     return;
   }
@@ -298,7 +298,27 @@ bool Driver::ends_now(const world::World& world, const Running& running) const {
 }
 
 void Driver::end_running(world::World& world, std::size_t key) {
-  if (auto found = running_.extract(key)) end(world, key, std::move(found.mapped()));
+  auto found = running_.extract(key);
+  if (!found) return;
+  const Running first = found.mapped();
+  end(world, key, std::move(found.mapped()));
+  const auto is_downtime = [this](const Running& running) {
+    return plan_->model.faults[running.fault].action.descriptor().span ==
+           Descriptor::Span::kDowntime;
+  };
+  const auto has_started = [&](NodeIndex node, const Hit& hit) {
+    return first.hit.incarnations.contains(node) &&
+           world.incarnation(node) != hit.incarnations.at(node);
+  };
+  // The restart also ends a wipe or power loss that had no end of its own.
+  if (!is_downtime(first)) return;
+  end_those(world, [&](const Running& other) {
+    return other.realised > first.realised && is_downtime(other) &&
+           !has_end(plan_->model.faults[other.fault], plan_->model) &&
+           std::ranges::all_of(other.hit.nodes, [&](NodeIndex node) {
+             return world.state(node) == world::ProcessState::kUp && has_started(node, other.hit);
+           });
+  });
 }
 
 void Driver::end(world::World& world, std::size_t key, Running running) {
@@ -307,8 +327,27 @@ void Driver::end(world::World& world, std::size_t key, Running running) {
   FaultOutcome& outcome = outcomes_[running.fault];
   add(outcome.tally, tally_of(world, running));
   outcome.denials += denials() - running.denials_before;
+  outcome.denials_at_end = denials();
   if (plan_->model.faults[running.fault].until) triggers_.disarm(key_of_running(key));
-  Injector(*this, world, running.fault, running.hit).undo(running.realised);
+  const bool waits = plan_->model.faults[running.fault].action.descriptor().is_admin();
+  if (waits && changes_permissions()) {
+    to_undo_.push_back(std::move(running));
+  } else {
+    Injector(*this, world, running.fault, running.hit).undo(running.realised);
+  }
+}
+
+// A request that is retried could arrive after the one that undoes it.
+bool Driver::changes_permissions() const {
+  return commands_.any_of([this](std::size_t fault) {
+    const Descriptor& kind = plan_->model.faults[fault].action.descriptor();
+    return kind.is_admin() && kind.can_last();
+  });
+}
+
+void Driver::undo_waiting(world::World& world) {
+  for (Running& running : std::exchange(to_undo_, {}))
+    Injector(*this, world, running.fault, running.hit).undo(running.realised);
 }
 
 // A fault of messages ends as a whole. Any other goes on at its other nodes.

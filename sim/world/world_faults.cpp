@@ -255,7 +255,8 @@ bool World::slow(NodeIndex node, std::int64_t factor, FaultTag tag) {
   const bool was_slow = process.slow_factor > 1;
   process.slow_factor = factor;
   // The input that it is handling gets the new speed, too.
-  if (const Instant done = now_ + options_.handling_time * factor; process.busy_until > done) {
+  if (const Instant done = now_ + options_.handling_time * factor;
+      process.busy_until > done && process.started && !starting(node)) {
     process.busy_until = done;
     process.draining = false;
     if (!process.waiting.empty()) schedule_drain(node);

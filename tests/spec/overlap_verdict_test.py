@@ -79,13 +79,24 @@ class Overlaps(Case):
                         {'at': '25s', 'crash': 'broker(1)'}), 51, delta=1.5)
 
     def test_a_fault_begins_as_the_last_one_ends(self):
-        for kind in 'crash', 'pause':
-            faults = [during(start, start + 10, **{kind: 'broker(1)'}) for start in (5, 15)]
+        for first, second in ('crash', 'crash'), ('pause', 'pause'), ('stop', 'crash'):
+            faults = during(5, 15, **{first: 'broker(1)'}), during(15, 25, **{second: 'broker(1)'})
             self.assertAlmostEqual(self.outage(*faults), 26, delta=1.5)
 
     def test_a_very_slow_node_recovers_when_its_fault_ends(self):
         slow = {'slow node': {'target': 'broker(1)', 'factor': 1_000_000}}
         self.assertAlmostEqual(self.outage(during(5, 7, **slow)), 7, delta=0.3)
+
+    def test_a_slow_node_still_needs_its_start_time(self):
+        slow = during(1, 7, **{'slow node': {'target': 'broker(1)', 'factor': 2}})
+        result = run(cluster={'start time': '20s'}, topics=[{'name': 't', 'assignment': [[1]]}],
+                     clients=[producer()], faults=[slow, during(5, 6, crash='broker(1)')])
+        self.assertGreater(result['counts']['seconds without writes'], 20)
+
+    def test_the_restart_ends_a_wipe_without_an_end(self):
+        result = run(faults=[during(1, 4, crash='broker(1)'), {'at': '2s', 'wipe': 'broker(1)'}])
+        ends = [one['time_s'] for one in result['timeline'] if one['what'].startswith('end of')]
+        self.assertEqual([round(at - result['ready_s']) for at in ends], [4, 4])
 
     def test_a_heal_ends_only_the_faults_of_its_nodes(self):
         def healed(node, fault):
@@ -127,6 +138,13 @@ class WithoutEffect(Case):
         result = secured(during(5, 10, **{'add acl': DENY}),
                          during(20, 30, **{'add acl': {**DENY, 'topic': 'tt'}}))
         self.assertEqual(idle(result), [NO_DENIAL])
+
+    def test_an_acl_lasts_until_it_is_deleted(self):
+        result = run(cluster=SECURED, clients=[producer(name='p', rate='1/s')], faults=[
+            {'at': '5.2s', 'for': '0.5s', 'add acl': DENY},
+            {'at': '5.4s', 'for': '20s', 'crash': 'controllers'}])
+        self.assertGreater(result['counts']['denied requests'], 15)
+        self.assertEqual(idle(result), [])
 
     def test_a_second_revocation_that_ends_with_the_first(self):
         result = secured(*({'at': at, 'label': f'at-{at}', 'revoke credentials': 'p'}

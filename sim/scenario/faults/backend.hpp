@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "engine/base/message.hpp"
+#include "engine/security/acl.hpp"
 #include "sim/world/options.hpp"
 #include "sim/world/types.hpp"
 
@@ -21,7 +23,8 @@ struct Hit {
   std::vector<world::FaultId> running;     // in the backend
   std::optional<world::FaultKind> effect;  // its hits are the backend's count of this effect
   std::map<world::NodeIndex, Incarnation> incarnations;  // of `nodes`, when it was applied
-  bool leads_already = false;  // an election did nothing, since `to` names the leader
+  std::set<security::Acl> acls_before;  // those of its ACLs that exist without any fault
+  bool leads_already = false;           // an election did nothing, since `to` names the leader
 };
 
 // A result of type bool says whether the call took effect: a process that is down cannot crash.

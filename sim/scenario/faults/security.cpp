@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "sim/scenario/security.hpp"
 #include "sim/workload/security_actions.hpp"
@@ -38,6 +39,14 @@ bool is_removed(const Model& model, const security::Acl& acl) {
         removes ? acls_of(removes->acl) : std::vector<security::Acl>();
     return std::count(acls.begin(), acls.end(), acl) > 0;
   });
+}
+
+std::optional<Schedule::Active> newest_change(const Injection& in, const security::Acl& acl) {
+  for (const Schedule::Active& other : in.schedule.others({})) {
+    const auto* change = dynamic_cast<const AclChange*>(other.fault);
+    if (change != nullptr && std::ranges::count(acls_of(change->acl), acl) > 0) return other;
+  }
+  return std::nullopt;
 }
 
 MessageRef change_of(const std::vector<security::Acl>& acls, bool adds) {
@@ -94,20 +103,26 @@ void AclChange::check_against_start(const Validation& check, bool present) const
 }
 
 bool AclChange::apply(Injection& in) const {
-  return in.backend.request(change_of(acls_of(acl), adds()), nullptr);
+  const std::vector<security::Acl> at_start = acls_of(in.schedule.model()), acls = acls_of(acl);
+  // Real clients may have created what a lab removes.
+  const bool created = in.open_draws && !adds();
+  for (const security::Acl& one : acls) {
+    const std::optional<Schedule::Active> other = newest_change(in, one);
+    if (other ? other->hit->acls_before.contains(one)
+              : created || std::ranges::count(at_start, one) > 0)
+      in.hit.acls_before.insert(one);
+  }
+  return in.backend.request(change_of(acls, adds()), nullptr);
 }
 
 void AclChange::undo(Injection& in) const {
-  const std::vector<security::Acl> at_start = acls_of(in.schedule.model());
   std::vector<security::Acl> acls = acls_of(acl);
   std::erase_if(acls, [&](const security::Acl& one) {
-    for (const Schedule::Active& other : in.schedule.others({})) {
-      const auto* change = dynamic_cast<const AclChange*>(other.fault);
-      if (change == nullptr || std::ranges::count(acls_of(change->acl), one) == 0) continue;
-      if (change->adds() == adds()) in.schedule.continues(other);
-      return change->adds() == adds();
-    }
-    return (std::ranges::count(at_start, one) > 0) == adds();
+    const std::optional<Schedule::Active> other = newest_change(in, one);
+    if (!other) return in.hit.acls_before.contains(one) == adds();
+    if (static_cast<const AclChange*>(other->fault)->adds() != adds()) return false;
+    in.schedule.continues(*other);
+    return true;
   });
   if (!acls.empty()) in.backend.revert(change_of(acls, !adds()));
 }

@@ -37,7 +37,7 @@ struct AclChange : AdminFault {
   [[nodiscard]] bool heals() const final { return !(adds() ? acl.deny : acl.allow).empty(); }
   [[nodiscard]] bool only_denies() const final { return (adds() ? acl.allow : acl.deny).empty(); }
   bool apply(Injection& in) const final;
-  // Each ACL becomes what the newest active fault that names it says, or what it was at the start.
+  // Each ACL becomes what the newest active fault that names it says, or what it was before.
   void undo(Injection& in) const final;
 };
 

@@ -1,0 +1,46 @@
+#!/usr/bin/env python3
+"""Seeds of the chaos scenarios in which a rare race must not get a wrong verdict. Finds the program
+in $LOGARIUM."""
+
+import json
+import subprocess
+import unittest
+
+from verdict_test import PROGRAM, SCENARIOS
+
+
+def result(name, seed):
+    done = subprocess.run(
+        [PROGRAM, 'run', SCENARIOS / 'chaos' / f'{name}.json', '--seed', str(seed), '--json'],
+        capture_output=True, text=True, timeout=300, check=False)
+    assert done.stdout, done.stderr
+    return json.loads(done.stdout)
+
+
+class Seeds(unittest.TestCase):
+    def test_a_producer_waits_behind_a_partition_of_a_deleted_topic(self):
+        for seed in 3095, 3238:
+            self.assertEqual(result('outages', seed)['verdict'], 'pass')
+
+    def test_a_late_heartbeat_unfences_a_broker_that_has_restarted(self):
+        self.assertEqual(result('ends-and-distances', 3128)['verdict'], 'pass')
+
+    def test_a_coordinator_loads_a_generation_that_was_never_announced(self):
+        self.assertEqual(result('expiry', 3145)['verdict'], 'pass')
+
+    def test_a_paused_member_outlives_its_group(self):
+        found = result('group-limits', 3268)
+        self.assertEqual(found['verdict'], 'pass')
+        self.assertIn('expelled-member', found['properties']['G1']['excuses'])
+
+    def test_the_creation_of_an_acl_is_retried_after_its_fault_has_ended(self):
+        self.assertEqual(result('secured', 3165)['verdict'], 'pass')
+
+    def test_a_group_that_is_served_a_corrupt_batch_does_not_converge(self):
+        found = result('damaged-logs', 3027)
+        self.assertEqual(found['verdict'], 'inconclusive')
+        self.assertIn('bits flipped', str(found['reasons']))
+
+
+if __name__ == '__main__':
+    unittest.main()
