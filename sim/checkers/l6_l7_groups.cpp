@@ -166,7 +166,8 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       if (!overdue(c.moment, since, c.bounds.progress)) continue;
       std::optional<Excuse> excuse;
       const ReplicaState* leader = records->leader ? records->replica(*records->leader) : nullptr;
-      if (leader != nullptr && serves_rot(c.world, partition.ref, leader->node))
+      if (next >= Offset(0) && leader != nullptr &&
+          serves_rot(c.world, partition.ref, leader->node))
         excuse = Excuse::kBitRot;
       if (records->misled()) excuse = Excuse::kCorruptHeader;
       if (explained_unavailability(c.state, c.world, *records)) excuse = Excuse::kNoLeader;

@@ -172,9 +172,10 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   if (!leader || !runs(*leader) || restarted) {
     if (auto cause = without_controller(leader)) return cause;
     const bool successor = std::ranges::any_of(partition.replicas, [&](NodeId id) {
-      const NodeIndex node = *scene_.state.server_index(id);
-      if (partition.in(partition.isr, id) && leader) return runs(node);
-      return partition.promise.unclean_leader_election && !loses_session(node) &&
+      const std::optional<NodeIndex> node = scene_.state.server_index(id);
+      if (!node) return false;
+      if (partition.in(partition.isr, id) && leader) return runs(*node);
+      return partition.promise.unclean_leader_election && !loses_session(*node) &&
              (leader || is_active(id));
     });
     if (leader) return Cause{Why::kLeaderDown, leader, successor ? session_timeout() : Advice{}};

@@ -86,7 +86,8 @@ bool Driver::step(world::World& world) {
   if (stage_ == Stage::kStarting && may_be_ready_) check_ready(world);
   if (stage_ != Stage::kStarting && !watch_.unnamed().empty()) learn_names(world);
   if (triggers_.wants_faults()) look_at_faults(world);
-  if (!to_undo_.empty() && next_due() > world.now() && !changes_permissions()) undo_waiting(world);
+  const bool unsettled = !to_undo_.empty() || !to_repeat_.empty();
+  if (unsettled && next_due() > world.now() && !changes_permissions()) settle_permissions(world);
   // A command that follows an answer is on the agenda for this instant, and goes first.
   if (commands_.any_deferred() && next_due() > world.now()) give_deferred(world);
   return stage_ != Stage::kOver;

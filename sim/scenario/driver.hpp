@@ -236,7 +236,7 @@ class Driver final : public world::Observer {
   // REQUIRES: it has been taken out of running_.
   void end(world::World& world, std::size_t key, Running running);
   [[nodiscard]] bool changes_permissions() const;
-  void undo_waiting(world::World& world);
+  void settle_permissions(world::World& world);
   bool end_at(world::World& world, const std::vector<world::NodeIndex>& nodes);
   [[nodiscard]] std::uint64_t denials() const {
     return notes_seen(note_index<note::RequestDenied>());
@@ -273,7 +273,9 @@ class Driver final : public world::Observer {
   std::vector<Realised> realised_;
   std::vector<LateAnswer> late_answers_;
   std::map<std::size_t, Running> running_;
-  std::vector<Running> to_undo_;  // they have ended while changes_permissions()
+  // Faults that have ended, and the keys of those that began, while changes_permissions().
+  std::vector<Running> to_undo_;
+  std::vector<std::size_t> to_repeat_;
   std::size_t next_running_ = 0;
   std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;

@@ -35,6 +35,14 @@ std::uint64_t effects_of(const world::World& world, const Hit& hit) {
   return hit.effect ? world.fault_counts().of(*hit.effect) : 0;
 }
 
+bool changes_node_state(const Descriptor& kind) {
+  using Layer = Descriptor::Layer;
+  return kind.layer == Layer::kProcess || kind.layer == Layer::kMember ||
+         kind.layer == Layer::kClock;
+}
+
+bool is_of_permissions(const Descriptor& kind) { return kind.is_admin() && kind.can_last(); }
+
 bool needs_running_process(const Descriptor& kind) {
   return kind.span == Descriptor::Span::kDowntime || &kind == &faults::Pause::kDescriptor;
 }
@@ -250,6 +258,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   }
   // An operation that is under way may change the state first.
   const bool needless = commands_.empty() && is_needless(fault.action, world, watch_);
+  const bool races = is_of_permissions(kind) && changes_permissions();
   // In an open run, a fault of messages with an empty side waits for a real client that it names.
   const bool done = injector.apply() || (kind.hits_messages() && openness_ != Openness::kClosed);
   outcome.commands.insert(outcome.commands.end(), injector.requests().begin(),
@@ -257,13 +266,12 @@ void Driver::fire(world::World& world, std::size_t index) {
   if (!done) {
     ++outcome.not_applied;
     if (hit.leads_already) ++outcome.leads_already;
-    if (named &&
-        (kind.layer == Descriptor::Layer::kProcess || kind.layer == Descriptor::Layer::kMember))
-      ++outcome.unaffected;
+    if (named && changes_node_state(kind)) ++outcome.unaffected;
     return;
   }
   for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);
   if (needless) ++outcome.needless;
+  if (races) to_repeat_.push_back(next_running_);
   applied(world, index, std::move(hit));
 }
 
@@ -329,23 +337,30 @@ void Driver::end(world::World& world, std::size_t key, Running running) {
   outcome.denials += denials() - running.denials_before;
   outcome.denials_at_end = denials();
   if (plan_->model.faults[running.fault].until) triggers_.disarm(key_of_running(key));
-  const bool waits = plan_->model.faults[running.fault].action.descriptor().is_admin();
-  if (waits && changes_permissions()) {
+  if (is_of_permissions(plan_->model.faults[running.fault].action.descriptor()) &&
+      changes_permissions()) {
     to_undo_.push_back(std::move(running));
   } else {
     Injector(*this, world, running.fault, running.hit).undo(running.realised);
   }
 }
 
-// A request that is retried could arrive after the one that undoes it.
+// Such a request may be retried, and then arrive after a later one.
 bool Driver::changes_permissions() const {
-  return commands_.any_of([this](std::size_t fault) {
-    const Descriptor& kind = plan_->model.faults[fault].action.descriptor();
-    return kind.is_admin() && kind.can_last();
+  return commands_.any_deferred() || commands_.any_of([this](std::size_t fault) {
+    return is_of_permissions(plan_->model.faults[fault].action.descriptor());
   });
 }
 
-void Driver::undo_waiting(world::World& world) {
+void Driver::settle_permissions(world::World& world) {
+  for (const std::size_t key : std::exchange(to_repeat_, {})) {
+    const auto found = running_.find(key);
+    if (found == running_.end()) continue;
+    Injector injector(*this, world, found->second.fault, found->second.hit);
+    injector.apply();
+    std::vector<CommandId>& commands = outcomes_[found->second.fault].commands;
+    commands.insert(commands.end(), injector.requests().begin(), injector.requests().end());
+  }
   for (Running& running : std::exchange(to_undo_, {}))
     Injector(*this, world, running.fault, running.hit).undo(running.realised);
 }

@@ -54,6 +54,12 @@ class Overlaps(Case):
         self.wait(result, 'without_writes', 18, 22, 'authentication failed')
         self.assertEqual(idle(result), [])
 
+    def test_a_retried_undo_does_not_cancel_the_next_fault(self):
+        revoke = {'revoke credentials': 'p'}
+        result = secured(during(2, 6, **revoke), {'at': '5.999s', 'for': '1s', 'crash': 'brokers'},
+                         during(7, 39, **revoke))
+        self.assertGreater(result['counts']['seconds without writes'], 33)
+
     def outage(self, *faults):
         result = run(topics=[{'name': 't', 'assignment': [[1]]}], clients=[producer()],
                      phases=[{'chaos': '50s'}], duration='120s', faults=list(faults))
