@@ -260,7 +260,7 @@ class Import(unittest.TestCase):
             [topic['assignment'] for topic in scenario['topics']], [[[7]], [[0, 7, 40], [7, 40]]]
         )
         self.assertIn('the last one holds: pay_in-0', self.notes)
-        self.assertIn('pay_in has 2 instead of up to 3', self.notes)
+        self.assertIn('pay_in has 2 to 3', self.notes)
 
     def test_a_reassignment_holds_also_before_the_description(self):
         (self.folder / 'plan').write_text(reassignment(('pay_in', 0, [0, 7])))
