@@ -230,7 +230,7 @@ class SafeShutdown final : public CheckerOf<SafeShutdown> {
       // A process that has not registered yet acts by no metadata, also if a late heartbeat of the
       // one before it has unfenced the broker.
       const bool registered = node.started <= node.registration_changed &&
-                              node.broker_state > note::BrokerState::kStarting;
+                              node.broker_state != note::BrokerState::kStarting;
       const bool active = registered && node.up && node.kind != world::NodeKind::kClient &&
                           node.kind != world::NodeKind::kController && !node.fenced &&
                           !node.in_controlled_shutdown && node.id != broker &&

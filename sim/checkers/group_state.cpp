@@ -145,7 +145,6 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
     state.classic = state.state == note::GroupState::kCompletingRebalance;
   // A coordinator may load a generation that its predecessor stored but could not announce.
   if (n.state == note::GroupState::kStable && n.members > 0) state.empty_since.reset();
-  const bool was_empty = state.state == note::GroupState::kEmpty;
   if (n.state == note::GroupState::kEmpty)
     state.empty_since = std::min(state.empty_since.value_or(at.clocks.wall), at.clocks.wall);
   // Only a stored generation counts: the next coordinator may use the others' numbers again.
@@ -167,7 +166,7 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   state.completed = {};
   state.last_classic = Generation(-1);
   for (GroupPartition& one : state.partitions) one.released.reset();
-  for (GroupMember& member : state.members) member.outlived = member.outlived || was_empty;
+  for (GroupMember& member : state.members) member.outlived = true;
 }
 
 void GroupStates::apply(const At& at, const note::RebalanceStarted& n) {
