@@ -78,10 +78,14 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
   }
 
   // A group that was deleted, or changed its protocol while empty, counts its generations anew.
-  static bool of_former_group(const Owned& owned, const ClusterState::At& at, NodeIndex other,
-                              Findings& findings) {
+  static bool of_former_group(const ClusterState& state, const Owned& owned,
+                              const ClusterState::At& at, NodeIndex other, Findings& findings) {
     const GroupMember* member = owned.group.member(other);
-    return member != nullptr && member->outlived &&
+    if (member == nullptr || !member->outlived) return false;
+    const GroupStates& groups = state.groups();
+    const auto is_it = [member](const auto& gone) { return gone.first == member->id; };
+    return (groups.has_newer_protocol(other) != groups.has_newer_protocol(at.node) ||
+            std::ranges::any_of(owned.group.gone, is_it)) &&
            findings.excuse(kOneOwner, Excuse::kExpelledMember,
                            {at.event, owned.partition.ref, {}, owned.group.text()});
   }
@@ -104,7 +108,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       const GroupMember* member = group.member(owner.node);
       if (member == nullptr || owner.node == at.node || member->generation != n.generation)
         continue;
-      if (of_former_group({group, partition}, at, owner.node, findings)) continue;
+      if (of_former_group(state, {group, partition}, at, owner.node, findings)) continue;
       const bool both_new = owner.assigned_in == n.generation;
       const Property property = both_new ? kOneOwner : kGivenUpFirst;
       if (inherited(property, {group, partition}, at, owner.inherited, findings)) continue;
@@ -179,7 +183,7 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       if (partition.owner(at.node) == nullptr) continue;
       for (const Owner& owner : partition.owners) {
         if (owner.node == at.node || owner.assigned_in != n.generation) continue;
-        if (of_former_group({group, partition}, at, owner.node, findings)) continue;
+        if (of_former_group(state, {group, partition}, at, owner.node, findings)) continue;
         if (inherited(kGivenUpFirst, {group, partition}, at, owner.inherited, findings)) continue;
         const std::uint64_t since = std::min(owner.since, partition.owner(at.node)->since);
         if (excused(kGivenUpFirst, state, group, at, owner.node, since, findings)) continue;
