@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/log/io.hpp"
 #include "engine/raft/cookies.hpp"
 
 namespace logarium::raft {
@@ -186,7 +187,7 @@ void Snapshots::remove_before(StepContext& ctx, Offset end) {
 void Snapshots::on_io(StepContext& ctx, const IoDone& done) {
   const auto what = static_cast<Op>(done.cookie.slot);
   if (done.status != IoStatus::kOk && what != Op::kOther) {
-    events_.emplace_back(Failed{directory_ + ": the disk failed under a snapshot"});
+    events_.emplace_back(Failed{log::failure_text(directory_, done)});
     return;
   }
   switch (what) {

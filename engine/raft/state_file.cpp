@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "engine/log/io.hpp"
 #include "engine/raft/cookies.hpp"
 
 namespace logarium::raft {
@@ -71,7 +72,7 @@ StateFile::Progress StateFile::on_io(StepContext& ctx, const IoDone& done) {
   ENSURE(outstanding_ > 0);
   --outstanding_;
   if (!error_.empty()) return Progress::kNothing;
-  if (done.status != IoStatus::kOk) return fail(path() + ": the disk failed");
+  if (done.status != IoStatus::kOk) return fail(log::failure_text(directory_, done));
   if (phase_ == Phase::kOpen) {
     if (done.length == 0) {
       phase_ = Phase::kIdle;

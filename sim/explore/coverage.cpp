@@ -5,7 +5,7 @@
 
 #include "engine/base/note_transaction.hpp"
 #include "sim/explore/protocol_states.hpp"
-#include "sim/judge/refusals.hpp"
+#include "sim/judge/idle_faults.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::explore {
@@ -29,8 +29,7 @@ Coverage::Stage stage_of(const run::Run& run, std::size_t fault) {
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
   if (outcome.fired == 0) return Stage::kNeverFired;
   if (outcome.applied == 0) return Stage::kNotApplied;
-  const bool hit = run.driver().progress(run.world(), fault).tally.hits > 0;
-  return hit && !run::never_done(run, fault) ? Stage::kEffect : Stage::kHitNothing;
+  return run::had_effect(run, fault) ? Stage::kEffect : Stage::kHitNothing;
 }
 
 }  // namespace

@@ -87,8 +87,11 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
     const scenario::Fault& fault = run.plan().model.faults[faults[i].fault];
     const auto* selection = fault.action.as<scenario::faults::MessageSelection>();
     const bool counted = selection != nullptr && selection->count.greatest() > 0;
-    if (faults[i].lasted && (!counted || fault.lasts || fault.until))
-      out.push_back({at + *faults[i].lasted, "end of " + text, Happening::Kind::kFault});
+    if (!faults[i].lasted || (counted && !fault.lasts && !fault.until)) continue;
+    std::string end = "end of " + text;
+    for (const NodeIndex node : faults[i].kept_down)
+      end += fmt::format("; another fault keeps {} down", run.world().name(node));
+    out.push_back({at + *faults[i].lasted, end, Happening::Kind::kFault});
   }
   for (const scenario::LateAnswer& late : run.driver().late_answers())
     out.push_back({late.answered, late_answer_text(run, late)});

@@ -8,6 +8,7 @@
 #include "sim/judge/refusals.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
+#include "sim/scenario/faults/security.hpp"
 
 namespace logarium::run {
 namespace {
@@ -28,15 +29,16 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
   return false;
 }
 
-std::uint64_t hits_of(const Run& run, std::size_t fault) {
-  return run.driver().outcomes()[fault].applied == 0 || never_done(run, fault)
-             ? 0
-             : run.driver().progress(run.world(), fault).tally.hits;
+bool is_expiry(const scenario::Action& action) {
+  return action.as<scenario::faults::ExpireCertificate>() != nullptr;
 }
 
 IdleFault::Kind why_idle(const scenario::Action& action, const scenario::FaultOutcome& outcome) {
   using Kind = IdleFault::Kind;
-  if (outcome.applied > 0) return Kind::kHitNothing;
+  if (outcome.applied > 0) {
+    if (outcome.dormant == outcome.applied) return Kind::kUnaffected;
+    return is_expiry(action) ? Kind::kNoHandshake : Kind::kHitNothing;
+  }
   if (outcome.fired == 0) return Kind::kNeverFired;
   if (outcome.leads_already == outcome.fired) return Kind::kLeadsAlready;
   if (outcome.unaffected == outcome.fired) return Kind::kUnaffected;
@@ -45,28 +47,35 @@ IdleFault::Kind why_idle(const scenario::Action& action, const scenario::FaultOu
 
 }  // namespace
 
+bool had_effect(const Run& run, std::size_t fault) {
+  const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
+  if (outcome.applied == outcome.dormant || never_done(run, fault)) return false;
+  const scenario::Progress progress = run.driver().progress(run.world(), fault);
+  return (is_expiry(run.plan().model.faults[fault].action) ? progress.effects
+                                                           : progress.tally.hits) > 0;
+}
+
 std::string name_of(const scenario::Fault& fault) {
   return fault.label.empty() ? action_text(fault.action) : fault.label;
 }
 
 std::vector<IdleFault> idle_faults_of(const Run& run) {
-  using Kind = IdleFault::Kind;
   const scenario::Model& model = run.plan().model;
   // A plan has a repeated fault many times. It has had an effect when it had one once.
   std::set<std::string> effective;
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
-    if (hits_of(run, i) > 0) effective.insert(name_of(model.faults[i]));
+    if (had_effect(run, i)) effective.insert(name_of(model.faults[i]));
   }
   std::vector<IdleFault> out;
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     const scenario::Fault& fault = model.faults[i];
     const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];
-    if (outcome.over_budget > 0 || hits_of(run, i) > 0) continue;
+    if (outcome.over_budget > 0 || had_effect(run, i)) continue;
     if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
-    const std::optional<Kind> not_done = never_done(run, i);
+    const std::optional<IdleFault::Kind> not_done = never_done(run, i);
     const IdleFault idle{name_of(fault), not_done.value_or(why_idle(fault.action, outcome)),
                          model.strict && !fault.optional};
-    const bool vague = idle.kind == Kind::kHitNothing && !names_what_it_hits(fault.action);
+    const bool vague = outcome.applied > 0 && !names_what_it_hits(fault.action);
     if ((vague || not_done) && effective.contains(idle.name)) continue;
     if (std::find(out.begin(), out.end(), idle) == out.end()) out.push_back(idle);
   }

@@ -48,6 +48,8 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "its target was down, or already in that state";
     case IdleFault::Kind::kNoDenial:
       return "no request was denied while it lasted";
+    case IdleFault::Kind::kNoHandshake:
+      return "no TLS handshake took place while it lasted";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }

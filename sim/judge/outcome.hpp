@@ -61,6 +61,7 @@ struct IdleFault {
     kNoFollower,
     kUnaffected,
     kNoDenial,
+    kNoHandshake,
   };
   std::string name;
   Kind kind = Kind::kNeverFired;

@@ -8,27 +8,35 @@ namespace logarium::scenario {
 std::optional<CommandId> Commands::give(world::World& world, CommandRef command, Asked asked) {
   if (given_ >= kPerRunMax) return std::nullopt;
   const CommandId id(workload::kFirstOwnerCommand + given_++);
-  if (!world.command(asked.node, id, std::move(command))) return std::nullopt;
+  if (!any_in(asked.queue) && !world.command(asked.node, id, std::exchange(command, nullptr)))
+    return std::nullopt;
   asked.at = world.now();
-  open_.emplace(id, std::move(asked));
+  open_.emplace(id, Open{std::move(asked), std::move(command)});
   return id;
 }
 
+void Commands::send_next(world::World& world, const std::string& queue) {
+  for (auto one = open_.begin(); one != open_.end();) {
+    auto& [asked, unsent] = one->second;
+    if (asked.queue != queue) {
+      ++one;
+    } else if (!unsent || world.command(asked.node, one->first, std::exchange(unsent, nullptr))) {
+      return;
+    } else {
+      one = open_.erase(one);
+    }
+  }
+}
+
 bool Commands::any_of(std::size_t fault) const {
-  return any_of([fault](std::size_t other) { return other == fault; });
+  return std::ranges::any_of(open_,
+                             [&](const auto& one) { return one.second.asked.fault == fault; });
 }
 
-bool Commands::any_of(const std::function<bool(std::size_t)>& test) const {
-  return std::ranges::any_of(open_, [&test](const auto& one) { return test(one.second.fault); });
-}
-
-std::optional<Commands::Asked> Commands::take_deferred() {
-  const auto due = std::find_if(deferred_.begin(), deferred_.end(),
-                                [this](const Asked& one) { return !any_of(one.fault); });
-  if (due == deferred_.end()) return std::nullopt;
-  Asked asked = std::move(*due);
-  deferred_.erase(due);
-  return asked;
+bool Commands::any_in(const std::string& queue) const {
+  return !queue.empty() && std::ranges::any_of(open_, [&](const auto& one) {
+    return one.second.asked.queue == queue;
+  });
 }
 
 std::vector<Commands::Answered> Commands::take_answers(const world::EventView& event) {
@@ -36,15 +44,20 @@ std::vector<Commands::Answered> Commands::take_answers(const world::EventView& e
   for (const logarium::Action& action : event.effects->actions) {
     const auto* answer = std::get_if<Answer>(&action);
     if (answer == nullptr) continue;
-    if (auto open = open_.extract(answer->command)) {
-      out.push_back({open.key(), std::move(open.mapped()), answer->result});
+    auto done = open_.extract(answer->command);
+    if (!done) continue;
+    const Asked& asked = done.mapped().asked;
+    for (auto& [id, other] : open_) {
+      if (other.unsent && other.asked.fault == asked.fault && other.asked.at == asked.at)
+        other.asked.at = event.time;
     }
+    out.push_back({done.key(), asked, answer->result});
   }
   return out;
 }
 
 void Commands::process_ended(world::NodeIndex node) {
-  std::erase_if(open_, [node](const auto& one) { return one.second.node == node; });
+  std::erase_if(open_, [node](const auto& one) { return one.second.asked.node == node; });
 }
 
 }  // namespace logarium::scenario

@@ -1,9 +1,12 @@
 #pragma once
 // Commands: what faults have asked of nodes (the admin client, or servers) and is not answered yet.
+//
+// The admin client retries a request, so it may take effect after a later one. Commands whose order
+// matters therefore share a queue: each is sent when the one before it has been answered.
 
 #include <cstdint>
-#include <functional>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "sim/world/world.hpp"
@@ -15,8 +18,8 @@ class Commands {
   struct Asked {
     std::size_t fault = 0;  // index into the plan's faults
     world::NodeIndex node;
-    CommandRef then;  // for the same node, once this is answered; null: nothing
-    Instant at = {};  // set by give()
+    std::string queue;  // empty: it is sent at once
+    Instant at = {};    // set by give(); for a fault's second command, the answer to its first
   };
   struct Answered {
     CommandId id;
@@ -26,24 +29,23 @@ class Commands {
 
   // Empty when the node does not run, or a run has given too many.
   [[nodiscard]] std::optional<CommandId> give(world::World& world, CommandRef command, Asked asked);
-  // Queues `asked.then` behind the open commands of its fault.
-  void defer(Asked asked) { deferred_.push_back(std::move(asked)); }
-  // The oldest deferred command whose fault has no open one.
-  [[nodiscard]] std::optional<Asked> take_deferred();
-  [[nodiscard]] bool any_deferred() const { return !deferred_.empty(); }
+  // Sends the first command of the queue, unless it has been sent. Call it after an answer.
+  void send_next(world::World& world, const std::string& queue);
   [[nodiscard]] bool empty() const { return open_.empty(); }
   [[nodiscard]] bool any_of(std::size_t fault) const;
-  // The same of the faults that pass the test.
-  [[nodiscard]] bool any_of(const std::function<bool(std::size_t)>& test) const;
+  [[nodiscard]] bool any_in(const std::string& queue) const;
   // Those that the event answers.
   [[nodiscard]] std::vector<Answered> take_answers(const world::EventView& event);
   void process_ended(world::NodeIndex node);
 
  private:
   static constexpr std::uint64_t kPerRunMax = 1'000'000;
+  struct Open {
+    Asked asked;
+    CommandRef unsent;  // null once it is sent
+  };
 
-  std::map<CommandId, Asked> open_;
-  std::vector<Asked> deferred_;
+  std::map<CommandId, Open> open_;
   std::uint64_t given_ = 0;
 };
 

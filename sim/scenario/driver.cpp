@@ -86,10 +86,6 @@ bool Driver::step(world::World& world) {
   if (stage_ == Stage::kStarting && may_be_ready_) check_ready(world);
   if (stage_ != Stage::kStarting && !watch_.unnamed().empty()) learn_names(world);
   if (triggers_.wants_faults()) look_at_faults(world);
-  const bool unsettled = !to_undo_.empty() || !to_repeat_.empty();
-  if (unsettled && next_due() > world.now() && !changes_permissions()) settle_permissions(world);
-  // A command that follows an answer is on the agenda for this instant, and goes first.
-  if (commands_.any_deferred() && next_due() > world.now()) give_deferred(world);
   return stage_ != Stage::kOver;
 }
 
@@ -109,9 +105,7 @@ void Driver::perform(world::World& world, const Due& due) {
   } else if (const auto* start = std::get_if<StartNode>(&due)) {
     world.start(start->node);
   } else if (const auto* next = std::get_if<Give>(&due)) {
-    const Commands::Asked& asked = next->answered;
-    if (const auto id = commands_.give(world, asked.then, {asked.fault, asked.node, nullptr}))
-      outcomes_[asked.fault].commands.push_back(*id);
+    commands_.send_next(world, next->queue);
   } else if (std::holds_alternative<Heal>(due)) {
     heal(world);
   } else if (std::holds_alternative<Readmit>(due)) {
@@ -120,12 +114,6 @@ void Driver::perform(world::World& world, const Due& due) {
     never_ready_ = !ready_at_;
     if (never_ready_) failure_ = "the cluster was not ready after " + to_string(kReadyMax);
     stage_ = Stage::kOver;
-  }
-}
-
-void Driver::give_deferred(world::World& world) {
-  while (const std::optional<Commands::Asked> next = commands_.take_deferred()) {
-    static_cast<void>(commands_.give(world, next->then, {next->fault, next->node, nullptr}));
   }
 }
 
@@ -243,7 +231,7 @@ void Driver::on_event(const world::EventView& event) {
 }
 
 void Driver::hear_answers(const world::EventView& event) {
-  for (Commands::Answered& answered : commands_.take_answers(event)) {
+  for (const Commands::Answered& answered : commands_.take_answers(event)) {
     FaultOutcome& outcome = outcomes_[answered.asked.fault];
     if (const auto* expired = dynamic_cast<const server::Expired*>(answered.result.get())) {
       outcome.tally.seen = outcome.tally.hits += static_cast<std::uint64_t>(expired->deadlines);
@@ -259,7 +247,7 @@ void Driver::hear_answers(const world::EventView& event) {
       outcome.denials += denials() - *std::exchange(outcome.denials_at_end, std::nullopt);
     if (event.node == roster_->admin && event.time - answered.asked.at > seconds(1))
       late_answers_.push_back({answered.asked.fault, answered.id, answered.asked.at, event.time});
-    if (answered.asked.then != nullptr) plan_for(event.time, Give{std::move(answered.asked)});
+    if (commands_.any_in(answered.asked.queue)) plan_for(event.time, Give{answered.asked.queue});
   }
 }
 

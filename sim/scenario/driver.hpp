@@ -19,6 +19,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -55,6 +56,7 @@ struct FaultOutcome {
   std::uint64_t over_budget = 0;    // left out to keep the budget
   std::uint64_t leads_already = 0;  // not applied, with Hit::leads_already
   std::uint64_t unaffected = 0;  // not applied, since its nodes were down or already in that state
+  std::uint64_t dormant = 0;     // applied, but none of its processes ran while it lasted
   std::uint64_t needless = 0;    // applied, but AdminFault::changes_nothing()
   std::uint64_t denials = 0;     // requests that were denied until it was undone
   std::optional<std::uint64_t> denials_at_end;  // of the whole run, when it last ended
@@ -71,6 +73,7 @@ struct Progress {
   world::Tally tally;             // with Fires::kWhenInjected: the times that it was applied
   bool waiting = false;           // for its trigger
   bool on = false;                // it goes on and is not spent
+  std::uint64_t effects = 0;      // what the world has counted of it, such as refused handshakes
   bool asking = false;            // a node has not answered it yet
   std::uint64_t occurrences = 0;  // that its `when` has counted
 };
@@ -94,8 +97,9 @@ struct Realised {
   std::uint64_t event = 0;  // after which
   Duration at;              // since ready
   std::vector<world::NodeIndex> nodes, from, to;
-  std::optional<Duration> lasted;  // of what was ended by an action
-  std::uint64_t strike = 0;        // Driver::strikes() then
+  std::optional<Duration> lasted;                // of what was ended by an action
+  std::uint64_t strike = 0;                      // Driver::strikes() then
+  std::vector<world::NodeIndex> kept_down = {};  // by another fault, when this one ended
 };
 
 class Driver final : public world::Observer {
@@ -189,7 +193,7 @@ class Driver final : public world::Observer {
   struct Readmit {};
   struct Deadline {};
   struct Give {
-    Commands::Asked answered;  // what follows it is given
+    std::string queue;  // of commands; its next one is sent
   };
   using Due = std::variant<Fire, End, StartNode, Heal, Readmit, Deadline, Give>;
   struct Running {
@@ -198,6 +202,7 @@ class Driver final : public world::Observer {
     Hit hit;
     std::uint64_t effects_before = 0;  // the world's count of `hit.effect`
     std::uint64_t denials_before = 0;
+    bool began_down = false;  // it sets a value of processes, and all of them were down
   };
   // Triggers make faults fire, and end what runs.
   [[nodiscard]] static Triggers::Key key_of_fault(std::size_t index) { return 2 * index; }
@@ -212,7 +217,6 @@ class Driver final : public world::Observer {
     return agenda_.empty() ? kNever : agenda_.begin()->first.first;
   }
   void perform_next(world::World& world);
-  void give_deferred(world::World& world);
   void perform(world::World& world, const Due& due);
   void check_ready(world::World& world);
   void become_ready(world::World& world);
@@ -221,22 +225,25 @@ class Driver final : public world::Observer {
   void plan_fired(Instant now);
   void look_at_faults(const world::World& world);
 
-  // driver_faults.cpp
   class Injector;
+
+  // driver_faults.cpp
   void fire(world::World& world, std::size_t index);
   void keep_budget(std::size_t index, Hit& hit);
   // Applies a fault of messages that has waited for a real client.
   void apply_late(world::World& world, Running& running);
   [[nodiscard]] world::Tally tally_of(const world::World& world, const Running& running) const;
   static void add(world::Tally& sum, const world::Tally& more);
-  template <class Predicate>
-  bool end_those(world::World& world, const Predicate& ends);
+  void applied(const world::World& world, std::size_t index, Hit hit);
+
+  // driver_ends.cpp
+  bool end_those(world::World& world, const std::function<bool(const Running&)>& ends);
   [[nodiscard]] bool ends_now(const world::World& world, const Running& running) const;
   void end_running(world::World& world, std::size_t key);
+  // Adds what it has done to the outcome of its fault.
+  void sum_up(const world::World& world, const Running& running);
   // REQUIRES: it has been taken out of running_.
   void end(world::World& world, std::size_t key, Running running);
-  [[nodiscard]] bool changes_permissions() const;
-  void settle_permissions(world::World& world);
   bool end_at(world::World& world, const std::vector<world::NodeIndex>& nodes);
   [[nodiscard]] std::uint64_t denials() const {
     return notes_seen(note_index<note::RequestDenied>());
@@ -244,7 +251,6 @@ class Driver final : public world::Observer {
   void heal(world::World& world);
   void heal_quorum(world::World& world);
   void start_down_nodes(world::World& world, const std::set<world::NodeIndex>& spared);
-  void applied(const world::World& world, std::size_t index, Hit hit);
 
   // driver_open.cpp
   void begin_waiting(Instant now, std::size_t index);
@@ -273,9 +279,6 @@ class Driver final : public world::Observer {
   std::vector<Realised> realised_;
   std::vector<LateAnswer> late_answers_;
   std::map<std::size_t, Running> running_;
-  // Faults that have ended, and the keys of those that began, while changes_permissions().
-  std::vector<Running> to_undo_;
-  std::vector<std::size_t> to_repeat_;
   std::size_t next_running_ = 0;
   std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;

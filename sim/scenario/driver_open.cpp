@@ -135,6 +135,7 @@ Progress Driver::progress(const world::World& world, std::size_t index) const {
                          });
     out.on = out.on || (kind.can_last() && !is_back && (!most || tally.hits < *most));
   }
+  out.effects = out.tally.hits;
   if (kind.fires == Descriptor::Fires::kWhenInjected)
     out.tally.seen = out.tally.hits = outcome.applied;
   out.asking = commands_.any_of(index);

@@ -6,7 +6,10 @@
 #include <memory>
 
 #include "engine/base/note_host.hpp"
+#include "engine/metadata/image.hpp"
+#include "engine/server/server_node.hpp"
 #include "engine/server/setup.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/scenario/zookeeper.hpp"
 
 namespace logarium::scenario {
@@ -40,17 +43,18 @@ bool WorldBackend::change_address(NodeIndex node) {
   return true;
 }
 
-bool WorldBackend::request(MessageRef request, MessageRef then) {
-  CommandRef next = then == nullptr ? nullptr : workload::admin_command(std::move(then));
-  const std::optional<CommandId> id =
-      commands_.give(world_, workload::admin_command(std::move(request)),
-                     {fault_, roster_.admin, std::move(next)});
+bool WorldBackend::request(MessageRef request, const std::string& queue) {
+  const std::optional<CommandId> id = commands_.give(
+      world_, workload::admin_command(std::move(request)), {fault_, roster_.admin, queue});
   if (id) requests_.push_back(*id);
   return id.has_value();
 }
 
-void WorldBackend::revert(MessageRef request) {
-  commands_.defer({fault_, roster_.admin, workload::admin_command(std::move(request))});
+std::optional<bool> WorldBackend::has_acl(NodeIndex server, const security::Acl& acl) const {
+  const server::ServerNode* node = checkers::server_at(world_, server);
+  const metadata::ImageRef image = node == nullptr ? nullptr : node->committed_image();
+  if (image == nullptr) return std::nullopt;
+  return image->acls().find(acl) != nullptr;
 }
 
 // The server that keeps the deadline acts; the others answer that they have none.
@@ -68,8 +72,7 @@ bool WorldBackend::expire(server::Expire::What what, NodeId broker, const std::s
     const bool in_ensemble = world_.kind(server) == world::NodeKind::kZooKeeper;
     if (world_.paused(server) || in_ensemble != of_ensemble) continue;
     any =
-        commands_
-            .give(world_, of_ensemble ? session_expiry(broker) : command, {fault_, server, nullptr})
+        commands_.give(world_, of_ensemble ? session_expiry(broker) : command, {fault_, server, {}})
             .has_value() ||
         any;
   }

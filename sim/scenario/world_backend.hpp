@@ -94,8 +94,12 @@ class WorldBackend final : public Backend {
   }
   bool rotate_certificate(NodeIndex node) override { return world_.rotate_certificate(node); }
 
-  bool request(MessageRef request, MessageRef then) override;
-  void revert(MessageRef request) override;
+  bool request(MessageRef request, const std::string& queue) override;
+  [[nodiscard]] bool is_waiting(const std::string& queue) const override {
+    return commands_.any_in(queue);
+  }
+  [[nodiscard]] std::optional<bool> has_acl(NodeIndex server,
+                                            const security::Acl& acl) const override;
   [[nodiscard]] std::string secret() const override { return roster_.secret; }
   // The ids of the requests that it gave to the admin client.
   [[nodiscard]] const std::vector<CommandId>& requests() const { return requests_; }

@@ -114,6 +114,15 @@ def test_a_denied_write_fails_until_the_fault_ends(change):
         check(counts['failed'] <= failed <= counts['denied requests'], (counts, failed))
 
 
+def test_the_end_of_a_removal_that_removed_nothing_creates_no_acl():
+    deny = {'user': 'admin', 'deny': 'write', 'topic': 'orders'}
+    with secured('sasl') as lab:
+        for change in ('add acl', 'remove acl'):
+            lab.fault({change: deny})
+            lab.heal()
+        same(Shop(lab).place(), None)
+
+
 def test_revoked_credentials_refuse_new_connections():
     with secured('sasl-ssl') as lab:
         shop = Shop(lab)

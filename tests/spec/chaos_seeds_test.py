@@ -33,9 +33,6 @@ class Seeds(unittest.TestCase):
         self.assertEqual(found['verdict'], 'pass')
         self.assertIn('expelled-member', found['properties']['G1']['excuses'])
 
-    def test_the_creation_of_an_acl_is_retried_after_its_fault_has_ended(self):
-        self.assertEqual(result('secured', 3165)['verdict'], 'pass')
-
     def test_a_group_that_is_served_a_corrupt_batch_does_not_converge(self):
         found = result('damaged-logs', 3027)
         self.assertEqual(found['verdict'], 'inconclusive')

@@ -3,6 +3,7 @@
 follow from each scenario's numbers. Finds the program in $LOGARIUM."""
 
 import json
+import re
 import unittest
 
 from verdict_test import Case, call, member, producer, run
@@ -59,6 +60,36 @@ class Overlaps(Case):
         result = secured(during(2, 6, **revoke), {'at': '5.999s', 'for': '1s', 'crash': 'brokers'},
                          during(7, 39, **revoke))
         self.assertGreater(result['counts']['seconds without writes'], 33)
+
+    def test_a_retried_creation_of_an_acl_does_not_outlast_its_fault(self):
+        for down in 'brokers', 'controllers':
+            result = secured({'at': '4.999s', 'for': '1s', 'crash': down},
+                             {'at': '5s', 'for': '0.1s', 'add acl': DENY})
+            self.assertLess(result['counts']['failed'], 20)
+
+    def test_the_leader_of_the_last_move_stays(self):
+        def move(at, to):
+            return {'at': at, 'move leader': {'partition': 't-0', 'to': f'broker({to})'}}
+        for last in 1, 3:
+            result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], clients=[producer()],
+                         faults=[move('1s', 2), move('1.001s', last)])
+            leaders = re.findall(r'broker-(\d) leads t-0', json.dumps(result['timeline']))
+            self.assertEqual(leaders, ['2', str(last)])
+            self.assertEqual(idle(result), [])
+
+    def test_join_brings_back_a_member_that_has_left_for_a_while(self):
+        def joined(fault):
+            result = run(clients=[producer(), member(name='m', count=2)], faults=[
+                during(8, 25, **{fault: 'client(m-1)'}), {'at': '15s', 'join': 'g'}])
+            return re.search(r'join g: (m-\d)', json.dumps(result['timeline']))[1]
+        self.assertEqual(joined('leave'), 'm-1')
+        self.assertEqual(joined('crash'), 'm-3')
+
+    def test_the_timeline_says_when_a_process_outlasts_its_fault(self):
+        result = run(clients=[producer()], faults=[
+            during(1, 5, crash='broker(1)'), during(2, 8, wipe='broker(1)')])
+        ends = re.findall(r'"(end of [^"]*)"', json.dumps(result['timeline']))
+        self.assertEqual(['keeps broker-1 down' in one for one in ends], [True, False])
 
     def outage(self, *faults):
         result = run(topics=[{'name': 't', 'assignment': [[1]]}], clients=[producer()],
@@ -181,6 +212,19 @@ class WithoutEffect(Case):
         result = run(clients=[producer()], faults=[
             during(1, 5, crash='broker(1)'), during(2, 3, label='again', crash='broker(1)')])
         self.assertEqual(idle(result), ['its target was down, or already in that state'])
+
+    def test_a_slow_node_that_never_runs(self):
+        for end, expected in (4, ['its target was down, or already in that state']), (9, []):
+            result = run(clients=[producer()], faults=[
+                during(1, 5, crash='broker(1)'), during(2, end, **{'slow node': 'broker(1)'})])
+            self.assertEqual(idle(result), expected)
+
+    def test_a_certificate_that_nobody_checks(self):
+        def expired(*more):
+            return idle(run(cluster={'security': {'protocol': 'ssl'}}, clients=[producer()],
+                            faults=[during(5, 8, **{'expire certificate': 'brokers'}), *more]))
+        self.assertEqual(expired(), ['no TLS handshake took place while it lasted'])
+        self.assertEqual(expired({'at': '6s', 'reset': {'from': 'clients'}}), [])
 
 
 class Failovers(Case):

@@ -27,13 +27,18 @@ bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) co
   const auto found = ref ? watch.partitions().find(*ref) : watch.partitions().end();
   if (found == watch.partitions().end()) return false;
   const Watch::Partition& partition = found->second;
+  const TopicPartition named{*watch.name_of(ref->topic), ref->partition};
+  const std::string queue = queue_of(named);
   const std::vector<NodeId> isr = partition.members(partition.isr);
   const auto named_by_to = [&](NodeId id) {
     return std::ranges::count(in.hit.to, roster.by_id.at(id)) > 0;
   };
-  const auto chosen = std::find_if(isr.begin(), isr.end(), [&](NodeId id) {
+  auto chosen = std::find_if(isr.begin(), isr.end(), [&](NodeId id) {
     return (named_by_to(id) || to.empty()) && id != partition.leader;
   });
+  // The leader is about to lose the partition to an earlier move.
+  if (chosen == isr.end() && in.backend.is_waiting(queue))
+    chosen = std::find_if(isr.begin(), isr.end(), named_by_to);
   if (chosen == isr.end()) {
     in.hit.leads_already = partition.leader && named_by_to(*partition.leader);
     return false;
@@ -41,9 +46,8 @@ bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) co
   in.hit.nodes = in.hit.to = {roster.by_id.at(*chosen)};
   std::vector<NodeId> replicas = partition.replicas;
   std::stable_partition(replicas.begin(), replicas.end(), [&](NodeId id) { return id == *chosen; });
-  const TopicPartition named{*watch.name_of(ref->topic), ref->partition};
-  return in.backend.request(workload::reassign(named, replicas),
-                            workload::elect_leader(named, workload::Election::kPreferred));
+  return in.backend.request(workload::reassign(named, replicas), queue) &&
+         in.backend.request(workload::elect_leader(named, workload::Election::kPreferred), queue);
 }
 
 bool MoveCoordinator::apply(Injection& in) const {
@@ -168,7 +172,7 @@ std::map<std::string, std::int64_t> SetQuota::quotas() const {
 }
 
 bool SetQuota::apply(Injection& in) const {
-  return in.backend.request(workload::alter_client_quotas({user, client_id}, quotas()), nullptr);
+  return in.backend.request(workload::alter_client_quotas({user, client_id}, quotas()), {});
 }
 
 bool SetQuota::changes_nothing(const metadata::Image& image, const world::World&) const {
@@ -207,7 +211,7 @@ bool ThrottleReplication::apply(Injection& in) const {
   const auto replicas = rate > 0 ? std::optional<std::string>("*") : std::nullopt;
   bool any = false;
   const auto send = [&](MessageRef request) {
-    any = in.backend.request(std::move(request), nullptr) || any;
+    any = in.backend.request(std::move(request), {}) || any;
   };
   for (const char* side : {"leader", "follower"}) {
     const std::string stem = std::string(side) + ".replication.throttled.";

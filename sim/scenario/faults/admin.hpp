@@ -60,6 +60,10 @@ struct Election : AdminFault {
   [[nodiscard]] bool already_done(protocol::ErrorCode error) const override {
     return error == protocol::ErrorCode::kElectionNotNeeded;
   }
+  // The elections of one partition take place in the order of their faults.
+  [[nodiscard]] static std::string queue_of(const TopicPartition& named) {
+    return "leader of " + named.topic + '-' + std::to_string(named.partition.value());
+  }
   // Elects the first follower in the ISR that `to` names.
   bool elect_follower(Injection& in, std::optional<PartitionRef> ref) const;
 };
@@ -80,7 +84,8 @@ struct MoveLeader final : Described<MoveLeader, Election> {
   void validate(const Validation& check) const override { check.exclude("election", "to"); }
   bool apply(Injection& in) const override {
     if (!to.empty()) return elect_follower(in, in.situation.watch.ref_of(partition));
-    return in.backend.request(workload::elect_leader(partition_of(partition), election), nullptr);
+    const TopicPartition named = partition_of(partition);
+    return in.backend.request(workload::elect_leader(named, election), queue_of(named));
   }
 };
 
@@ -93,7 +98,7 @@ struct ElectLeaders final : Described<ElectLeaders, Election> {
 
   void fields(Visitor& v) override { election_key(v, election, Need::kRequired); }
   bool apply(Injection& in) const override {
-    return in.backend.request(workload::elect_leader(std::nullopt, election), nullptr);
+    return in.backend.request(workload::elect_leader(std::nullopt, election), {});
   }
 };
 
@@ -129,7 +134,7 @@ struct Reassign final : Described<Reassign, AdminFault> {
   [[nodiscard]] bool changes_nothing(const metadata::Image& image,
                                      const world::World& world) const override;
   bool apply(Injection& in) const override {
-    return in.backend.request(workload::reassign(partition_of(partition), brokers()), nullptr);
+    return in.backend.request(workload::reassign(partition_of(partition), brokers()), {});
   }
 };
 
@@ -145,7 +150,7 @@ struct CancelReassignment final : Described<CancelReassignment, AdminFault> {
     return error == protocol::ErrorCode::kNoReassignmentInProgress;
   }
   bool apply(Injection& in) const override {
-    return in.backend.request(workload::reassign(partition_of(partition), std::nullopt), nullptr);
+    return in.backend.request(workload::reassign(partition_of(partition), std::nullopt), {});
   }
 };
 
@@ -164,8 +169,7 @@ struct ChangeConfig final : Described<ChangeConfig, TopicOperation> {
   bool apply(Injection& in) const override {
     bool any = false;
     for (const auto& [name, value] : config) {
-      any =
-          in.backend.request(workload::alter_topic_config(topic, name, value.text), nullptr) || any;
+      any = in.backend.request(workload::alter_topic_config(topic, name, value.text), {}) || any;
     }
     return any;
   }
@@ -183,7 +187,7 @@ struct CreateTopic final : Described<CreateTopic, AdminFault> {
     return error == protocol::ErrorCode::kTopicAlreadyExists;
   }
   bool apply(Injection& in) const override {
-    return in.backend.request(workload::create_topics({topic_spec(topic)}), nullptr);
+    return in.backend.request(workload::create_topics({topic_spec(topic)}), {});
   }
 };
 
@@ -201,7 +205,7 @@ struct DeleteTopic final : Described<DeleteTopic, TopicOperation> {
     return error == protocol::ErrorCode::kUnknownTopicOrPartition;
   }
   bool apply(Injection& in) const override {
-    return in.backend.request(workload::delete_topic(topic), nullptr);
+    return in.backend.request(workload::delete_topic(topic), {});
   }
 };
 
@@ -218,7 +222,7 @@ struct AddPartitions final : Described<AddPartitions, TopicOperation> {
   }
   bool apply(Injection& in) const override {
     const auto total = static_cast<std::int32_t>(partitions);
-    return in.backend.request(workload::create_partitions(topic, total), nullptr);
+    return in.backend.request(workload::create_partitions(topic, total), {});
   }
 };
 
@@ -238,7 +242,7 @@ struct DeleteRecords final : Described<DeleteRecords, AdminFault> {
                                      const world::World& world) const override;
   bool apply(Injection& in) const override {
     const auto offset = before < 0 ? std::nullopt : std::optional(Offset(before));
-    return in.backend.request(workload::delete_records(partition_of(partition), offset), nullptr);
+    return in.backend.request(workload::delete_records(partition_of(partition), offset), {});
   }
 };
 
@@ -248,7 +252,7 @@ struct RemoveBroker final : Described<RemoveBroker> {
                  {Layer::kAdmin, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   bool apply(Injection& in) const override {
     return in.for_each_node([&in](NodeIndex node) {
-      return in.backend.request(workload::unregister_broker(in.backend.id(node)), nullptr);
+      return in.backend.request(workload::unregister_broker(in.backend.id(node)), {});
     });
   }
 };

@@ -80,10 +80,14 @@ class Backend {
                                               const world::HandshakeFault& fault) = 0;
   virtual bool rotate_certificate(NodeIndex node) = 0;
 
-  // Sends a request of the admin API, and `then`, unless it is null, after the response.
-  virtual bool request(MessageRef request, MessageRef then) = 0;
-  // Sends it when all earlier requests of the fault are answered.
-  virtual void revert(MessageRef request) = 0;
+  // ---- the admin API ----------------------------------------------------------------------------
+  // Sends the request when all earlier ones of the queue are answered; at once without a queue.
+  virtual bool request(MessageRef request, const std::string& queue) = 0;
+  // Whether the queue has a request that is not answered.
+  [[nodiscard]] virtual bool is_waiting(const std::string& queue) const = 0;
+  // By the metadata that the server has committed; empty when it has none.
+  [[nodiscard]] virtual std::optional<bool> has_acl(NodeIndex server,
+                                                    const security::Acl& acl) const = 0;
   // The users' passwords are derived from it.
   [[nodiscard]] virtual std::string secret() const = 0;
 };

@@ -31,7 +31,7 @@ struct Join final : Described<Join, FaultType> {
     std::vector<NodeIndex>& away = in.hit.nodes = all->second;
     std::erase_if(away, [&in](NodeIndex node) {
       return in.backend.state(node) != world::ProcessState::kDown ||
-             !in.situation.away.contains(node);
+             !(in.situation.away.contains(node) || has_left(in, node));
     });
     std::stable_partition(away.begin(), away.end(),
                           [&in](NodeIndex node) { return in.backend.has_run(node); });
@@ -43,6 +43,10 @@ struct Join final : Described<Join, FaultType> {
     in.schedule.bring_back(in.hit.nodes);
     return any;
   }
+
+ private:
+  // Whether its process was last ended by a `leave` that is still active.
+  [[nodiscard]] static bool has_left(const Injection& in, NodeIndex node);
 };
 
 inline void require_members(const FaultType& fault, const Validation& check) {
@@ -65,6 +69,14 @@ struct Leave final : Described<Leave, GracefulStop> {
     return any;
   }
 };
+
+inline bool Join::has_left(const Injection& in, NodeIndex node) {
+  for (const Schedule::Active& other : in.schedule.others(node)) {
+    const Descriptor& kind = other.fault->descriptor();
+    if (kind.span == Span::kDowntime) return &kind == &Leave::kDescriptor;
+  }
+  return false;
+}
 
 struct Subscribe final : Described<Subscribe> {
   static constexpr auto kDescriptor =

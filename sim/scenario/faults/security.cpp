@@ -15,6 +15,9 @@ namespace {
 constexpr security::ScramMechanism kScramMechanisms[] = {security::ScramMechanism::kSha512,
                                                          security::ScramMechanism::kSha256};
 
+// The queue of all requests for credentials and ACLs.
+constexpr const char* kPermissions = "permissions";
+
 // The real clients of a lab may have created other users and ACLs.
 void check_user(const Validation& check, const std::string& user) {
   const bool any = check.names.open() || user == "*";
@@ -68,8 +71,9 @@ void RevokeCredentials::validate(const Validation& check) const {
 }
 
 bool RevokeCredentials::apply(Injection& in) const {
-  return in.backend.request(workload::delete_scram_credential({user, kScramMechanisms[0]}),
-                            workload::delete_scram_credential({user, kScramMechanisms[1]}));
+  return std::ranges::all_of(kScramMechanisms, [&](security::ScramMechanism mechanism) {
+    return in.backend.request(workload::delete_scram_credential({user, mechanism}), kPermissions);
+  });
 }
 
 void RevokeCredentials::undo(Injection& in) const {
@@ -79,8 +83,9 @@ void RevokeCredentials::undo(Injection& in) const {
   }
   for (const security::ScramMechanism mechanism : kScramMechanisms) {
     const SaltedPassword password = salted_password_of(in.backend.secret(), {user, mechanism});
-    in.backend.revert(
-        workload::set_scram_credential({user, mechanism}, password.salt, password.salted));
+    in.backend.request(
+        workload::set_scram_credential({user, mechanism}, password.salt, password.salted),
+        kPermissions);
   }
 }
 
@@ -104,15 +109,21 @@ void AclChange::check_against_start(const Validation& check, bool present) const
 
 bool AclChange::apply(Injection& in) const {
   const std::vector<security::Acl> at_start = acls_of(in.schedule.model()), acls = acls_of(acl);
-  // Real clients may have created what a lab removes.
-  const bool created = in.open_draws && !adds();
+  const auto exists_without_faults = [&](const security::Acl& one) {
+    if (const auto other = newest_change(in, one)) return other->hit->acls_before.contains(one);
+    const bool at_first = std::ranges::count(at_start, one) > 0;
+    if (!in.open_draws) return at_first;
+    // The real clients of a lab create and delete ACLs, too. While the cluster cannot tell, an ACL
+    // that is to be removed is taken to exist.
+    const std::optional<NodeIndex> controller = in.situation.watch.controller();
+    const bool settled = controller && !in.backend.is_waiting(kPermissions);
+    return (settled ? in.backend.has_acl(*controller, one) : std::nullopt)
+        .value_or(at_first || !adds());
+  };
   for (const security::Acl& one : acls) {
-    const std::optional<Schedule::Active> other = newest_change(in, one);
-    if (other ? other->hit->acls_before.contains(one)
-              : created || std::ranges::count(at_start, one) > 0)
-      in.hit.acls_before.insert(one);
+    if (exists_without_faults(one)) in.hit.acls_before.insert(one);
   }
-  return in.backend.request(change_of(acls, adds()), nullptr);
+  return in.backend.request(change_of(acls, adds()), kPermissions);
 }
 
 void AclChange::undo(Injection& in) const {
@@ -124,7 +135,7 @@ void AclChange::undo(Injection& in) const {
     in.schedule.continues(*other);
     return true;
   });
-  if (!acls.empty()) in.backend.revert(change_of(acls, !adds()));
+  if (!acls.empty()) in.backend.request(change_of(acls, !adds()), kPermissions);
 }
 
 void TlsFault::validate(const Validation& check) const {

@@ -62,11 +62,12 @@ class CallLog final : public Backend, public Schedule {
   bool expire_retention(const std::string& topic, Duration) override {
     return log("retention " + topic);
   }
-  bool request(MessageRef request, MessageRef) override {
+  bool request(MessageRef request, const std::string&) override {
     return log("API " + std::to_string(request->api_key()));
   }
-  void revert(MessageRef request) override {
-    log("revert API " + std::to_string(request->api_key()));
+  bool is_waiting(const std::string&) const override { return false; }
+  std::optional<bool> has_acl(world::NodeIndex, const security::Acl&) const override {
+    return std::nullopt;
   }
   std::string secret() const override { return ""; }
   std::optional<world::FaultId> begin(NodeIndex, const world::HandshakeFault& fault) override {
