@@ -169,7 +169,7 @@ void add_scenario(CLI::App& app, Verbs& verbs) {
   add_files(add("explain", "Describe a scenario in plain text", ScenarioVerb::What::kExplain));
   add("schema", "Print the JSON Schema of scenario files", ScenarioVerb::What::kSchema);
   CLI::App& exported =
-      add("export", "Print a scenario with all random choices made", ScenarioVerb::What::kExport);
+      add("export", "Print a scenario with its random values drawn", ScenarioVerb::What::kExport);
   add_files(exported);
   add_seed(exported, verbs.scenario.seed, "Seed; by default the scenario's", kWrittenSeedMax);
   add_import(scenario, verbs.chosen);

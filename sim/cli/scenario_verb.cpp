@@ -46,7 +46,14 @@ ExitCode list(const ScenarioVerb& verb) {
 }
 
 scenario::Model exported(const scenario::Model& model, std::uint64_t seed) {
-  scenario::Model out = with_own_labels(scenario::resolve(model, seed).model);
+  const scenario::Model resolved = scenario::resolve(model, seed).model;
+  scenario::Model out = with_own_labels(resolved);
+  if (out.faults.size() != resolved.faults.size()) {
+    complain(fmt::format(
+        "note: faults that follow a repeated fault are written once for each repetition, so their "
+        "random targets and shares are drawn anew, and the run may differ from that of seed {}",
+        seed));
+  }
   std::erase_if(out.expect.happened, [&](const std::string& what) {
     const auto has_it = [&what](const scenario::Model& one) {
       return std::ranges::count(one.faults, what, &scenario::Fault::label) > 0;

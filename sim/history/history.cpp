@@ -320,7 +320,8 @@ void History::delivered(const Delivery& delivery, PartitionRef ref, const Range&
                         Instant now) {
   Partition& partition = partition_at(ref);
   Reading& reading = partition.readings[delivery.reader];
-  const std::uint32_t changes = partition.leader_changes + readers_[delivery.reader].rebalances;
+  const std::uint32_t changes =
+      partition.leader_changes + delivery.rebalances.value_or(readers_[delivery.reader].rebalances);
   reading.deliveries.add(range, {delivery.source, changes}, delivery.identity);
   if (delivery.client >= deliveries_.size()) deliveries_.resize(delivery.client + 1);
   ++deliveries_[delivery.client];

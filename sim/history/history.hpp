@@ -260,6 +260,7 @@ class History {
     std::uint32_t source = 0;
     Deliveries::Identity identity = Deliveries::Identity::kSure;
     bool consumed = true;  // false: it is counted for another reader that it may belong to
+    std::optional<std::uint32_t> rebalances = {};  // its reader's when it was asked for, if known
   };
   void delivered(const Delivery& delivery, PartitionRef ref, const Range& range, Instant now);
   void abandoned(ReaderId reader, PartitionRef ref, const Range& range);

@@ -11,8 +11,9 @@
 namespace logarium::importer {
 namespace {
 
+constexpr std::size_t kTab = 8;
+
 std::size_t columns_of(std::string_view line) {
-  constexpr std::size_t kTab = 8;
   std::size_t columns = 0;
   for (const char one : line) columns += one == '\t' ? kTab - columns % kTab : 1;
   return columns;
@@ -114,9 +115,19 @@ std::optional<std::string> joined_at_width(const TextLines& lines, LineWidth mea
     const bool ids = lines[i + 1].find_first_not_of("0123456789,") == std::string_view::npos;
     return (described[i + 1] || ids) && (lines[i].ends_with(' ') || lines[i].ends_with('\t'));
   };
-  return joined_while(lines, [&](std::size_t first, std::size_t i) {
-    return described[first] && (full(i) || folded(i));
-  });
+  // A terminal drops the blanks at the end of a line, and those may be the start of a tab.
+  const auto stripped = [&](std::size_t i) {
+    if (!has_more(i) || measure(lines[i]) >= width || measure(lines[i]) + kTab < width)
+      return false;
+    const std::string_view rest = without_blanks(lines[i + 1]);
+    return begins_with_label(rest) || (lines[i].ends_with(':') && count_labels(rest) > 0);
+  };
+  std::vector<std::string> padded(lines.begin(), lines.end());
+  for (std::size_t i = 0; i < lines.size(); ++i) padded[i] += stripped(i) ? " " : "";
+  return joined_while(TextLines(padded.begin(), padded.end()),
+                      [&](std::size_t first, std::size_t i) {
+                        return described[first] && (full(i) || folded(i) || stripped(i));
+                      });
 }
 
 }  // namespace

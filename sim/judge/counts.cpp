@@ -16,6 +16,7 @@
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/fuzz/fuzzer.hpp"
+#include "sim/judge/values_read.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -325,7 +326,7 @@ void Counter::add_cluster(Counts& out) const {
   const std::uint64_t controllers = driver.notes_seen(note_index<note::ControllerActive>());
   // These include applications that read only to restore their state, and coordinators that were
   // replaced without knowing it.
-  if (!evidence_.lab) out["consumed"] = signed_count(seen.consumed);
+  if (!evidence_.lab) out["consumed"] = records_polled(run_);
   if (driver.roster().fuzzers.empty())
     out["rebalances"] = signed_count(driver.notes_seen(note_index<note::RebalanceCompleted>()));
   out["lag drain time"] = lag_drain_time(run_).whole_ms();

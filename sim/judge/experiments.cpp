@@ -172,6 +172,11 @@ void add_side_effects(const Outcome& before, const Outcome& after, Experiment& o
     out.side_effects.push_back(
         fmt::format("{} instead of {}", to_string(after.verdict), to_string(before.verdict)));
   }
+  if (!out.harmful && after.verdict != Verdict::kFail && after.expectation_failed &&
+      !before.expectation_failed) {
+    out.harmful = true;
+    out.side_effects.push_back(after.reasons.front().what);
+  }
   const auto compare = [&](const char* name, std::int64_t noise) {
     if (!before.counts.contains(name) || !after.counts.contains(name)) return;
     const std::int64_t from = before.counts.at(name), to = after.counts.at(name);

@@ -87,7 +87,9 @@ std::vector<Happening> timeline_of(const Run& run, const Outcome& outcome) {
     const scenario::Fault& fault = run.plan().model.faults[faults[i].fault];
     const auto* selection = fault.action.as<scenario::faults::MessageSelection>();
     const bool counted = selection != nullptr && selection->count.greatest() > 0;
-    if (!faults[i].lasted || (counted && !fault.lasts && !fault.until)) continue;
+    if (!faults[i].lasted || !fault.action.descriptor().can_last() ||
+        (counted && !fault.lasts && !fault.until))
+      continue;
     std::string end = "end of " + text;
     for (const NodeIndex node : faults[i].kept_down)
       end += fmt::format("; another fault keeps {} down", run.world().name(node));

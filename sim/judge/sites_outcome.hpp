@@ -15,6 +15,7 @@ struct SitesOutcome {
     std::string name;
     std::vector<std::string> topics;  // at the target
     std::int64_t mirrored = 0, twice = 0, never = 0, checkpoints = 0;
+    std::int64_t aborted = 0;  // mirrored records of aborted transactions
     // Lag: records that the source has acknowledged and the target has not committed.
     std::vector<std::int64_t> lag;  // the greatest in each second
     Duration median_delay, longest_delay;

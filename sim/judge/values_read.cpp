@@ -172,6 +172,14 @@ const workload::History* history_of(const Run& run, world::NodeIndex client) {
   return application ? application->history() : nullptr;
 }
 
+std::int64_t records_polled(const Run& run) {
+  std::uint64_t sum = 0;
+  for (NodeIndex node(0); node.value() < run.world().size(); node = node.next()) {
+    if (const workload::History* own = history_of(run, node)) sum += own->read() + own->corrupt();
+  }
+  return static_cast<std::int64_t>(sum);
+}
+
 ValuesRead values_read(const Run& run) {
   ValuesRead out;
   for (history::ReaderId id = 0; id < run.history().readers().size(); ++id)
@@ -179,19 +187,20 @@ ValuesRead values_read(const Run& run) {
   const auto late = [&run](const scenario::Client& client) {
     return client.start.duration() >= run.plan().chaos;
   };
-  const UidSet read_late = read_by(run, late).value_or(UidSet());
+  const std::optional<UidSet> late_readers = read_by(run, late);
+  const UidSet read_late = late_readers.value_or(UidSet());
   std::optional<UidSet> read_ever;  // made when a record has failed
   for (const history::Writer& writer : run.history().writers()) {
     const NodeIndex client(writer.client);
     const workload::History* own = history_of(run, client);
-    if (own == nullptr || (writer.errors.empty() && read_late.empty())) continue;
+    if (own == nullptr || (writer.errors.empty() && !late_readers)) continue;
     if (!writer.errors.empty() && !read_ever) {
       read_ever = read_by(run, [](const scenario::Client&) { return true; }).value_or(UidSet());
     }
     ValuesRead::Sent& sent = out.sent.emplace_back(ValuesRead::Sent{writer.client, writer.topic});
     for (const workload::SendOp& send : own->sends()) {
       if (send.error != 0 && read_ever->contains(send.uid)) ++sent.failed_and_read;
-      if (send.outcome != workload::SendOutcome::kAcked || read_late.empty()) continue;
+      if (send.outcome != workload::SendOutcome::kAcked || !late_readers) continue;
       const checkers::PartitionState& partition =
           *run.suite().state().find(own->partitions()[send.partition]);
       if (partition.deleted) continue;

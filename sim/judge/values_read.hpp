@@ -37,6 +37,8 @@ struct ValuesRead {
   std::int64_t forgotten = 0;    // repeated when no broker remembered their offset any more
   std::int64_t uncommitted = 0;  // of transactions that were aborted, or may have been
 };
+// By all simulated applications together.
+[[nodiscard]] std::int64_t records_polled(const Run& run);
 [[nodiscard]] ValuesRead values_read(const Run& run);
 
 // Of each group of copiers whose output topic a read_committed consumer reads whole.

@@ -93,6 +93,11 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
     peer.timed_out.insert(own.broker);
     peer.unheard = true;
   }
+  for (auto& [ref, writing] : peer.writing) {
+    if (by_client || leader_of(ref) != own.broker) continue;
+    writing.interrupted = true;
+    timestamps_.interrupted(client.node, ref);
+  }
   reads_.closed(line, client,
                 [&](PartitionRef ref) { return finished && !cannot_connect(client.node, ref); });
   commits_.closed(line);
@@ -312,7 +317,10 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
       return {
           .kind = BlockerKind::kConnection, .node = world.node_id(broker), .connects_again = true};
   }
-  if (error == protocol::ErrorCode::kNone || cannot_connect(client, ref)) return connecting(ref);
+  if (cannot_connect(client, ref)) return connecting(ref);
+  if (writing != peer.writing.end() && writing->second.interrupted)
+    return {.kind = BlockerKind::kReconnectBackoff, .node = connecting(ref).node};
+  if (error == protocol::ErrorCode::kNone) return connecting(ref);
   return {.kind = BlockerKind::kRetryBackoff, .error = error};
 }
 

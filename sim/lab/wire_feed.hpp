@@ -72,8 +72,9 @@ class WireFeed final : public run::RealClients {
     protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
     // The records that it has sent without a long pause, and their first and last timestamps.
     std::int64_t records = 0, first_ms = 0, last_ms = 0;
-    bool unacked = false;   // its last attempt
-    bool has_work = false;  // it was writing steadily when the leader became unreachable
+    bool unacked = false;      // its last attempt
+    bool interrupted = false;  // a fault has ended its connection to the leader since
+    bool has_work = false;     // it was writing steadily when the leader became unreachable
 
     // The time without a connection before `until`, unless it is known to be a wait.
     [[nodiscard]] Duration in_doubt(Instant until) const;

@@ -75,6 +75,7 @@ void WireReads::closed(Ledger::Line line, const Client& client,
     const PartitionRef ref = key;
     const history::ReaderId reader = fetching.readers.front();
     namesakes_.ended(line, ref, fetching.error == protocol::ErrorCode::kNone && gives_up(ref));
+    interrupted_[{client.node, ref}] = fetching;
     const bool refused =
         fetching.error != protocol::ErrorCode::kNone && !history().partitions().at(ref).deleted;
     if (history().readers()[reader].joins || refused) continue;
@@ -102,7 +103,8 @@ bool WireReads::joining(NodeIndex client, const std::string& group) const {
 
 void WireReads::left(const Client& client) {
   doubts_.disconnected(client.node);
-  for (auto& [group, membership] : memberships_[client.node]) membership.active = false;
+  for (auto& [group, own] : memberships_[client.node])
+    own.disconnected = std::exchange(own.active, false) || own.disconnected;
   std::erase_if(searching_since_,
                 [&client](const auto& one) { return one.first.first == client.node; });
   const auto alone = alone_.find(client.node);
@@ -143,6 +145,7 @@ WireReads::Membership& WireReads::join(const Client& client, const std::string& 
     doubts_.first_member(client.node, reader);
   if (!std::exchange(membership->second.active, true))
     membership->second.since = run_.world().now();
+  membership->second.disconnected = false;
   doubts_.has_member(reader);
   return membership->second;
 }
@@ -176,7 +179,7 @@ void WireReads::hear_membership(Ledger::Line line, const Client& client, const M
   const auto leave = [&](const std::string& group) {
     auto& own = memberships_[client.node];
     if (!own.contains(group)) return;
-    own[group].active = false;
+    own[group].active = own[group].disconnected = false;
     doubts_.leaves(line, client.node, reader_of_group(group));
   };
   const auto polls_within = [&](const auto& asked) {
@@ -260,9 +263,35 @@ void WireReads::hear_listed(const Client& client, const protocol::ListOffsetsRes
   for (const auto& topic : response.topics) {
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
+      if (ref) interrupted_.erase({client.node, *ref});
       if (ref && is_new_to(client, *ref)) doubts_.offset_listed(client.node, *ref, one.error_code);
     }
   }
+}
+
+// A member closes its last connection itself when it gives up on its coordinator. It is still there
+// if it goes on where it was, or further back after a truncation, and has not asked for an offset.
+void WireReads::resume_membership(const Client& client, PartitionRef ref, Offset to) {
+  const auto found = interrupted_.extract({client.node, ref});
+  if (!found) return;
+  const Fetching& before = found.mapped();
+  const bool truncated = history().partitions().at(ref).truncated;
+  if (to > std::max(before.asked, before.next) || (to < before.asked && !truncated)) return;
+  for (const auto& [group, own] : memberships_[client.node]) {
+    if (own.disconnected && std::ranges::count(before.readers, groups_.at(group)) > 0)
+      join(client, group);
+  }
+}
+
+// A line that may be of several groups is not that of one without members.
+void WireReads::drop_empty_groups(Fetching& fetching) const {
+  const auto is_empty = [this](history::ReaderId reader) {
+    const checkers::GroupState* group =
+        run_.suite().state().groups().find(group_ref(run_.history().readers()[reader].group));
+    return group != nullptr && group->state == note::GroupState::kEmpty;
+  };
+  if (fetching.readers.size() > 1 && !std::ranges::all_of(fetching.readers, is_empty))
+    std::erase_if(fetching.readers, is_empty);
 }
 
 // The fetches of a member that is leaving stay its group's.
@@ -358,9 +387,11 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
       if (!ref) continue;
       Fetching& fetching = own[*ref];
       const Offset to(partition.fetch_offset);
+      if (fetching.readers.empty()) resume_membership(client, *ref, to);
       if (fetching.readers.empty() && is_new_to(client, *ref))
         doubts_.first_fetch(client.node, *ref, to);
       bind(client, *ref, fetching);
+      drop_empty_groups(fetching);
       fetching.current = true;
       fetching.read_committed = request.isolation_level == 1;
       for (const history::ReaderId reader : fetching.readers) {
@@ -390,6 +421,8 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
       run_.clients().skip_invisible(run_.suite().state(), *ref);
     }
   }
+  for (auto& [ref, fetching] : own)
+    fetching.rebalances = history().readers()[fetching.readers.front()].rebalances;
 }
 
 void WireReads::deliver(Ledger::Line line, const Client& client,
@@ -404,6 +437,7 @@ void WireReads::deliver(Ledger::Line line, const Client& client,
       if (!ref) continue;
       Fetching& fetching = fetches_[line][*ref];
       if (fetching.readers.empty()) bind(client, *ref, fetching);
+      drop_empty_groups(fetching);
       fetching.error = hints_[{client.node, *ref}].error = partition.error_code;
       if (fetching.error != protocol::ErrorCode::kNone) namesakes_.ended(line, *ref, false);
       if (!partition.records || partition.records->empty()) continue;
@@ -433,7 +467,9 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
     const history::History::Delivery delivery{
         reader, client.node.value(), static_cast<std::uint32_t>(line) + 1,
         one_group ? Identity::kSureAfterChange : Identity::kUnsure,
-        reader == fetching.readers.back()};
+        reader == fetching.readers.back(),
+        // Its client discards the response to a request from before a rebalance.
+        one_group ? std::optional(fetching.rebalances) : std::nullopt};
     for (const history::Range& range : ranges)
       history().delivered(delivery, ref, range, run_.world().now());
     history().nothing_to_read(reader, ref, fetching.next);

@@ -70,11 +70,13 @@ class WireReads {
     std::vector<history::ReaderId> readers;
     Offset asked{-1}, next{-1};  // `next`: behind the last response
     bool current = true;
-    bool read_committed = false;  // so its client drops the aborted records that it is sent
+    std::uint32_t rebalances = 0;  // of its first reader, at the line's last request
+    bool read_committed = false;   // so its client drops the aborted records that it is sent
     protocol::ErrorCode error = protocol::ErrorCode::kNone;
   };
   struct Membership {
     bool active = false;
+    bool disconnected = false;     // it is not active since its client closed all connections
     Instant since{0};              // it last became active
     std::set<std::string> topics;  // empty: not known
     // While it has no assignment: the line of its last request to join, and when it counts as gone.
@@ -111,6 +113,8 @@ class WireReads {
   // Whether nothing in the history shows yet that the client wants the partition.
   [[nodiscard]] bool is_new_to(const Client& client, PartitionRef ref);
   void hear_listed(const Client& client, const protocol::ListOffsetsResponse& response);
+  void resume_membership(const Client& client, PartitionRef ref, Offset to);
+  void drop_empty_groups(Fetching& fetching) const;
   void bind(const Client& client, PartitionRef ref, Fetching& fetching);
   void fetch(Ledger::Line line, const Client& client, NodeIndex broker,
              const protocol::FetchRequest& request);
@@ -147,7 +151,8 @@ class WireReads {
   std::map<std::string, history::ReaderId> groups_;
   std::map<NodeIndex, history::ReaderId> alone_;
   std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
-  std::map<std::pair<std::string, PartitionRef>, Offset> commits_;  // the last of each group
+  std::map<std::pair<NodeIndex, PartitionRef>, Fetching> interrupted_;  // on a line that has closed
+  std::map<std::pair<std::string, PartitionRef>, Offset> commits_;      // the last of each group
   struct EarlyCommit {
     history::ClientId client = 0;
     history::ReaderId reader = 0;

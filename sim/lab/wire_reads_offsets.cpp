@@ -40,6 +40,7 @@ void WireReads::hear_offsets(const Client& client, const std::string& group, con
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (!ref || one.error_code != protocol::ErrorCode::kNone) continue;
+      interrupted_.erase({client.node, *ref});
       Hint& hint = hints_[{client.node, *ref}];
       hint.committed = Offset(one.committed_offset);
       hint.group = group;

@@ -156,6 +156,11 @@ void WireTimestamps::broke(NodeIndex client, Instant since) {
   refused_since_.try_emplace({client, protocol::ApiKey::kApiVersions}, since);
 }
 
+void WireTimestamps::interrupted(NodeIndex client, PartitionRef ref) {
+  if (const auto flow = flows_.find({client, ref}); flow != flows_.end())
+    flow->second.hinder(run_.world().now(), run_.world().now());
+}
+
 void WireTimestamps::sent(const Attempt& attempt, std::optional<Instant> transaction_began) {
   ENSURE(attempt.number == waits_.size());
   const std::optional<Instant> made =

@@ -37,6 +37,8 @@ class WireTimestamps {
   void answered(NodeIndex client, const Message& response, std::optional<Instant> late);
   // A connection has ended with a request that was due since then.
   void broke(NodeIndex client, Instant since);
+  // A fault has ended the connection on which the client wrote to the partition.
+  void interrupted(NodeIndex client, PartitionRef ref);
   void look(const std::function<bool(NodeIndex client, PartitionRef leader_of)>& cannot_connect);
   // What holds back a client's first write to a partition. Call them at each look while it lasts.
   void lacks_leader(PartitionRef partition) { extend(leaderless_[partition]); }

@@ -21,20 +21,6 @@ constexpr std::int64_t kUsualBackoffMs = 1000;
 // Clients retry a denied request at least once a second, unless their backoff was raised.
 constexpr Duration kDenialHolds = milliseconds(1500);
 
-// A replica of the ISR that lacks what its leader has, however briefly.
-std::optional<NodeIndex> awaited_follower(const checkers::PartitionState* partition) {
-  const checkers::ReplicaState* leader =
-      partition && partition->leader ? partition->replica(*partition->leader) : nullptr;
-  if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
-  for (const NodeId id : partition->replicas) {
-    const checkers::ReplicaState* replica = partition->replica(id);
-    const bool counts = partition->in(partition->isr, id) || partition->in(leader->maximal_isr, id);
-    if (counts && replica != nullptr && replica->log_end <= leader->high_watermark)
-      return replica->node;
-  }
-  return std::nullopt;
-}
-
 // Brokers may have different defaults, and the leader's applies.
 std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
                         const checkers::PartitionState& partition) {
@@ -448,7 +434,7 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
   }
   constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
                                    Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
-                                   Why::kReconnectBackoff, Why::kConnecting};
+                                   Why::kReconnectBackoff, Why::kConnecting,   Why::kNotResumed};
   if (std::ranges::count(kConsequences, cause.why) == 0) return cause;
   if (denied) return instead(Why::kDenied, {}, denial->second.error);
   if (cause.why == Why::kLinger) return cause;
@@ -478,12 +464,13 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
           refusal->second.api == protocol::ApiKey::kFindCoordinator) {
         return {Why::kRefused, {}, {}, refusal->second.error};
       }
-      return {blocker.kind == BlockerKind::kProducerId ? Why::kNoProducerId : Why::kNoMetadata};
+      if (blocker.kind != BlockerKind::kProducerId) return {Why::kNoMetadata};
+      return {without_controller({}) ? Why::kNoIdBlock : Why::kNoProducerId};
     case BlockerKind::kReconnectBackoff:
+      if (config == nullptr) return {Why::kNotResumed, broker};
       return {Why::kReconnectBackoff, broker,
-              config == nullptr ? Advice{}
-                                : shorter("reconnect.backoff.max.ms", Advice::Scope::kClient,
-                                          config->reconnect_backoff_max_ms, 50)};
+              shorter("reconnect.backoff.max.ms", Advice::Scope::kClient,
+                      config->reconnect_backoff_max_ms, 50)};
     case BlockerKind::kConnection:
       return {Why::kConnecting, broker, broker ? timeout_of(request, *broker) : Advice{}};
     case BlockerKind::kPoll:

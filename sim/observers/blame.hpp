@@ -143,6 +143,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> silent(NodeIndex client, NodeIndex broker) const;
   [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
+  [[nodiscard]] std::optional<NodeIndex> awaited_follower(const PartitionState* partition) const;
   [[nodiscard]] Cause awaited(NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
                                 NodeIndex follower) const;

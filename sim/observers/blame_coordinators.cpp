@@ -23,6 +23,11 @@ bool is_vague(const Cause& cause) {
   return cause.why == Why::kUnknown || cause.why == Why::kRefused;
 }
 
+bool is_unanswered(const Cause& cause) {
+  return cause.why == Why::kDeadConnection || cause.why == Why::kDropped ||
+         cause.why == Why::kPartitioned;
+}
+
 // Whether records are kept from the consumer by more than an ordinary fetch or its own speed.
 bool withholds(const Cause& cause, NodeIndex consumer) {
   if (cause.why == Why::kFetchWait) return !cause.advice.setting.empty();
@@ -299,7 +304,8 @@ Cause Blame::of_transaction(NodeIndex producer) const {
           {"transaction.timeout.ms", Advice::Scope::kClient, timeout, longer}};
 }
 
-// The oldest open transaction of the partition ends with its timeout only if its producer is gone.
+// The oldest open transaction of the partition ends with its timeout if its producer is gone or cut
+// off.
 Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const checkers::PartitionLedger& ledger = scene_.state.transactions().of(partition);
   const auto oldest =
@@ -311,18 +317,25 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const Clues::Producer& producer = known->second;
   Cause cause{why, producer.node};
   const bool same = scene_.world.incarnation(producer.node) == producer.incarnation;
-  if (!runs(producer.node) || !same) {
-    cause.advice = shorter("transaction.timeout.ms", Advice::Scope::kClient,
-                           producer.transaction_timeout_ms, 2000);
-    const std::int64_t interval =
-        brokers().transaction_abort_timed_out_transaction_cleanup_interval_ms;
-    if (interval >= 3 * producer.transaction_timeout_ms) {
-      cause.advice = shorter("transaction.abort.timed.out.transaction.cleanup.interval.ms",
-                             Advice::Scope::kBroker, interval, 1000);
-    }
-  } else if (const Cause root = of_producer(producer.node, nullptr); !is_vague(root) && root.via) {
-    return in_step(root, Cause::Step::kTransaction);
-  }
+  const bool gone = !runs(producer.node) || !same;
+  const Cause root = gone ? Cause{} : of_producer(producer.node, nullptr);
+  if (!is_vague(root) && root.via) return in_step(root, Cause::Step::kTransaction);
+  const std::int64_t interval =
+      brokers().transaction_abort_timed_out_transaction_cleanup_interval_ms;
+  const Advice timeout =
+      interval >= 3 * producer.transaction_timeout_ms
+          ? shorter("transaction.abort.timed.out.transaction.cleanup.interval.ms",
+                    Advice::Scope::kBroker, interval, 1000)
+          : shorter("transaction.timeout.ms", Advice::Scope::kClient,
+                    producer.transaction_timeout_ms, 2000);
+  // A producer that runs may still end the transaction itself. Advice counts if it held for half of
+  // a wait, so this names the timeout only for a wait that reaches it.
+  const workload::Application* application = scene_.world.application(producer.node);
+  const auto* made = application == nullptr ? nullptr : application->transaction_history();
+  const bool overdue = is_unanswered(root) && made != nullptr && made->open() &&
+                       scene_.world.clock(producer.node).monotonic - made->open()->began >
+                           milliseconds(producer.transaction_timeout_ms / 2);
+  if (gone || overdue) cause.advice = timeout;
   // No timeout ends a transaction that its coordinator does not know.
   const auto& configs = scene_.driver.plan().model.cluster.config;
   const auto verifies = configs.find("transaction.partition.verification.enable");
@@ -528,10 +541,11 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
   // It has too little data, or the fetch is for other partitions and the next one waits behind it.
   const bool tuned =
       config != nullptr && (config->fetch_min_bytes > 1 || config->fetch_max_wait_ms >= 1000);
-  return {Why::kFetchWait, leader_of(partition),
-          !tuned ? Advice{}
-                 : shorter("fetch.max.wait.ms", Advice::Scope::kClient, config->fetch_max_wait_ms,
-                           100)};
+  if (!tuned) return {Why::kFetchWait, leader_of(partition)};
+  Advice advice =
+      shorter("fetch.max.wait.ms", Advice::Scope::kClient, config->fetch_max_wait_ms, 100);
+  advice.other = std::min(advice.other, ConsumerConfig().fetch_max_wait_ms);
+  return {Why::kFetchWait, leader_of(partition), advice};
 }
 
 }  // namespace logarium::run

@@ -23,7 +23,34 @@ const replica::Partition* led_at(const Scene& scene, NodeIndex node, PartitionRe
   return partition != nullptr && partition->leader() != nullptr ? partition : nullptr;
 }
 
+// Whether the high watermark cannot pass this follower, by what the leader has heard from it.
+bool holds_back(const Scene& scene, const checkers::PartitionState& partition,
+                const checkers::ReplicaState& leader, const checkers::ReplicaState& follower) {
+  const replica::Partition* led = led_at(scene, leader.node, partition.ref);
+  const replica::RemoteReplica* remote =
+      led == nullptr ? nullptr : led->leading().remote(follower.id);
+  return follower.id != leader.id &&
+         (remote == nullptr ? follower.log_end : remote->log_end) <= leader.high_watermark;
+}
+
 }  // namespace
+
+// A replica of the ISR for which the leader waits, however briefly. One that lacks records comes
+// before one whose next fetch is on its way.
+std::optional<NodeIndex> Blame::awaited_follower(const PartitionState* partition) const {
+  const checkers::ReplicaState* leader =
+      partition && partition->leader ? partition->replica(*partition->leader) : nullptr;
+  if (leader == nullptr || leader->high_watermark >= leader->log_end) return std::nullopt;
+  std::optional<NodeIndex> found;
+  for (const NodeId id : partition->replicas) {
+    const checkers::ReplicaState* replica = partition->replica(id);
+    const bool counts = partition->in(partition->isr, id) || partition->in(leader->maximal_isr, id);
+    if (!counts || replica == nullptr) continue;
+    if (replica->log_end <= leader->high_watermark) return replica->node;
+    if (holds_back(scene_, *partition, *leader, *replica)) found = replica->node;
+  }
+  return found;
+}
 
 Advice Blame::replica_lag() const {
   return shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
@@ -86,11 +113,15 @@ std::optional<Cause> Blame::rejoining(const PartitionState& partition, NodeIndex
     if (i == role.self() || remote.log_end > led->high_watermark()) continue;
     if (replica::contains(role.isr().maximal(), i)) return std::nullopt;
     const std::optional<NodeIndex> other = scene_.state.server_index(role.replicas()[i]);
-    if (!other || !runs(*other) || remote.last_caught_up <= in_sync) continue;
+    if (!other || remote.last_caught_up <= in_sync ||
+        !(runs(*other) || is_active(role.replicas()[i])))
+      continue;
     node = other;
     in_sync = remote.last_caught_up;
   }
   if (!node || std::ssize(led->committed_isr()) < led->effective_min_isr()) return std::nullopt;
+  // The leader waits for a stopped one until it is fenced, or has lagged for too long.
+  if (!runs(*node)) return lagging(partition, leader, *node);
   const Why why =
       throttled(partition, leader, *node) ? Why::kReplicationThrottle : Why::kCatchingUp;
   return slow(*node).value_or(Cause{why, node, replica_lag()});
@@ -175,7 +206,8 @@ std::optional<Cause> Blame::unreplicated(const PartitionState& partition) const 
       found = lagging(partition, leader->node, *node);
     } else if (!found && scene_.world.disk_busy_for(*node) > kUnusual) {
       found = slow_follower(partition, leader->node, *node);
-    } else if (stands && (!idle || idle->why == Why::kFollower)) {
+    } else if (stands && holds_back(scene_, partition, *leader, *replica) &&
+               (!idle || idle->why == Why::kFollower)) {
       idle = lagging(partition, leader->node, *node);
     }
   }

@@ -50,6 +50,17 @@ const group::Coordinator* coordinator_of(const Scene& scene, const checkers::Gro
   return server == nullptr ? nullptr : server->groups();
 }
 
+// Whether the group rebalances, and still has a member with the client's id.
+bool is_awaited(const Scene& scene, const history::Reader& reader, NodeIndex client) {
+  const checkers::GroupState* group = scene.state.groups().find(group_ref(reader.group));
+  const group::Coordinator* coordinator = coordinator_of(scene, group);
+  const auto& client_ids = scene.groups.client_ids();
+  if (coordinator == nullptr || !note::rebalances(group->state) || !client_ids.contains(client))
+    return false;
+  return std::ranges::any_of(coordinator->members_of(client_ids.at(client)),
+                             [&reader](const auto& one) { return one.group == reader.group; });
+}
+
 // A classic rebalance waits for all members. With KIP-848 a partition waits only for the one that
 // gives it up and the one that is to get it.
 bool may_delay(const Scene& scene, const history::Reader& reader, NodeIndex member,
@@ -246,15 +257,19 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
   return of_rebalance(reader, partition);
 }
 
-// All members that the group waits for run and reach their coordinator.
+// All simulated members that the group waits for run and reach their coordinator.
 Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& partition) const {
   const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
   if (auto cause = unwritable(home(group::kOffsetsTopic, reader.group)))
     return in_step(*cause, Cause::Step::kJoin);
   bool joining = false;
   for (const history::ClientId id : reader.clients) {
-    if (auto cause = refused(NodeIndex(id))) return *cause;
-    joining = joining || (real_ != nullptr && real_->joining(NodeIndex(id), reader.group));
+    const NodeIndex member(id);
+    if (auto cause = refused(member)) return *cause;
+    if (scene_.world.application(member) != nullptr) continue;
+    joining = joining || real_->joining(member, reader.group);
+    if (!real_->connected(member) && is_awaited(scene_, reader, member))
+      return cut_off(reader, member).value_or(Cause{Why::kMemberDied, member});
   }
   if (group == nullptr || (joining && group->state == note::GroupState::kEmpty))
     return {Why::kRebalance};

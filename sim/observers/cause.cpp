@@ -138,6 +138,12 @@ constexpr WhyRow kWhyRows[] = {
      kHides},
     {Why::kSendBuffer, "round trips",
      "one send buffer reaches {node} per round trip, and the producer has more", kAdds},
+    {Why::kNotResumed, "reconnect backoff",
+     "the client has lost its connection, and has not written to leader {node} since", kAdds},
+    {Why::kNoIdBlock, "no producer id",
+     "the producer waits for its producer id, and brokers get no new ids without an active "
+     "controller",
+     kHides},
 };
 
 }  // namespace

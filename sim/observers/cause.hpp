@@ -83,6 +83,8 @@ enum class Why : std::uint8_t {
   kRoundTrips,
   kBandwidth,
   kSendBuffer,
+  kNoIdBlock,
+  kNotResumed,
   kFetchSize,
   kSkippedAssignment,
   kRequestSize,

@@ -40,7 +40,8 @@ bool keeps_from_sending(const Cause& cause) {
   constexpr Why kWhys[] = {
       Why::kLeaderDown,      Why::kNoLeader,     Why::kNoMajority,         Why::kNoController,
       Why::kPartitioned,     Why::kSilentBroker, Why::kExpiredCertificate, Why::kSlowHandshake,
-      Why::kUnauthenticated, Why::kNoEnsemble,   Why::kControllerFailover, Why::kStaleConnect};
+      Why::kUnauthenticated, Why::kNoEnsemble,   Why::kControllerFailover, Why::kStaleConnect,
+      Why::kNotResumed};
   return std::count(std::begin(kWhys), std::end(kWhys), cause.why) > 0;
 }
 

@@ -351,6 +351,7 @@ void add_sites(const SitesOutcome& across, Json& json) {
                                {"mirrored", one.mirrored},
                                {"mirrored_twice", one.twice},
                                {"never_mirrored", one.never},
+                               {"aborted_and_mirrored", one.aborted},
                                {"checkpoints", one.checkpoints},
                                {"median_delay_s", seconds_of(one.median_delay.ns)},
                                {"longest_delay_s", seconds_of(one.longest_delay.ns)},

@@ -28,6 +28,17 @@ struct KnownNames {
   }
 };
 
+// The entry whose numbered clients include one with the name of another entry; null without one.
+const Client* numbered_namesake(const Model& model, const std::string& name) {
+  if (std::ranges::count(model.clients, name, client_name) == 0) return nullptr;
+  for (const Client& client : model.clients) {
+    for (std::int64_t i = 1; i <= client.count.greatest(); ++i) {
+      if (fmt::format("{}-{}", client_name(client), i) == name) return &client;
+    }
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 void check_expected_names(const Model& model, Findings& findings) {
@@ -53,6 +64,13 @@ void check_expected_names(const Model& model, Findings& findings) {
       topics.check(count.topic, path, findings);
       groups.check(count.group, path, findings);
       clients.check(count.client, path, findings);
+      if (const Client* other = numbered_namesake(model, count.client)) {
+        findings.add_at(
+            path,
+            fmt::format(
+                R"("{}" is the name of a client, and of one of the clients "{}"; rename one of them)",
+                count.client, client_name(*other)));
+      }
     }
   }
   for (std::size_t i = 0; i < expect.outputs.size(); ++i) {

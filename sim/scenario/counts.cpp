@@ -165,6 +165,8 @@ constexpr Count kCountsOfSites[] = {
     {"mirrored", "mirrored record", "mirrored records", Count::kOfSites},
     {"mirrored twice", "record mirrored twice", "records mirrored twice", Count::kOfSites},
     {"never mirrored", "record never mirrored", "records never mirrored", Count::kOfSites | kFalls},
+    {"aborted and mirrored", "aborted record mirrored", "aborted records mirrored",
+     Count::kOfSites},
     {"greatest mirror lag", "", "", Count::kOfSites},
     {"longest mirror delay", "", "", Count::kOfSites, kMs},
     {"rpo records", "record missing at the other site", "records missing at the other site",

@@ -6,8 +6,35 @@
 #include <utility>
 
 #include "engine/base/printable.hpp"
+#include "sim/sites/agenda.hpp"
 
 namespace logarium::sites {
+
+std::vector<std::optional<std::size_t>> superseding(const std::vector<KeyedRecord>& records,
+                                                    Offset compacted_below) {
+  std::vector<std::optional<std::size_t>> out(records.size());
+  std::map<std::uint64_t, std::size_t> next;
+  for (std::size_t i = records.size(); i-- > 0 && compacted_below > Offset(0);) {
+    const auto& [offset, key] = records[i];
+    if (!key) continue;
+    const auto [later, first] = next.try_emplace(*key, i);
+    if (!first && offset < compacted_below) out[i] = later->second;
+    later->second = i;
+  }
+  return out;
+}
+
+std::vector<Duration> arrivals_of(const MirroredPartition& partition) {
+  std::vector<Duration> out(partition.originals.size(), kForever);
+  for (const MirroredPartition::Copy& copy : partition.copies) {
+    if (copy.original) out[*copy.original] = std::min(out[*copy.original], copy.at);
+  }
+  for (std::size_t i = out.size(); i-- > 0;) {
+    const std::optional<std::size_t>& later = partition.originals[i].superseded_by;
+    if (out[i] == kForever && later) out[i] = out[*later];
+  }
+  return out;
+}
 
 void Copies::add(const Partition& partition, std::optional<Duration> caught_up) {
   if (partition.unreadable) unreadable.insert(partition.name);
@@ -30,12 +57,13 @@ void Copies::add(const Partition& partition, std::optional<Duration> caught_up) 
     count(partition, copy, std::exchange(last_copy[*copy.original], copy.offset) >= Offset(0));
   }
   if (caught_up) check_gap(partition, next, last_copy.size(), *caught_up);
-  never += std::ranges::count(last_copy, Offset(-1));
+  never += std::ranges::count(arrivals_of(partition), kForever);
   check_translations(partition, last_copy);
 }
 
 void Copies::count(const Partition& partition, const Partition::Copy& copy, bool again) {
   ++(again ? twice : mirrored);
+  if (!again && partition.originals[copy.original.value()].aborted) ++aborted;
   if (!exactly_once_) return;
   ++tallies[kMirroredOnce.id].checked;
   if (!again) return;

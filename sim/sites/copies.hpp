@@ -27,6 +27,8 @@ struct MirroredPartition {
   struct Original {
     Offset offset;
     bool removed = false;  // by retention, compaction or DeleteRecords
+    bool aborted = false;
+    std::optional<std::size_t> superseded_by = {};  // see superseding()
   };
   struct Copy {
     Offset offset;
@@ -47,6 +49,18 @@ struct MirroredPartition {
   std::vector<Translation> translations;
 };
 
+// A record of a log, for superseding().
+struct KeyedRecord {
+  Offset offset;
+  std::optional<std::uint64_t> key;  // a hash; empty without a key, and unless it is committed
+};
+// For each record that compaction may have removed, the next one with its key. Whoever has that one
+// does not lack this one.
+[[nodiscard]] std::vector<std::optional<std::size_t>> superseding(
+    const std::vector<KeyedRecord>& records, Offset compacted_below);
+// When the target first had each original, or one that supersedes it. kForever: never.
+[[nodiscard]] std::vector<Duration> arrivals_of(const MirroredPartition& partition);
+
 class Copies {
  public:
   // `from_latest`: without a stored offset the mirror begins at the end, at every start.
@@ -57,6 +71,7 @@ class Copies {
   void add(const MirroredPartition& partition, std::optional<Duration> caught_up);
 
   std::int64_t mirrored = 0, twice = 0, never = 0, checkpoints = 0;
+  std::int64_t aborted = 0;                     // of those that were mirrored
   std::vector<checkers::Violation> violations;  // at most one of a property in a partition
   std::map<std::string_view, checkers::Tally> tallies;
   std::set<std::string> excused;     // partitions in which a site lost committed records

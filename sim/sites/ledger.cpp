@@ -66,6 +66,7 @@ void Ledger::add(Followed& log, const protocol::Batch& batch, Duration now) {
     Record record{view.offset, workload::uid_of(view).value_or(0),
                   key + (view.value ? view.value->size() : 0),
                   batch.is_transactional() ? kForever : now};
+    if (view.key) record.key = key;
     for (const protocol::HeaderView& header : view.headers) {
       const Uid number = header.value ? workload::read_value(*header.value).value_or(0) : 0;
       if (header.key == kSourceUid) sources_[record.uid] = record.source_uid = number;

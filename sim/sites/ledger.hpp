@@ -29,6 +29,7 @@ class Ledger {
     Duration visible;         // when it was committed; in a transaction, when that ended
     Uid source_uid = 0;       // 0: it is no copy
     Offset source_offset{-1};
+    std::optional<std::uint64_t> key = {};  // a hash
   };
   struct Log {
     std::vector<Record> records;

@@ -51,11 +51,17 @@ MirroredPartition LedgerCopies::pair(const Worker& worker, const Worker::Topic& 
   out.unreadable = from.unreadable || to.unreadable;
   const bool sees_aborted = reader_config(worker).isolation_level != "read_committed";
   std::vector<Ledger::Record> wanted;
+  std::vector<KeyedRecord> keys;
   for (const Ledger::Record& record : from.records) {
-    if (!sees_aborted && !worker.source.is_committed(source, record.offset)) continue;
+    const bool committed = worker.source.is_committed(source, record.offset);
+    if (!sees_aborted && !committed) continue;
     wanted.push_back(record);
-    out.originals.push_back({record.offset, source.gone(record.offset).has_value()});
+    keys.push_back({record.offset, committed ? record.key : std::nullopt});
+    out.originals.push_back({record.offset, source.gone(record.offset).has_value(),
+                             !committed && record.visible != kForever});
   }
+  const auto later = superseding(keys, source.compacted_below);
+  for (std::size_t i = 0; i < later.size(); ++i) out.originals[i].superseded_by = later[i];
   if (target == nullptr) return out;
   const std::uint16_t writer = application_of(topic);
   for (const Ledger::Record& copy : to.records) {
@@ -63,6 +69,10 @@ MirroredPartition LedgerCopies::pair(const Worker& worker, const Worker::Topic& 
     if (!worker.target.is_committed(*target, copy.offset)) continue;
     const bool first = arrivals_.try_emplace(copy.source_uid, copy.visible).second;
     out.copies.push_back({copy.offset, copy.visible, original_of(copy, wanted), !first});
+  }
+  const std::vector<Duration> arrivals = arrivals_of(out);
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    if (arrivals[i] != kForever) arrivals_.try_emplace(wanted[i].uid, arrivals[i]);
   }
   return out;
 }

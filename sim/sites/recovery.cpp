@@ -22,7 +22,11 @@ class Recovery {
       for (const Worker::Topic& topic : mirror.worker().topics)
         sources_[{&mirror.worker().target, application_of(topic)}] = &mirror.worker().source;
     }
-    for (const Site& site : run.sites()) end_ = std::max(end_, site.now());
+    for (const Site& site : run.sites()) {
+      end_ = std::max(end_, site.now());
+      for (const checkers::PartitionState& partition : site.run().suite().state().partitions())
+        add_superseded(site, partition);
+    }
   }
 
   [[nodiscard]] SitesOutcome::Mirror mirror(std::size_t index) const {
@@ -104,6 +108,10 @@ class Recovery {
       }
     }
     add_sources(subscribed);
+    const SitesOutcome::Group got{
+        name, std::ssize(reads),
+        std::ranges::count_if(reads, [](const auto& one) { return one.second > 1; })};
+    add_what_is_superseded(reads);
     std::set<Origin> unread;
     for (const auto& [site, topics] : subscribed) {
       for (const Ledger::Ack* ack : acked(*site, topics)) {
@@ -114,12 +122,38 @@ class Recovery {
         if (wanted && !reads.contains(origin)) unread.insert(origin);
       }
     }
-    return {name, std::ssize(reads),
-            std::ranges::count_if(reads, [](const auto& one) { return one.second > 1; }),
-            std::ssize(unread)};
+    return {name, got.read, got.twice, std::ssize(unread)};
   }
 
  private:
+  void add_superseded(const Site& site, const checkers::PartitionState& partition) {
+    if (partition.compacted_below <= Offset(0)) return;
+    const std::vector<Ledger::Record>& records = site.ledger().log(partition.ref).records;
+    std::vector<KeyedRecord> keys;
+    for (const Ledger::Record& one : records)
+      keys.push_back(
+          {one.offset, site.is_committed(partition, one.offset) ? one.key : std::nullopt});
+    const auto later = superseding(keys, partition.compacted_below);
+    for (std::size_t i = 0; i < records.size(); ++i) {
+      if (const std::optional<std::size_t> next = later[i])
+        supersedes_.emplace(origin_of(site, records[*next].uid), origin_of(site, records[i].uid));
+    }
+  }
+
+  // A record that compaction may have removed gets the value of the one that supersedes it.
+  template <class Value>
+  void add_what_is_superseded(std::map<Origin, Value>& present) const {
+    std::vector<std::pair<Origin, Value>> open(present.begin(), present.end());
+    while (!open.empty() && !supersedes_.empty()) {
+      const std::pair<Origin, Value> newer = open.back();
+      open.pop_back();
+      for (auto [one, end] = supersedes_.equal_range(newer.first); one != end; ++one) {
+        if (present.emplace(one->second, newer.second).second)
+          open.emplace_back(one->second, newer.second);
+      }
+    }
+  }
+
   [[nodiscard]] static TopicNames topics_of(const Worker& worker) {
     TopicNames out;
     for (const Worker::Topic& topic : worker.topics) out.insert(topic.from);
@@ -182,6 +216,7 @@ class Recovery {
         first = std::min(first, record.visible);
       }
     }
+    add_what_is_superseded(found->second);
     return found->second;
   }
 
@@ -240,6 +275,7 @@ class Recovery {
   const std::vector<LedgerCopies>& copies_;
   std::map<std::pair<const Site*, std::uint16_t>, const Site*> sources_;  // by a writer's uids
   mutable std::map<const Site*, std::map<Origin, Duration>> arrivals_;    // a cache
+  std::multimap<Origin, Origin> supersedes_;                              // the newer record first
   Duration end_;
 };
 

@@ -12,6 +12,7 @@ run::SitesOutcome::Mirror figures_of(const Copies& copies, const std::vector<Tra
   out.mirrored = copies.mirrored;
   out.twice = copies.twice;
   out.never = copies.never;
+  out.aborted = copies.aborted;
   out.checkpoints = copies.checkpoints;
   std::vector<std::pair<Duration, int>> changes;
   std::vector<Duration> delays;

@@ -24,6 +24,7 @@ std::map<std::string, std::int64_t> counts_of(const run::SitesOutcome& across) {
   for (const run::SitesOutcome::Mirror& mirror : across.mirrors) {
     out["mirrored"] += mirror.mirrored;
     out["mirrored twice"] += mirror.twice;
+    out["aborted and mirrored"] += mirror.aborted;
     out["never mirrored"] += mirror.never;
     greatest("greatest mirror lag", std::ranges::max(mirror.lag));
     greatest("longest mirror delay", mirror.longest_delay.whole_ms());
@@ -188,6 +189,12 @@ void add_mirror(const std::string& name, const Copies& copies, Outcome& out) {
     out.remarks.push_back(
         fmt::format("{}: M1 to M3 do not apply to {}, because a site lost committed records there",
                     name, fmt::join(copies.excused, ", ")));
+  }
+  if (copies.aborted > 0) {
+    out.remarks.push_back(fmt::format(
+        "{} copied {} {} of aborted transactions, which read_committed consumers of the target "
+        "receive; set isolation.level=read_committed for the mirror's consumer",
+        name, copies.aborted, copies.aborted == 1 ? "record" : "records"));
   }
   if (!copies.unreadable.empty()) {
     out.reasons.push_back(

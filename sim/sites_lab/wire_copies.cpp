@@ -30,6 +30,8 @@ struct Record {
   std::uint64_t content = 0, stamped = 0;  // hashes without and with the timestamp
   Duration visible;                        // in a transaction: when that ended
   bool committed = true;                   // false: its transaction is open or has aborted
+  bool aborted = false;
+  std::optional<std::uint64_t> key = {};  // a hash
 };
 
 struct Log {
@@ -59,8 +61,10 @@ Log read_log(WatchedLab site, const PartitionState& partition,
     if (!batch) continue;
     const Duration at = site.watch.committed_at(partition.ref, entry.base);
     if (batch->is_control()) {
-      for (const std::size_t index : std::exchange(in_transaction[batch->producer_id], {}))
+      for (const std::size_t index : std::exchange(in_transaction[batch->producer_id], {})) {
         log.records[index].visible = at;
+        log.records[index].aborted = !log.records[index].committed;
+      }
       continue;
     }
     const bool committed = !batch->is_transactional() ||
@@ -73,6 +77,7 @@ Log read_log(WatchedLab site, const PartitionState& partition,
       const std::uint64_t content = lab::hash_of_content(0, view);
       const std::uint64_t stamped = fold(content, static_cast<std::uint64_t>(view.timestamp));
       log.records.push_back({view.offset, content, stamped, at, committed});
+      if (view.key) log.records.back().key = std::hash<std::string_view>()(text_of(*view.key));
       if (also && committed) also(view, at);
     }
   }
@@ -152,9 +157,8 @@ bool has_config(const scenario::ConfigMap& config, const std::string& name,
 void add_transits(const std::vector<const lab::Attempt*>& attempts, const SiteWatch& watch,
                   const Log& log, const MirroredPartition& pair, std::vector<sites::Transit>& out) {
   std::map<Offset, Duration> arrivals;
-  for (const MirroredPartition::Copy& copy : pair.copies) {
-    if (copy.original) arrivals.try_emplace(pair.originals[*copy.original].offset, copy.at);
-  }
+  const std::vector<Duration> times = sites::arrivals_of(pair);
+  for (std::size_t i = 0; i < times.size(); ++i) arrivals[pair.originals[i].offset] = times[i];
   std::set<std::pair<Offset, std::uint64_t>> seen;
   for (const lab::Attempt* attempt : attempts) {
     protocol::RecordReader reader(attempt->batch);
@@ -180,11 +184,16 @@ MirroredPartition pair_logs(const scenario::Mirror& mirror, const PartitionState
   const bool sees_aborted =
       !has_config(mirror.consumer_config, "isolation.level", "read_committed");
   std::vector<Record> wanted;
+  std::vector<sites::KeyedRecord> keys;
   for (const Record& record : from.records) {
     if (!sees_aborted && !record.committed) continue;
     wanted.push_back(record);
-    out.originals.push_back({record.offset, source.gone(record.offset).has_value()});
+    keys.push_back({record.offset, record.committed ? record.key : std::nullopt});
+    out.originals.push_back(
+        {record.offset, source.gone(record.offset).has_value(), record.aborted});
   }
+  const auto later = sites::superseding(keys, source.compacted_below);
+  for (std::size_t i = 0; i < later.size(); ++i) out.originals[i].superseded_by = later[i];
   match(wanted, to, mirror.config.keeps_names(), out);
   return out;
 }

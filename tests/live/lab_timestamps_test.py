@@ -151,5 +151,19 @@ def test_outage_of_records_from_before_the_lab_is_in_doubt(fault):
             same(found, ['pass' if fault == 'nothing' else 'inconclusive', 'pass'])
 
 
+def test_a_producer_that_reconnects_late_after_a_quick_failover_has_waited():
+    with Lab() as lab:
+        hand = lab.client()
+        hand.produce([(b'k', b'first')])
+        lab.fault([{'label': 'kill', 'crash': 'leader(orders-0)'}, {'expire': 'kill.target'}])
+        batch = hand.batch([(b'k', b'second')])
+        time.sleep(2.5)
+        hand.produce(batch)
+        verdict = lab.judge()
+        check(verdict['counts']['seconds without writes'] >= 2, verdict['report'])
+        says(verdict['report'], 'has lost its connection')
+        check('nothing hindered' not in verdict['report'], verdict['report'])
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

@@ -132,6 +132,20 @@ class Wrapped(unittest.TestCase):
         for width in range(40, 100):
             self.assertEqual(imported(by_terminal(text, width)), expected, width)
 
+    def test_topics_in_a_terminal_that_drops_blanks_at_the_end_of_a_line(self):
+        name = 'my.very_long-topic.name.with.many.parts.v1'
+        text = (
+            f'Topic: {name}\tTopicId: Qe4b7ZsLTt2nW8dKp1xVf0\tPartitionCount: 1\t'
+            'ReplicationFactor: 3\tConfigs: min.insync.replicas=2\n'
+            f'\tTopic: {name}\tPartition: 0\tLeader: 1\tReplicas: 1,4,3\tIsr: 1,4,3\t'
+            'Elr: \tLastKnownElr: \n'
+        )
+        for whole in text, TOPICS:
+            expected = imported(whole)
+            for width in range(40, 150):
+                with self.subTest(whole[:12], width=width):
+                    self.assertEqual(imported(trimmed(by_terminal(whole, width))), expected)
+
     def test_a_quoted_mail(self):
         expected = imported(TOPICS + GROUPS)
         for width in 60, 72, 80:

@@ -78,12 +78,11 @@ class Overlaps(Case):
             self.assertEqual(idle(result), [])
 
     def test_join_brings_back_a_member_that_has_left_for_a_while(self):
-        def joined(fault):
+        def adds_one(fault):
             result = run(clients=[producer(), member(name='m', count=2)], faults=[
                 during(8, 25, **{fault: 'client(m-1)'}), {'at': '15s', 'join': 'g'}])
-            return re.search(r'join g: (m-\d)', json.dumps(result['timeline']))[1]
-        self.assertEqual(joined('leave'), 'm-1')
-        self.assertEqual(joined('crash'), 'm-3')
+            return 'm-3' in json.dumps(result['groups'])
+        self.assertEqual((adds_one('leave'), adds_one('crash')), (False, True))
 
     def test_the_timeline_says_when_a_process_outlasts_its_fault(self):
         result = run(clients=[producer()], faults=[

@@ -297,5 +297,46 @@ class BeyondOneMirror(Case):
         self.assertAlmostEqual(counts["rpo"], 14000, delta=100)
 
 
+class Compaction(Case):
+    def east(self, keys, *clients):
+        config = {"cleanup.policy": "compact", "segment.ms": 1000,
+                  "min.cleanable.dirty.ratio": 0.01}
+        cleaning = {**SMALL["config"], "log.cleaner.backoff.ms": 1000}
+        shop = {"producer": {**SHOP["producer"], "keys": {"uniform": [0, keys]}}}
+        return {"cluster": {**SMALL, "config": cleaning}, "clients": [shop, *clients],
+                "topics": [{"name": "orders", "config": config}]}
+
+    def test_a_superseded_record_is_not_missing(self):
+        pause = {"at": "2s", "for": "10s", "crash": "mirror(east-to-west)"}
+        out = self.result(two_sites([pause, OUTAGE, FAILOVER], east=self.east(9, BILLING)))
+        counts = out["counts"]
+        self.assertLess(counts["mirrored"], out["sites"]["east"]["counts"]["acked"] - 200)
+        self.assertEqual((counts["never mirrored"], counts["never read"]), (0, 0))
+        self.assertLess(counts["rpo"], 100)
+
+    def test_it_is_missing_until_its_successor_arrives(self):
+        cut = {"at": "12s", "cut": {"from": "east", "to": "west"}}
+        counts = self.counts([cut, OUTAGE, FAILOVER], east=self.east(9))
+        self.assertAlmostEqual(counts["rpo records"], 400, delta=4)
+
+    def test_a_group_has_read_what_the_last_record_of_a_key_supersedes(self):
+        late = {"consumer": {**BILLING["consumer"], "start": "15s"}}
+        out = self.result(two_sites([OUTAGE, FAILOVER], east=self.east(9, late)))
+        self.assertLess(out["groups"][0]["read"], 1900)
+        self.assertEqual(out["counts"]["never read"], 0)
+
+
+class Transactions(Case):
+    def test_a_mirror_copies_aborted_records_by_default(self):
+        east = {"clients": [{"transfers": {"topic": "orders", "rate": "5/s", "aborts": "100%"}}]}
+        limit = {"at most": {"aborted and mirrored": 0}}
+        out = self.result(two_sites(east=east, expect=limit), code=1)
+        self.assertEqual(out["counts"]["aborted and mirrored"],
+                         2 * out["sites"]["east"]["counts"]["aborted transactions"])
+        self.assertIn("isolation.level=read_committed", str(out["remarks"]))
+        careful = {"consumer config": {"isolation.level": "read_committed"}}
+        self.result(two_sites(east=east, mirror=careful, expect=limit))
+
+
 if __name__ == "__main__":
     unittest.main()

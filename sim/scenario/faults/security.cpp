@@ -111,14 +111,11 @@ bool AclChange::apply(Injection& in) const {
   const std::vector<security::Acl> at_start = acls_of(in.schedule.model()), acls = acls_of(acl);
   const auto exists_without_faults = [&](const security::Acl& one) {
     if (const auto other = newest_change(in, one)) return other->hit->acls_before.contains(one);
-    const bool at_first = std::ranges::count(at_start, one) > 0;
-    if (!in.open_draws) return at_first;
-    // The real clients of a lab create and delete ACLs, too. While the cluster cannot tell, an ACL
-    // that is to be removed is taken to exist.
+    // The real clients of a lab create and delete ACLs, too.
     const std::optional<NodeIndex> controller = in.situation.watch.controller();
-    const bool settled = controller && !in.backend.is_waiting(kPermissions);
-    return (settled ? in.backend.has_acl(*controller, one) : std::nullopt)
-        .value_or(at_first || !adds());
+    const bool ask = in.open_draws && controller && !in.backend.is_waiting(kPermissions);
+    return (ask ? in.backend.has_acl(*controller, one) : std::nullopt)
+        .value_or(std::ranges::count(at_start, one) > 0);
   };
   for (const security::Acl& one : acls) {
     if (exists_without_faults(one)) in.hit.acls_before.insert(one);
