@@ -96,7 +96,10 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   for (auto& [ref, writing] : peer.writing) {
     if (by_client || leader_of(ref) != own.broker) continue;
     writing.interrupted = true;
-    timestamps_.interrupted(client.node, ref);
+    // Any other may go on to hold its next record back as it would have anyway.
+    if (writing.is_steady() && now - writing.last <= history::kStall &&
+        !held_back_.contains(writing.writer))
+      timestamps_.interrupted(client.node, ref);
   }
   reads_.closed(line, client,
                 [&](PartitionRef ref) { return finished && !cannot_connect(client.node, ref); });
@@ -111,6 +114,10 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
 }
 
 // ---- writes -------------------------------------------------------------------------------------
+
+bool WireFeed::Writing::is_steady() const {
+  return records >= 3 && last_ms - first_ms >= kStreamMs;
+}
 
 Duration WireFeed::Writing::in_doubt(Instant until) const {
   if (!unreachable_since || has_work) return {};
@@ -246,7 +253,7 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
     Duration& doubt = doubts_[{writing.writer, ref}];
     doubt = doubt + writing.in_doubt(kNever);
     const std::int64_t span_ms = writing.last_ms - writing.first_ms;
-    const bool streams = writing.records >= 3 && span_ms >= kStreamMs;
+    const bool streams = writing.is_steady();
     const std::int64_t silent_ms = (now - writing.last).whole_ms();
     writing.has_work = now - writing.last <= history::kStall
                            ? streams || writing.unacked

@@ -76,6 +76,7 @@ class WireFeed final : public run::RealClients {
     bool interrupted = false;  // a fault has ended its connection to the leader since
     bool has_work = false;     // it was writing steadily when the leader became unreachable
 
+    [[nodiscard]] bool is_steady() const;
     // The time without a connection before `until`, unless it is known to be a wait.
     [[nodiscard]] Duration in_doubt(Instant until) const;
   };

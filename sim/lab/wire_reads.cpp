@@ -278,20 +278,24 @@ void WireReads::resume_membership(const Client& client, PartitionRef ref, Offset
   const bool truncated = history().partitions().at(ref).truncated;
   if (to > std::max(before.asked, before.next) || (to < before.asked && !truncated)) return;
   for (const auto& [group, own] : memberships_[client.node]) {
-    if (own.disconnected && std::ranges::count(before.readers, groups_.at(group)) > 0)
+    const history::ReaderId reader = groups_.at(group);
+    if (own.disconnected && std::ranges::count(before.readers, reader) > 0 &&
+        !is_empty_group(reader))
       join(client, group);
   }
 }
 
-// A line that may be of several groups is not that of one without members.
-void WireReads::drop_empty_groups(Fetching& fetching) const {
-  const auto is_empty = [this](history::ReaderId reader) {
-    const checkers::GroupState* group =
-        run_.suite().state().groups().find(group_ref(run_.history().readers()[reader].group));
-    return group != nullptr && group->state == note::GroupState::kEmpty;
-  };
-  if (fetching.readers.size() > 1 && !std::ranges::all_of(fetching.readers, is_empty))
-    std::erase_if(fetching.readers, is_empty);
+bool WireReads::is_empty_group(history::ReaderId reader) const {
+  const checkers::GroupState* group =
+      run_.suite().state().groups().find(group_ref(run_.history().readers()[reader].group));
+  return group != nullptr && group->state == note::GroupState::kEmpty;
+}
+
+// A line that may be of several groups does not fetch for one that has no members now.
+std::vector<history::ReaderId> WireReads::readers_of(const Fetching& fetching) const {
+  std::vector<history::ReaderId> out = fetching.readers;
+  if (out.size() > 1) std::erase_if(out, [this](auto reader) { return is_empty_group(reader); });
+  return out.empty() ? fetching.readers : out;
 }
 
 // The fetches of a member that is leaving stay its group's.
@@ -391,10 +395,9 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
       if (fetching.readers.empty() && is_new_to(client, *ref))
         doubts_.first_fetch(client.node, *ref, to);
       bind(client, *ref, fetching);
-      drop_empty_groups(fetching);
       fetching.current = true;
       fetching.read_committed = request.isolation_level == 1;
-      for (const history::ReaderId reader : fetching.readers) {
+      for (const history::ReaderId reader : readers_of(fetching)) {
         // Another of its connections may have given the partition up.
         if (!history().readers()[reader].joins)
           history().assigned(reader, *ref, run_.world().now());
@@ -412,7 +415,7 @@ void WireReads::fetch(Ledger::Line line, const Client& client, NodeIndex broker,
       const Hint hint = std::exchange(hints_[{client.node, *ref}], {});
       // Nor is one below it, unless the client's group had come that far.
       if (to < run_.suite().state().find(*ref)->ghost_start && hint.committed != to) continue;
-      for (const history::ReaderId reader : fetching.readers) {
+      for (const history::ReaderId reader : readers_of(fetching)) {
         history().reader(reader).read_committed = request.isolation_level == 1;
         namesakes_.moved(line, {client.node, broker, reader, *ref}, to,
                          hint.resumes_at(to) ? hint.group : "");
@@ -437,7 +440,6 @@ void WireReads::deliver(Ledger::Line line, const Client& client,
       if (!ref) continue;
       Fetching& fetching = fetches_[line][*ref];
       if (fetching.readers.empty()) bind(client, *ref, fetching);
-      drop_empty_groups(fetching);
       fetching.error = hints_[{client.node, *ref}].error = partition.error_code;
       if (fetching.error != protocol::ErrorCode::kNone) namesakes_.ended(line, *ref, false);
       if (!partition.records || partition.records->empty()) continue;
@@ -462,12 +464,12 @@ void WireReads::deliver(Ledger::Line line, const Client& client, PartitionRef re
                            note::TransactionOutcome::kAborted;
   if (!batch.is_control() && !aborted && from < fetching.next)
     history::append_ranges(batch, from, fetching.next, ranges);
-  for (const history::ReaderId reader : fetching.readers) {
+  const std::vector<history::ReaderId> readers = readers_of(fetching);
+  for (const history::ReaderId reader : readers) {
     const bool one_group = history().readers()[reader].joins && !ambiguous_.contains(client.id);
     const history::History::Delivery delivery{
         reader, client.node.value(), static_cast<std::uint32_t>(line) + 1,
-        one_group ? Identity::kSureAfterChange : Identity::kUnsure,
-        reader == fetching.readers.back(),
+        one_group ? Identity::kSureAfterChange : Identity::kUnsure, reader == readers.back(),
         // Its client discards the response to a request from before a rebalance.
         one_group ? std::optional(fetching.rebalances) : std::nullopt};
     for (const history::Range& range : ranges)

@@ -114,7 +114,8 @@ class WireReads {
   [[nodiscard]] bool is_new_to(const Client& client, PartitionRef ref);
   void hear_listed(const Client& client, const protocol::ListOffsetsResponse& response);
   void resume_membership(const Client& client, PartitionRef ref, Offset to);
-  void drop_empty_groups(Fetching& fetching) const;
+  [[nodiscard]] bool is_empty_group(history::ReaderId reader) const;
+  [[nodiscard]] std::vector<history::ReaderId> readers_of(const Fetching& fetching) const;
   void bind(const Client& client, PartitionRef ref, Fetching& fetching);
   void fetch(Ledger::Line line, const Client& client, NodeIndex broker,
              const protocol::FetchRequest& request);

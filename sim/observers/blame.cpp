@@ -465,6 +465,10 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
         return {Why::kRefused, {}, {}, refusal->second.error};
       }
       if (blocker.kind != BlockerKind::kProducerId) return {Why::kNoMetadata};
+      // A broker without ids does not refuse the request, but holds it.
+      if (const auto answer = clues_.id_answers.find(request.client);
+          answer != clues_.id_answers.end() && answer->second + kDenialHolds >= scene_.world.now())
+        return {Why::kNoProducerId};
       return {without_controller({}) ? Why::kNoIdBlock : Why::kNoProducerId};
     case BlockerKind::kReconnectBackoff:
       if (config == nullptr) return {Why::kNotResumed, broker};

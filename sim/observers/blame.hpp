@@ -80,6 +80,7 @@ struct Clues {
     Recurring recurring = {};
   };
   std::map<NodeIndex, Refusal> refusals;
+  std::map<NodeIndex, Instant> id_answers;  // each client's last response to InitProducerId
   struct RefusedCommits {
     Instant last;
     std::int64_t in_a_row = 0;

@@ -198,11 +198,13 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
         protocol::is<protocol::OffsetCommitResponse>(*message))
       on_offset_commit(scene, event.node, *message);
     if (api == protocol::ApiKey::kInitProducerId &&
-        protocol::is<protocol::InitProducerIdResponse>(*message) &&
-        scene.world.application(event.node) == nullptr) {
-      on_producer_id(event.node,
-                     protocol::as<protocol::InitProducerIdResponse>(*message).error_code,
-                     event.time);
+        protocol::is<protocol::InitProducerIdResponse>(*message)) {
+      clues_.id_answers[event.node] = event.time;
+      if (scene.world.application(event.node) == nullptr) {
+        on_producer_id(event.node,
+                       protocol::as<protocol::InitProducerIdResponse>(*message).error_code,
+                       event.time);
+      }
     }
     if (const auto fault = injected_.find({event.origin.event, static_cast<std::int16_t>(api)});
         fault != injected_.end()) {

@@ -67,9 +67,8 @@ void check_expected_names(const Model& model, Findings& findings) {
       if (const Client* other = numbered_namesake(model, count.client)) {
         findings.add_at(
             path,
-            fmt::format(
-                R"("{}" is the name of a client, and of one of the clients "{}"; rename one of them)",
-                count.client, client_name(*other)));
+            fmt::format(R"("{}" names a client, and also one of the clients "{}"; rename one)",
+                        count.client, client_name(*other)));
       }
     }
   }

@@ -55,6 +55,12 @@ Hit split_off(Hit& hit, const std::vector<NodeIndex>& nodes) {
   return part;
 }
 
+bool none_started(const world::World& world, const Hit& hit) {
+  return std::ranges::all_of(hit.nodes, [&](NodeIndex node) {
+    return world.incarnation(node) == hit.incarnations.at(node);
+  });
+}
+
 // A random majority of the nodes.
 std::set<NodeIndex> majority(std::vector<NodeIndex> nodes, Random& random) {
   for (std::size_t i = nodes.size(); i > 1; --i) {
@@ -109,11 +115,7 @@ void Driver::end_running(world::World& world, std::size_t key) {
 void Driver::sum_up(const world::World& world, const Running& running) {
   FaultOutcome& outcome = outcomes_[running.fault];
   add(outcome.tally, tally_of(world, running));
-  const auto never_started = [&](NodeIndex node) {
-    return world.incarnation(node) == running.hit.incarnations.at(node);
-  };
-  if (running.began_down && std::ranges::all_of(running.hit.nodes, never_started))
-    ++outcome.dormant;
+  if (running.began_down && none_started(world, running.hit)) ++outcome.dormant;
 }
 
 void Driver::end(world::World& world, std::size_t key, Running running) {
@@ -147,6 +149,7 @@ bool Driver::end_at(world::World& world, const std::vector<NodeIndex>& nodes) {
     if (action_of(running).descriptor().hits_messages()) continue;
     Hit part = split_off(running.hit, nodes);
     if (part.nodes.empty()) continue;
+    running.began_down = running.began_down && none_started(world, part);
     Injector(*this, world, running.fault, part).undo(running.realised);
     any = true;
   }

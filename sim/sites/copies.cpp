@@ -36,6 +36,14 @@ std::vector<Duration> arrivals_of(const MirroredPartition& partition) {
   return out;
 }
 
+// A mirror that begins at the end passes over records whether they are compacted or not.
+void Copies::note_superseded(const std::vector<KeyedRecord>& keys, Offset compacted_below,
+                             Partition& partition) const {
+  if (from_latest_) return;
+  const std::vector<std::optional<std::size_t>> later = superseding(keys, compacted_below);
+  for (std::size_t i = 0; i < later.size(); ++i) partition.originals[i].superseded_by = later[i];
+}
+
 void Copies::add(const Partition& partition, std::optional<Duration> caught_up) {
   if (partition.unreadable) unreadable.insert(partition.name);
   if (partition.lost) excused.insert(partition.name);

@@ -67,6 +67,9 @@ class Copies {
   Copies(bool exactly_once, bool from_latest)
       : exactly_once_(exactly_once), from_latest_(from_latest) {}
 
+  // `keys`: of the partition's originals.
+  void note_superseded(const std::vector<KeyedRecord>& keys, Offset compacted_below,
+                       MirroredPartition& partition) const;
   // `caught_up`: when the mirror had finished, so that no record may be missing at the end.
   void add(const MirroredPartition& partition, std::optional<Duration> caught_up);
 

@@ -60,8 +60,7 @@ MirroredPartition LedgerCopies::pair(const Worker& worker, const Worker::Topic& 
     out.originals.push_back({record.offset, source.gone(record.offset).has_value(),
                              !committed && record.visible != kForever});
   }
-  const auto later = superseding(keys, source.compacted_below);
-  for (std::size_t i = 0; i < later.size(); ++i) out.originals[i].superseded_by = later[i];
+  note_superseded(keys, source.compacted_below, out);
   if (target == nullptr) return out;
   const std::uint16_t writer = application_of(topic);
   for (const Ledger::Record& copy : to.records) {

@@ -177,7 +177,7 @@ void add_transits(const std::vector<const lab::Attempt*>& attempts, const SiteWa
 }
 
 MirroredPartition pair_logs(const scenario::Mirror& mirror, const PartitionState& source,
-                            const Log& from, const Log& to) {
+                            const Log& from, const Log& to, const sites::Copies& copies) {
   MirroredPartition out;
   out.lost = from.lost || to.lost;
   out.unreadable = from.unreadable || to.unreadable;
@@ -192,8 +192,7 @@ MirroredPartition pair_logs(const scenario::Mirror& mirror, const PartitionState
     out.originals.push_back(
         {record.offset, source.gone(record.offset).has_value(), record.aborted});
   }
-  const auto later = sites::superseding(keys, source.compacted_below);
-  for (std::size_t i = 0; i < later.size(); ++i) out.originals[i].superseded_by = later[i];
+  copies.note_superseded(keys, source.compacted_below, out);
   match(wanted, to, mirror.config.keeps_names(), out);
   return out;
 }
@@ -229,8 +228,9 @@ WireCopies compare_sites(const scenario::Mirror& mirror, WatchedLab source, Watc
     if (name.second == 0) out.topics.push_back(remote.first);
     const auto copy = targets.find(remote);
     const Log from = read_log(source, *partition);
-    MirroredPartition pair = pair_logs(
-        mirror, *partition, from, copy == targets.end() ? Log() : read_log(target, *copy->second));
+    MirroredPartition pair =
+        pair_logs(mirror, *partition, from,
+                  copy == targets.end() ? Log() : read_log(target, *copy->second), out.copies);
     pair.name = fmt::format("{}-{}", name.first, name.second);
     pair.translations = std::move(translations[remote]);
     out.copies.add(pair, std::nullopt);

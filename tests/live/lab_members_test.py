@@ -12,7 +12,7 @@ from serving import eventually
 MANUAL = {'auto_offset_reset': 'earliest', 'enable_auto_commit': False}
 
 
-@with_each('goes on', 'asks for the end', 'has left')
+@with_each('goes on', 'asks for the end', 'has left', 'has expired')
 def test_a_member_closes_all_connections_and_fetches_before_its_next_heartbeat(case):
     with Lab() as lab:
         hand = lab.client('worker')
@@ -23,6 +23,8 @@ def test_a_member_closes_all_connections_and_fetches_before_its_next_heartbeat(c
         if case == 'has left':
             hand.ask_coordinator('billing', 'LeaveGroup', 1, MemberId=joined['MemberId'])
         hand.close()
+        if case == 'has expired':
+            lab.fault({'expire': 'client(worker)'})
         time.sleep(0.3)
         if case == 'asks for the end':
             hand.ask(lab.leader(), 'ListOffsets', 1, ReplicaId=-1,
@@ -54,6 +56,25 @@ def test_a_group_without_members_gets_no_records_of_another_with_its_client_id()
         has(lab.judge()['counts'], skipped=10)
         second.close()
         steady.close()
+
+
+def test_it_gets_records_again_when_its_member_is_back():
+    with Lab() as lab:
+        steady = member(lab, 'app', 'steady', **MANUAL)
+        other = member(lab, 'app', 'other', **MANUAL)
+        for first in 0, 10:
+            place(lab, range(first, first + 10))
+            for consumer in steady, other:
+                read(consumer, 10)
+                consumer.commit(asynchronous=False)
+            other.unsubscribe()
+            eventually(lambda: other.poll(0.1) or lab.group('other')['state'] == 'empty', 'a leave')
+            time.sleep(0.7)
+            other.subscribe(['orders'])
+            fetches_from(other, 1)
+        has(lab.judge()['counts'], skipped=0)
+        steady.close()
+        other.close()
 
 
 @with_each(True, False)

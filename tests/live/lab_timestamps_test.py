@@ -151,18 +151,20 @@ def test_outage_of_records_from_before_the_lab_is_in_doubt(fault):
             same(found, ['pass' if fault == 'nothing' else 'inconclusive', 'pass'])
 
 
-def test_a_producer_that_reconnects_late_after_a_quick_failover_has_waited():
+@with_each(5, 1)
+def test_a_steady_producer_that_reconnects_late_after_a_quick_failover_has_waited(records):
     with Lab() as lab:
         hand = lab.client()
-        hand.produce([(b'k', b'first')])
+        for number in range(records):
+            time.sleep(0.1)
+            hand.produce([(b'k', b'%d' % number)])
         lab.fault([{'label': 'kill', 'crash': 'leader(orders-0)'}, {'expire': 'kill.target'}])
-        batch = hand.batch([(b'k', b'second')])
+        batch = hand.batch([(b'k', b'last')])
         time.sleep(2.5)
         hand.produce(batch)
         verdict = lab.judge()
-        check(verdict['counts']['seconds without writes'] >= 2, verdict['report'])
-        says(verdict['report'], 'has lost its connection')
-        check('nothing hindered' not in verdict['report'], verdict['report'])
+        same(verdict['counts']['seconds without writes'] >= 2, records == 5)
+        says(verdict['report'], 'has lost its connection' if records == 5 else 'as with linger.ms')
 
 
 if __name__ == '__main__':

@@ -69,6 +69,14 @@ class Settings(Case):
                                   'faults': [{'at': '0s', 'for': '12s', 'crash': servers}]})
             self.assertIn('no new ids without an active controller', done.stdout)
 
+    def test_a_refusal_of_the_id_is_not_blamed_on_the_controllers(self):
+        error = {'api': 'InitProducerId', 'error': 'COORDINATOR_LOAD_IN_PROGRESS'}
+        done = call(['run'], {'clients': [producer(start='2s')], 'faults': [
+            {'at': '0s', 'for': '12s', 'crash': 'controllers'},
+            {'at': '0s', 'for': '14s', 'error code': error}]})
+        self.assertIn('waits for its producer id\n', done.stdout)
+        self.assertNotIn('no new ids', done.stdout)
+
 
 class Counts(Case):
     def compacted(self, config, **more):

@@ -77,6 +77,15 @@ class Overlaps(Case):
             self.assertEqual(leaders, ['2', str(last)])
             self.assertEqual(idle(result), [])
 
+    def test_a_move_that_waits_does_not_undo_a_later_reassignment(self):
+        result = run(cluster={'brokers': 5}, topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                     clients=[producer()], faults=[
+                         during(1, 9, crash='controllers'),
+                         *({'at': f'{to}s', 'move leader': {'partition': 't-0', 'to': f'broker({to})'}}
+                           for to in (2, 3)),
+                         {'at': '6s', 'reassign': {'partition': 't-0', 'replicas': [3, 4, 5]}}])
+        self.assertIn('the reassignment of t-0 is complete', json.dumps(result['timeline']))
+
     def test_join_brings_back_a_member_that_has_left_for_a_while(self):
         def adds_one(fault):
             result = run(clients=[producer(), member(name='m', count=2)], faults=[
@@ -217,6 +226,19 @@ class WithoutEffect(Case):
             result = run(clients=[producer()], faults=[
                 during(1, 5, crash='broker(1)'), during(2, end, **{'slow node': 'broker(1)'})])
             self.assertEqual(idle(result), expected)
+
+    def test_a_slow_node_that_has_run_until_its_own_heal(self):
+        result = run(clients=[producer()], faults=[
+            during(1, 3, crash='broker(1)'), during(1, 15, crash='broker(2)'),
+            during(2, 10, **{'slow node': ['broker(1)', 'broker(2)']}),
+            {'at': '8s', 'heal': 'broker(1)'}])
+        self.assertEqual(idle(result), [])
+
+    def test_a_move_to_the_leader_behind_an_election_that_is_not_needed(self):
+        result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], faults=[
+            {'at': '1s', 'move leader': 't-0'},
+            {'at': '1s', 'move leader': {'partition': 't-0', 'to': 'broker(1)'}}])
+        self.assertEqual(idle(result), ['the cluster was in that state already'] * 2)
 
     def test_a_certificate_that_nobody_checks(self):
         def expired(*more):

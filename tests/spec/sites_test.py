@@ -314,6 +314,12 @@ class Compaction(Case):
         self.assertEqual((counts["never mirrored"], counts["never read"]), (0, 0))
         self.assertLess(counts["rpo"], 100)
 
+    def test_compaction_does_not_hide_what_a_mirror_has_passed_over(self):
+        late = {"at": "0s", "for": "10s", "crash": "mirror(east-to-west)"}
+        counts = self.counts([late], east=self.east(9),
+                             mirror={"consumer config": {"auto.offset.reset": "latest"}})
+        self.assertAlmostEqual(counts["never mirrored"], 500, delta=40)
+
     def test_it_is_missing_until_its_successor_arrives(self):
         cut = {"at": "12s", "cut": {"from": "east", "to": "west"}}
         counts = self.counts([cut, OUTAGE, FAILOVER], east=self.east(9))

@@ -47,6 +47,11 @@ inline void partition_key(Visitor& v, std::string& partition) {
 // REQUIRES: the text is "orders-0" or the like.
 [[nodiscard]] TopicPartition partition_of(const std::string& text);
 
+// The elections and reassignments of one partition are requested in the order of their faults.
+[[nodiscard]] inline std::string queue_of(const TopicPartition& named) {
+  return "partition " + named.topic + '-' + std::to_string(named.partition.value());
+}
+
 inline void election_key(Visitor& v, workload::Election& election, Need need) {
   static constexpr std::array<std::string_view, 2> kWords = {"preferred", "unclean"};
   v.word({"election", "preferred: the first replica; unclean: any live replica.", need},
@@ -59,10 +64,6 @@ struct Election : AdminFault {
   }
   [[nodiscard]] bool already_done(protocol::ErrorCode error) const override {
     return error == protocol::ErrorCode::kElectionNotNeeded;
-  }
-  // The elections of one partition take place in the order of their faults.
-  [[nodiscard]] static std::string queue_of(const TopicPartition& named) {
-    return "leader of " + named.topic + '-' + std::to_string(named.partition.value());
   }
   // Elects the first follower in the ISR that `to` names.
   bool elect_follower(Injection& in, std::optional<PartitionRef> ref) const;
@@ -134,7 +135,8 @@ struct Reassign final : Described<Reassign, AdminFault> {
   [[nodiscard]] bool changes_nothing(const metadata::Image& image,
                                      const world::World& world) const override;
   bool apply(Injection& in) const override {
-    return in.backend.request(workload::reassign(partition_of(partition), brokers()), {});
+    const TopicPartition named = partition_of(partition);
+    return in.backend.request(workload::reassign(named, brokers()), queue_of(named));
   }
 };
 
@@ -150,7 +152,8 @@ struct CancelReassignment final : Described<CancelReassignment, AdminFault> {
     return error == protocol::ErrorCode::kNoReassignmentInProgress;
   }
   bool apply(Injection& in) const override {
-    return in.backend.request(workload::reassign(partition_of(partition), std::nullopt), {});
+    const TopicPartition named = partition_of(partition);
+    return in.backend.request(workload::reassign(named, std::nullopt), queue_of(named));
   }
 };
 
