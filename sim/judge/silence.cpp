@@ -40,9 +40,14 @@ std::vector<Group> groups_of(const Run& run, ClientKind kind) {
     all[index].client = &run.plan().model.clients[index];
     all[index].nodes.push_back(node);
   }
-  std::erase_if(all, [kind](const Group& one) {
+  const auto has_moved_before_its_start = [&run](NodeIndex node) {
+    return run.world().incarnation(node) == Incarnation(0) &&
+           run.driver().situation().away.contains(node);
+  };
+  std::erase_if(all, [&](const Group& one) {
     return !one.client || one.client->kind != kind ||
-           one.client->part != scenario::ClientPart::kDeclared;
+           one.client->part != scenario::ClientPart::kDeclared ||
+           std::ranges::all_of(one.nodes, has_moved_before_its_start);
   });
   return all;
 }

@@ -96,6 +96,8 @@ struct Clues {
     protocol::ErrorCode error;
   };
   std::map<NodeIndex, Denial> denials;  // each client's last by the ACLs
+  // By fetcher and server: the last error that a fault gave to a fetch.
+  std::map<std::pair<NodeIndex, NodeIndex>, Denial> refused_fetches;
   // When a client last got an authorization error from a fault.
   std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_denials;
   std::map<ProducerId, Producer> producers;

@@ -94,7 +94,8 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
   }
   const bool of_home = down || cause.why == Why::kMetadataLost || cause.why == Why::kUnderMinIsr ||
                        cause.why == Why::kThrottledOutOfIsr || cause.why == Why::kFollower ||
-                       cause.why == Why::kLossyFollower;
+                       cause.why == Why::kLossyFollower || cause.why == Why::kFetchesRefused ||
+                       cause.why == Why::kFetchesDropped;
   if (of_home && !cause.via) cause.via = request.partition->ref;
   return without_idle_advice(request.client, cause);
 }

@@ -59,6 +59,15 @@ Advice Blame::replica_lag() const {
 
 // A follower that runs and is reached.
 Cause Blame::awaited(NodeIndex leader, NodeIndex follower) const {
+  const Instant now = scene_.world.now();
+  // A follower backs off after an error.
+  if (const auto refused = clues_.refused_fetches.find({follower, leader});
+      refused != clues_.refused_fetches.end() &&
+      refused->second.at + milliseconds(brokers().replica_fetch_backoff_ms) + kUnusual > now)
+    return {Why::kFetchesRefused, leader, {}, refused->second.error};
+  if (const auto drop = clues_.drops.find({follower, leader});
+      drop != clues_.drops.end() && drop->second.until > now)
+    return {Why::kFetchesDropped, leader};
   if (obstacle(leader, follower) == world::Obstacle::kDelay) return {Why::kSlowNetwork, follower};
   const std::int64_t least = brokers().replica_fetch_min_bytes;
   if (least <= 1) {

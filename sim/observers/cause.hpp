@@ -85,6 +85,8 @@ enum class Why : std::uint8_t {
   kSendBuffer,
   kNoIdBlock,
   kNotResumed,
+  kFetchesRefused,
+  kFetchesDropped,
   kFetchSize,
   kSkippedAssignment,
   kRequestSize,

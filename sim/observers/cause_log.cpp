@@ -146,7 +146,9 @@ void CauseLog::on_injected(const world::EventView& event, const Note& note) {
   constexpr std::size_t kOnTheirWayMax = 10'000;
   const note::ErrorInjected& injected = *note.get_if<note::ErrorInjected>();
   const auto error = static_cast<protocol::ErrorCode>(injected.error);
-  if (!is_denial(error)) return;
+  if (!is_denial(error) &&
+      static_cast<protocol::ApiKey>(injected.api_key) != protocol::ApiKey::kFetch)
+    return;
   // When the host has amended a response, it notes that in an event of its own, right afterwards.
   const bool sends = !event.effects->actions.empty();
   injected_[{sends ? event.number : event.number - 1, injected.api_key}] = error;
@@ -208,7 +210,11 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
     }
     if (const auto fault = injected_.find({event.origin.event, static_cast<std::int16_t>(api)});
         fault != injected_.end()) {
-      clues_.injected_denials[{event.node, fault->second}] = event.time;
+      if (is_denial(fault->second))
+        clues_.injected_denials[{event.node, fault->second}] = event.time;
+      if (api == protocol::ApiKey::kFetch)
+        clues_.refused_fetches[{event.node, NodeIndex(event.origin.node)}] = {event.time,
+                                                                              fault->second};
     }
     if (!scene.world.options().security.super_user.empty()) on_secured(event, *received);
   }

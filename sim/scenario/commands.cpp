@@ -8,19 +8,19 @@ namespace logarium::scenario {
 std::optional<CommandId> Commands::give(world::World& world, CommandRef command, Asked asked) {
   if (given_ >= kPerRunMax) return std::nullopt;
   const CommandId id(workload::kFirstOwnerCommand + given_++);
-  if (!any_in(asked.queue) && !world.command(asked.node, id, std::exchange(command, nullptr)))
-    return std::nullopt;
+  const bool now = in(asked.queue).empty();
+  if (now && !world.command(asked.node, id, command)) return std::nullopt;
   asked.at = world.now();
-  open_.emplace(id, Open{std::move(asked), std::move(command)});
+  open_.emplace(id, Open{std::move(asked), std::move(command), now});
   return id;
 }
 
 void Commands::send_next(world::World& world, const std::string& queue) {
   for (auto one = open_.begin(); one != open_.end();) {
-    auto& [asked, unsent] = one->second;
+    auto& [asked, command, sent] = one->second;
     if (asked.queue != queue) {
       ++one;
-    } else if (!unsent || world.command(asked.node, one->first, std::exchange(unsent, nullptr))) {
+    } else if (std::exchange(sent, true) || world.command(asked.node, one->first, command)) {
       return;
     } else {
       one = open_.erase(one);
@@ -33,10 +33,13 @@ bool Commands::any_of(std::size_t fault) const {
                              [&](const auto& one) { return one.second.asked.fault == fault; });
 }
 
-bool Commands::any_in(const std::string& queue) const {
-  return !queue.empty() && std::ranges::any_of(open_, [&](const auto& one) {
-    return one.second.asked.queue == queue;
-  });
+std::vector<CommandRef> Commands::in(const std::string& queue) const {
+  std::vector<CommandRef> out;
+  if (queue.empty()) return out;
+  for (const auto& [id, one] : open_) {
+    if (one.asked.queue == queue) out.push_back(one.command);
+  }
+  return out;
 }
 
 std::vector<Commands::Answered> Commands::take_answers(const world::EventView& event) {
@@ -48,7 +51,7 @@ std::vector<Commands::Answered> Commands::take_answers(const world::EventView& e
     if (!done) continue;
     const Asked& asked = done.mapped().asked;
     for (auto& [id, other] : open_) {
-      if (other.unsent && other.asked.fault == asked.fault && other.asked.at == asked.at)
+      if (!other.sent && other.asked.fault == asked.fault && other.asked.at == asked.at)
         other.asked.at = event.time;
     }
     out.push_back({done.key(), asked, answer->result});

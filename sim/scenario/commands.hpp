@@ -33,7 +33,8 @@ class Commands {
   void send_next(world::World& world, const std::string& queue);
   [[nodiscard]] bool empty() const { return open_.empty(); }
   [[nodiscard]] bool any_of(std::size_t fault) const;
-  [[nodiscard]] bool any_in(const std::string& queue) const;
+  // The oldest first.
+  [[nodiscard]] std::vector<CommandRef> in(const std::string& queue) const;
   // Those that the event answers.
   [[nodiscard]] std::vector<Answered> take_answers(const world::EventView& event);
   void process_ended(world::NodeIndex node);
@@ -42,7 +43,8 @@ class Commands {
   static constexpr std::uint64_t kPerRunMax = 1'000'000;
   struct Open {
     Asked asked;
-    CommandRef unsent;  // null once it is sent
+    CommandRef command;
+    bool sent = false;
   };
 
   std::map<CommandId, Open> open_;

@@ -247,7 +247,8 @@ void Driver::hear_answers(const world::EventView& event) {
       outcome.denials += denials() - *std::exchange(outcome.denials_at_end, std::nullopt);
     if (event.node == roster_->admin && event.time - answered.asked.at > seconds(1))
       late_answers_.push_back({answered.asked.fault, answered.id, answered.asked.at, event.time});
-    if (commands_.any_in(answered.asked.queue)) plan_for(event.time, Give{answered.asked.queue});
+    if (!commands_.in(answered.asked.queue).empty())
+      plan_for(event.time, Give{answered.asked.queue});
   }
 }
 

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "engine/base/note_host.hpp"
+#include "engine/client/command.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/server_node.hpp"
 #include "engine/server/setup.hpp"
@@ -50,11 +51,16 @@ bool WorldBackend::request(MessageRef request, const std::string& queue) {
   return id.has_value();
 }
 
-std::optional<bool> WorldBackend::has_acl(NodeIndex server, const security::Acl& acl) const {
+std::vector<MessageRef> WorldBackend::waiting(const std::string& queue) const {
+  std::vector<MessageRef> out;
+  for (const CommandRef& command : commands_.in(queue))
+    out.push_back(dynamic_cast<const client::AdminCall&>(*command).request);
+  return out;
+}
+
+metadata::ImageRef WorldBackend::image(NodeIndex server) const {
   const server::ServerNode* node = checkers::server_at(world_, server);
-  const metadata::ImageRef image = node == nullptr ? nullptr : node->committed_image();
-  if (image == nullptr) return std::nullopt;
-  return image->acls().find(acl) != nullptr;
+  return node == nullptr ? nullptr : node->committed_image();
 }
 
 // The server that keeps the deadline acts; the others answer that they have none.

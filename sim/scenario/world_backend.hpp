@@ -38,6 +38,9 @@ class WorldBackend final : public Backend {
   [[nodiscard]] bool has_run(NodeIndex node) const override {
     return world_.incarnation(node).value() > 0;
   }
+  [[nodiscard]] bool is_stopping(NodeIndex node) const override {
+    return shutdowns_.stopping.contains(node) && !shutdowns_.to_restart.contains(node);
+  }
   [[nodiscard]] NodeId id(NodeIndex node) const override { return world_.node_id(node); }
   bool start(NodeIndex node) override { return world_.start(node); }
   bool stop(NodeIndex node) override { return shut_down(node, shutdowns_.stopping); }
@@ -95,11 +98,8 @@ class WorldBackend final : public Backend {
   bool rotate_certificate(NodeIndex node) override { return world_.rotate_certificate(node); }
 
   bool request(MessageRef request, const std::string& queue) override;
-  [[nodiscard]] bool is_waiting(const std::string& queue) const override {
-    return commands_.any_in(queue);
-  }
-  [[nodiscard]] std::optional<bool> has_acl(NodeIndex server,
-                                            const security::Acl& acl) const override;
+  [[nodiscard]] std::vector<MessageRef> waiting(const std::string& queue) const override;
+  [[nodiscard]] std::shared_ptr<const metadata::Image> image(NodeIndex server) const override;
   [[nodiscard]] std::string secret() const override { return roster_.secret; }
   // The ids of the requests that it gave to the admin client.
   [[nodiscard]] const std::vector<CommandId>& requests() const { return requests_; }

@@ -44,6 +44,10 @@ bool Failovers::apply(const scenario::SiteFault& fault) {
       remark(move,
              "has no checkpoint, so it continues at its own offsets there, or as auto.offset.reset "
              "says");
+    if (was_changed(move))
+      remark(move,
+             "has the members and topics of the file there, without what join, leave or subscribe "
+             "had changed");
     give_offsets(move, i + 1, offsets);
   }
   return moves_.size() > first;
@@ -66,16 +70,35 @@ void Failovers::leave(const Move& move) {
   }
 }
 
+bool Failovers::was_changed(const Move& move) const {
+  const Site& site = sites_[move.from];
+  const std::vector<world::NodeIndex> nodes =
+      site.nodes_of(plan_.layout.travellers[move.traveller].entries.at(move.from));
+  return std::ranges::any_of(site.run().driver().realised(), [&](const scenario::Realised& one) {
+    const scenario::Action& action = site.run().plan().model.faults[one.fault].action;
+    return action.descriptor().layer == scenario::Descriptor::Layer::kMember && !one.lasted &&
+           std::ranges::find_first_of(one.nodes, nodes) != one.nodes.end();
+  });
+}
+
 void Failovers::arrive(const Move& move) {
-  places_[move.traveller].arriving = false;
   Site& site = sites_[move.to];
+  Place& place = places_[move.traveller];
+  place.arriving = false;
+  if (const Duration start = client_of(move.traveller).start.duration();
+      start > site.agenda().now()) {
+    return site.agenda().at(start, [this, move, number = place.move] {
+      if (places_[move.traveller].move == number) arrive(move);
+    });
+  }
   const bool produces = client_of(move.traveller).group.empty();
   for (const world::NodeIndex node : nodes_of(move.traveller, move.to)) {
     Line& line = site.line(node);
     // Its old process may still be shutting down, and must not send again.
     line.on_change = [this, &site, &line, produces, old = site.world().incarnation(node)] {
       if (!produces || site.world().incarnation(line.node()) == old) return;
-      site.world().instruct(line.node(), {.topics = {}, .send_for = plan_.chaos - site.now()});
+      site.world().instruct(
+          line.node(), {.topics = {}, .send_for = std::max(plan_.chaos - site.now(), Duration{})});
     };
     site.run().driver().bring_back(site.world(), node);
   }

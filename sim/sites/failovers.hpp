@@ -38,6 +38,8 @@ class Failovers {
     bool arriving = false;
   };
   void leave(const Move& move);
+  // Whether a fault has changed its group at the site that it leaves.
+  [[nodiscard]] bool was_changed(const Move& move) const;
   void arrive(const Move& move);
   void give_offsets(const Move& move, std::size_t number, const Offsets& offsets);
   [[nodiscard]] Offsets checkpoints_for(const Move& move) const;

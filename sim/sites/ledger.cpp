@@ -7,13 +7,13 @@
 #include "sim/scenario/sites/layout.hpp"
 #include "sim/sites/agenda.hpp"
 #include "sim/workload/record_value.hpp"
+#include "sim/workload/transaction_history.hpp"
 
 namespace logarium::sites {
 
 void Ledger::on_event(const run::Run& run, const world::EventView& event, Duration now) {
   if (const workload::Application* application = run.world().application(event.node)) {
-    if (application->history() != nullptr)
-      follow(*application->history(), clients_[event.node], now);
+    if (application->history() != nullptr) follow(*application, clients_[event.node], now);
     return;
   }
   for (const Note& note : event.effects->notes) {
@@ -79,11 +79,20 @@ void Ledger::add(Followed& log, const protocol::Batch& batch, Duration now) {
   }
 }
 
-void Ledger::follow(const workload::History& history, Client& client, Duration now) {
+void Ledger::follow(const workload::Application& application, Client& client, Duration now) {
+  const workload::History& history = *application.history();
+  const workload::TransactionHistory* made = application.transaction_history();
   for (; client.sends_seen < history.sends().size(); ++client.sends_seen) {
     const workload::SendOp send = history.sends()[client.sends_seen];
     if (send.error != 0 || send.partition == workload::SendOp::kNoPartition) continue;
-    client.acks.push_back({send.uid, history.partitions()[send.partition], send.offset, now});
+    client.acks.push_back({send.uid, history.partitions()[send.partition], send.offset, now,
+                           made != nullptr && made->open() ? kForever : now});
+  }
+  if (made != nullptr &&
+      std::exchange(client.transactions_seen, made->ended().size()) < made->ended().size()) {
+    for (auto ack = client.acks.rbegin(); ack != client.acks.rend() && ack->promised == kForever;
+         ++ack)
+      ack->promised = now;
   }
   while (client.deliveries.size() < history.uids().size())
     client.deliveries.push_back({history.uids()[client.deliveries.size()], now});

@@ -40,7 +40,8 @@ class Ledger {
     Uid uid = 0;
     PartitionRef partition;
     std::optional<Offset> offset;
-    Duration at;  // with acks=0: when it was sent
+    Duration at;        // with acks=0: when it was sent
+    Duration promised;  // the same; in a transaction, when its application learned how that ended
   };
   struct Delivery {
     Uid uid = 0;
@@ -49,7 +50,7 @@ class Ledger {
   struct Client {
     std::vector<Ack> acks;
     std::vector<Delivery> deliveries;
-    std::size_t sends_seen = 0;
+    std::size_t sends_seen = 0, transactions_seen = 0;
   };
 
   void on_event(const run::Run& run, const world::EventView& event, Duration now);
@@ -72,7 +73,7 @@ class Ledger {
   };
   void follow(const run::Run& run, const checkers::PartitionState& partition, Duration now);
   void add(Followed& log, const protocol::Batch& batch, Duration now);
-  void follow(const workload::History& history, Client& client, Duration now);
+  void follow(const workload::Application& application, Client& client, Duration now);
 
   std::map<PartitionRef, Followed> logs_;
   std::map<world::NodeIndex, Client> clients_;

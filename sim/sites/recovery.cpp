@@ -5,6 +5,7 @@
 
 #include "sim/scenario/clients.hpp"
 #include "sim/sites/transits.hpp"
+#include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::sites {
 namespace {
@@ -78,7 +79,7 @@ class Recovery {
     const std::vector<Duration> here = successes(move.traveller, move.from);
     const auto later = std::ranges::upper_bound(here, move.at);
     const scenario::Client& client = run_.failovers().client_of(move.traveller);
-    since = std::max(since, std::min(client.start.duration(), move.at));
+    since = std::max(since, std::min(client.start.duration(), back));
     if (later != here.begin()) since = std::max(since, *(later - 1));
     return {client.group.empty() ? scenario::client_name(client) : client.group,
             run_.sites()[move.from].name(),
@@ -98,8 +99,9 @@ class Recovery {
       if (!roster.members.contains(name)) continue;
       for (const world::NodeIndex node : roster.members.at(name)) {
         if (!site.ledger().clients().contains(node)) continue;  // it never started
-        const scenario::Client& client = site.run().plan().model.clients[roster.client_of.at(node)];
-        subscribed[&site].insert(client.topics.begin(), client.topics.end());
+        const auto& member = dynamic_cast<const workload::GroupConsumerApplication&>(
+            *site.run().world().application(node));
+        subscribed[&site].insert(member.topics().begin(), member.topics().end());
         from_latest = from_latest || starts_at_end(site, node);
         for (const Ledger::Delivery& one : site.ledger().clients().at(node).deliveries) {
           ++reads[origin_of(site, one.uid)];
@@ -240,7 +242,7 @@ class Recovery {
       std::vector<Transit> own;
       for (const Ledger::Ack* ack : acked(from, {topic})) {
         const Origin origin = origin_of(from, ack->uid);
-        if (ack->at > at || origin.first == &to) continue;
+        if (ack->promised > at || origin.first == &to) continue;
         const auto arrival = arrivals.find(origin);
         own.push_back({ack->at, arrival == arrivals.end() ? kForever : arrival->second});
       }

@@ -35,6 +35,15 @@ class Followers(Case):
             self.assertNotIn(f'broker-{healthy}', causes)
             self.assertNotIn('unknown', causes)
 
+    def test_a_leader_that_fails_the_fetches_of_its_followers_is_named(self):
+        fetches = {'target': 'broker(1)', 'api': 'Fetch'}
+        for fault, words in (
+                ({'error code': {**fetches, 'error': 'KAFKA_STORAGE_ERROR'}}, 'KAFKA_STORAGE_ERROR'),
+                ({'filter': {**fetches, 'messages': 'response'}}, 'dropped')):
+            done = call(['run'], {'topics': LED_BY_1, 'clients': [producer(rate='10/s')],
+                                  'faults': [{'at': '2s', 'for': '12s', **fault}]})
+            self.assertRegex(done.stdout, f'leader broker-1.*{words}')
+
 
 class Settings(Case):
     def test_advice_that_exceeds_a_limit_is_harmful(self):

@@ -86,6 +86,26 @@ class Overlaps(Case):
                          {'at': '6s', 'reassign': {'partition': 't-0', 'replicas': [3, 4, 5]}}])
         self.assertIn('the reassignment of t-0 is complete', json.dumps(result['timeline']))
 
+    def test_a_move_does_not_undo_an_earlier_reassignment(self):
+        def leaves(at, replicas, *more):
+            result = run(cluster={'brokers': 4}, topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                         clients=[producer()], faults=[
+                             {'at': '5s', 'reassign': {'partition': 't-0', 'replicas': replicas}},
+                             {'at': at, 'move leader': {'partition': 't-0', 'to': 'broker(3)'}},
+                             *more])
+            timeline = json.dumps(result['timeline'])
+            self.assertIn('broker-3 leads t-0', timeline)
+            return re.findall(r'broker-2 (leaves|joins) the ISR', timeline)
+        self.assertNotIn('joins', leaves('5.001s', [1, 3]))
+        slow = {'cut': {'from': 'broker(4)', 'to': 'brokers'}}
+        self.assertEqual(leaves('7s', [1, 3, 4], during(4, 10, **slow)), leaves('15s', [1, 3, 4]))
+
+    def test_join_brings_back_a_member_that_is_still_leaving(self):
+        result = run(clients=[producer(), member(name='m', count=2)], faults=[
+            during(8, 18, leave='client(m-1)'), {'at': '8s', 'join': 'g'}])
+        self.assertNotIn('m-3', json.dumps(result['groups']))
+        self.assertEqual(idle(result), [])
+
     def test_join_brings_back_a_member_that_has_left_for_a_while(self):
         def adds_one(fault):
             result = run(clients=[producer(), member(name='m', count=2)], faults=[

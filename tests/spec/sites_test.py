@@ -332,7 +332,37 @@ class Compaction(Case):
         self.assertEqual(out["counts"]["never read"], 0)
 
 
+class ChangedClients(Case):
+    def test_a_topic_that_only_the_old_site_had_subscribed_to_is_never_read(self):
+        both = {"target": "members(billing)", "topics": ["orders", "b"]}
+        east = {"topics": [{"name": "orders"}, {"name": "b"}],
+                "faults": [{"at": "5s", "subscribe": both}],
+                "clients": [SHOP, BILLING, {"producer": {"topic": "b", "rate": "10/s"}}]}
+        move = {"at": "20s", "fail over": {**FAILOVER["fail over"], "clients": ["billing"]}}
+        out = self.result(two_sites([move], east=east))
+        self.assertAlmostEqual(out["counts"]["never read"], 200, delta=3)
+        self.assertIn("without what join, leave or subscribe had changed", str(out["remarks"]))
+
+    def test_a_client_that_moves_before_its_start_begins_then(self):
+        late = [{"producer": {**SHOP["producer"], "name": "late", "start": "30s"}},
+                {"consumer": {**BILLING["consumer"], "start": "25s"}}]
+        move = {"at": "20s", "fail over": FAILOVER["fail over"]}
+        out = self.result(two_sites([move], east={"clients": [SHOP, *late]}))
+        self.assertAlmostEqual(out["groups"][0]["read"], 2000 + 500, delta=10)
+        self.assertEqual(out["counts"]["never read"], 0)
+
+
 class Transactions(Case):
+    def test_an_open_transaction_is_not_part_of_the_rpo(self):
+        def missing(pause):
+            cut = {"at": "2s", "cut": {"from": "east", "to": "west"}}
+            bank = {"topic": "orders", "rate": "1/s", "aborts": "0%", "pause": pause}
+            outage = {"at": "10s", "for": "5s", "crash": "site(east)"}
+            return self.counts([cut, outage], east={"clients": [{"transfers": bank}]},
+                               mirror={"consumer config": {"isolation.level": "read_committed"}})
+        self.assertEqual(missing("20s")["rpo records"], 0)
+        self.assertAlmostEqual(missing("100ms")["rpo records"], 16, delta=3)
+
     def test_a_mirror_copies_aborted_records_by_default(self):
         east = {"clients": [{"transfers": {"topic": "orders", "rate": "5/s", "aborts": "100%"}}]}
         limit = {"at most": {"aborted and mirrored": 0}}

@@ -5,6 +5,7 @@
 
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/protocol/messages/alter_partition_reassignments.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
@@ -13,6 +14,35 @@
 #include "sim/world/world.hpp"
 
 namespace logarium::scenario::faults {
+namespace {
+
+// The replicas that the partition has once all reassignments that were asked for are complete.
+std::vector<NodeId> final_replicas(const Injection& in, const TopicPartition& named,
+                                   std::vector<NodeId> replicas) {
+  using Request = protocol::AlterPartitionReassignmentsRequest;
+  const Request::ReassignablePartition* last = nullptr;
+  const std::vector<MessageRef> waiting = in.backend.waiting(queue_of(named));
+  for (const MessageRef& one : waiting) {
+    if (protocol::is<Request>(*one))
+      last = &protocol::as<Request>(*one).topics.at(0).partitions.at(0);
+  }
+  if (last != nullptr && last->replicas) {
+    replicas.clear();
+    for (const std::int32_t id : *last->replicas) replicas.emplace_back(id);
+    return replicas;
+  }
+  const std::optional<NodeIndex> controller = in.situation.watch.controller();
+  const metadata::ImageRef image = controller ? in.backend.image(*controller) : nullptr;
+  const metadata::Topic* topic = image == nullptr ? nullptr : image->topic(named.topic);
+  if (const metadata::Partition* now =
+          topic == nullptr ? nullptr : topic->partition(named.partition)) {
+    const auto& leaving = last != nullptr ? now->adding : now->removing;
+    std::erase_if(replicas, [&leaving](NodeId id) { return std::ranges::count(leaving, id) > 0; });
+  }
+  return replicas;
+}
+
+}  // namespace
 
 TopicPartition partition_of(const std::string& text) {
   const auto parsed = parse_partition(text);
@@ -29,7 +59,9 @@ bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) co
   const Watch::Partition& partition = found->second;
   const TopicPartition named{*watch.name_of(ref->topic), ref->partition};
   const std::string queue = queue_of(named);
-  const std::vector<NodeId> isr = partition.members(partition.isr);
+  std::vector<NodeId> replicas = final_replicas(in, named, partition.replicas);
+  std::vector<NodeId> isr = partition.members(partition.isr);
+  std::erase_if(isr, [&replicas](NodeId id) { return std::ranges::count(replicas, id) == 0; });
   const auto named_by_to = [&](NodeId id) {
     return std::ranges::count(in.hit.to, roster.by_id.at(id)) > 0;
   };
@@ -37,14 +69,13 @@ bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) co
     return (named_by_to(id) || to.empty()) && id != partition.leader;
   });
   // The leader is about to lose the partition to an earlier move.
-  if (chosen == isr.end() && in.backend.is_waiting(queue))
+  if (chosen == isr.end() && !in.backend.waiting(queue).empty())
     chosen = std::find_if(isr.begin(), isr.end(), named_by_to);
   if (chosen == isr.end()) {
     in.hit.leads_already = partition.leader && named_by_to(*partition.leader);
     return false;
   }
   in.hit.nodes = in.hit.to = {roster.by_id.at(*chosen)};
-  std::vector<NodeId> replicas = partition.replicas;
   std::stable_partition(replicas.begin(), replicas.end(), [&](NodeId id) { return id == *chosen; });
   return in.backend.request(workload::reassign(named, replicas), queue) &&
          in.backend.request(workload::elect_leader(named, workload::Election::kPreferred), queue);

@@ -10,9 +10,6 @@
 #include "sim/scenario/faults/described.hpp"
 #include "sim/workload/admin_actions.hpp"
 
-namespace logarium::metadata {
-class Image;
-}
 namespace logarium::world {
 class World;
 }

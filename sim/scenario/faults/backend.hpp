@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -13,6 +14,10 @@
 #include "engine/security/acl.hpp"
 #include "sim/world/options.hpp"
 #include "sim/world/types.hpp"
+
+namespace logarium::metadata {
+class Image;
+}
 
 namespace logarium::scenario {
 
@@ -36,6 +41,8 @@ class Backend {
   // ---- processes --------------------------------------------------------------------------------
   [[nodiscard]] virtual world::ProcessState state(NodeIndex node) const = 0;
   [[nodiscard]] virtual bool has_run(NodeIndex node) const = 0;
+  // Whether a shutdown that stop() began is under way, and no start is to follow yet.
+  [[nodiscard]] virtual bool is_stopping(NodeIndex node) const = 0;
   [[nodiscard]] virtual NodeId id(NodeIndex node) const = 0;
   virtual bool start(NodeIndex node) = 0;
   // Begins a controlled shutdown.
@@ -83,11 +90,10 @@ class Backend {
   // ---- the admin API ----------------------------------------------------------------------------
   // Sends the request when all earlier ones of the queue are answered; at once without a queue.
   virtual bool request(MessageRef request, const std::string& queue) = 0;
-  // Whether the queue has a request that is not answered.
-  [[nodiscard]] virtual bool is_waiting(const std::string& queue) const = 0;
-  // By the metadata that the server has committed; empty when it has none.
-  [[nodiscard]] virtual std::optional<bool> has_acl(NodeIndex server,
-                                                    const security::Acl& acl) const = 0;
+  // The requests of the queue that are not answered, the oldest first.
+  [[nodiscard]] virtual std::vector<MessageRef> waiting(const std::string& queue) const = 0;
+  // What the server has committed; null when it has nothing.
+  [[nodiscard]] virtual std::shared_ptr<const metadata::Image> image(NodeIndex server) const = 0;
   // The users' passwords are derived from it.
   [[nodiscard]] virtual std::string secret() const = 0;
 };

@@ -30,8 +30,9 @@ struct Join final : Described<Join, FaultType> {
     if (all == in.situation.roster.members.end()) return false;
     std::vector<NodeIndex>& away = in.hit.nodes = all->second;
     std::erase_if(away, [&in](NodeIndex node) {
-      return in.backend.state(node) != world::ProcessState::kDown ||
-             !(in.situation.away.contains(node) || has_left(in, node));
+      const bool gone =
+          in.backend.state(node) == world::ProcessState::kDown || in.backend.is_stopping(node);
+      return !gone || !(in.situation.away.contains(node) || has_left(in, node));
     });
     std::stable_partition(away.begin(), away.end(),
                           [&in](NodeIndex node) { return in.backend.has_run(node); });
@@ -39,13 +40,13 @@ struct Join final : Described<Join, FaultType> {
     return !away.empty();
   }
   bool apply(Injection& in) const override {
-    const bool any = in.for_each_node(&Backend::start);
+    for (const NodeIndex node : in.hit.nodes) in.backend.start_when_stopped(node);
     in.schedule.bring_back(in.hit.nodes);
-    return any;
+    return true;
   }
 
  private:
-  // Whether its process was last ended by a `leave` that is still active.
+  // Whether its process was last stopped by a `leave` that is still active.
   [[nodiscard]] static bool has_left(const Injection& in, NodeIndex node);
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "engine/metadata/image.hpp"
 #include "sim/scenario/security.hpp"
 #include "sim/workload/security_actions.hpp"
 
@@ -109,13 +110,14 @@ void AclChange::check_against_start(const Validation& check, bool present) const
 
 bool AclChange::apply(Injection& in) const {
   const std::vector<security::Acl> at_start = acls_of(in.schedule.model()), acls = acls_of(acl);
+  // The real clients of a lab create and delete ACLs, too.
+  const std::optional<NodeIndex> controller = in.situation.watch.controller();
+  const bool ask = in.open_draws && controller && in.backend.waiting(kPermissions).empty();
+  const metadata::ImageRef image = ask ? in.backend.image(*controller) : nullptr;
   const auto exists_without_faults = [&](const security::Acl& one) {
     if (const auto other = newest_change(in, one)) return other->hit->acls_before.contains(one);
-    // The real clients of a lab create and delete ACLs, too.
-    const std::optional<NodeIndex> controller = in.situation.watch.controller();
-    const bool ask = in.open_draws && controller && !in.backend.is_waiting(kPermissions);
-    return (ask ? in.backend.has_acl(*controller, one) : std::nullopt)
-        .value_or(std::ranges::count(at_start, one) > 0);
+    return image != nullptr ? image->acls().find(one) != nullptr
+                            : std::ranges::count(at_start, one) > 0;
   };
   for (const security::Acl& one : acls) {
     if (exists_without_faults(one)) in.hit.acls_before.insert(one);

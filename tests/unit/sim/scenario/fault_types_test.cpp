@@ -65,10 +65,9 @@ class CallLog final : public Backend, public Schedule {
   bool request(MessageRef request, const std::string&) override {
     return log("API " + std::to_string(request->api_key()));
   }
-  bool is_waiting(const std::string&) const override { return false; }
-  std::optional<bool> has_acl(world::NodeIndex, const security::Acl&) const override {
-    return std::nullopt;
-  }
+  bool is_stopping(world::NodeIndex) const override { return false; }
+  std::vector<MessageRef> waiting(const std::string&) const override { return {}; }
+  std::shared_ptr<const metadata::Image> image(world::NodeIndex) const override { return nullptr; }
   std::string secret() const override { return ""; }
   std::optional<world::FaultId> begin(NodeIndex, const world::HandshakeFault& fault) override {
     return began(fault.kind);
