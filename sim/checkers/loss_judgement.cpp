@@ -40,13 +40,23 @@ struct Failures {
   std::vector<Cause> causes;
 };
 
+// Whether a replica from outside the ISR was elected in an epoch between that of the first lost
+// record and that of the cut. It need not have led in that epoch.
+bool follows_outsider(const PartitionState& partition, const GhostCut& cut) {
+  const std::size_t first = entries_below(cut.lost, cut.from);
+  if (first == cut.lost.size()) return false;
+  const auto next = partition.outsiders.upper_bound(cut.lost[first].leader_epoch);
+  return next != partition.outsiders.end() && next->first <= cut.leader_epoch;
+}
+
 Failures failures_before(const PartitionState& partition, const GhostCut& cut) {
   using Kind = LossEvent::Kind;
   Failures out;
   // A deposed leader that is alone in its ISR commits records until it learns of its successor.
   std::uint64_t since = cut.oldest_write;
+  const bool deposed = follows_outsider(partition, cut);
   for (const LossEvent& loss : partition.losses) {
-    if (loss.replica != cut.leader || !partition.outsiders.contains(cut.leader_epoch)) continue;
+    if (loss.replica != cut.leader || !deposed) continue;
     if (loss.kind == Kind::kUncleanElection) since = std::min(cut.oldest_write, loss.cause.event);
     if (loss.kind == Kind::kLastKnownElection) since = cut.oldest_write;
   }

@@ -9,6 +9,7 @@
 #include "engine/metadata/partition.hpp"
 #include "engine/protocol/api_key.hpp"
 #include "sim/lab/lab.hpp"
+#include "sim/scenario/faults/network.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -38,6 +39,19 @@ void add_groups(const run::Run& run, const std::vector<std::string>& topics,
         unsettled && lag > 0 ? ", and " : "",
         lag > 0 ? fmt::format("has a lag of {} beyond its committed offsets", *lag) : ""));
   }
+}
+
+// Whether a fault has given the error to an offset commit.
+bool was_injected(const run::Run& run, protocol::ErrorCode error) {
+  const std::vector<scenario::Fault>& faults = run.plan().model.faults;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const auto* fault = faults[i].action.as<scenario::faults::InjectedError>();
+    if (fault != nullptr && fault->error == protocol::name_of(error) &&
+        fault->api.ends_with("OffsetCommit") &&
+        run.driver().progress(run.world(), i).tally.hits > 0)
+      return true;
+  }
+  return false;
 }
 
 void add_open_transactions(const run::Run& run, const std::vector<std::string>& topics,
@@ -117,7 +131,8 @@ void add_left_undone(const Lab& lab, run::Evidence& evidence) {
   for (const auto& [key, commits] : lab.feed().reads().refused_commits()) {
     // A member that has been removed gets UNKNOWN_MEMBER_ID.
     const std::string_view why =
-        key.second == protocol::ErrorCode::kIllegalGeneration
+        was_injected(lab.run(), key.second) ? "a fault has injected that error"
+        : key.second == protocol::ErrorCode::kIllegalGeneration
             ? "the member had not learned of the group's new generation yet"
             : "it had rebalanced without the member, for example after max.poll.interval.ms or "
               "session.timeout.ms";

@@ -134,6 +134,11 @@ void WireCommits::Committing::goes_on(Instant now) {
   paused = true;
 }
 
+void WireCommits::Committing::ends_announcement(Instant now) {
+  const std::optional<Instant> since = std::exchange(announced, std::nullopt);
+  if (since && now - *since > history::kStall) withheld.push_back({*since, now});
+}
+
 void WireCommits::hear_membership(NodeIndex client, const Message& request) {
   const std::optional<bool> is_new = joins_as_new_member(request);
   if (!is_new) return;
@@ -169,8 +174,10 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
     const auto& id = protocol::as<protocol::ProduceRequest>(request).transactional_id;
     if (!id) return;
     writing_[line] = {Committer::Kind::kTransactions, client.value(), *id};
-    if (const auto state = committers_.find(writing_[line]); state != committers_.end())
+    if (const auto state = committers_.find(writing_[line]); state != committers_.end()) {
       state->second.goes_on(run_.world().now());
+      state->second.open = true;
+    }
     return;
   }
   hear_membership(client, request);
@@ -182,6 +189,8 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
   const Instant now = run_.world().now();
   state.goes_on(now);
   if (who->kind == Committer::Kind::kTransactions) {
+    state.open = true;
+    if (!protocol::is<protocol::AddPartitionsToTxnRequest>(request)) state.ends_announcement(now);
     for (const std::string& group : protocol::touched_by(request).groups)
       state.groups.insert(group);
   }
@@ -240,7 +249,10 @@ void WireCommits::answered(Ledger::Line line, NodeIndex client, const Message& r
   if (error == ErrorCode::kNone &&
       (ends_with_commit(request) || protocol::is<protocol::InitProducerIdRequest>(request))) {
     state.began = oldest.since;
+    state.open = false;
   }
+  if (error == ErrorCode::kNone && protocol::is<protocol::AddOffsetsToTxnRequest>(request))
+    state.announced = run_.world().now();
   if (error == ErrorCode::kNone) offsets_accepted(state);
   if (error == ErrorCode::kNone && protocol::is<protocol::TxnOffsetCommitRequest>(request)) {
     // A producer sends its consumer's offsets even without a membership, so refusals are seen.
@@ -266,6 +278,7 @@ void WireCommits::left(NodeIndex client) {
   for (auto& [who, state] : committers_) {
     if (who.client != client.value()) continue;
     state.present = false;
+    state.ends_announcement(run_.world().now());
     state.expelled = times_expelled(who);
     state.rejoined.reset();
     state.member_at.reset();
@@ -276,18 +289,23 @@ void WireCommits::left(NodeIndex client) {
   }
 }
 
+std::optional<PartitionRef> WireCommits::home_of(const Committer& who) const {
+  return scenario::home_of(
+      who.kind == Committer::Kind::kOffsets ? group::kOffsetsTopic : txn::kStateTopic, who.key,
+      run_.driver().watch());
+}
+
 void WireCommits::look(history::History& history, const CannotConnect& cannot_connect) {
   const Instant now = run_.world().now();
   for (auto& [who, state] : committers_) {
     for (const auto& [line, pending] : state.pending)
       history.commit_waiter(who).waits(pending.since, now);
     if (!state.present || !state.pending.empty()) continue;
-    const std::optional<PartitionRef> home = scenario::home_of(
-        who.kind == Committer::Kind::kOffsets ? group::kOffsetsTopic : txn::kStateTopic, who.key,
-        run_.driver().watch());
+    const std::optional<PartitionRef> home = home_of(who);
+    state.unreachable = home && cannot_connect(NodeIndex(who.client), *home);
     // After a failed attempt a client looks for its coordinator before it tries again.
     const bool searches = will_retry(state.error) && !state.cut_off;
-    if (!searches && !(home && cannot_connect(NodeIndex(who.client), *home))) continue;
+    if (!searches && !state.unreachable) continue;
     state.cut_off = history::Period{state.cut_off ? state.cut_off->from : now, now};
   }
 }
@@ -298,6 +316,12 @@ std::optional<Instant> WireCommits::transaction_began(Ledger::Line line) const {
   return state == committers_.end() ? std::nullopt : std::optional(state->second.began);
 }
 
+bool WireCommits::is_between_transactions(history::WriterId writer, PartitionRef ref) const {
+  const auto& transactional = run_.history().transactional();
+  const auto who = transactional.find({writer, ref});
+  return who != transactional.end() && !committers_.at(who->second).open;
+}
+
 client::Blocker WireCommits::blocker(const Committer& who) const {
   using client::Blocker;
   const Committing& state = committers_.at(who);
@@ -306,10 +330,30 @@ client::Blocker WireCommits::blocker(const Committer& who) const {
                           ? Blocker::Role::kGroupCoordinator
                           : Blocker::Role::kTransactionCoordinator,
               .error = state.error};
-  if (state.pending.empty()) return out;
+  if (state.pending.empty()) {
+    const std::optional<PartitionRef> home = state.unreachable ? home_of(who) : std::nullopt;
+    const checkers::PartitionState* partition = home ? run_.suite().state().find(*home) : nullptr;
+    if (partition == nullptr || !partition->leader) return out;
+    out.kind = Blocker::Kind::kConnection;
+    out.node = partition->leader;
+    return out;
+  }
   out.kind = Blocker::Kind::kResponse;
   out.node = run_.world().node_id(state.pending.begin()->second.broker);
   return out;
+}
+
+// A client sends both requests in one call. The wire cannot tell whether that call still lasts.
+void WireCommits::add_withheld_offsets(const Committer& who, std::vector<history::Period>& doubts,
+                                       run::Evidence& evidence) const {
+  Committing state = committers_.at(who);
+  state.ends_announcement(run_.world().now());
+  if (state.withheld.empty()) return;
+  doubts.insert(doubts.end(), state.withheld.begin(), state.withheld.end());
+  evidence.remarks.push_back(printable(fmt::format(
+      "{} sent no TxnOffsetCommit for {} s after AddOffsetsToTxn; its application may have been "
+      "blocked in sending offsets to the transaction",
+      who.key, in_seconds(time_covered(state.withheld), 1))));
 }
 
 void WireCommits::add_doubts_to(run::Evidence& evidence) const {
@@ -340,6 +384,7 @@ void WireCommits::add_doubts_to(run::Evidence& evidence) const {
           "may have refused commits without sending them",
           run::client_name(run_, who.client), who.key, in_seconds(time_covered(expelled), 1))));
     }
+    add_withheld_offsets(who, all, evidence);
     if (all.empty()) continue;
     std::set<Committer> affected{who};
     // The count of offset commits leaves transactions out, so a limit on it must not just pass.

@@ -36,6 +36,8 @@ class WireCommits {
 
   // The earliest start of the transaction that writes over this line, if one does.
   [[nodiscard]] std::optional<Instant> transaction_began(Ledger::Line line) const;
+  // Whether the writer uses transactions, and has none open.
+  [[nodiscard]] bool is_between_transactions(history::WriterId writer, PartitionRef ref) const;
   [[nodiscard]] client::Blocker blocker(const history::Committer& who) const;
   void add_doubts_to(run::Evidence& evidence) const;
 
@@ -56,7 +58,12 @@ class WireCommits {
     protocol::ErrorCode error = protocol::ErrorCode::kNone;  // of its last attempt
     Instant attempt_ended{0};
     bool present = true;
-    Instant began{0};      // its present transaction, at the earliest
+    bool open = false;  // it has sent a request of a transaction, and has not ended that
+    std::optional<Instant>
+        announced;  // AddOffsetsToTxn has succeeded, and no offsets have followed
+    std::vector<history::Period> withheld;  // earlier such times
+    bool unreachable = false;               // its coordinator, at the last look
+    Instant began{0};                       // its present transaction, at the earliest
     bool failing = false;  // a transaction has failed, and none has committed since
     std::optional<history::Period> cut_off;  // from its coordinator, since its last request
     std::vector<history::Period> doubts;     // earlier ones, and pauses; a wait may overlap them
@@ -72,12 +79,16 @@ class WireCommits {
 
     [[nodiscard]] bool is_cut_off() const { return cut_off && cut_off->length() > history::kStall; }
     void goes_on(Instant now);
+    void ends_announcement(Instant now);
   };
 
   void hear_membership(NodeIndex client, const Message& request);
+  [[nodiscard]] std::optional<PartitionRef> home_of(const history::Committer& who) const;
   void offsets_accepted(Committing& state);
   // Committing::expelled, and the present such time.
   [[nodiscard]] std::vector<history::Period> times_expelled(const history::Committer& who) const;
+  void add_withheld_offsets(const history::Committer& who, std::vector<history::Period>& doubts,
+                            run::Evidence& evidence) const;
   void end_attempt(const history::Committer& who, Committing& state, Instant since,
                    protocol::ErrorCode error);
 

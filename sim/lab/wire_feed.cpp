@@ -258,6 +258,7 @@ void WireFeed::look_at_leader(history::History& history, NodeIndex client, Parti
     writing.has_work = now - writing.last <= history::kStall
                            ? streams || writing.unacked
                            : streams && silent_ms / 3 <= span_ms / writing.records;
+    if (commits_.is_between_transactions(writing.writer, ref)) writing.has_work = false;
     writing.unreachable_since = now;
   }
   writing.last = now;

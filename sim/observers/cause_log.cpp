@@ -382,7 +382,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
     const bool may_wait = who.kind == history::Committer::Kind::kTransactions && waiter.failing();
     if (may_wait || waiter.waited_after(last_look_)) {
       add(party_of(who), blame.of_commit(who), now);
-    } else if (scene.world.application(NodeIndex(who.client)) && history.owes_commit(who)) {
+    } else if (history.owes_commit(who)) {
       // Its next commit will show whether this time counts. That is no reason to look more often.
       const Instant next = next_look_;
       add(party_of(who), blame.of_commit(who), now);

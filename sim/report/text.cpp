@@ -121,12 +121,12 @@ std::string explained_text(const Outcome& outcome) {
   static constexpr std::size_t kShown = 3;
   for (std::size_t i = 0; i < outcome.explained.size() && i < kShown; ++i) {
     const checkers::ExplainedLoss& loss = outcome.explained[i];
+    const std::int64_t records = (loss.next - loss.base) * outcome.sample;
     // ZooKeeper has no offsets.
     const std::string what =
         loss.partition == kMetadataPartition && loss.next == loss.base
             ? "the cluster's metadata"
-            : fmt::format("{} records from offset {} of {}",
-                          (loss.next - loss.base) * outcome.sample, loss.base.value(),
+            : fmt::format("{} record{} from offset {} of {}", records, records == 1 ? "" : "s", loss.base.value(),
                           partition_name(outcome, loss.partition));
     out += fmt::format("\nExplained loss: {}\n  {}\n", what, loss.explanation);
     out += causes_text(outcome, loss.causes);

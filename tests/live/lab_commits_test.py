@@ -281,5 +281,64 @@ def test_time_without_a_coordinator_is_in_doubt():
         has(limited(lab, OFFSETS, 600), as_expected=True)
 
 
+@with_each(True, False)
+def test_offsets_that_are_announced_and_never_sent_are_in_doubt(announces):
+    with Lab() as lab:
+        hand = lab.client('teller')
+
+        def ask(api, **values):
+            def answer():
+                found = hand.ask(1, 'FindCoordinator', 1, Key='bank', KeyType=1)
+                told = not found['ErrorCode'] and hand.ask(found['NodeId'], api, 0,
+                                                           TransactionalId='bank', **values)
+                return told and not told['ErrorCode'] and told
+            return labs.eventually(answer, api)
+        producer = ask('InitProducerId', TransactionTimeoutMs=60_000)
+        if announces:
+            ask('AddOffsetsToTxn', GroupId='billing', ProducerId=producer['ProducerId'],
+                ProducerEpoch=producer['ProducerEpoch'])
+        time.sleep(3.5)
+        verdict = limited(lab, TRANSACTIONS, 2)
+        check(('sent no TxnOffsetCommit' in verdict['report']) == announces, verdict['report'])
+        check(('are in doubt' in verdict['report']) == announces, verdict['report'])
+
+
+def test_an_outage_between_two_transactions_is_no_certain_wait():
+    with Lab() as lab:
+        bank = teller(lab)
+        for _ in range(5):
+            bank.begin_transaction()
+            bank.produce('orders', 'goods', '0')
+            bank.commit_transaction(PATIENCE_S)
+            time.sleep(0.15)
+        lab.fault({'crash': 'brokers'})
+        time.sleep(3)
+        has(lab.judge()['counts'], **{TRANSACTIONS: 0, 'seconds without writes': 0})
+
+
+def test_a_partition_stays_the_cause_after_the_commit_has_timed_out():
+    with Lab() as lab:
+        place(lab, range(3))
+        billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False,
+                         socket_timeout_ms=1500, reconnect_backoff_max_ms=200)
+        read(billing, 3)
+        lab.fault({'cut': {'from': 'client(billing)', 'to': 'coordinator(billing)'}, 'for': '6s'})
+        billing.commit(asynchronous=False)
+        causes = lab.judge()['availability']['without_offset_commits'][0]['causes']
+        cut_off = sum(one['lasted_s'] for one in causes if 'not reached' in one['why'])
+        check(cut_off > 4, causes)
+        billing.close()
+
+
+def test_the_note_on_refused_commits_names_a_fault():
+    with Lab() as lab:
+        hand = lab.client()
+        joined = hand.join()
+        lab.fault({'error code': {'api': 'OffsetCommit', 'error': 'ILLEGAL_GENERATION'}})
+        offsets = [{'Name': 'orders', 'Partitions': [{'CommittedOffset': 0}]}]
+        hand.ask_coordinator('billing', 'OffsetCommit', 5, Topics=offsets, **joined)
+        says(lab.judge()['report'], 'ILLEGAL_GENERATION: a fault has injected that error')
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))
