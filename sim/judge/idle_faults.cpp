@@ -41,6 +41,7 @@ IdleFault::Kind why_idle(const scenario::Action& action, const scenario::FaultOu
   }
   if (outcome.fired == 0) return Kind::kNeverFired;
   if (outcome.leads_already == outcome.fired) return Kind::kLeadsAlready;
+  if (outcome.is_removed == outcome.fired) return Kind::kIsRemoved;
   if (outcome.unaffected == outcome.fired) return Kind::kUnaffected;
   return action.as<scenario::faults::Election>() != nullptr ? Kind::kNoFollower : Kind::kNoTarget;
 }

@@ -42,6 +42,8 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "the cluster was in that state already";
     case IdleFault::Kind::kLeadsAlready:
       return "the broker that it names was the leader already";
+    case IdleFault::Kind::kIsRemoved:
+      return "a reassignment was removing the broker that it names";
     case IdleFault::Kind::kNoFollower:
       return "the ISR had no matching broker other than the leader";
     case IdleFault::Kind::kUnaffected:

@@ -62,6 +62,7 @@ struct IdleFault {
     kUnaffected,
     kNoDenial,
     kNoHandshake,
+    kIsRemoved,
   };
   std::string name;
   Kind kind = Kind::kNeverFired;

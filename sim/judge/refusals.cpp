@@ -235,14 +235,6 @@ bool is_quota_of_nobody(const Run& run, const scenario::Action& action) {
          !limits_a_client(run, *quota);
 }
 
-// A move first makes its broker the preferred replica. That alone moves no leader.
-bool prepares_election(const scenario::Action& action,
-                       const workload::AdminApplication::Outcome* outcome) {
-  return action.as<scenario::faults::Election>() != nullptr && outcome != nullptr &&
-         outcome->response != nullptr &&
-         protocol::is<protocol::AlterPartitionReassignmentsResponse>(*outcome->response);
-}
-
 std::optional<IdleFault::Kind> never_carried_out(const Run& run,
                                                  const workload::AdminApplication& admin,
                                                  std::size_t fault) {
@@ -253,7 +245,6 @@ std::optional<IdleFault::Kind> never_carried_out(const Run& run,
   std::optional<IdleFault::Kind> out;
   const scenario::Action& action = run.plan().model.faults[fault].action;
   for (const CommandId command : asked.commands) {
-    if (prepares_election(action, admin.outcome(command))) continue;
     const auto answer = answer_to(admin, command, action);
     if (!answer || decision_in(*admin.outcome(command)).changed_something()) return std::nullopt;
     if (answer->error != ErrorCode::kNone) out = IdleFault::Kind::kRefused;

@@ -55,6 +55,7 @@ struct FaultOutcome {
   std::uint64_t not_applied = 0;    // its target named nothing, or was in no state for it
   std::uint64_t over_budget = 0;    // left out to keep the budget
   std::uint64_t leads_already = 0;  // not applied, with Hit::leads_already
+  std::uint64_t is_removed = 0;     // the same with Hit::is_removed
   std::uint64_t unaffected = 0;  // not applied, since its nodes were down or already in that state
   std::uint64_t dormant = 0;     // applied, but none of its processes ran while it lasted
   std::uint64_t needless = 0;    // applied, but AdminFault::changes_nothing()

@@ -125,6 +125,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   if (!done) {
     ++outcome.not_applied;
     if (hit.leads_already) ++outcome.leads_already;
+    if (hit.is_removed) ++outcome.is_removed;
     if (named && changes_node_state(kind)) ++outcome.unaffected;
     return;
   }

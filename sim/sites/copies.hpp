@@ -67,6 +67,7 @@ class Copies {
   Copies(bool exactly_once, bool from_latest)
       : exactly_once_(exactly_once), from_latest_(from_latest) {}
 
+  [[nodiscard]] bool from_latest() const { return from_latest_; }
   // `keys`: of the partition's originals.
   void note_superseded(const std::vector<KeyedRecord>& keys, Offset compacted_below,
                        MirroredPartition& partition) const;

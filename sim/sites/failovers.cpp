@@ -85,11 +85,12 @@ void Failovers::arrive(const Move& move) {
   Site& site = sites_[move.to];
   Place& place = places_[move.traveller];
   place.arriving = false;
-  if (const Duration start = client_of(move.traveller).start.duration();
-      start > site.agenda().now()) {
-    return site.agenda().at(start, [this, move, number = place.move] {
-      if (places_[move.traveller].move == number) arrive(move);
-    });
+  place.early = client_of(move.traveller).start.duration() > site.agenda().now();
+  if (place.early) {
+    return site.agenda().at(client_of(move.traveller).start.duration(),
+                            [this, move, number = place.move] {
+                              if (places_[move.traveller].move == number) arrive(move);
+                            });
   }
   const bool produces = client_of(move.traveller).group.empty();
   for (const world::NodeIndex node : nodes_of(move.traveller, move.to)) {
@@ -141,6 +142,10 @@ void Failovers::remark(const Move& move, const std::string& text) {
 
 std::string Failovers::missing() const {
   for (std::size_t i = 0; i < places_.size(); ++i) {
+    if (places_[i].early && !client_of(i).group.empty()) {
+      return fmt::format("{} has not started at {} yet", printable(client_of(i).group),
+                         sites_[places_[i].site].name());
+    }
     if (!places_[i].arriving) continue;
     return fmt::format("the offsets of {} cannot be committed at {}", printable(client_of(i).group),
                        sites_[places_[i].site].name());

@@ -23,7 +23,7 @@ class Failovers {
   // False when no client that it names is at its `from`.
   bool apply(const scenario::SiteFault& fault);
 
-  // Which group still waits for its offsets; empty when none does.
+  // Which group still waits for its offsets or its start; empty when none does.
   [[nodiscard]] std::string missing() const;
   [[nodiscard]] const std::vector<Move>& moves() const { return moves_; }
   [[nodiscard]] const std::vector<std::string>& remarks() const { return remarks_; }
@@ -36,6 +36,7 @@ class Failovers {
     std::size_t site = 0;
     std::size_t move = 0;  // its last one, from 1
     bool arriving = false;
+    bool early = false;  // it has arrived before its start
   };
   void leave(const Move& move);
   // Whether a fault has changed its group at the site that it leaves.

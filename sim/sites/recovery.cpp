@@ -64,13 +64,18 @@ class Recovery {
     std::ranges::stable_sort(out, {}, &SitesOutcome::RecoveryPoint::at);
   }
 
-  [[nodiscard]] SitesOutcome::RecoveryTime time_of(const Move& move) const {
+  // Empty if the client was not due to work at its new site.
+  [[nodiscard]] std::optional<SitesOutcome::RecoveryTime> time_of(const Move& move) const {
     Duration until = end_, since;  // its next move, and its previous one
     for (const Move& other : run_.failovers().moves()) {
       if (other.traveller != move.traveller) continue;
       if (&other > &move) until = std::min(until, other.at);
       if (&other < &move) since = other.at;
     }
+    const scenario::Client& client = run_.failovers().client_of(move.traveller);
+    const Duration start = client.start.duration();
+    if (start > move.at && (start >= until || (client.group.empty() && start >= run_.plan().chaos)))
+      return std::nullopt;
     const std::vector<Duration> there = successes(move.traveller, move.to);
     const auto first = std::ranges::lower_bound(there, move.at);
     const bool recovered = first != there.end() && *first <= until;
@@ -78,15 +83,15 @@ class Recovery {
     // If its old site comes back while it shuts down, that is no success of the application.
     const std::vector<Duration> here = successes(move.traveller, move.from);
     const auto later = std::ranges::upper_bound(here, move.at);
-    const scenario::Client& client = run_.failovers().client_of(move.traveller);
-    since = std::max(since, std::min(client.start.duration(), back));
+    since = std::max(since, std::min(start, back));
     if (later != here.begin()) since = std::max(since, *(later - 1));
-    return {client.group.empty() ? scenario::client_name(client) : client.group,
-            run_.sites()[move.from].name(),
-            run_.sites()[move.to].name(),
-            move.at,
-            back - since,
-            recovered};
+    return SitesOutcome::RecoveryTime{
+        client.group.empty() ? scenario::client_name(client) : client.group,
+        run_.sites()[move.from].name(),
+        run_.sites()[move.to].name(),
+        move.at,
+        back - since,
+        recovered};
   }
 
   [[nodiscard]] SitesOutcome::Group group(const std::string& name) const {
@@ -130,6 +135,12 @@ class Recovery {
  private:
   void add_superseded(const Site& site, const checkers::PartitionState& partition) {
     if (partition.compacted_below <= Offset(0)) return;
+    for (std::size_t i = 0; i < copies_.size(); ++i) {
+      const Worker& worker = run_.mirrors()[i].worker();
+      if (copies_[i].from_latest() && &worker.source == &site &&
+          topics_of(worker).contains(partition.promise.name))
+        return;
+    }
     const std::vector<Ledger::Record>& records = site.ledger().log(partition.ref).records;
     std::vector<KeyedRecord> keys;
     for (const Ledger::Record& one : records)
@@ -206,6 +217,15 @@ class Recovery {
     return out;
   }
 
+  // A record of a transaction counts once its application or the log knows that it has committed.
+  [[nodiscard]] static bool is_due(const Site& site, const Ledger::Ack& ack, Duration at) {
+    if (ack.at > at || ack.promised <= at) return ack.at <= at;
+    const std::vector<Ledger::Record>& records = site.ledger().log(ack.partition).records;
+    const auto found = std::ranges::lower_bound(records, ack.offset.value_or(Offset(-1)), {},
+                                                &Ledger::Record::offset);
+    return found != records.end() && found->uid == ack.uid && found->visible <= at;
+  }
+
   // When the site first had a copy of each record, through any number of mirrors.
   [[nodiscard]] const std::map<Origin, Duration>& arrivals_at(const Site& site) const {
     const auto [found, fresh] = arrivals_.try_emplace(&site);
@@ -242,7 +262,7 @@ class Recovery {
       std::vector<Transit> own;
       for (const Ledger::Ack* ack : acked(from, {topic})) {
         const Origin origin = origin_of(from, ack->uid);
-        if (ack->promised > at || origin.first == &to) continue;
+        if (!is_due(from, *ack, at) || origin.first == &to) continue;
         const auto arrival = arrivals.find(origin);
         own.push_back({ack->at, arrival == arrivals.end() ? kForever : arrival->second});
       }
@@ -290,7 +310,7 @@ void measure_recovery(const SitesRun& run, const std::vector<LedgerCopies>& copi
   recovery.add_points(out.recovery_points);
   std::set<std::string> groups;
   for (const Move& move : run.failovers().moves()) {
-    out.recovery_times.push_back(recovery.time_of(move));
+    if (auto time = recovery.time_of(move)) out.recovery_times.push_back(*std::move(time));
     groups.insert(run.failovers().client_of(move.traveller).group);
   }
   groups.erase("");

@@ -260,6 +260,18 @@ class WithoutEffect(Case):
             {'at': '1s', 'move leader': {'partition': 't-0', 'to': 'broker(1)'}}])
         self.assertEqual(idle(result), ['the cluster was in that state already'] * 2)
 
+    def test_a_move_to_a_broker_that_a_reassignment_removes(self):
+        result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}], faults=[
+            {'at': '1s', 'reassign': {'partition': 't-0', 'replicas': [1, 3]}},
+            {'at': '1s', 'move leader': {'partition': 't-0', 'to': 'broker(2)'}}])
+        self.assertEqual(idle(result), ['a reassignment was removing the broker that it names'])
+
+    def test_the_second_of_two_equal_moves(self):
+        move = {'at': '1s', 'move leader': {'partition': 't-0', 'to': 'broker(2)'}}
+        result = run(topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
+                     faults=[{'label': label, **move} for label in ('first', 'second')])
+        self.assertEqual(idle(result), ['the cluster was in that state already'])
+
     def test_a_certificate_that_nobody_checks(self):
         def expired(*more):
             return idle(run(cluster={'security': {'protocol': 'ssl'}}, clients=[producer()],

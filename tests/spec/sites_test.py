@@ -316,9 +316,10 @@ class Compaction(Case):
 
     def test_compaction_does_not_hide_what_a_mirror_has_passed_over(self):
         late = {"at": "0s", "for": "10s", "crash": "mirror(east-to-west)"}
-        counts = self.counts([late], east=self.east(9),
+        counts = self.counts([late, OUTAGE, FAILOVER], east=self.east(9),
                              mirror={"consumer config": {"auto.offset.reset": "latest"}})
-        self.assertAlmostEqual(counts["never mirrored"], 500, delta=40)
+        for name in "never mirrored", "rpo records":
+            self.assertAlmostEqual(counts[name], 500, delta=40)
 
     def test_it_is_missing_until_its_successor_arrives(self):
         cut = {"at": "12s", "cut": {"from": "east", "to": "west"}}
@@ -351,6 +352,12 @@ class ChangedClients(Case):
         self.assertAlmostEqual(out["groups"][0]["read"], 2000 + 500, delta=10)
         self.assertEqual(out["counts"]["never read"], 0)
 
+    def test_the_run_waits_for_a_group_that_starts_after_chaos(self):
+        late = {"consumer": {**BILLING["consumer"], "start": "60s"}}
+        move = {"at": "20s", "fail over": FAILOVER["fail over"]}
+        out = self.result(two_sites([move], east={"clients": [SHOP, late]}))
+        self.assertAlmostEqual(out["groups"][0]["read"], 2000, delta=10)
+
 
 class Transactions(Case):
     def test_an_open_transaction_is_not_part_of_the_rpo(self):
@@ -362,6 +369,15 @@ class Transactions(Case):
                                mirror={"consumer config": {"isolation.level": "read_committed"}})
         self.assertEqual(missing("20s")["rpo records"], 0)
         self.assertAlmostEqual(missing("100ms")["rpo records"], 16, delta=3)
+
+    def test_a_commit_whose_response_is_lost_is_part_of_it(self):
+        lost = {"at": "5s", "filter": {"api": "EndTxn", "from": "clients", "messages": "response",
+                                       "silent": True}}
+        bank = {"transfers": {"topic": "orders", "rate": "1/s", "aborts": "0%"}}
+        faults = [{"at": "4.5s", "cut": {"from": "east", "to": "west"}},
+                  {"at": "10s", "for": "5s", "crash": "site(east)"}]
+        counts = self.counts(faults, east={"clients": [bank], "faults": [lost]})
+        self.assertGreaterEqual(counts["rpo records"], 2)
 
     def test_a_mirror_copies_aborted_records_by_default(self):
         east = {"clients": [{"transfers": {"topic": "orders", "rate": "5/s", "aborts": "100%"}}]}

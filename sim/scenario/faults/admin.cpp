@@ -61,23 +61,26 @@ bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) co
   const std::string queue = queue_of(named);
   std::vector<NodeId> replicas = final_replicas(in, named, partition.replicas);
   std::vector<NodeId> isr = partition.members(partition.isr);
-  std::erase_if(isr, [&replicas](NodeId id) { return std::ranges::count(replicas, id) == 0; });
+  const bool waits = !in.backend.waiting(queue).empty();
   const auto named_by_to = [&](NodeId id) {
     return std::ranges::count(in.hit.to, roster.by_id.at(id)) > 0;
   };
+  const bool named_in_isr = std::ranges::any_of(isr, named_by_to);
+  std::erase_if(isr, [&replicas](NodeId id) { return std::ranges::count(replicas, id) == 0; });
   auto chosen = std::find_if(isr.begin(), isr.end(), [&](NodeId id) {
     return (named_by_to(id) || to.empty()) && id != partition.leader;
   });
   // The leader is about to lose the partition to an earlier move.
-  if (chosen == isr.end() && !in.backend.waiting(queue).empty())
-    chosen = std::find_if(isr.begin(), isr.end(), named_by_to);
+  if (chosen == isr.end() && waits) chosen = std::find_if(isr.begin(), isr.end(), named_by_to);
   if (chosen == isr.end()) {
     in.hit.leads_already = partition.leader && named_by_to(*partition.leader);
+    in.hit.is_removed = named_in_isr && !in.hit.leads_already;
     return false;
   }
   in.hit.nodes = in.hit.to = {roster.by_id.at(*chosen)};
+  const bool prepared = waits && replicas.front() == *chosen;
   std::stable_partition(replicas.begin(), replicas.end(), [&](NodeId id) { return id == *chosen; });
-  return in.backend.request(workload::reassign(named, replicas), queue) &&
+  return (prepared || in.backend.request(workload::reassign(named, replicas), queue)) &&
          in.backend.request(workload::elect_leader(named, workload::Election::kPreferred), queue);
 }
 

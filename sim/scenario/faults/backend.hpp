@@ -30,6 +30,7 @@ struct Hit {
   std::map<world::NodeIndex, Incarnation> incarnations;  // of `nodes`, when it was applied
   std::set<security::Acl> acls_before;  // those of its ACLs that exist without any fault
   bool leads_already = false;           // an election did nothing, since `to` names the leader
+  bool is_removed = false;  // the same, since a reassignment removes the broker that it names
 };
 
 // A result of type bool says whether the call took effect: a process that is down cannot crash.
