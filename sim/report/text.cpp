@@ -126,8 +126,8 @@ std::string explained_text(const Outcome& outcome) {
     const std::string what =
         loss.partition == kMetadataPartition && loss.next == loss.base
             ? "the cluster's metadata"
-            : fmt::format("{} record{} from offset {} of {}", records, records == 1 ? "" : "s", loss.base.value(),
-                          partition_name(outcome, loss.partition));
+            : fmt::format("{} record{} from offset {} of {}", records, records == 1 ? "" : "s",
+                          loss.base.value(), partition_name(outcome, loss.partition));
     out += fmt::format("\nExplained loss: {}\n  {}\n", what, loss.explanation);
     out += causes_text(outcome, loss.causes);
   }

@@ -37,8 +37,9 @@ class Followers(Case):
 
     def test_a_leader_that_fails_the_fetches_of_its_followers_is_named(self):
         fetches = {'target': 'broker(1)', 'api': 'Fetch'}
+        error = 'KAFKA_STORAGE_ERROR'
         for fault, words in (
-                ({'error code': {**fetches, 'error': 'KAFKA_STORAGE_ERROR'}}, 'KAFKA_STORAGE_ERROR'),
+                ({'error code': {**fetches, 'error': error}}, error),
                 ({'filter': {**fetches, 'messages': 'response'}}, 'dropped')):
             done = call(['run'], {'topics': LED_BY_1, 'clients': [producer(rate='10/s')],
                                   'faults': [{'at': '2s', 'for': '12s', **fault}]})
@@ -93,9 +94,10 @@ class Counts(Case):
                                          'min.cleanable.dirty.ratio': 0.01, **config}}
         cleaning = {'log.cleaner.backoff.ms': 1000, 'log.retention.check.interval.ms': 1000,
                     'log.initial.task.delay.ms': 1000}
-        return run(cluster={'config': cleaning}, topics=[topic], phases=[{'chaos': '30s'}], clients=[
-            producer(records=1000, keys={'uniform': [0, 99]}, config={'linger.ms': 500}),
-            {'consumer': {'assign': 't', 'start': '30s'}}], **more)
+        clients = [producer(records=1000, keys={'uniform': [0, 99]}, config={'linger.ms': 500}),
+                   {'consumer': {'assign': 't', 'start': '30s'}}]
+        return run(cluster={'config': cleaning}, topics=[topic], phases=[{'chaos': '30s'}],
+                   clients=clients, **more)
 
     def test_compacted_records_are_not_consumed(self):
         result = self.compacted({})

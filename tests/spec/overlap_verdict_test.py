@@ -81,7 +81,8 @@ class Overlaps(Case):
         result = run(cluster={'brokers': 5}, topics=[{'name': 't', 'assignment': [[1, 2, 3]]}],
                      clients=[producer()], faults=[
                          during(1, 9, crash='controllers'),
-                         *({'at': f'{to}s', 'move leader': {'partition': 't-0', 'to': f'broker({to})'}}
+                         *({'at': f'{to}s',
+                            'move leader': {'partition': 't-0', 'to': f'broker({to})'}}
                            for to in (2, 3)),
                          {'at': '6s', 'reassign': {'partition': 't-0', 'replicas': [3, 4, 5]}}])
         self.assertIn('the reassignment of t-0 is complete', json.dumps(result['timeline']))
