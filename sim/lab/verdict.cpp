@@ -105,8 +105,7 @@ void add_timestamps(const Lab& lab, run::Evidence& evidence) {
     if (!evidence.covers(writer.topic)) continue;
     evidence.remarks.push_back(printable(fmt::format(
         "{} sent records to {} up to {} s after their timestamps although it could reach the "
-        "leader, as "
-        "with linger.ms; the time without writes leaves that out",
+        "leader, as with linger.ms; the time without writes leaves that out",
         run::client_name(lab.run(), writer.client), writer.topic, in_seconds(time, 1))));
   }
   evidence.doubtful_latencies = lab.feed().doubtful_latencies();

@@ -59,8 +59,8 @@ class WireCommits {
     Instant attempt_ended{0};
     bool present = true;
     bool open = false;  // it has sent a request of a transaction, and has not ended that
-    std::optional<Instant>
-        announced;  // AddOffsetsToTxn has succeeded, and no offsets have followed
+    // AddOffsetsToTxn has succeeded, and no offsets have followed.
+    std::optional<Instant> announced;
     std::vector<history::Period> withheld;  // earlier such times
     bool unreachable = false;               // its coordinator, at the last look
     Instant began{0};                       // its present transaction, at the earliest
