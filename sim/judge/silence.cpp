@@ -302,8 +302,8 @@ bool wants_no_reads(const scenario::Expect& expect) {
   return limit_of(expect.at_most, "consumed", 1) == 0;
 }
 
-void add(std::vector<Reason> silent, bool allowed, Silence& out) {
-  auto& list = allowed ? out.of_some : out.of_all;
+void add(std::vector<Reason> silent, bool any_heard, Silence& out) {
+  auto& list = any_heard ? out.of_some : out.of_all;
   list.insert(list.end(), std::make_move_iterator(silent.begin()),
               std::make_move_iterator(silent.end()));
 }
@@ -331,7 +331,7 @@ Silence silence_of(const Run& run) {
       any_heard = any_heard || reason.what.empty();
       if (!reason.what.empty()) silent.push_back(std::move(reason));
     }
-    add(std::move(silent), any_heard && !run.plan().model.strict, out);
+    add(std::move(silent), any_heard, out);
   }
   if (!wants_no_reads(expect)) {
     std::vector<Reason> silent;
@@ -350,7 +350,7 @@ Silence silence_of(const Run& run) {
                                     names_of(run, group), *unread.where),
                         std::string(why)});
     }
-    add(std::move(silent), any_heard && !run.plan().model.strict, out);
+    add(std::move(silent), any_heard, out);
   }
   return out;
 }

@@ -13,7 +13,7 @@ struct Silence {
   // By entry of the scenario's clients, when all that were to write were silent, or all that were
   // to read: "nothing that producer-1 sent to orders was acknowledged: ...".
   std::vector<Reason> of_all;
-  // The same when others of their kind were heard, unless the scenario is strict.
+  // The same when others of their kind were heard.
   std::vector<Reason> of_some;
 };
 

@@ -453,8 +453,7 @@ void Model::fields(Visitor& v) {
          TextKind::kProperty);
   v.flag({"wire", "Serialises and parses every message."}, wire);
   v.flag({"strict",
-          "A fault that never fires, or a client that never writes or reads, makes the run "
-          "inconclusive; an `at` fault that is cut short is "
+          "A fault that never fires makes the run inconclusive; an `at` fault that is cut short is "
           "an error."},
          strict);
   cluster_fields(v);

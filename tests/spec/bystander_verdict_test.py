@@ -117,14 +117,6 @@ class Counts(Case):
                 'expect': {'at least': {f'acked of client {name}': 1}}})
         self.assertEqual((validated('shop-2').returncode, validated('shop-3').returncode), (3, 0))
 
-    def test_a_strict_scenario_needs_every_client_to_work(self):
-        bank = {'topic': 'u', 'producer config': {'transaction.timeout.ms': 3_600_000}}
-        for strict, verdict in (False, 'pass'), (True, 'inconclusive'):
-            result = run(topics=[{'name': 't'}, {'name': 'u'}], strict=strict,
-                         clients=[producer(), {'transfers': bank}])
-            self.assertEqual(result['verdict'], verdict)
-            self.assertIn('finished no transfer', str(result['reasons'] + result['remarks']))
-
     def test_an_export_that_gives_another_run_says_so(self):
         def noted(times):
             return 'may differ' in call(['scenario', 'export'], {'faults': [

@@ -202,12 +202,13 @@ class LostJoin(Case):
 
 class Settings(Case):
     def test_shorter_waits_are_an_effect_although_their_sum_stays(self):
-        config = {'fetch.min.bytes': 1_000_000, 'fetch.max.wait.ms': 10_000}
-        result = run('--explain', **phases(40, 30),
-                     clients=[producer(), {'consumer': {'assign': 't', 'config': config}}])
-        shorter = tried(result, 'fetch.max.wait.ms')
+        config = {'linger.ms': 10_000, 'batch.size': 1_000_000}
+        result = run('--explain', **phases(40, 30), clients=[producer(rate='20/s', config=config)])
+        shorter = tried(result, 'linger.ms')
         self.assertTrue(shorter['effect'] and shorter['of_longest'], shorter)
-        self.assertAlmostEqual(shorter['before_s'], 10, delta=0.2)
+        stretches = result['availability']['without_acks'][0]['stretches']
+        self.assertAlmostEqual(shorter['before_s'],
+                               max(one['to_s'] - one['from_s'] for one in stretches), delta=0.01)
         self.assertAlmostEqual(shorter['after_s'], int(shorter['to']) / 1000, delta=0.2)
 
     def test_linger_does_not_delay_a_commit(self):
