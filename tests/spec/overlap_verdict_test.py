@@ -104,7 +104,7 @@ class Overlaps(Case):
     def test_join_brings_back_a_member_that_is_still_leaving(self):
         result = run(clients=[producer(), member(name='m', count=2)], faults=[
             during(8, 18, leave='client(m-1)'), {'at': '8s', 'join': 'g'}])
-        self.assertNotIn('m-3', json.dumps(result['groups']))
+        self.assertEqual(result['groups'][0]['rebalances'][-1]['members'], 2)
         self.assertEqual(idle(result), [])
 
     def test_join_brings_back_a_member_that_has_left_for_a_while(self):
