@@ -296,7 +296,7 @@ void ConsumerGroup::settle(const Scene& scene) {
       rebalance_.slowest.empty() ? MemberRef() : member_ref(rebalance_.slowest),
       now - rebalance_.began,
       rebalance_.waited};
-  scene.out.writes.push_back({{}, CompletionFollows{completed}});
+  scene.out.writes.push_back({{}, CompletionFollows{number_, completed}});
 }
 
 ConsumerGroup::State ConsumerGroup::state_now() const {

@@ -164,11 +164,18 @@ void Group::sync(const Scene& scene, const Call& call, const protocol::SyncGroup
 
 void Group::assigned(const Scene& scene, const AssignmentFollows& written) {
   // Somebody may have joined or left meanwhile.
-  if (state_ != State::kCompletingRebalance || written.generation != generation_) return;
-  for (const auto& [number, member] : members_.all()) {
-    const auto part = written.assignment.find(number);
-    members_.at(number).assignment = part == written.assignment.end() ? Bytes() : part->second;
-  }
+  if (written.generation != generation_) return;
+  const auto part_of = [&written](Number member) {
+    const auto part = written.assignment.find(member);
+    return part == written.assignment.end() ? Bytes() : part->second;
+  };
+  const auto differs = [&](const auto& one) { return one.second.assignment != part_of(one.first); };
+  // The leader assigned again while its first assignment, which the members now have, was written.
+  if (state_ == State::kStable && std::ranges::any_of(members_.all(), differs))
+    return rebalance(scene, {note::RebalanceReason::kLeaderRejoined});
+  if (state_ != State::kCompletingRebalance) return;
+  for (const auto& [number, member] : members_.all())
+    members_.at(number).assignment = part_of(number);
   propagate(scene, ErrorCode::kNone);
   enter(scene, State::kStable);
   // Nobody waits for the only member, unless it has to take over from another.

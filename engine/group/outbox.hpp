@@ -65,6 +65,7 @@ struct RemovalFollows {
 };
 // The members of a group of the newer protocol have what they shall read.
 struct CompletionFollows {
+  GroupNumber group;
   note::RebalanceCompleted completed;
 };
 // One group of a DeleteGroups request: what became of it.

@@ -279,7 +279,9 @@ void Shard::succeed(const Scene& scene, Follows& follows) {
   } else if (const auto* rejoin = std::get_if<RejoinFollows>(&follows)) {
     if (Group* group = find(rejoin->group)) group->rejoined(scene, *rejoin);
   } else if (const auto* completion = std::get_if<CompletionFollows>(&follows)) {
-    scene.step.note(completion->completed);
+    // The group may have been deleted meanwhile, and its name may be another group's.
+    if (find_consumers(completion->group) != nullptr || find(completion->group) != nullptr)
+      scene.step.note(completion->completed);
   } else if (const auto* group = std::get_if<DeletedGroup>(&follows)) {
     scene.out.deleted.push_back(*group);
   }

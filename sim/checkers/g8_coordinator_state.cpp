@@ -175,6 +175,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
   }
   void differ(const Coordinated& one, const Moment& moment, Findings& findings, std::string stored,
               std::string known) const {
+    if (known == stored) known += ", with other ids, subscriptions or assignments";
     report(findings, moment_of(moment, one.node),
            {fmt::format("the state of the coordinator of {} differs from its log",
                         name_of(one.replica.ref())),

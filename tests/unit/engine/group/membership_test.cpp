@@ -195,6 +195,24 @@ TEST_CASE("heartbeats and syncs of another generation or of strangers are refuse
   CHECK(house.answer<SyncGroupResponse>(late)->error_code == ErrorCode::kIllegalGeneration);
 }
 
+TEST_CASE("a leader that assigns again before its first assignment is committed") {
+  House house;
+  const House::Member only = house.enter();
+  house.pass(seconds(6));
+  house.hold_commits();
+  house.sync(only.id, 1, {{only.id, "first"}});
+  SECTION("starts a rebalance if the assignments differ") {
+    house.sync(only.id, 1, {{only.id, "second"}});
+    house.commit_all();
+    CHECK(house.beat(only.id, 1) == ErrorCode::kRebalanceInProgress);
+  }
+  SECTION("leaves the group stable if they are equal") {
+    house.sync(only.id, 1, {{only.id, "first"}});
+    house.commit_all();
+    CHECK(house.beat(only.id, 1) == ErrorCode::kNone);
+  }
+}
+
 TEST_CASE("the last member to leave empties the group") {
   House house;
   const Pair pair = settle_two(house);
