@@ -10,38 +10,21 @@
 
 namespace logarium::sites {
 
-std::vector<std::optional<std::size_t>> superseding(const std::vector<KeyedRecord>& records,
-                                                    Offset compacted_below) {
-  std::vector<std::optional<std::size_t>> out(records.size());
-  std::map<std::uint64_t, std::size_t> next;
-  for (std::size_t i = records.size(); i-- > 0 && compacted_below > Offset(0);) {
-    const auto& [offset, key] = records[i];
-    if (!key) continue;
-    const auto [later, first] = next.try_emplace(*key, i);
-    if (!first && offset < compacted_below) out[i] = later->second;
-    later->second = i;
-  }
-  return out;
-}
-
 std::vector<Duration> arrivals_of(const MirroredPartition& partition) {
   std::vector<Duration> out(partition.originals.size(), kForever);
   for (const MirroredPartition::Copy& copy : partition.copies) {
     if (copy.original) out[*copy.original] = std::min(out[*copy.original], copy.at);
   }
+  if (partition.compacted_below <= Offset(0)) return out;
+  std::map<std::uint64_t, Duration> later;  // the arrival of the next record of each key
   for (std::size_t i = out.size(); i-- > 0;) {
-    const std::optional<std::size_t>& later = partition.originals[i].superseded_by;
-    if (out[i] == kForever && later) out[i] = out[*later];
+    const MirroredPartition::Original& one = partition.originals[i];
+    if (!one.key) continue;
+    Duration& next = later.try_emplace(*one.key, kForever).first->second;
+    if (out[i] == kForever && one.offset < partition.compacted_below) out[i] = next;
+    next = out[i];
   }
   return out;
-}
-
-// A mirror that begins at the end passes over records whether they are compacted or not.
-void Copies::note_superseded(const std::vector<KeyedRecord>& keys, Offset compacted_below,
-                             Partition& partition) const {
-  if (from_latest_) return;
-  const std::vector<std::optional<std::size_t>> later = superseding(keys, compacted_below);
-  for (std::size_t i = 0; i < later.size(); ++i) partition.originals[i].superseded_by = later[i];
 }
 
 void Copies::add(const Partition& partition, std::optional<Duration> caught_up) {

@@ -28,7 +28,8 @@ struct MirroredPartition {
     Offset offset;
     bool removed = false;  // by retention, compaction or DeleteRecords
     bool aborted = false;
-    std::optional<std::size_t> superseded_by = {};  // see superseding()
+    std::optional<std::uint64_t> key =
+        {};  // a hash; empty without a key, and unless it is committed
   };
   struct Copy {
     Offset offset;
@@ -44,21 +45,14 @@ struct MirroredPartition {
   std::string name;                 // at the source
   bool lost = false;                // a site has lost committed records of it
   bool unreadable = false;          // a committed batch could not be read
+  Offset compacted_below;           // at the source; 0 if the mirror passes over records anyway
   std::vector<Original> originals;  // those that the mirror is to see, in order
   std::vector<Copy> copies;         // in order
   std::vector<Translation> translations;
 };
 
-// A record of a log, for superseding().
-struct KeyedRecord {
-  Offset offset;
-  std::optional<std::uint64_t> key;  // a hash; empty without a key, and unless it is committed
-};
-// For each record that compaction may have removed, the next one with its key. Whoever has that one
-// does not lack this one.
-[[nodiscard]] std::vector<std::optional<std::size_t>> superseding(
-    const std::vector<KeyedRecord>& records, Offset compacted_below);
-// When the target first had each original, or one that supersedes it. kForever: never.
+// When the target first had each original; kForever: never. One that compaction may have removed
+// arrives with the next record of its key.
 [[nodiscard]] std::vector<Duration> arrivals_of(const MirroredPartition& partition);
 
 class Copies {
@@ -68,9 +62,6 @@ class Copies {
       : exactly_once_(exactly_once), from_latest_(from_latest) {}
 
   [[nodiscard]] bool from_latest() const { return from_latest_; }
-  // `keys`: of the partition's originals.
-  void note_superseded(const std::vector<KeyedRecord>& keys, Offset compacted_below,
-                       MirroredPartition& partition) const;
   // `caught_up`: when the mirror had finished, so that no record may be missing at the end.
   void add(const MirroredPartition& partition, std::optional<Duration> caught_up);
 

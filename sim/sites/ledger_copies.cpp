@@ -51,16 +51,15 @@ MirroredPartition LedgerCopies::pair(const Worker& worker, const Worker::Topic& 
   out.unreadable = from.unreadable || to.unreadable;
   const bool sees_aborted = reader_config(worker).isolation_level != "read_committed";
   std::vector<Ledger::Record> wanted;
-  std::vector<KeyedRecord> keys;
   for (const Ledger::Record& record : from.records) {
     const bool committed = worker.source.is_committed(source, record.offset);
     if (!sees_aborted && !committed) continue;
     wanted.push_back(record);
-    keys.push_back({record.offset, committed ? record.key : std::nullopt});
     out.originals.push_back({record.offset, source.gone(record.offset).has_value(),
-                             !committed && record.visible != kForever});
+                             !committed && record.visible != kForever,
+                             committed ? record.key : std::nullopt});
   }
-  note_superseded(keys, source.compacted_below, out);
+  if (!from_latest()) out.compacted_below = source.compacted_below;
   if (target == nullptr) return out;
   const std::uint16_t writer = application_of(topic);
   for (const Ledger::Record& copy : to.records) {

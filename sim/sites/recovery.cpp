@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "sim/scenario/clients.hpp"
 #include "sim/sites/transits.hpp"
@@ -141,15 +142,12 @@ class Recovery {
           topics_of(worker).contains(partition.promise.name))
         return;
     }
-    const std::vector<Ledger::Record>& records = site.ledger().log(partition.ref).records;
-    std::vector<KeyedRecord> keys;
-    for (const Ledger::Record& one : records)
-      keys.push_back(
-          {one.offset, site.is_committed(partition, one.offset) ? one.key : std::nullopt});
-    const auto later = superseding(keys, partition.compacted_below);
-    for (std::size_t i = 0; i < records.size(); ++i) {
-      if (const std::optional<std::size_t> next = later[i])
-        supersedes_.emplace(origin_of(site, records[*next].uid), origin_of(site, records[i].uid));
+    std::map<std::uint64_t, const Ledger::Record*> last;  // by key
+    for (const Ledger::Record& one : site.ledger().log(partition.ref).records) {
+      if (!one.key || !site.is_committed(partition, one.offset)) continue;
+      const Ledger::Record* older = std::exchange(last[*one.key], &one);
+      if (older != nullptr && older->offset < partition.compacted_below)
+        supersedes_.emplace(origin_of(site, one.uid), origin_of(site, older->uid));
     }
   }
 

@@ -184,15 +184,13 @@ MirroredPartition pair_logs(const scenario::Mirror& mirror, const PartitionState
   const bool sees_aborted =
       !has_config(mirror.consumer_config, "isolation.level", "read_committed");
   std::vector<Record> wanted;
-  std::vector<sites::KeyedRecord> keys;
   for (const Record& record : from.records) {
     if (!sees_aborted && !record.committed) continue;
     wanted.push_back(record);
-    keys.push_back({record.offset, record.committed ? record.key : std::nullopt});
-    out.originals.push_back(
-        {record.offset, source.gone(record.offset).has_value(), record.aborted});
+    out.originals.push_back({record.offset, source.gone(record.offset).has_value(), record.aborted,
+                             record.committed ? record.key : std::nullopt});
   }
-  copies.note_superseded(keys, source.compacted_below, out);
+  if (!copies.from_latest()) out.compacted_below = source.compacted_below;
   match(wanted, to, mirror.config.keeps_names(), out);
   return out;
 }
