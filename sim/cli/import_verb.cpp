@@ -81,6 +81,12 @@ ExitCode import_scenario(ImportVerb verb) {
     return wrong(fmt::format("--max-rate {}: expected a rate such as 5000/s", verb.rate_max));
   verb.options.rate_max = rate.value;
   if (!verb.out.empty()) verb.options.name = std::filesystem::path(verb.out).stem().string();
+  for (const auto* files : {&verb.described, &verb.servers, &verb.clients}) {
+    for (const std::string& file : *files) {
+      if (std::error_code error; std::filesystem::equivalent(file, verb.out, error))
+        return wrong(fmt::format("--out {}: this would overwrite an input", verb.out));
+    }
+  }
   importer::Facts facts;
   if (verb.from_cluster) {
     const Result<admin::Target> target = parse_target("import", verb.cluster);

@@ -78,6 +78,18 @@ void assume_groups(Facts& facts) {
   }
 }
 
+// Only a rack that a broker has is copied.
+void add_rack(const std::string& rack, Facts& facts, Properties& config) {
+  if (rack.empty()) return;
+  const auto has_it = [&rack](const auto& broker) { return broker.second.rack == rack; };
+  if (is_legal_name(rack) && std::ranges::any_of(facts.brokers, has_it)) {
+    config.emplace("client.rack", rack);
+  } else {
+    facts.notes.add(Notes::Kind::kLeftOut,
+                    "client.rack, which is not the name of a rack in the scenario");
+  }
+}
+
 // What the cluster shows of the group comes first, then its own file, then that of all groups.
 void configure_members(const std::string& id, Facts& facts, scenario::Client& client) {
   const GroupFacts& group = facts.groups.at(id);
@@ -90,6 +102,7 @@ void configure_members(const std::string& id, Facts& facts, scenario::Client& cl
       if (given.emplace(name, value).first->second != value)
         facts.notes.add(Notes::Kind::kAssumed, "the file that names a group decides its", name);
     }
+    add_rack(file->second.rack, facts, given);
     client.is_static = client.is_static || file->second.is_static;
   }
   if (!facts.consumers.contains(id) && !facts.consumers.contains("")) {

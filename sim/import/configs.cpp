@@ -82,7 +82,7 @@ Properties usable_configs(ConfigKind kind, const Properties& given, Notes& notes
       } else if (plain && scenario::config_problem(kind, name, value).empty()) {
         out[name] = value;
       } else if (is_placeholder(value)) {
-        notes.add(kLeftOut, "configs with a placeholder that has no value in the file", name);
+        notes.add(kLeftOut, kUnresolved, name);
       } else {
         notes.add(kLeftOut, "configs whose value a scenario does not accept", name);
       }

@@ -28,7 +28,8 @@ struct BrokerFacts {
 
 struct TopicFacts {
   std::int32_t partitions = 0;
-  std::int32_t replication_factor = 0;  // 0: no source has described the topic as a whole
+  std::int32_t described_partitions = 0;  // the PartitionCount of kafka-topics
+  std::int32_t replication_factor = 0;    // 0: no source has described the topic as a whole
   std::map<std::int32_t, Replicas> replicas;
   std::set<std::int32_t> reassigned;  // partitions
   Properties config;
@@ -46,6 +47,7 @@ struct GroupFacts {
   bool is_static = false;
   std::optional<BrokerId> coordinator = {};
   std::map<std::string, std::string> owners = {};  // members, by "topic partition"
+  std::string rack = {};                           // client.rack
 };
 
 // How a scenario differs from the cluster, or may differ.
@@ -69,6 +71,8 @@ class Notes {
   std::vector<Note> notes_;
 };
 
+inline constexpr const char* kUnresolved =
+    "configs with a placeholder that has no value in the file";
 inline constexpr const char* kRecovered = "offline or under-replicated partitions have recovered";
 
 struct Facts {

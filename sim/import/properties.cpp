@@ -17,12 +17,6 @@ namespace {
 
 using scenario::ConfigKind;
 
-Properties properties_in(const Entries& entries) {
-  Properties out;
-  for (const live::PropertyLine& entry : entries) out[entry.name] = entry.value;
-  return out;
-}
-
 // Empty when it is not there.
 std::string take_value(Properties& properties, const std::string& name) {
   auto entry = properties.extract(name);
@@ -35,6 +29,40 @@ void override_configs(Properties& known, const Properties& given, Notes& notes) 
       notes.add(Notes::Kind::kAssumed, "of several values of a config, the last one holds", name);
     known[name] = value;
   }
+}
+
+Properties properties_in(const Entries& entries, Notes& notes) {
+  Properties out;
+  for (const live::PropertyLine& entry : entries) {
+    // Any other name may be a part of a secret.
+    if (scenario::is_of_servers(entry.name) || scenario::owner_of(entry.name))
+      override_configs(out, {{entry.name, entry.value}}, notes);
+    out[entry.name] = entry.value;
+  }
+  return out;
+}
+
+// A server logs all its configs at its start, with "null" for unset ones and lists in brackets.
+Entries server_entries(const std::string& text) {
+  Entries entries = live::parse_properties(text);
+  if (text.find("KafkaConfig values:") == std::string::npos) return entries;
+  for (live::PropertyLine& entry : entries) {
+    if (!entry.value.starts_with('[') || !entry.value.ends_with(']')) continue;
+    entry.value = entry.value.substr(1, entry.value.size() - 2);
+    std::erase(entry.value, ' ');
+  }
+  std::erase_if(entries, [](const auto& one) { return one.value == "null" || one.value.empty(); });
+  return entries;
+}
+
+// The file of a node with both roles makes all voters brokers, until their own files say otherwise.
+void forget_broker(BrokerId id, Facts& facts) {
+  for (const auto& [name, topic] : facts.topics) {
+    for (const auto& [partition, replicas] : topic.replicas) {
+      if (std::ranges::count(replicas, id) > 0) return;
+    }
+  }
+  if (facts.brokers.contains(id) && !facts.brokers.at(id).config) facts.brokers.erase(id);
 }
 
 // Files that were joined have one each.
@@ -148,7 +176,7 @@ ClientFile in_java_names(const Entries& entries, const std::string& file, Facts&
                                "the configs of"
                              : "the Java client, with its defaults, reads",
                   file);
-  if (!translated) return by_kind_or_prefix(properties_in(entries), facts.notes);
+  if (!translated) return by_kind_or_prefix(properties_in(entries, facts.notes), facts.notes);
   facts.librdkafka = true;
   ClientFile out = by_kind(*translated);
   add_librdkafka_defaults(out);
@@ -180,13 +208,7 @@ void take_zookeeper(Properties& given, Facts& facts) {
 }
 
 Result<> read_server_properties(std::string_view text, const std::string& file, Facts& facts) {
-  Properties given;
-  for (const live::PropertyLine& entry : live::parse_properties(without_byte_order_marks(text))) {
-    // Any other name may be a part of a secret.
-    if (scenario::is_of_servers(entry.name))
-      override_configs(given, {{entry.name, entry.value}}, facts.notes);
-    given[entry.name] = entry.value;
-  }
+  Properties given = properties_in(server_entries(without_byte_order_marks(text)), facts.notes);
   const auto of_servers = [](const auto& config) {
     return scenario::is_of_servers(config.first) &&
            !scenario::has_config(ConfigKind::kProducer, config.first);
@@ -212,11 +234,13 @@ Result<> read_server_properties(std::string_view text, const std::string& file, 
   const std::string rack = take_value(given, "broker.rack");
   if (controller && roles.find("broker") == std::string::npos) {
     if (id && !rack.empty() && !is_placeholder(rack)) facts.controller_racks[*id] = rack;
+    if (id) forget_broker(*id, facts);
     add_controller(given, facts);
     return Ok{};
   }
-  if (controller) {
-    for (const BrokerId voter : voters) facts.brokers.try_emplace(voter);
+  for (const BrokerId voter : voters) {
+    if (controller && !facts.controllers_with_file.contains(voter))
+      facts.brokers.try_emplace(voter);
   }
   if (id && !rack.empty() && !is_placeholder(rack)) {
     if (const std::string before = std::exchange(facts.brokers[*id].rack, rack);
@@ -250,9 +274,14 @@ Result<> read_client_properties(std::string_view text, const std::string& file, 
   }
   if (consumer) {
     std::string group = take_value(consumer->given, "group.id");
-    if (is_placeholder(group)) group.clear();
+    if (is_placeholder(group)) {
+      group.clear();
+      facts.notes.add(Notes::Kind::kLeftOut, kUnresolved, "group.id");
+    }
     GroupFacts& consumers = facts.consumers[group];
     if (!take_value(consumer->given, "group.instance.id").empty()) consumers.is_static = true;
+    if (std::string rack = take_value(consumer->given, "client.rack"); !rack.empty())
+      consumers.rack = std::move(rack);
     add_client(ConfigKind::kConsumer, *consumer, consumers.config, facts.notes);
     facts.notes.add(
         Notes::Kind::kMapped,

@@ -205,6 +205,7 @@ std::string TopicLines::add_topic() {
   if (factor < 1 || factor > 32) return "ReplicationFactor must be a number from 1 to 32";
   TopicFacts& topic = facts_.topics[topic_];
   topic.partitions = std::max(topic.partitions, partitions);
+  topic.described_partitions = std::max(topic.described_partitions, partitions);
   topic.replication_factor = factor;
   topic.config = usable_configs(scenario::ConfigKind::kTopic, configs_in(value(Label::kConfigs)),
                                 facts_.notes);

@@ -54,6 +54,11 @@ void settle_factor(const std::string& name, TopicFacts& topic, std::int32_t othe
   if (topic.replication_factor == 0)
     notes.add(Notes::Kind::kAssumed, "no more partitions than are listed, and default configs",
               name);
+  for (const std::int32_t index : topic.reassigned) {
+    if (topic.described_partitions > 0 && index >= topic.described_partitions)
+      notes.add(Notes::Kind::kAssumed, "partitions that only a reassignment names have been added",
+                fmt::format("{}-{}", name, index));
+  }
   std::size_t least = SIZE_MAX, most = 0;
   for (const auto& [index, replicas] : topic.replicas) {
     least = std::min(least, replicas.size());

@@ -1,0 +1,65 @@
+#!/usr/bin/env python3
+"""`scenario import` keeps each node's roles, and names what it cannot keep. Finds the program in
+$LOGARIUM."""
+
+import itertools
+import unittest
+
+import import_test
+from import_test import CLEAN, reassignment
+
+VOTERS = 'controller.quorum.voters=0@a:1,7@b:1,100@c:1\n'
+
+
+class Nodes(unittest.TestCase):
+    setUp, logarium = import_test.Import.setUp, import_test.Import.logarium
+    arguments, imported = import_test.Import.arguments, import_test.Import.imported
+
+    def test_a_voter_with_only_the_controller_role_is_no_broker(self):
+        files = [f'{VOTERS}node.id={node}\nprocess.roles={roles}\nbroker.rack={rack}\n'
+                 for node, roles, rack in ((0, 'broker,controller', 'a'),
+                                           (7, 'broker,controller', 'b'), (100, 'controller', 'c'))]
+        for servers in itertools.permutations(files):
+            cluster = self.imported(CLEAN, servers=servers)['cluster']
+            self.assertEqual(cluster['broker ids'], [0, 7, 40])
+            self.assertEqual(cluster['controller racks'], ['a', 'b', 'c'])
+
+    def test_the_configs_that_a_server_logs_are_read_like_its_file(self):
+        given = {'node.id': '7', 'process.roles': 'broker,controller', 'min.insync.replicas': '2',
+                 'controller.quorum.voters': '0@a:1,7@b:1,40@c:1', 'log.cleanup.policy': 'compact'}
+        lists = ('process.roles', 'controller.quorum.voters', 'log.cleanup.policy')
+        log = '[2026-01-01] INFO KafkaConfig values: \n\tbroker.rack = null\n' + ''.join(
+            f'\t{name} = ' + (f'[{value.replace(",", ", ")}]' if name in lists else value) + '\n'
+            for name, value in given.items()
+        ) + '\tzookeeper.connect = null\n (kafka.server.KafkaConfig)\n'
+        file = ''.join(f'{name}={value}\n' for name, value in given.items())
+        self.assertEqual(self.imported(CLEAN, servers=[log]), self.imported(CLEAN, servers=[file]))
+
+    def test_a_consumer_keeps_the_rack_of_a_broker_and_no_other(self):
+        def config(rack):
+            clients = self.imported(CLEAN, '--rack', 'a=0', '--rack', 'b=7,40',
+                                    clients=[f'group.id=g\nclient.rack={rack}\n'])['clients']
+            return clients[-1]['consumer'].get('config', {})
+        self.assertEqual(config('b'), {'client.rack': 'b'})
+        self.assertEqual(config('hush'), {})
+        self.assertIn('left out: client.rack', self.notes)
+        self.assertNotIn('hush', self.printed)
+
+    def test_what_is_lost_or_added_has_a_note(self):
+        self.imported(CLEAN, clients=['[producer]\nacks=1\nrequest.timeout.ms=5000\n'
+                                      '[consumer]\nrequest.timeout.ms=9000\n'])
+        self.assertIn('the last one holds: request.timeout.ms', self.notes)
+        self.imported(CLEAN, clients=['spring.kafka.consumer.group-id=${GROUP}\n'])
+        self.assertIn('has no value in the file: group.id', self.notes)
+        for index, noted in (1, False), (2, True):
+            self.imported(reassignment(('pay_in', index, [0, 7])) + '\n' + CLEAN)
+            self.assertEqual('only a reassignment names' in self.notes, noted)
+
+    def test_an_input_is_not_overwritten(self):
+        (self.folder / 'in.txt').write_text(CLEAN)
+        self.logarium('scenario', 'import', '--describe', 'in.txt', '--out', './in.txt', code=3)
+        self.assertEqual((self.folder / 'in.txt').read_text(), CLEAN)
+
+
+if __name__ == '__main__':
+    unittest.main()
