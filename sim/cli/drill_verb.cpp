@@ -16,8 +16,8 @@
 namespace logarium::cli {
 namespace {
 
-// False, and complained of, when a file cannot be written.
-bool save_drill(const drill::Drill& prepared, const std::string& folder) {
+// Empty if all files were written. Complains otherwise.
+std::optional<ExitCode> save_drill(const drill::Drill& prepared, const DrillVerb& verb) {
   std::vector<scenario::Model> models;
   for (const drill::Failure& failure : prepared.failures)
     models.push_back(with_failure(prepared.steady, failure));
@@ -26,14 +26,22 @@ bool save_drill(const drill::Drill& prepared, const std::string& folder) {
     models.back().name = "fixed";
   }
   std::error_code ignored;
-  std::filesystem::create_directories(folder, ignored);
+  const auto path_of = [&verb](const scenario::Model& model) {
+    return std::filesystem::path(verb.save) / (model.name + ".json");
+  };
   for (const scenario::Model& model : models) {
-    const std::filesystem::path path = std::filesystem::path(folder) / (model.name + ".json");
+    if (!std::filesystem::equivalent(path_of(model), verb.scenario, ignored)) continue;
+    complain("drill: --save would overwrite the scenario " + verb.scenario);
+    return ExitCode::kBadInput;
+  }
+  std::filesystem::create_directories(verb.save, ignored);
+  for (const scenario::Model& model : models) {
+    const std::filesystem::path path = path_of(model);
     if (std::ofstream(path) << scenario::write(model) << std::flush) continue;
     complain("drill: cannot write " + path.string());
-    return false;
+    return ExitCode::kOwnFailure;
   }
-  return true;
+  return std::nullopt;
 }
 
 ExitCode drill_exit_code(const drill::Findings& findings) {
@@ -78,7 +86,8 @@ ExitCode drill_scenario(const DrillVerb& verb) {
     complain("drill: " + prepared.error().message);
     return ExitCode::kBadInput;
   }
-  if (!verb.save.empty() && !save_drill(prepared.value(), verb.save)) return ExitCode::kOwnFailure;
+  if (const auto failed = verb.save.empty() ? std::nullopt : save_drill(prepared.value(), verb))
+    return *failed;
   const drill::Findings findings = run_with_progress(prepared.value(), verb);
   const bool saved =
       verb.html.empty() || write_page(verb.html, to_html(prepared.value(), findings));

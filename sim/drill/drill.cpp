@@ -94,7 +94,8 @@ void doubt_sampled_pass(const Drill& drill, const Failure& failure, Measured& me
 // Whether the failure can show the topic's risk. One that takes no broker's power hits one at a
 // time.
 bool exposes(const Failure& failure, const Layout& layout, const Layout::Topic& topic) {
-  if (failure.kind == "consumer" || failure.kind == kNoFailure) return false;
+  if (failure.kind == "consumer" || failure.kind == "disk" || failure.kind == kNoFailure)
+    return false;
   if (!failure.without_power.empty()) return topic.is_unavailable_without(failure.without_power);
   return std::ranges::any_of(layout.brokers, [&topic](const auto& broker) {
     return topic.is_unavailable_without({broker.first});
@@ -162,6 +163,18 @@ void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measure
     test.problem = measured.reason;
   } else if (test.after.lost == 0) {
     test.problem = sampling_doubt(drill, drill.failures[test.failure], risk.topic, risk.fixed);
+  }
+  // A sampled wait may be too short by the time between two simulated records.
+  const std::int64_t spacing_ms =
+      drill.steady.sample == 1
+          ? 0
+          : scenario::resolution_of(drill.steady, risk.topic).spacing.whole_ms();
+  const Findings::FixTest::Waits waits = test.waits();
+  if (test.problem.empty() && test.after.missing() == test.before.missing() &&
+      spacing_ms > kNoiseMs && std::abs(waits.before_ms - waits.after_ms) <= spacing_ms) {
+    test.problem = fmt::format(
+        "a partition of {} gets a simulated record only every {}; use a smaller --sample",
+        risk.topic, to_string(milliseconds(spacing_ms)));
   }
 }
 

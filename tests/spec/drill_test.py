@@ -91,6 +91,21 @@ class Drill(unittest.TestCase):
     def report(self, name, *arguments):
         return json.loads(self.logarium('run', f'saved/{name}.json', '--json', *arguments).stdout)
 
+    def test_a_slow_disk_and_a_sparse_sample_test_no_fix(self):
+        tight = cluster([topic('tight', [1, 2], 2)])
+        tight['clients'][0]['producer']['rate'] = '200/s'
+        report = self.drill(tight, '--only', 'disk', '--for', '20s').stdout
+        self.assertIn('not tested', report)
+        self.assertNotIn('NO GAIN (slow', report)
+        report = self.drill(cluster([topic('single', [1], 1)]), '--only', 'broker', '--for', '45s',
+                            '--sample', '200').stdout
+        self.assertIn('gets a simulated record only every 50 s', report)
+
+    def test_the_scenario_is_not_overwritten(self):
+        (self.folder / 'none.json').write_text(text := json.dumps(cluster([SAFE])))
+        self.assertEqual(self.logarium('drill', 'none.json', '--save', '.').returncode, 3)
+        self.assertEqual((self.folder / 'none.json').read_text(), text)
+
     def test_all_failures_are_ranked_and_loss_gives_exit_code_1(self):
         names = list(self.failures)
         self.assertEqual(
