@@ -196,6 +196,12 @@ def check(cluster):
             print(f"byte {at}: {one['node']} incarnation {one['incarnation']} input {difference['input']},",
                   difference["field"])
 
+    (empty := cluster.recording / "node-99").mkdir()
+    done = subprocess.run([PROGRAM, "replay", cluster.recording], capture_output=True, text=True,
+                          timeout=300, check=False)
+    empty.rmdir()
+    must(done.returncode != 0 and "node-99" in done.stdout, f"a node without logs: {done.stdout}")
+
     last = incarnations[-1]
     size = (cluster.recording / last["log"]).stat().st_size
     for at in [0, 1, 8, 9, size - 1, *(random.randrange(size) for _ in range(5))]:
