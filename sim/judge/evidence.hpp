@@ -34,6 +34,18 @@ struct Evidence {
     std::set<history::ClientId> writers = {};  // of any copy
   };
   std::vector<Duplicate> duplicates;
+  // An offset at which real clients saw two different records.
+  struct OffsetConflict {
+    struct Witness {
+      history::ClientId client = 0;
+      bool wrote = false;  // it was acknowledged there; else it was fetched
+    };
+    PartitionRef partition;
+    Offset offset;
+    Witness first, second;
+  };
+  std::vector<OffsetConflict> offset_conflicts;  // by partition
+  std::uint64_t offsets_compared = 0;
   // By topic in which no record has what "unique" names: its records.
   std::map<std::string, std::int64_t> uncompared;
   struct Transactions {

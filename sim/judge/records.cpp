@@ -30,6 +30,24 @@ void add_violation(Outcome& outcome, const Run& run, checkers::Violation violati
   outcome.violations.push_back(std::move(violation));
 }
 
+void add_excuse(Outcome& outcome, const checkers::Property& property, checkers::Excuse excuse,
+                const checkers::Scope& scope) {
+  checkers::PropertyResult* result = result_of(outcome, property);
+  if (result == nullptr) return;
+  ++result->tally.excuses[std::string(checkers::row_of(excuse).name)];
+  const auto same = std::ranges::find_if(outcome.excuses, [&](const checkers::ExcuseUse& use) {
+    return use.property == property.id && use.excuse == excuse &&
+           use.first.partition == scope.partition && use.first.subject == scope.subject;
+  });
+  checkers::ExcuseUse& use = same != outcome.excuses.end()
+                                 ? *same
+                                 : outcome.excuses.emplace_back(checkers::ExcuseUse{
+                                       property.id, excuse, scope, scope.event, {}, 0});
+  use.first.offset = std::min(use.first.offset, scope.offset);
+  use.last_offset = std::max(use.last_offset, scope.offset);
+  ++use.count;
+}
+
 // The history is filled from the client library's answers; its application counts on its own.
 void check_sums(Outcome& outcome, const Run& run) {
   const auto differs = [&](history::ClientId client, const std::string& what, std::int64_t expected,
@@ -92,15 +110,9 @@ void check_anomaly(Outcome& outcome, const Run& run, const Anomaly& anomaly) {
          {}});
   }
   const checkers::Property& property = twice ? checkers::kNoDuplicate : checkers::kMonotonicSend;
-  if (checkers::PropertyResult* result = result_of(outcome, property);
-      result && anomaly.promise == Promise::kRenumbered) {
-    ++result->tally.excuses[std::string(checkers::row_of(checkers::Excuse::kSentAgain).name)];
-    outcome.excuses.push_back({property.id,
-                               checkers::Excuse::kSentAgain,
-                               {run.world().events(), anomaly.partition, anomaly.offset, client},
-                               run.world().events(),
-                               anomaly.offset,
-                               1});
+  if (anomaly.promise == Promise::kRenumbered) {
+    add_excuse(outcome, property, checkers::Excuse::kSentAgain,
+               {run.world().events(), anomaly.partition, anomaly.offset, client});
   }
   if (anomaly.promise != Promise::kIdempotent) return;
   add_violation(outcome, run,
@@ -115,7 +127,36 @@ void check_anomaly(Outcome& outcome, const Run& run, const Anomaly& anomaly) {
                  {}});
 }
 
-void count_checks(Outcome& outcome, const Run& run) {
+// Reports the first conflict of each partition.
+void check_offsets(Outcome& outcome, const Run& run, const Evidence& evidence) {
+  const auto saw = [&run](const Evidence::OffsetConflict::Witness& one) {
+    return fmt::format("the record that {} {}", client_name(run, one.client),
+                       one.wrote ? "wrote" : "fetched");
+  };
+  std::optional<PartitionRef> reported;
+  for (const Evidence::OffsetConflict& one : evidence.offset_conflicts) {
+    const checkers::PartitionState* partition = run.suite().state().find(one.partition);
+    if (partition != nullptr && (partition->misled() || partition->rewritten(one.offset))) {
+      add_excuse(
+          outcome, checkers::kConsistentOffsets,
+          partition->misled() ? checkers::Excuse::kCorruptHeader : checkers::Excuse::kLostRecords,
+          {run.world().events(), one.partition, one.offset});
+    } else if (std::exchange(reported, one.partition) != one.partition) {
+      add_violation(outcome, run,
+                    {checkers::kConsistentOffsets,
+                     0,
+                     {},
+                     NodeIndex(one.second.client),
+                     fmt::format("clients saw two different records at offset {} of {}",
+                                 one.offset.value(), partition_name(outcome, one.partition)),
+                     saw(one.first),
+                     "another one, " + saw(one.second),
+                     {}});
+    }
+  }
+}
+
+void count_checks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   std::uint64_t acked = 0, idempotent = 0;
   for (const auto& [ref, partition] : run.history().partitions()) {
     for (const history::Write& write : partition.writes) {
@@ -126,6 +167,7 @@ void count_checks(Outcome& outcome, const Run& run) {
     }
   }
   for (const auto& [property, checks] : {std::pair{checkers::kLostWrite, acked},
+                                         {checkers::kConsistentOffsets, evidence.offsets_compared},
                                          {checkers::kNoDuplicate, idempotent},
                                          {checkers::kMonotonicSend, idempotent}}) {
     if (auto* result = result_of(outcome, property)) result->tally.checked += checks;
@@ -189,7 +231,8 @@ void account_for_records(Outcome& outcome, const Run& run, const Evidence& evide
   // The last event of a run that broke off was not seen whole.
   if (run.world().failure() || run.broken()) return;
   check_sums(outcome, run);
-  if (evidence.real_clients) count_checks(outcome, run);
+  if (evidence.real_clients) count_checks(outcome, run, evidence);
+  check_offsets(outcome, run, evidence);
   for (const Anomaly& anomaly : accounts.anomalies) check_anomaly(outcome, run, anomaly);
 }
 

@@ -174,6 +174,8 @@ void Ledger::deliver(const Client& client, const protocol::FetchResponse& respon
         if (!batch.readable() || batch.is_control()) continue;
         notes_.emplace_back(note::Delivered{ref, batch.base_offset, batch.next_offset(),
                                             batch.partition_leader_epoch, batch.content()});
+        fetched_.try_emplace({ref, batch.base_offset, batch.content()},
+                             FetchedBatch{client.node, batch});
       }
     }
   }

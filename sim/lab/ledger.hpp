@@ -57,6 +57,12 @@ class Ledger {
   };
   // When a client was first sent records of a partition.
   using Reads = std::map<std::pair<NodeIndex, PartitionRef>, Instant>;
+  // Each different batch that was fetched, by partition, base offset and content.
+  struct FetchedBatch {
+    NodeIndex client;  // the first that got it
+    protocol::Batch batch;
+  };
+  using Fetched = std::map<std::tuple<PartitionRef, Offset, std::uint64_t>, FetchedBatch>;
 
   // Once it holds `bytes_max`, brokers refuse to store more. REQUIRES: the run outlives it.
   Ledger(run::Run& run, std::int64_t bytes_max) : run_(run), bytes_max_(bytes_max) {}
@@ -84,6 +90,7 @@ class Ledger {
   [[nodiscard]] std::optional<protocol::Batch> stored(const checkers::PartitionState& partition,
                                                       const checkers::LogEntry& entry) const;
   [[nodiscard]] const Reads& reads() const { return reads_; }
+  [[nodiscard]] const Fetched& fetched() const { return fetched_; }
 
   struct Totals {
     // As their coordinators decided.
@@ -114,6 +121,7 @@ class Ledger {
   // As leaders wrote them; retention and compaction take nothing away here.
   std::map<std::tuple<PartitionRef, Offset, LeaderEpoch>, protocol::Batch> written_;
   Reads reads_;
+  Fetched fetched_;
   std::map<TransactionRef, NodeIndex> initialised_by_, undecided_;
   std::vector<Note> notes_;  // to be told
   Totals totals_;

@@ -13,6 +13,7 @@
 #include "engine/config/definition.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/judge/silence.hpp"
+#include "sim/lab/offset_conflicts.hpp"
 #include "sim/lab/standing.hpp"
 
 namespace logarium::lab {
@@ -156,6 +157,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   lab.feed().reads().doubts().add_to(evidence);
   add_timestamps(lab, evidence);
   add_duplicates(fates, judging, evidence);
+  add_offset_conflicts(lab.run(), lab.ledger(), evidence);
   add_faults(lab.faults(), judging, evidence);
   std::vector<std::string> topics;
   for (const auto& [id, name] : lab.run().driver().watch().names()) topics.push_back(name);

@@ -134,9 +134,14 @@ void WireCommits::Committing::goes_on(Instant now) {
   paused = true;
 }
 
+std::optional<history::Period> WireCommits::Committing::withheld_until(Instant now) const {
+  if (!announced || now - *announced <= history::kStall) return std::nullopt;
+  return history::Period{*announced, now};
+}
+
 void WireCommits::Committing::ends_announcement(Instant now) {
-  const std::optional<Instant> since = std::exchange(announced, std::nullopt);
-  if (since && now - *since > history::kStall) withheld.push_back({*since, now});
+  if (const auto period = withheld_until(now)) withheld.push_back(*period);
+  announced.reset();
 }
 
 void WireCommits::hear_membership(NodeIndex client, const Message& request) {
@@ -346,14 +351,15 @@ client::Blocker WireCommits::blocker(const Committer& who) const {
 // A client sends both requests in one call. The wire cannot tell whether that call still lasts.
 void WireCommits::add_withheld_offsets(const Committer& who, std::vector<history::Period>& doubts,
                                        run::Evidence& evidence) const {
-  Committing state = committers_.at(who);
-  state.ends_announcement(run_.world().now());
-  if (state.withheld.empty()) return;
-  doubts.insert(doubts.end(), state.withheld.begin(), state.withheld.end());
+  const Committing& state = committers_.at(who);
+  std::vector<history::Period> withheld = state.withheld;
+  if (const auto open = state.withheld_until(run_.world().now())) withheld.push_back(*open);
+  if (withheld.empty()) return;
+  doubts.insert(doubts.end(), withheld.begin(), withheld.end());
   evidence.remarks.push_back(printable(fmt::format(
       "{} sent no TxnOffsetCommit for {} s after AddOffsetsToTxn; its application may have been "
       "blocked in sending offsets to the transaction",
-      who.key, in_seconds(time_covered(state.withheld), 1))));
+      who.key, in_seconds(time_covered(withheld), 1))));
 }
 
 void WireCommits::add_doubts_to(run::Evidence& evidence) const {

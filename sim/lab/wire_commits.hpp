@@ -79,6 +79,7 @@ class WireCommits {
 
     [[nodiscard]] bool is_cut_off() const { return cut_off && cut_off->length() > history::kStall; }
     void goes_on(Instant now);
+    [[nodiscard]] std::optional<history::Period> withheld_until(Instant now) const;
     void ends_announcement(Instant now);
   };
 
