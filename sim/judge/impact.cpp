@@ -126,6 +126,11 @@ class ImpactFinder {
                               fmt::arg("error", cause.error == protocol::ErrorCode::kNone
                                                     ? "a failed attempt"
                                                     : protocol::name_of(cause.error)));
+    if (cause.peer) {
+      reason.peer = client_name(run_, cause.peer->value());
+      const bool of_leader = cause.why == Why::kFetchesRefused || cause.why == Why::kFetchesDropped;
+      reason.text += fmt::format("; the {} is {}", of_leader ? "follower" : "leader", reason.peer);
+    }
     if (cause.why == Why::kMemberDied && cause.error != protocol::ErrorCode::kNone)
       reason.text += fmt::format("; its next process gets {}", protocol::name_of(cause.error));
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;

@@ -25,7 +25,7 @@ struct Impact {
     Duration lasted;
     std::string why;   // "under min ISR"
     std::string text;  // a sentence
-    std::string node, via;
+    std::string node, peer, via;
   };
   struct Stretch {
     Instant from, to;

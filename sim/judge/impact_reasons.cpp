@@ -10,7 +10,8 @@ using Phase = CauseLog::Phase;
 
 // Equal apart from the advice and, unless they are the point, the last error and broker.
 bool same_cause(const Cause& a, const Cause& b) {
-  return a.why == b.why && a.node == b.node && a.via == b.via && a.step == b.step &&
+  return a.why == b.why && a.node == b.node && a.peer == b.peer && a.via == b.via &&
+         a.step == b.step &&
          (a.error == b.error || a.why == Why::kRetryBackoff || a.why == Why::kMemberDied);
 }
 

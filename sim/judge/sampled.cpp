@@ -41,7 +41,7 @@ Duration unseen_read_stall(const Outcome& outcome) {
       if (why == Why::kSilentBroker || why == Why::kPartitioned || why == Why::kDeadConnection ||
           why == Why::kRetransmission || why == Why::kStaleConnect)
         unanswered = unanswered + reason.lasted;
-      if (why == Why::kLeaderDown) down = down + reason.lasted;
+      if (is_leader_away(why)) down = down + reason.lasted;
     }
     if (unanswered.ns > 0) longest = std::max(longest, unanswered + down);
   }

@@ -18,8 +18,8 @@ using BlockerKind = client::Blocker::Kind;
 
 // Kafka's clients back off for up to a second by default.
 constexpr std::int64_t kUsualBackoffMs = 1000;
-// Clients retry a denied request at least once a second, unless their backoff was raised.
-constexpr Duration kDenialHolds = milliseconds(1500);
+// Clients retry a refused request at least once a second, unless their backoff was raised.
+constexpr Duration kAnswerHolds = milliseconds(1500);
 
 // Brokers may have different defaults, and the leader's applies.
 std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
@@ -164,7 +164,10 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
       return partition.promise.unclean_leader_election && !loses_session(*node) &&
              (leader || is_active(id));
     });
-    if (leader) return Cause{Why::kLeaderDown, leader, successor ? session_timeout() : Advice{}};
+    if (leader) {
+      return Cause{scene_.world.paused(*leader) ? Why::kLeaderPaused : Why::kLeaderDown, leader,
+                   successor ? session_timeout() : Advice{}};
+    }
     Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
     // Enabling unclean elections starts none: the controller looks for them periodically.
     if (successor && !scene_.state.has_zookeeper()) {
@@ -423,13 +426,13 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
   };
   const Instant now = scene_.world.now();
   const auto denial = clues_.denials.find(client);
-  const bool denied = denial != clues_.denials.end() && denial->second.at + kDenialHolds >= now;
+  const bool denied = denial != clues_.denials.end() && denial->second.at + kAnswerHolds >= now;
   if (is_denial(cause.error)) {
     const auto fault = clues_.injected_denials.find({client, cause.error});
     // While a fault and the ACLs give the same error, only the error is certain.
     const bool injected = fault != clues_.injected_denials.end() &&
                           (denial == clues_.denials.end() || denial->second.error != cause.error ||
-                           denial->second.at <= fault->second + kDenialHolds);
+                           denial->second.at <= fault->second + kAnswerHolds);
     return instead(injected ? Why::kRefused : Why::kDenied, {}, cause.error);
   }
   constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
@@ -467,7 +470,7 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
       if (blocker.kind != BlockerKind::kProducerId) return {Why::kNoMetadata};
       // A broker without ids does not refuse the request, but holds it.
       if (const auto answer = clues_.id_answers.find(request.client);
-          answer != clues_.id_answers.end() && answer->second + kDenialHolds >= scene_.world.now())
+          answer != clues_.id_answers.end() && answer->second + kAnswerHolds >= scene_.world.now())
         return {Why::kNoProducerId};
       return {without_controller({}) ? Why::kNoIdBlock : Why::kNoProducerId};
     case BlockerKind::kReconnectBackoff:

@@ -91,13 +91,13 @@ struct Clues {
   std::map<std::pair<NodeIndex, NodeIndex>, Recurring> drops;  // by a fault; by client and server
   // By client and broker: the connection whose login failed, until a later one succeeds.
   std::map<std::pair<NodeIndex, NodeIndex>, ConnectionId> unauthenticated;
-  struct Denial {
+  struct Answer {
     Instant at;
     protocol::ErrorCode error;
   };
-  std::map<NodeIndex, Denial> denials;  // each client's last by the ACLs
+  std::map<NodeIndex, Answer> denials;  // each client's last by the ACLs
   // By fetcher and server: the last error that a fault gave to a fetch.
-  std::map<std::pair<NodeIndex, NodeIndex>, Denial> refused_fetches;
+  std::map<std::pair<NodeIndex, NodeIndex>, Answer> refused_fetches;
   // When a client last got an authorization error from a fault.
   std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_denials;
   std::map<ProducerId, Producer> producers;
@@ -147,6 +147,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
   [[nodiscard]] std::optional<NodeIndex> awaited_follower(const PartitionState* partition) const;
+  [[nodiscard]] std::optional<Cause> failing_fetches(NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] Cause awaited(NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
                                 NodeIndex follower) const;

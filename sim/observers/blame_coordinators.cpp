@@ -88,7 +88,7 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
   if (request.partition == nullptr) return cause;
   // After a timeout the client may ask this broker again who the coordinator is.
   if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
-  const bool down = cause.why == Why::kLeaderDown || cause.why == Why::kNoLeader;
+  const bool down = is_leader_away(cause.why) || cause.why == Why::kNoLeader;
   if (down && copies < more_copies.other && (copies == 1 || cause.why == Why::kNoLeader)) {
     cause = {Why::kNoCoordinator, {}, more_copies};
   }
@@ -418,8 +418,10 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   const auto could_take_over = [&](history::ClientId other) {
     return runs(NodeIndex(other)) && !cut_off(reader, NodeIndex(other));
   };
-  if (owner && cause.why == Why::kPartitioned && cause.advice.setting.empty() &&
-      cut_off(reader, *owner) && std::ranges::any_of(reader.clients, could_take_over))
+  // No timer of its own helps a member that reaches no broker.
+  if (owner && cause.why == Why::kPartitioned && cut_off(reader, *owner) &&
+      std::ranges::any_of(reader.clients, could_take_over) &&
+      (cause.advice.setting.empty() || !reaches_any(*owner)))
     cause.advice = member_timeout(reader, *owner);
   // The rebalances, and the work on the same records once more, follow from the late polls.
   const history::Reader::LatePolls& late = reader.late_polls;
@@ -519,8 +521,7 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
     // New metadata may come from this broker, too.
     if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
   }
-  if (cause.why == Why::kLeaderDown || cause.why == Why::kNoLeader ||
-      cause.why == Why::kMetadataLost)
+  if (is_leader_away(cause.why) || cause.why == Why::kNoLeader || cause.why == Why::kMetadataLost)
     return cause;
   const checkers::TransactionLedger& ledger = scene_.state.transactions();
   if (history_.readers()[id].read_committed && ledger.active() &&

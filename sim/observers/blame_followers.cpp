@@ -57,22 +57,32 @@ Advice Blame::replica_lag() const {
                  brokers().replica_lag_time_max_ms, 2000);
 }
 
-// A follower that runs and is reached.
-Cause Blame::awaited(NodeIndex leader, NodeIndex follower) const {
+std::optional<Cause> Blame::failing_fetches(NodeIndex leader, NodeIndex follower) const {
   const Instant now = scene_.world.now();
   // A follower backs off after an error.
   if (const auto refused = clues_.refused_fetches.find({follower, leader});
       refused != clues_.refused_fetches.end() &&
       refused->second.at + milliseconds(brokers().replica_fetch_backoff_ms) + kUnusual > now)
-    return {Why::kFetchesRefused, leader, {}, refused->second.error};
+    return Cause{.why = Why::kFetchesRefused,
+                 .node = leader,
+                 .error = refused->second.error,
+                 .peer = follower};
   if (const auto drop = clues_.drops.find({follower, leader});
       drop != clues_.drops.end() && drop->second.until > now)
-    return {Why::kFetchesDropped, leader};
-  if (obstacle(leader, follower) == world::Obstacle::kDelay) return {Why::kSlowNetwork, follower};
+    return Cause{.why = Why::kFetchesDropped, .node = leader, .peer = follower};
+  return std::nullopt;
+}
+
+// A follower that runs and is reached.
+Cause Blame::awaited(NodeIndex leader, NodeIndex follower) const {
+  if (auto cause = failing_fetches(leader, follower)) return *cause;
+  if (obstacle(leader, follower) == world::Obstacle::kDelay)
+    return {.why = Why::kSlowNetwork, .node = follower, .peer = leader};
   const std::int64_t least = brokers().replica_fetch_min_bytes;
   if (least <= 1) {
     const world::World& world = scene_.world;
-    if (world.saturated(leader, follower)) return {Why::kBandwidth, follower};
+    if (world.saturated(leader, follower))
+      return {.why = Why::kBandwidth, .node = follower, .peer = leader};
     if (world.disk_slowed(follower)) return {Why::kSlowDisk, follower};
     return {world.slowed(follower) ? Why::kSlowProcess : Why::kFollower, follower};
   }
@@ -90,7 +100,8 @@ bool Blame::can_shrink(const PartitionState& partition, NodeIndex leader,
   return std::ranges::count_if(partition.replicas, [&](NodeId id) {
            const std::optional<NodeIndex> node = scene_.state.server_index(id);
            return node && node != follower && partition.in(partition.isr, id) &&
-                  (node == leader || (runs(*node) && !silent(leader, *node)));
+                  (node == leader ||
+                   (runs(*node) && !silent(leader, *node) && !failing_fetches(leader, *node)));
          }) >= partition.effective_min_isr();
 }
 
@@ -171,7 +182,7 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
   if (auto cause = reached ? slow_follower(partition, leader, follower) : std::nullopt)
     return *cause;
   if (reached && obstacle(leader, follower) == world::Obstacle::kDelay) {
-    return {Why::kSlowNetwork, follower};
+    return {.why = Why::kSlowNetwork, .node = follower, .peer = leader};
   }
   if (auto cause = reached ? std::nullopt : without_controller(follower)) return *cause;
   const bool lossy = runs(follower) &&
@@ -189,7 +200,9 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
   } else if (!reached) {
     if (can_shrink(partition, leader, follower)) cause.advice = replica_lag();
   } else {
-    return awaited(leader, follower);
+    cause = awaited(leader, follower);
+    if (failing_fetches(leader, follower) && can_shrink(partition, leader, follower))
+      cause.advice = replica_lag();
   }
   return cause;
 }

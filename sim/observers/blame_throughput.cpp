@@ -169,7 +169,8 @@ Cause Blame::of_replication(PartitionRef ref) const {
   if (!leader || !follower || !runs(*follower) || silent(*leader, *follower)) return cause;
   const Lagging behind = lagging_at(*leader, *leader);
   if (!behind.flows) return cause;
-  if (scene_.world.saturated(*leader, *follower)) return {Why::kBandwidth, follower};
+  if (scene_.world.saturated(*leader, *follower))
+    return {.why = Why::kBandwidth, .node = follower, .peer = leader};
   return {Why::kReplicaFetchSize, follower,
           lowest(configured("replica.fetch.max.bytes", *follower), behind.partitions,
                  {configured("replica.fetch.response.max.bytes", *follower),

@@ -18,6 +18,7 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kNotRunning, "not running", "no consumer is running", kNoWait},
     {Why::kFirstRebalance, "first rebalance", "the group's first rebalance is delayed", kNoWait},
     {Why::kLeaderDown, "leader down", "leader {node} is down and not replaced yet", kHides},
+    {Why::kLeaderPaused, "leader down", "leader {node} is paused and not replaced yet", kHides},
     {Why::kNoLeader, "no leader", "no replica may become leader", kHides},
     {Why::kNoMajority, "quorum without majority",
      "the controller quorum has no majority to replace {node}", kHides},

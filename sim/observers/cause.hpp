@@ -19,6 +19,7 @@ enum class Why : std::uint8_t {
   kNotRunning,
   kFirstRebalance,
   kLeaderDown,
+  kLeaderPaused,
   kNoLeader,
   kNoMajority,
   kNoController,
@@ -110,6 +111,10 @@ struct WhyRow {
 };
 [[nodiscard]] const WhyRow& row_of(Why why);
 
+[[nodiscard]] inline bool is_leader_away(Why why) {
+  return why == Why::kLeaderDown || why == Why::kLeaderPaused;
+}
+
 // Whether it is one of Kafka's authorization errors.
 [[nodiscard]] bool is_denial(protocol::ErrorCode error);
 
@@ -140,6 +145,7 @@ struct Cause {
   std::optional<PartitionRef> via = {};  // the partition in trouble, if it is another one
   Step step = Step::kRecords;
   bool recovering = false;  // the missing replicas run again, so it follows from what came before
+  std::optional<world::NodeIndex> peer = {};  // the other end of a link between leader and follower
 
   bool operator==(const Cause&) const = default;
 };

@@ -75,7 +75,7 @@ class CauseLog {
   FlatMap<Party, std::vector<Phase>> seen_;  // from the first to the last look with that cause
   // Authorization errors that faults have put into responses, by the sending event and the API.
   std::map<std::pair<std::uint64_t, std::int16_t>, protocol::ErrorCode> injected_;
-  std::map<NodeIndex, Clues::Denial>
+  std::map<NodeIndex, Clues::Answer>
       producer_ids_;  // a real client's last response, after an error
   Instant last_look_{0}, next_look_{0};
 };

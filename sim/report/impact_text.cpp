@@ -21,7 +21,26 @@ std::string brief(Duration time) {
   return fmt::format("{} ms", (time + microseconds(500)).whole_ms());
 }
 
-// Waits of one party in one topic that had the same cause and took about as long.
+std::vector<const Impact::Reason*> main_reasons(const Impact::Wait& wait) {
+  std::vector<const Impact::Reason*> shown;
+  for (const Impact::Reason& reason : wait.reasons) {
+    const bool advises = !reason.cause.advice.setting.empty() && reason.lasted >= history::kStall;
+    const bool matters = shown.empty() || reason.lasted * 5 >= wait.total || advises;
+    if (matters && shown.size() < kReasonsShown) shown.push_back(&reason);
+  }
+  return shown;
+}
+
+// Whether what the text says of the first wait's causes is true of the other, too.
+bool shares_causes(const Impact::Wait& wait, const Impact::Wait& other) {
+  return std::ranges::all_of(main_reasons(wait), [&other](const Impact::Reason* shown) {
+    return std::ranges::any_of(other.reasons, [shown](const Impact::Reason& one) {
+      return one.cause.why == shown->cause.why && one.cause.node == shown->cause.node;
+    });
+  });
+}
+
+// Waits of one party in one topic that had the same causes and took about as long.
 struct AlikeWaits {
   const Impact::Wait* first = nullptr;  // the longest
   std::vector<std::int32_t> partitions;
@@ -40,6 +59,7 @@ std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
       const bool place = first.who == wait.who || first.partition == wait.partition;
       const Cause &a = first.reasons.front().cause, &b = wait.reasons.front().cause;
       return first.topic == wait.topic && place && a.why == b.why && a.node == b.node &&
+             shares_causes(first, wait) && shares_causes(wait, first) &&
              wait.total * 3 >= first.total * 2 &&
              (first.who == wait.who ? other.parties.size() == 1 : other.partitions.size() == 1);
     });
@@ -59,13 +79,8 @@ std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
 }
 
 std::string reasons_of(const Impact::Wait& wait) {
-  std::vector<const Impact::Reason*> shown;
+  const std::vector<const Impact::Reason*> shown = main_reasons(wait);
   Duration rest = wait.total;
-  for (const Impact::Reason& reason : wait.reasons) {
-    const bool advises = !reason.cause.advice.setting.empty() && reason.lasted >= history::kStall;
-    const bool matters = shown.empty() || reason.lasted * 5 >= wait.total || advises;
-    if (matters && shown.size() < kReasonsShown) shown.push_back(&reason);
-  }
   std::string out;
   for (const Impact::Reason* reason : shown) {
     const Advice& advice = reason->cause.advice;

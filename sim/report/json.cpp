@@ -140,6 +140,7 @@ Json reason_json(const Impact::Reason& reason) {
   Json out = {
       {"why", reason.why}, {"lasted_s", seconds_of(reason.lasted.ns)}, {"text", reason.text}};
   if (cause.node) out["node"] = reason.node;
+  if (cause.peer) out["peer"] = reason.peer;
   if (cause.via) out["partition"] = reason.via;
   if (cause.error != protocol::ErrorCode::kNone) out["error"] = protocol::name_of(cause.error);
   if (cause.advice.setting.empty()) return out;
