@@ -8,6 +8,7 @@
 #include "sim/cli/progress.hpp"
 #include "sim/cli/varied.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/chosen_model.hpp"
 #include "sim/command/interrupt.hpp"
 #include "sim/command/output.hpp"
 #include "sim/explore/compare.hpp"
@@ -108,6 +109,14 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
       const std::string path =
           shell_word(scenario.path) + set_arguments(verb.settings) + set_arguments(settings);
       out.push_back({scenario.name, path, std::move(model).value(), choice});
+    }
+    std::vector<std::string> all = verb.settings;
+    for (const Varied& one : varied) {
+      for (const std::string& value : {one.values.back(), one.values.front()})
+        all.push_back(one.name + '=' + value);
+    }
+    for (const std::string& setting : replaced_settings(scenario.model, all)) {
+      if (std::ranges::count(verb.settings, setting) > 0) note_replaced("compare", setting);
     }
     if (const Varied* lost = overridden(base.value(), varied)) {
       complain(fmt::format("compare: --vary {}: a later --vary overrides it", lost->name));

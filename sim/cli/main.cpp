@@ -9,6 +9,7 @@
 
 #include "sim/cli/options.hpp"
 #include "sim/cli/verbs.hpp"
+#include "sim/command/output.hpp"
 #include "sim/explore/diff.hpp"
 #include "sim/tools/options.hpp"
 
@@ -68,6 +69,12 @@ void add_compare(CLI::App& app, Verbs& verbs) {
   compare.add_flag_callback(
       "--html", [&verbs] { verbs.compare.format = Format::kHtml; },
       "Print a self-contained HTML page with plots");
+  compare.parse_complete_callback([&compare] {
+    if (compare.count("--json") + compare.count("--csv") + compare.count("--html") < 2) return;
+    complain(compare.count("--html") > 0
+                 ? "compare: note: only one format is printed, that of --html"
+                 : "compare: note: only one format is printed, that of --csv");
+  });
   add_kafka_to_compare(compare, verbs.compare, verbs.chosen);
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/command/output.hpp"
@@ -17,14 +18,27 @@ Result<scenario::Model> all_rules_on(scenario::Model model, const std::string& p
   return with_rules_on(std::move(model));
 }
 
-std::optional<scenario::Model> chosen_model(const ModelChoice& choice) {
+void note_replaced(std::string_view verb, const std::string& setting) {
+  complain(fmt::format("{}: note: --set {} has no effect, because another option replaces it", verb,
+                       setting));
+}
+
+std::optional<scenario::Model> chosen_model(const ModelChoice& choice,
+                                            std::vector<std::string>* in_effect) {
   scenario::ReadResult read = scenario::read_file(choice.scenario, choice.naming);
   for (const scenario::Problem& problem : read.problems) complain(to_string(problem));
   if (!read.ok()) return std::nullopt;
-  Result<scenario::Model> model = with_settings(std::move(read.model), choice.settings);
+  Result<scenario::Model> model = with_settings(read.model, choice.settings);
   if (!model) {
     complain(fmt::format("{}: --set {}", choice.verb, model.error().message));
     return std::nullopt;
+  }
+  const std::vector<std::string> replaced = replaced_settings(read.model, choice.settings);
+  for (const std::string& setting : replaced) note_replaced(choice.verb, setting);
+  if (in_effect != nullptr) {
+    *in_effect = choice.settings;
+    std::erase_if(*in_effect,
+                  [&replaced](const auto& one) { return std::ranges::count(replaced, one) > 0; });
   }
   if (!choice.rules_on) return std::move(model).value();
   model = all_rules_on(std::move(model).value(), choice.scenario);

@@ -183,8 +183,9 @@ bool run_again_as_asked(Job& job, run::Outcome& outcome) {
 
 ExitCode run_file(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
   const Clock::time_point start = Clock::now();
-  const std::optional<scenario::Model> model =
-      chosen_model({"run", verb.scenario, verb.settings, verb.rules_on, scenario::Naming::kSites});
+  std::vector<std::string> settings;
+  const std::optional<scenario::Model> model = chosen_model(
+      {"run", verb.scenario, verb.settings, verb.rules_on, scenario::Naming::kSites}, &settings);
   if (!model) return ExitCode::kBadInput;
   const std::uint64_t seed = verb.seed.value_or(static_cast<std::uint64_t>(model->seed));
   const scenario::PlanRef plan =
@@ -198,7 +199,7 @@ ExitCode run_file(const RunVerb& verb, std::vector<run::CheckedRun>& runs) {
       shell_word(verb.scenario) + set_arguments(verb.settings) + verb.elsewhere_arguments;
   outcome.rules_on = verb.rules_on;
   if (verb.rules_on) outcome.remarks.emplace_back("all rules on, overriding the scenario");
-  for (const std::string& setting : verb.settings) {
+  for (const std::string& setting : settings) {
     outcome.remarks.push_back("with " + setting + ", overriding the scenario");
   }
   outcome.wall = since(start);

@@ -12,6 +12,15 @@
 namespace logarium::explore {
 namespace {
 
+bool is_measured(const SeedResult& run, std::string_view count) {
+  const auto has = [&run](const char* name) {
+    return run.counts.contains(name) && run.counts.at(name) > 0;
+  };
+  if (count.find("write latency") != std::string_view::npos)
+    return has("acked") || has("sent with acks=0");
+  return count.find("end-to-end latency") == std::string_view::npos || has("consumed");
+}
+
 // What one variant has shown so far.
 class Gathered {
  public:
@@ -28,7 +37,10 @@ class Gathered {
     out_.fail += one.verdict == run::Verdict::kFail ? 1 : 0;
     out_.inconclusive += one.verdict == run::Verdict::kInconclusive ? 1 : 0;
     out_.as_expected += one.as_expected ? 1 : 0;
-    for (const auto& [name, count] : one.counts) values_[name].push_back(count);
+    for (const auto& [name, count] : one.counts) {
+      std::vector<std::int64_t>& values = values_[name];
+      if (is_measured(one, name)) values.push_back(count);
+    }
     // Sums, since seeds come in any order.
     Digest events, counts;
     events.add(one.seed);
@@ -45,6 +57,10 @@ class Gathered {
     std::sort(out_.unexpected.begin(), out_.unexpected.end(),
               [](const SeedResult& a, const SeedResult& b) { return a.seed < b.seed; });
     for (auto& [name, values] : values_) {
+      if (values.empty()) {
+        out_.unmeasured.insert(name);
+        values.push_back(0);
+      }
       std::sort(values.begin(), values.end());
       // Of an even number of values the lower one of the middle: a value that there was.
       out_.counts[name] = {values.front(), values[(values.size() - 1) / 2], values.back()};
@@ -104,7 +120,8 @@ bool Comparison::is_one_scenario() const {
 std::vector<std::string_view> Comparison::rows() const {
   std::vector<std::string_view> out = scenario::counts_to_compare();
   for (const scenario::Count& count : scenario::counts_of_sites()) {
-    if (variants.front().counts.contains(std::string(count.name))) out.push_back(count.name);
+    const auto has_it = [&count](const VariantResult& one) { return one.measures(count.name); };
+    if (std::ranges::any_of(variants, has_it)) out.push_back(count.name);
   }
   std::set<std::string> topics;
   std::vector<std::string_view> of_topics;

@@ -287,6 +287,15 @@ const std::vector<FeltCount>& felt_counts() {
   static const std::vector<FeltCount> all = {
       {"explained losses", "Lost records", "Acknowledged records that were lost.", kRecords,
        kNeedsAcks},
+      {"rpo records", "Recovery point (RPO)",
+       "Acknowledged records that the other site lacked at a failover or outage.", kRecords},
+      {"rto", "Recovery time (RTO)",
+       "From a client's last record before a failover to its first at the other site.",
+       kMilliseconds},
+      {"never read", "Records never read", "A group that failed over got them at no site.",
+       kRecords},
+      {"read twice", "Records read at both sites",
+       "A group that failed over got them more than once.", kRecords},
       {"never processed", "Records never processed",
        "A consumer group had already committed past them when the member that fetched them died.",
        kRecords},
@@ -325,15 +334,19 @@ std::string felt_words(const FeltCount& felt, std::int64_t value) {
 
 Finding find_best(const Comparison& comparison, const FeltCount& felt) {
   Finding out;
-  if (felt.needs_acks) out.unmeasured = without_acks(comparison);
+  const std::vector<std::size_t> unacked =
+      felt.needs_acks ? without_acks(comparison) : std::vector<std::size_t>();
   std::vector<std::int64_t> medians, worsts;
   std::vector<std::size_t> measured;
   for (const VariantResult& one : comparison.variants) {
-    if (std::ranges::count(out.unmeasured, medians.size()) == 0) measured.push_back(medians.size());
+    const bool has_it =
+        one.measures(felt.count) && std::ranges::count(unacked, medians.size()) == 0;
+    (has_it ? measured : out.unmeasured).push_back(medians.size());
     const Spread spread = one.spread(felt.count);
     medians.push_back(rounded(felt, spread.median));
     worsts.push_back(rounded(felt, spread.greatest));
   }
+  if (measured.empty()) return {"Not measured.", {}, std::move(out.unmeasured)};
   const std::string end =
       out.unmeasured.empty()
           ? "."

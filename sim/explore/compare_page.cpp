@@ -219,7 +219,8 @@ std::string all_counts(const Comparison& comparison) {
                        run::markup_text(count));
     for (const VariantResult& one : comparison.variants) {
       const Spread spread = one.spread(count);
-      out += "<td>" + run::markup_text(exact_words(count, spread.median));
+      out += "<td>" + run::markup_text(one.measures(count) ? exact_words(count, spread.median)
+                                                           : "not measured");
       if (spread.least != spread.greatest) {
         out += fmt::format(" <small>{} to {}</small>",
                            run::markup_text(exact_words(count, spread.least)),

@@ -28,6 +28,7 @@ std::string value_text(std::string_view count, std::int64_t value) {
 }
 
 std::string entry(const Comparison& comparison, const VariantResult& one, std::string_view count) {
+  if (!one.measures(count)) return "not measured";
   const Spread spread = one.spread(count);
   const std::string median = value_text(count, spread.median);
   if (comparison.seeds.size() == 1) return median;
@@ -120,6 +121,7 @@ CompareJson variant_json(const VariantResult& one) {
                      {"as_expected", one.as_expected},
                      {"counts", std::move(counts)},
                      {"unexpected", std::move(unexpected)}};
+  if (!one.unmeasured.empty()) out["not_measured"] = one.unmeasured;
   if (one.sample > 1) out["sample"] = one.sample;
   return out;
 }

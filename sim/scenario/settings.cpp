@@ -363,4 +363,28 @@ Result<Model> with_settings(Model model, const std::vector<std::string>& setting
   return Error{fmt::format("{}: {}", given, again.problems.front().message)};
 }
 
+std::vector<std::string> replaced_settings(const Model& model,
+                                           const std::vector<std::string>& settings) {
+  const auto text_with = [&model](const std::vector<std::string>& some) {
+    const Result<Model> changed = with_settings(model, some, SameValue::kFine);
+    return changed ? write(changed.value()) : std::string();
+  };
+  std::vector<std::string> out;
+  for (std::size_t i = 0; i < settings.size(); ++i) {
+    const Setting one = parse_setting(settings[i]).value();
+    // It makes no difference if it may as well have the value of a later one.
+    const auto replaces = [&](const std::string& text) {
+      const Setting later = parse_setting(text).value();
+      if (later.name != one.name || later.value == one.value) return false;
+      std::vector<std::string> others = settings;
+      others[i] = one.text.substr(0, one.text.find('=') + 1) + later.value;
+      return text_with(others) == text_with(settings);
+    };
+    if (std::any_of(settings.begin() + static_cast<std::ptrdiff_t>(i) + 1, settings.end(),
+                    replaces))
+      out.push_back(settings[i]);
+  }
+  return out;
+}
+
 }  // namespace logarium::scenario

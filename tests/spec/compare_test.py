@@ -1,0 +1,84 @@
+#!/usr/bin/env python3
+"""`compare` ranks only what it has measured, and no option is dropped silently. Finds the program
+in $LOGARIUM."""
+
+import html
+import json
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+from verdict_test import PROGRAM, call, producer, run
+
+SHORT = {'topics': [{'name': 't'}], 'phases': [{'chaos': '3s'}], 'clients': [producer(rate='20/s')]}
+READ = {**SHORT, 'clients': [*SHORT['clients'], {'consumer': {'assign': 't'}}]}
+SITES = {
+    'phases': [{'chaos': '25s'}], 'duration': '100s', 'mirrors': [{'from': 'east', 'to': 'west'}],
+    'sites': [{'name': 'east', 'topics': [{'name': 't'}], 'clients': [producer(rate='20/s')],
+               'cluster': {'config': {'broker.heartbeat.interval.ms': 500}},
+               'faults': [{'at': '3s', 'crash': 'leader(t-0)'}]}, {'name': 'west'}]}
+
+
+def compare(*options, **scenarios):
+    with tempfile.TemporaryDirectory() as folder:
+        paths = [pathlib.Path(folder, f'{name}.json') for name in scenarios]
+        for path in paths:
+            path.write_text(json.dumps({'name': path.stem, **scenarios[path.stem]}))
+        return subprocess.run([PROGRAM, 'compare', *paths, *options], capture_output=True,
+                              text=True, timeout=300, check=False)
+
+
+def page(*options, **scenarios):
+    return html.unescape(re.sub('<[^>]*>', '', compare('--html', *options, **scenarios).stdout))
+
+
+class Unmeasured(unittest.TestCase):
+    def test_a_scenario_without_a_consumer_has_no_end_to_end_latency(self):
+        both = {'unread': SHORT, 'read': READ}
+        self.assertNotIn('Best is unread', page(**both))
+        self.assertRegex(compare(**both).stdout, r'p99 end-to-end latency +not measured +\d+ ms')
+        unread, read = json.loads(compare('--json', **both).stdout)['scenarios']
+        self.assertIn('p99 end-to-end latency', unread['not_measured'])
+        self.assertNotIn('not_measured', read)
+
+    def test_a_producer_whose_records_all_fail_is_not_the_fastest(self):
+        text = page('--vary', 'max.request.size=1048576,50', one=READ)
+        self.assertRegex(text, r'Produce latency \(p99\)\. .*Not measured with max.request.size 50')
+
+    def test_the_outage_in_one_site_is_compared(self):
+        vary = ('--vary', 'broker.session.timeout.ms=3s,12s')
+        waits = [one['counts']['seconds without writes']['median']
+                 for one in json.loads(compare('--json', *vary, one=SITES).stdout)['scenarios']]
+        for seen, timeout in zip(waits, (3, 12)):
+            self.assertAlmostEqual(seen, timeout, delta=2)
+        self.assertIn('Writes unavailable. Best is broker.session.timeout 3s',
+                      page(*vary, one=SITES))
+
+
+class Options(unittest.TestCase):
+    def test_a_setting_that_another_replaces_is_named(self):
+        note = 'note: --set {} has no effect'
+        narrow, wide = 'topic:t:min.insync.replicas=3', 'min.insync.replicas=2'
+        self.assertIn(note.format(narrow),
+                      compare('--set', narrow, '--vary', 'min.insync.replicas=1,2', a=SHORT).stderr)
+        done = call(['run'], SHORT, '--set', narrow, '--set', wide)
+        self.assertIn(note.format(narrow), done.stderr)
+        self.assertNotIn(narrow, done.stdout)
+        self.assertIn(f'with {wide}', done.stdout)
+
+    def test_a_narrower_setting_after_a_wider_one_leaves_it_in_effect(self):
+        two = {**SHORT, 'topics': [{'name': 't'}, {'name': 'u'}]}
+        options = ('--set', 'min.insync.replicas=2', '--set', 'topic:t:min.insync.replicas=3')
+        self.assertNotIn('no effect', call(['run'], two, *options).stderr)
+        self.assertEqual(str(run(*options, **two)['remarks']).count('overriding'), 2)
+
+    def test_of_two_formats_the_printed_one_is_named(self):
+        done = compare('--json', '--csv', a=SHORT, b=READ)
+        self.assertTrue(done.stdout.startswith('count,scenario'))
+        self.assertIn('that of --csv', done.stderr)
+
+
+if __name__ == '__main__':
+    unittest.main()
