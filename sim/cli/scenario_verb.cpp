@@ -46,23 +46,12 @@ ExitCode list(const ScenarioVerb& verb) {
 }
 
 scenario::Model exported(const scenario::Model& model, std::uint64_t seed) {
-  const scenario::Model resolved = scenario::resolve(model, seed).model;
-  scenario::Model out = with_own_labels(resolved);
-  if (out.faults.size() != resolved.faults.size()) {
-    complain(fmt::format(
-        "note: faults that follow a repeated fault are written once for each repetition, so their "
-        "random targets and shares are drawn anew, and the run may differ from that of seed {}",
-        seed));
+  scenario::Model out = scenario::written_out(model, seed);
+  for (const scenario::Fault& fault : out.faults) {
+    if (fault.chance.value() == 0 && std::ranges::count(out.expect.happened, fault.label) > 0)
+      complain(fmt::format("note: seed {} has no fault \"{}\", which expect.happened names", seed,
+                           fault.label));
   }
-  std::erase_if(out.expect.happened, [&](const std::string& what) {
-    const auto has_it = [&what](const scenario::Model& one) {
-      return std::ranges::count(one.faults, what, &scenario::Fault::label) > 0;
-    };
-    if (!has_it(model) || has_it(out)) return false;
-    complain(fmt::format("note: seed {} has no fault \"{}\", so expect.happened leaves it out",
-                         seed, what));
-    return true;
-  });
   return out;
 }
 

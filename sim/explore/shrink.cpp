@@ -83,7 +83,9 @@ class Shrinker {
     // A scenario that expects its violation is one to shrink, too: the result of a shrink is.
     if (!result_.original.property.empty()) return true;
     if (result_.original.as_expected) return end(Standing::kAsExpected);
-    return !result_.original.signature.empty() || end(Standing::kNoReason);
+    const bool passes =
+        result_.original.verdict == run::Verdict::kPass && !result_.original.expectation_failed;
+    return (!passes && !result_.original.signature.empty()) || end(Standing::kNoReason);
   }
   // False when the system refuses a worker process.
   static bool run_to_end(const scenario::Model& model, std::uint64_t seed, SeedResult& result) {
@@ -137,7 +139,7 @@ class Shrinker {
         result_.original.signature = wanted.signature;
       }
     }
-    starts.push_back(with_own_labels(plan.model));
+    starts.push_back(scenario::written_out(bare(), options_.seed));
     starts.push_back(bare());
     // Without its readers or copiers any scenario would fail like that.
     keeps_clients_ =

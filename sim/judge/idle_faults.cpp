@@ -6,12 +6,12 @@
 #include <string>
 
 #include "sim/judge/refusals.hpp"
-#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
-#include "sim/scenario/faults/security.hpp"
 
 namespace logarium::run {
 namespace {
+
+using scenario::Idle;
 
 // A deadline, or messages by more than their API and their ends.
 bool names_what_it_hits(const scenario::Action& action) {
@@ -29,21 +29,15 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
   return false;
 }
 
-bool is_expiry(const scenario::Action& action) {
-  return action.as<scenario::faults::ExpireCertificate>() != nullptr;
-}
-
-IdleFault::Kind why_idle(const scenario::Action& action, const scenario::FaultOutcome& outcome) {
-  using Kind = IdleFault::Kind;
-  if (outcome.applied > 0) {
-    if (outcome.dormant == outcome.applied) return Kind::kUnaffected;
-    return is_expiry(action) ? Kind::kNoHandshake : Kind::kHitNothing;
-  }
-  if (outcome.fired == 0) return Kind::kNeverFired;
-  if (outcome.leads_already == outcome.fired) return Kind::kLeadsAlready;
-  if (outcome.is_removed == outcome.fired) return Kind::kIsRemoved;
-  if (outcome.unaffected == outcome.fired) return Kind::kUnaffected;
-  return action.as<scenario::faults::Election>() != nullptr ? Kind::kNoFollower : Kind::kNoTarget;
+// A fault that fired several times may have had several reasons.
+std::set<Idle> why_idle(const Run& run, std::size_t fault) {
+  if (const std::optional<Idle> not_done = never_done(run, fault)) return {*not_done};
+  const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
+  if (outcome.applied == 0)
+    return outcome.why_not.empty() ? std::set{Idle::kNeverFired} : outcome.why_not;
+  if (outcome.dormant == outcome.applied) return {Idle::kUnaffected};
+  const std::uint64_t effects = run.driver().progress(run.world(), fault).effects;
+  return {run.plan().model.faults[fault].action->idle_after(effects).value_or(Idle::kHitNothing)};
 }
 
 }  // namespace
@@ -52,8 +46,8 @@ bool had_effect(const Run& run, std::size_t fault) {
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
   if (outcome.applied == outcome.dormant || never_done(run, fault)) return false;
   const scenario::Progress progress = run.driver().progress(run.world(), fault);
-  return (is_expiry(run.plan().model.faults[fault].action) ? progress.effects
-                                                           : progress.tally.hits) > 0;
+  return progress.tally.hits > 0 &&
+         !run.plan().model.faults[fault].action->idle_after(progress.effects);
 }
 
 std::string name_of(const scenario::Fault& fault) {
@@ -73,12 +67,12 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];
     if (outcome.over_budget > 0 || had_effect(run, i)) continue;
     if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
-    const std::optional<IdleFault::Kind> not_done = never_done(run, i);
-    const IdleFault idle{name_of(fault), not_done.value_or(why_idle(fault.action, outcome)),
-                         model.strict && !fault.optional};
     const bool vague = outcome.applied > 0 && !names_what_it_hits(fault.action);
-    if ((vague || not_done) && effective.contains(idle.name)) continue;
-    if (std::find(out.begin(), out.end(), idle) == out.end()) out.push_back(idle);
+    if ((vague || never_done(run, i)) && effective.contains(name_of(fault))) continue;
+    for (const Idle why : why_idle(run, i)) {
+      const IdleFault idle{name_of(fault), why, model.strict && !fault.optional};
+      if (std::find(out.begin(), out.end(), idle) == out.end()) out.push_back(idle);
+    }
   }
   return out;
 }

@@ -52,6 +52,8 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "no request was denied while it lasted";
     case IdleFault::Kind::kNoHandshake:
       return "no TLS handshake took place while it lasted";
+    case IdleFault::Kind::kNoDelay:
+      return "it adds no delay";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }

@@ -19,6 +19,7 @@
 #include "sim/judge/outputs.hpp"
 #include "sim/judge/reason.hpp"
 #include "sim/judge/records.hpp"
+#include "sim/scenario/idle.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::run {
@@ -51,19 +52,7 @@ struct Refusal {
 [[nodiscard]] std::string to_string(const Refusal& refusal);
 
 struct IdleFault {
-  enum class Kind : std::uint8_t {
-    kNeverFired,
-    kNoTarget,
-    kHitNothing,
-    kRefused,
-    kNotNeeded,
-    kLeadsAlready,
-    kNoFollower,
-    kUnaffected,
-    kNoDenial,
-    kNoHandshake,
-    kIsRemoved,
-  };
+  using Kind = scenario::Idle;
   std::string name;
   Kind kind = Kind::kNeverFired;
   bool required = false;  // the run is inconclusive without it

@@ -285,7 +285,10 @@ NotDone not_done_of(const Run& run, std::size_t fault) {
 std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
   const workload::AdminApplication* admin = admin_of(run);
   const scenario::FaultOutcome& asked = run.driver().outcomes()[fault];
-  if (admin == nullptr || asked.commands.empty()) return std::nullopt;
+  if (admin == nullptr || asked.commands.empty()) {
+    const bool needless = asked.needless > 0 && asked.needless == asked.applied;
+    return needless ? std::optional(IdleFault::Kind::kNotNeeded) : std::nullopt;
+  }
   const std::optional<IdleFault::Kind> kind =
       asked.continued_other ? std::nullopt : never_carried_out(run, *admin, fault);
   const auto* operation = run.plan().model.faults[fault].action.as<scenario::faults::AdminFault>();

@@ -74,7 +74,7 @@ class RealTimeRun {
   // To the lab they are real clients like any others.
   Result<run::Outcome> with_java_clients() {
     Result<scenario::Plan> plan =
-        lab::plan_of(with_own_labels(plan_->model), plan_->seed, lab::OwnClients::kLeftOut);
+        lab::plan_of(plan_->model, plan_->seed, lab::OwnClients::kLeftOut);
     if (!plan) return plan.error();
     options_.plan = std::make_shared<const scenario::Plan>(std::move(plan).value());
     options_.bytes_max = kJavaRecordBytesMax;

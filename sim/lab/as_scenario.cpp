@@ -93,7 +93,6 @@ class Exporter {
       if (fault.when) rename(fault.when->from);
       if (fault.until) rename(fault.until->from);
     }
-    model_ = with_own_labels(std::move(model_));
     leave_out_what_does_not_read();
     model_.story = "A lab run, with simulated clients instead of the real ones.";
     if (!left_out_.empty())

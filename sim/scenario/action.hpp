@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/scenario/idle.hpp"
 #include "sim/scenario/number.hpp"
 
 namespace logarium::scenario {
@@ -138,6 +139,10 @@ struct FaultType {
   virtual bool apply(Injection& in) const = 0;
   // Required of a type that can last.
   virtual void undo(Injection& /*in*/) const {}
+  // Why it had no effect although it has fired, and has affected so many operations or messages.
+  [[nodiscard]] virtual std::optional<Idle> idle_after(std::uint64_t /*effects*/) const {
+    return std::nullopt;
+  }
 
   // `to` or `target`, which mean the same where messages are selected.
   [[nodiscard]] const std::vector<std::string>& receivers() const {

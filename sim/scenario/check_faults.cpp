@@ -148,7 +148,7 @@ void check_trigger(const Fault& fault, const std::string& path, const Names& nam
 void check_moment(const Fault& fault, const std::string& path, const Model& model,
                   Findings& findings) {
   const std::int64_t end = course_of(model).chaos.greatest();
-  if (!fault.at || fault.at->least() < end) return;
+  if (!fault.at || fault.optional || fault.at->least() < end) return;
   findings.add_at(path + ".at", fmt::format("faults fire only during chaos, which ends at {}; "
                                             "change \"phases\" or increase \"duration\"",
                                             unit_words(Unit::kDuration, end)));
@@ -185,13 +185,17 @@ void check_fault(const Fault& fault, const std::string& path, const Model& model
   check_action(fault.action, path, model, names, findings);
 }
 
+// A fault with `every` is written out as such faults, which share its label.
+bool is_repetition(const Fault& fault) { return fault.at && fault.optional; }
+
 // Follows `after` from each fault; a path longer than there are faults is a circle.
 void check_circles(const Model& model, Findings& findings) {
   std::map<std::string, const Fault*> by_label;
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     const std::string& label = model.faults[i].label;
     if (label.empty()) continue;
-    if (!by_label.emplace(label, &model.faults[i]).second) {
+    const auto [first, fresh] = by_label.emplace(label, &model.faults[i]);
+    if (!fresh && !(is_repetition(*first->second) && is_repetition(model.faults[i]))) {
       findings.add_at(fmt::format("faults[{}].label", i),
                       fmt::format("the label \"{}\" is already in use", label));
     }

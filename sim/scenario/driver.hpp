@@ -51,15 +51,13 @@ enum class Stage : std::uint8_t {
 // What became of one fault of the plan.
 struct FaultOutcome {
   std::uint64_t fired = 0;
-  std::uint64_t applied = 0;        // took effect
-  std::uint64_t not_applied = 0;    // its target named nothing, or was in no state for it
-  std::uint64_t over_budget = 0;    // left out to keep the budget
-  std::uint64_t leads_already = 0;  // not applied, with Hit::leads_already
-  std::uint64_t is_removed = 0;     // the same with Hit::is_removed
-  std::uint64_t unaffected = 0;  // not applied, since its nodes were down or already in that state
-  std::uint64_t dormant = 0;     // applied, but none of its processes ran while it lasted
-  std::uint64_t needless = 0;    // applied, but AdminFault::changes_nothing()
-  std::uint64_t denials = 0;     // requests that were denied until it was undone
+  std::uint64_t applied = 0;      // took effect
+  std::uint64_t not_applied = 0;  // its target named nothing, or was in no state for it
+  std::uint64_t over_budget = 0;  // left out to keep the budget
+  std::set<Idle> why_not;         // it was not applied
+  std::uint64_t dormant = 0;      // applied, but none of its processes ran while it lasted
+  std::uint64_t needless = 0;     // applied, but AdminFault::changes_nothing()
+  std::uint64_t denials = 0;      // requests that were denied until it was undone
   std::optional<std::uint64_t> denials_at_end;  // of the whole run, when it last ended
   std::vector<CommandId> commands;              // given to the admin client, in this order
   world::Tally tally;             // with Fires::kOnEachHit: of the times that it has ended

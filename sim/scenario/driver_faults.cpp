@@ -7,15 +7,29 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/scenario/driver.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/members.hpp"
 #include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/injector.hpp"
+#include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::scenario {
 namespace {
 
 using world::NodeIndex;
 
-bool is_needless(const Action& action, const world::World& world, const Watch& watch) {
+bool subscribes_to(const world::World& world, NodeIndex node,
+                   const std::vector<std::string>& topics) {
+  const auto* member =
+      dynamic_cast<const workload::GroupConsumerApplication*>(world.application(node));
+  return member != nullptr && std::ranges::is_permutation(member->topics(), topics);
+}
+
+bool is_needless(const Action& action, const Hit& hit, const world::World& world,
+                 const Watch& watch) {
+  if (const auto* subscribe = action.as<faults::Subscribe>()) {
+    return std::ranges::all_of(
+        hit.nodes, [&](NodeIndex node) { return subscribes_to(world, node, subscribe->topics); });
+  }
   const auto* operation = action.as<faults::AdminFault>();
   if (operation == nullptr || !watch.controller()) return false;
   const server::ServerNode* server = checkers::server_at(world, *watch.controller());
@@ -108,6 +122,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   Injector injector(*this, world, index, hit);
   if (!injector.aim()) {
     ++outcome.not_applied;
+    outcome.why_not.insert(hit.why_not);
     return;
   }
   const bool named = !hit.nodes.empty();
@@ -117,16 +132,14 @@ void Driver::fire(world::World& world, std::size_t index) {
     return;
   }
   // An operation that is under way may change the state first.
-  const bool needless = commands_.empty() && is_needless(fault.action, world, watch_);
+  const bool needless = commands_.empty() && is_needless(fault.action, hit, world, watch_);
   // In an open run, a fault of messages with an empty side waits for a real client that it names.
   const bool done = injector.apply() || (kind.hits_messages() && openness_ != Openness::kClosed);
   outcome.commands.insert(outcome.commands.end(), injector.requests().begin(),
                           injector.requests().end());
   if (!done) {
     ++outcome.not_applied;
-    if (hit.leads_already) ++outcome.leads_already;
-    if (hit.is_removed) ++outcome.is_removed;
-    if (named && changes_node_state(kind)) ++outcome.unaffected;
+    outcome.why_not.insert(named && changes_node_state(kind) ? Idle::kUnaffected : hit.why_not);
     return;
   }
   for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);

@@ -32,8 +32,8 @@ using PlanRef = std::shared_ptr<const Plan>;
 struct Bound;
 void resolve(const Bound& object, const Random& random);
 
-// A resolved model as a file may say it, where each label stands once: a repeated fault has become
-// single ones that share theirs.
-[[nodiscard]] Model with_own_labels(Model model);
+// The model of the seed's plan, as a file may have it. With the same seed it gives the same run.
+// REQUIRES: a model that read() accepted.
+[[nodiscard]] Model written_out(const Model& model, std::uint64_t seed);
 
 }  // namespace logarium::scenario

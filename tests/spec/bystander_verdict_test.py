@@ -117,12 +117,65 @@ class Counts(Case):
                 'expect': {'at least': {f'acked of client {name}': 1}}})
         self.assertEqual((validated('shop-2').returncode, validated('shop-3').returncode), (3, 0))
 
-    def test_an_export_that_gives_another_run_says_so(self):
-        def noted(times):
-            return 'may differ' in call(['scenario', 'export'], {'faults': [
-                {'label': 'tick', 'every': '5s', 'times': times, 'reset': {'from': 'clients'}},
-                {'after': 'tick', 'for': '1s', 'crash': 'random(broker)'}]}).stderr
-        self.assertEqual((noted(1), noted(2)), (False, True))
+
+class Links(Case):
+    def test_both_ends_of_a_slow_replication_link_are_named(self):
+        delay = {'from': 'broker(1)', 'to': 'brokers', 'by': '2s'}
+        result = run(topics=LED_BY_1, clients=[producer(rate='20/s')],
+                     faults=[{'at': '5s', 'for': '12s', 'latency': delay}])
+        cause = self.wait(result, 'without_writes', 11, 14, 'slow network')
+        self.assertEqual(cause['peer'], 'broker-1')
+        self.assertIn('the leader is broker-1', cause['text'])
+
+    def test_a_follower_whose_fetches_fail_leaves_the_isr_unless_all_fail(self):
+        def failing(followers):
+            fetches = {'api': 'Fetch', 'from': followers, 'to': 'broker(1)'}
+            return run('--explain', cluster={'config': {'replica.lag.time.max.ms': 12000}},
+                       topics=LED_BY_1, clients=[producer(rate='20/s')],
+                       faults=[{'at': '5s', 'for': '25s', 'filter': fetches}])
+        one = failing('broker(3)')
+        cause = self.wait(one, 'without_writes', 12, 19, 'followers', 'replica.lag.time.max.ms')
+        self.assertEqual(cause['peer'], 'broker-3')
+        self.assertLess(experiment(one, 'replica.lag.time.max.ms')['after_s'], 4)
+        self.assertNotIn('replica.lag.time.max.ms',
+                         str(failing(['broker(2)', 'broker(3)'])['experiments']))
+
+    def test_a_member_that_reaches_no_broker_is_replaced_after_its_session(self):
+        selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
+        cluster = {'racks': ['a', 'b', 'c'], 'config': {'replica.selector.class': selector}}
+        config = {'session.timeout.ms': 20000, 'client.rack': 'b'}
+        topic = {'name': 't', 'partitions': 2, 'assignment': [[1, 2, 3]] * 2}
+        result = run(cluster=cluster, topics=[topic],
+                     clients=[producer(keys={'uniform': [0, 99]}),
+                              member(name='w', count=2, config=config)],
+                     duration='120s', phases=[{'chaos': '55s'}],
+                     faults=[{'at': '10s', 'cut': {'from': 'client(w-2)', 'to': 'brokers'}}])
+        self.wait(result, 'without_reads', 17, 24, 'not reached', 'session.timeout.ms')
+
+    def test_partitions_with_other_causes_do_not_share_a_line(self):
+        topic = {**LED_BY_1[0], 'partitions': 2, 'assignment': [[1, 2, 3], [2, 3, 1]]}
+        report = call(['run'], {
+            'topics': [topic], 'clients': [producer(keys={'uniform': [0, 99]})],
+            'phases': [{'chaos': '45s'}], 'duration': '120s',
+            'faults': [{'at': '12s', 'crash': 'broker(2)'},
+                       {'at': '15s', 'for': '25s', 'pause': 'broker(1)'}]}).stdout
+        lines = dict(part.split(':', 1) for part in report.split('  writes   ')[1:])
+        self.assertIn('leader broker-1 is paused', lines['t-0'])
+        self.assertNotIn('leader broker-2', lines['t-0'])
+        self.assertIn('leader broker-2 is down', lines['t-1'])
+
+
+class Idle(Case):
+    def test_a_fault_that_changes_nothing_says_so(self):
+        def reasons(**fault):
+            result = run(topics=[{'name': 't'}, {'name': 'u'}], phases=[{'chaos': '6s'}],
+                         clients=[producer(), member(name='w')], faults=[{'at': '4s', **fault}])
+            return [one['why'] for one in result['faults_without_effect']]
+        for value, why in (1, ['it adds no delay']), (2, []):
+            self.assertEqual(reasons(**{'disk slow': {'target': 'brokers', 'factor': value}}), why)
+            self.assertEqual(reasons(latency={'by': f'{value - 1}ms'}), why)
+        for topics, why in ('t', ['the cluster was in that state already']), (['t', 'u'], []):
+            self.assertEqual(reasons(subscribe={'target': 'client(w-1)', 'topics': topics}), why)
 
 
 if __name__ == '__main__':

@@ -114,6 +114,10 @@ class Sweeps(unittest.TestCase):
         )
         self.assertIn('errors="1"', (self.folder / "out.xml").read_text())
 
+    def test_a_seed_that_passes_instead_of_failing_is_not_minimised(self):
+        path = self.write("passes.json", CALM | {"expect": {"verdict": "fail: R3"}})
+        self.assertIn("nothing to shrink", self.run_program("shrink", path, code=3).stderr)
+
     def test_an_export_is_valid_without_a_fault_that_was_expected(self):
         rare = {"label": "k", "at": "0s", "chance": "0.01%", "crash": "broker(1)"}
         path = self.write("rare.json", CALM | {"faults": [rare], "expect": {"happened": ["k"]}})

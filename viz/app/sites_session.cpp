@@ -38,12 +38,13 @@ std::string scenario_of_site(const run::Run& run) {
   std::erase_if(model.topics, [](const auto& topic) { return topic.name.starts_with("__"); });
   for (scenario::Fault& fault : model.faults) {
     if (!fault.at && !fault.when && fault.after.empty()) fault.at = scenario::Number::constant(0);
+    fault.optional = true;  // so that repetitions may share their label
   }
   for (const scenario::Realised& one : run.driver().realised()) {
     scenario::Fault& fault = model.faults[one.fault];
     if (fault.at) fault.at = scenario::Number::of(one.at);
   }
-  return scenario::write(scenario::with_own_labels(std::move(model)));
+  return scenario::write(model);
 }
 
 }  // namespace

@@ -73,8 +73,9 @@ bool Election::elect_follower(Injection& in, std::optional<PartitionRef> ref) co
   // The leader is about to lose the partition to an earlier move.
   if (chosen == isr.end() && waits) chosen = std::find_if(isr.begin(), isr.end(), named_by_to);
   if (chosen == isr.end()) {
-    in.hit.leads_already = partition.leader && named_by_to(*partition.leader);
-    in.hit.is_removed = named_in_isr && !in.hit.leads_already;
+    in.hit.why_not = partition.leader && named_by_to(*partition.leader) ? Idle::kLeadsAlready
+                     : named_in_isr                                     ? Idle::kIsRemoved
+                                                                        : Idle::kNoFollower;
     return false;
   }
   in.hit.nodes = in.hit.to = {roster.by_id.at(*chosen)};

@@ -12,6 +12,7 @@
 
 #include "engine/base/message.hpp"
 #include "engine/security/acl.hpp"
+#include "sim/scenario/idle.hpp"
 #include "sim/world/options.hpp"
 #include "sim/world/types.hpp"
 
@@ -29,8 +30,7 @@ struct Hit {
   std::optional<world::FaultKind> effect;  // its hits are the backend's count of this effect
   std::map<world::NodeIndex, Incarnation> incarnations;  // of `nodes`, when it was applied
   std::set<security::Acl> acls_before;  // those of its ACLs that exist without any fault
-  bool leads_already = false;           // an election did nothing, since `to` names the leader
-  bool is_removed = false;  // the same, since a reassignment removes the broker that it names
+  Idle why_not = Idle::kNoTarget;       // if aim() or apply() returns false
 };
 
 // A result of type bool says whether the call took effect: a process that is down cannot crash.

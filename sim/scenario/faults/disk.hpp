@@ -48,6 +48,9 @@ struct DiskSlow final : Described<DiskSlow, LastingDiskFault> {
     fault.factor = by.value() > 0 ? 1 : factor.value();
     return fault;
   }
+  [[nodiscard]] std::optional<Idle> idle_after(std::uint64_t) const override {
+    return by.value() == 0 && factor.value() == 1 ? std::optional(Idle::kNoDelay) : std::nullopt;
+  }
 };
 
 struct DiskFull final : Described<DiskFull, LastingDiskFault> {

@@ -100,6 +100,9 @@ struct Latency final : Described<Latency, PartialLinkFault>, MessageSelection {
     fault.delay = to_delay(by);
     select(in, fault);
   }
+  [[nodiscard]] std::optional<Idle> idle_after(std::uint64_t) const override {
+    return by == Number::constant(0) ? std::optional(Idle::kNoDelay) : std::nullopt;
+  }
 };
 
 struct Duplicate final : Described<Duplicate, PartialLinkFault> {

@@ -76,6 +76,9 @@ struct ExpireCertificate final : Described<ExpireCertificate, LastingTlsFault> {
   bool apply(Injection& in) const override {
     return begin(in, {world::FaultKind::kExpiredCertificate});
   }
+  [[nodiscard]] std::optional<Idle> idle_after(std::uint64_t effects) const override {
+    return effects == 0 ? std::optional(Idle::kNoHandshake) : std::nullopt;
+  }
 };
 
 struct RotateCertificate final : Described<RotateCertificate, TlsFault> {

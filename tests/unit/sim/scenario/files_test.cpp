@@ -138,11 +138,10 @@ TEST_CASE("a repeated fault that others wait for can be written when it is resol
       { "after": "b", "pause": "random(b.target)", "for": "1s" } ] })json",
                                          "x.json");
   REQUIRE(problems_of(read).empty());
-  const Model resolved = with_own_labels(resolve(read.model, 1).model);
-  REQUIRE(resolved.faults.size() == 9);  // at 10, 20 and 30 s, with what follows
-  CHECK(resolved.faults[1].label == "a-2");
-  CHECK(resolved.faults[5].after == "a-2");
-  CHECK(resolved.faults[5].action->target.front() == "a-2.target");
+  const Model resolved = written_out(read.model, 1);
+  REQUIRE(resolved.faults.size() == 5);  // at 10, 20 and 30 s, and the two that follow
+  CHECK(resolved.faults[2].label == "a");
+  CHECK(resolved.faults[3].action->target.front() == "a.target");
   const ReadResult again = scenario::read(write(resolved), "resolved.json");
   CHECK(problems_of(again).empty());
 }

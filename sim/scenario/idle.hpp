@@ -1,0 +1,23 @@
+#pragma once
+// Why a fault had no effect.
+
+#include <cstdint>
+
+namespace logarium::scenario {
+
+enum class Idle : std::uint8_t {
+  kNeverFired,
+  kNoTarget,
+  kHitNothing,
+  kRefused,
+  kNotNeeded,
+  kLeadsAlready,
+  kNoFollower,
+  kUnaffected,
+  kNoDenial,
+  kNoHandshake,
+  kIsRemoved,
+  kNoDelay,
+};
+
+}  // namespace logarium::scenario
