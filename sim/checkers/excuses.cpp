@@ -30,10 +30,10 @@ constexpr std::array kExcuses = {
               "scenarios/loss/missed-deletion.json"},
     ExcuseRow{
         Excuse::kDeletedTopic, "deleted-topic",
-        "R3 R9 R13 R16 R19 G1 G5 G6 G7 T1 T2 T3 T4 T5 K1 K2 K7", "The topic was deleted.",
+        "R3 R9 R13 R16 R19 G1 G5 G6 G7 T1 T2 T3 T4 T5 K1 K2 K3 K7", "The topic was deleted.",
         "Its partitions, the transactions that were open there, the commit of a position that a "
         "member kept from it, and a KIP-848 member's partition of that name until it is "
-        "revoked.",
+        "revoked. For K3 in a lab, the partitions of all topics that had its name.",
         "scenarios/regression/topic-recreated.json"},
     ExcuseRow{Excuse::kPositionReset, "position-reset", "K1 K2",
               "auto.offset.reset or a seek moved every consumer past the record.",
@@ -67,9 +67,10 @@ constexpr std::array kExcuses = {
               "The process that enforces a timeout was paused or slowed, or its clock was wrong.",
               "That process, until the timeout has passed again after the fault.",
               "scenarios/excuses/paused-process.json"},
-    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 L3 L7",
+    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 L3 L7 K3",
               "A bit flipped in a file of the replica.",
-              "That replica. R9 and R19 excuse one difference for each bit.",
+              "That replica. R9 and R19 excuse one difference for each bit. For K3 in a lab, its "
+              "partition.",
               "scenarios/excuses/bit-rot.json"},
     ExcuseRow{Excuse::kNoLeader, "no-leader", "R3 T3 L6 L7 L8 K2",
               "A partition has no leader at the end. L2 and the verdict report that.",

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "sim/checkers/properties.hpp"
@@ -127,6 +128,25 @@ void check_anomaly(Outcome& outcome, const Run& run, const Anomaly& anomaly) {
                  {}});
 }
 
+std::optional<checkers::Excuse> why_in_conflict(const Run& run, PartitionRef ref, Offset offset) {
+  using checkers::Excuse;
+  const checkers::ClusterState& state = run.suite().state();
+  const checkers::PartitionState* partition = state.find(ref);
+  if (partition == nullptr || !run.history().has(ref)) return std::nullopt;
+  if (partition->rewritten(offset)) return Excuse::kLostRecords;
+  if (partition->misled()) return Excuse::kCorruptHeader;
+  // No checksum covers a batch's base offset.
+  const auto has_rot = [&](const checkers::ReplicaState& one) {
+    return state.node(one.node).rot_in(*partition);
+  };
+  if (std::ranges::any_of(partition->states, has_rot)) return Excuse::kBitRot;
+  // Most requests name a topic without its id, so a broker may have served its namesake.
+  const history::Partition& known = run.history().partitions().at(ref);
+  const bool namesake =
+      known.predecessor || run.history().newest({known.topic, ref.partition}) != ref;
+  return namesake ? std::optional(Excuse::kDeletedTopic) : std::nullopt;
+}
+
 // Reports the first conflict of each partition.
 void check_offsets(Outcome& outcome, const Run& run, const Evidence& evidence) {
   const auto saw = [&run](const Evidence::OffsetConflict::Witness& one) {
@@ -134,13 +154,12 @@ void check_offsets(Outcome& outcome, const Run& run, const Evidence& evidence) {
                        one.wrote ? "wrote" : "fetched");
   };
   std::optional<PartitionRef> reported;
+  std::set<std::pair<PartitionRef, Offset>> seen;
   for (const Evidence::OffsetConflict& one : evidence.offset_conflicts) {
-    const checkers::PartitionState* partition = run.suite().state().find(one.partition);
-    if (partition != nullptr && (partition->misled() || partition->rewritten(one.offset))) {
-      add_excuse(
-          outcome, checkers::kConsistentOffsets,
-          partition->misled() ? checkers::Excuse::kCorruptHeader : checkers::Excuse::kLostRecords,
-          {run.world().events(), one.partition, one.offset});
+    if (!seen.emplace(one.partition, one.offset).second) continue;
+    if (const auto excuse = why_in_conflict(run, one.partition, one.offset)) {
+      add_excuse(outcome, checkers::kConsistentOffsets, *excuse,
+                 {run.world().events(), one.partition, one.offset});
     } else if (std::exchange(reported, one.partition) != one.partition) {
       add_violation(outcome, run,
                     {checkers::kConsistentOffsets,

@@ -31,8 +31,6 @@ std::map<Offset, std::uint64_t> records_of(const Sighting& sighting) {
 void compare(PartitionRef ref, const Sighting& first, const Sighting& second,
              run::Evidence& evidence) {
   if (first.base == second.base && first.batch->content() == second.batch->content()) return;
-  // A client rejects a corrupt batch itself, or not; the wire does not show which.
-  if (!first.batch->crc_matches() || !second.batch->crc_matches()) return;
   const std::map<Offset, std::uint64_t> known = records_of(first);
   for (const auto& [offset, record] : records_of(second)) {
     const auto other = known.find(offset);
@@ -57,6 +55,8 @@ void add_offset_conflicts(const run::Run& run, const Ledger& ledger, run::Eviden
   for (auto& [ref, all] : sightings) {
     const std::string* topic = run.driver().watch().name_of(ref.topic);
     if (topic == nullptr || !evidence.covers(*topic)) continue;
+    // A client rejects a corrupt batch itself, or not; the wire does not show which.
+    std::erase_if(all, [](const Sighting& one) { return !one.batch->crc_matches(); });
     std::ranges::stable_sort(all, {}, &Sighting::base);
     for (auto one = all.begin(); one != all.end(); ++one) {
       evidence.offsets_compared += static_cast<std::uint64_t>(one->batch->record_count);

@@ -42,6 +42,24 @@ def test_an_offset_that_was_acknowledged_too_soon_is_read_as_another_record(acks
             says(one['explanation'], 'two different records at offset 1 of orders-0')
 
 
+def test_a_delayed_request_reaches_a_topic_that_was_created_again():
+    with Lab() as lab:
+        shop, reader = lab.client('shop'), lab.client('reader')
+        shop.produce(labs.records(1))
+        reader.fetch(0)
+        lab.fault({'latency': {'from': 'client(shop)', 'api': 'Produce', 'messages': 'request',
+                               'count': 1, 'by': '3s'}})
+        broker = shop.write(labs.records(1, 1))
+        replicas = lab.partition()['replicas']
+        lab.fault({'delete topic': 'orders'})
+        eventually(lambda: not lab.partition(), 'the deletion')
+        lab.fault({'create topic': {'name': 'orders', 'assignment': [replicas]}})
+        same(shop.outcome(broker), labs.NONE)
+        verdict = lab.judge()
+        same(verdict['violations'], [])
+        same(verdict['properties']['K3']['excuses'], {'deleted-topic': 1})
+
+
 def test_batches_that_the_broker_compresses_and_stamps_hold_the_same_records():
     with Lab('--brokers', 3) as lab:
         labs.program('topics', 'create', 'orders', '--bootstrap-server', lab.bootstrap, '--config',
