@@ -115,9 +115,7 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
       for (const std::string& value : {one.values.back(), one.values.front()})
         all.push_back(one.name + '=' + value);
     }
-    for (const std::string& setting : replaced_settings(scenario.model, all)) {
-      if (std::ranges::count(verb.settings, setting) > 0) note_replaced("compare", setting);
-    }
+    note_replaced("compare", verb.settings, settings_in_effect(scenario.model, all));
     if (const Varied* lost = overridden(base.value(), varied)) {
       complain(fmt::format("compare: --vary {}: a later --vary overrides it", lost->name));
       return {};

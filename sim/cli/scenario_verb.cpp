@@ -47,6 +47,14 @@ ExitCode list(const ScenarioVerb& verb) {
 
 scenario::Model exported(const scenario::Model& model, std::uint64_t seed) {
   scenario::Model out = scenario::written_out(model, seed);
+  const scenario::Plan plan = scenario::resolve(model, seed);
+  for (const scenario::Fault& fault : plan.model.faults) {
+    if (model.strict && !fault.optional && fault.at && fault.at->duration() >= plan.chaos)
+      complain(
+          fmt::format("note: with seed {} a fault comes after the end of chaos; it is written as "
+                      "optional, so the export may pass where the run is inconclusive",
+                      seed));
+  }
   for (const scenario::Fault& fault : out.faults) {
     if (fault.chance.value() == 0 && std::ranges::count(out.expect.happened, fault.label) > 0)
       complain(fmt::format("note: seed {} has no fault \"{}\", which expect.happened names", seed,

@@ -18,9 +18,13 @@ Result<scenario::Model> all_rules_on(scenario::Model model, const std::string& p
   return with_rules_on(std::move(model));
 }
 
-void note_replaced(std::string_view verb, const std::string& setting) {
-  complain(fmt::format("{}: note: --set {} has no effect, because another option replaces it", verb,
-                       setting));
+void note_replaced(std::string_view verb, const std::vector<std::string>& given,
+                   const std::vector<std::string>& in_effect) {
+  for (const std::string& setting : given) {
+    if (std::ranges::count(in_effect, setting) > 0) continue;
+    complain(fmt::format("{}: note: --set {} has no effect, because another option replaces it",
+                         verb, setting));
+  }
 }
 
 std::optional<scenario::Model> chosen_model(const ModelChoice& choice,
@@ -33,13 +37,9 @@ std::optional<scenario::Model> chosen_model(const ModelChoice& choice,
     complain(fmt::format("{}: --set {}", choice.verb, model.error().message));
     return std::nullopt;
   }
-  const std::vector<std::string> replaced = replaced_settings(read.model, choice.settings);
-  for (const std::string& setting : replaced) note_replaced(choice.verb, setting);
-  if (in_effect != nullptr) {
-    *in_effect = choice.settings;
-    std::erase_if(*in_effect,
-                  [&replaced](const auto& one) { return std::ranges::count(replaced, one) > 0; });
-  }
+  const std::vector<std::string> kept = settings_in_effect(read.model, choice.settings);
+  note_replaced(choice.verb, choice.settings, kept);
+  if (in_effect != nullptr) *in_effect = kept;
   if (!choice.rules_on) return std::move(model).value();
   model = all_rules_on(std::move(model).value(), choice.scenario);
   if (model) return std::move(model).value();

@@ -22,7 +22,8 @@ struct ModelChoice {
 // Empty, and complained of, when the file cannot be read or changed so.
 [[nodiscard]] std::optional<scenario::Model> chosen_model(
     const ModelChoice& choice, std::vector<std::string>* in_effect = nullptr);
-void note_replaced(std::string_view verb, const std::string& setting);
+void note_replaced(std::string_view verb, const std::vector<std::string>& given,
+                   const std::vector<std::string>& in_effect);
 
 // The scenario with all rules on, which must pass then. Fails where no rule is off.
 [[nodiscard]] Result<scenario::Model> all_rules_on(scenario::Model model, const std::string& path);

@@ -12,13 +12,11 @@
 namespace logarium::explore {
 namespace {
 
-bool is_measured(const SeedResult& run, std::string_view count) {
-  const auto has = [&run](const char* name) {
-    return run.counts.contains(name) && run.counts.at(name) > 0;
-  };
-  if (count.find("write latency") != std::string_view::npos)
-    return has("acked") || has("sent with acks=0");
-  return count.find("end-to-end latency") == std::string_view::npos || has("consumed");
+// A latency is 0 also if there was no record to measure.
+bool is_measured(const SeedResult& run, const std::string& count) {
+  if (run.counts.at(count) > 0 || !count.ends_with(" latency")) return true;
+  const auto records = run.counts.find(count.ends_with("write latency") ? "acked" : "consumed");
+  return records != run.counts.end() && records->second > 0;
 }
 
 // What one variant has shown so far.
@@ -120,7 +118,9 @@ bool Comparison::is_one_scenario() const {
 std::vector<std::string_view> Comparison::rows() const {
   std::vector<std::string_view> out = scenario::counts_to_compare();
   for (const scenario::Count& count : scenario::counts_of_sites()) {
-    const auto has_it = [&count](const VariantResult& one) { return one.measures(count.name); };
+    const auto has_it = [&count](const VariantResult& one) {
+      return one.counts.contains(std::string(count.name));
+    };
     if (std::ranges::any_of(variants, has_it)) out.push_back(count.name);
   }
   std::set<std::string> topics;
@@ -178,6 +178,11 @@ Comparison compare(const std::vector<Variant>& variants, const CompareOptions& o
   out.seeds = {options.seeds.first, options.seeds.first + done - 1};
   if (out.complete && given < runs) out.interrupted = options.seeds.size();
   for (Gathered& one : gathered) out.variants.push_back(std::move(one).result());
+  for (VariantResult& one : out.variants) {
+    for (const std::string_view count : out.rows()) {
+      if (!one.counts.contains(std::string(count))) one.unmeasured.emplace(count);
+    }
+  }
   return out;
 }
 

@@ -37,7 +37,7 @@ struct VariantResult {
   std::int64_t sample = 1;  // one record in so many was simulated
   std::uint64_t pass = 0, fail = 0, inconclusive = 0, as_expected = 0;
   std::map<std::string, Spread> counts;
-  // No run measured them, so they are 0: latencies without an acknowledged or consumed record.
+  // No run measured them, so they are 0, such as latencies without a record.
   std::set<std::string, std::less<>> unmeasured;
   std::vector<SeedResult> unexpected;  // not as expected, by seed
   // Of all runs together; equal where each seed gave the same run, event for event, and where each
@@ -45,9 +45,7 @@ struct VariantResult {
   std::optional<std::uint64_t> digest, digest_of_counts;
   // Zeros for a count that it does not have.
   [[nodiscard]] Spread spread(std::string_view count) const;
-  [[nodiscard]] bool measures(std::string_view count) const {
-    return counts.contains(std::string(count)) && !unmeasured.contains(count);
-  }
+  [[nodiscard]] bool measures(std::string_view count) const { return !unmeasured.contains(count); }
   // The first seed and the number of seeds of each signature in `unexpected`; failures first.
   [[nodiscard]] std::vector<std::pair<const SeedResult*, std::size_t>> unexpected_groups() const;
 };

@@ -9,13 +9,10 @@
 #include <memory>
 #include <string>
 
-#include "sim/explore/compare_findings.hpp"
 #include "sim/explore/signature.hpp"
 #include "sim/explore/worker.hpp"
 #include "sim/judge/judge.hpp"
-#include "sim/judge/sites_outcome.hpp"
 #include "sim/run/memory.hpp"
-#include "sim/scenario/counts.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/sites/verdict.hpp"
 
@@ -111,20 +108,6 @@ std::vector<Violated> violated_in(const run::Outcome& outcome) {
   return out;
 }
 
-// The client impact in all sites: records are added, and the longest time counts.
-void add_impact(const run::SitesOutcome& across, std::map<std::string, std::int64_t>& counts) {
-  std::vector<std::string_view> names{"acked", "consumed", "sent with acks=0", "not stored",
-                                      "possibly not stored"};
-  for (const FeltCount& felt : felt_counts()) names.push_back(felt.count);
-  for (const run::Outcome& site : across.sites) {
-    for (const auto& [name, value] : site.counts) {
-      if (std::ranges::count(names, name) == 0) continue;
-      const bool is_time = scenario::counts_time(name) || scenario::counts_seconds(name);
-      counts[name] = is_time ? std::max(counts[name], value) : counts[name] + value;
-    }
-  }
-}
-
 SeedResult seed_result_of(const run::Outcome& outcome, std::uint64_t seed) {
   SeedResult result;
   result.seed = seed;
@@ -137,7 +120,7 @@ SeedResult seed_result_of(const run::Outcome& outcome, std::uint64_t seed) {
   result.violated = violated_in(outcome);
   name_failure(outcome, result);
   result.counts = outcome.counts;
-  if (outcome.sites) add_impact(*outcome.sites, result.counts);
+  if (outcome.sites) result.counts.merge(sites::client_impact(*outcome.sites));
   for (const auto& one : outcome.properties) result.properties[std::string(one.id)] = one.tally;
   return result;
 }

@@ -94,6 +94,7 @@ void add_rack(const std::string& rack, Facts& facts, Properties& config) {
 void configure_members(const std::string& id, Facts& facts, scenario::Client& client) {
   const GroupFacts& group = facts.groups.at(id);
   Properties given;
+  std::string rack;
   client.is_static = group.is_static;
   for (const std::string& key : {id, std::string()}) {
     const auto file = facts.consumers.find(key);
@@ -102,9 +103,10 @@ void configure_members(const std::string& id, Facts& facts, scenario::Client& cl
       if (given.emplace(name, value).first->second != value)
         facts.notes.add(Notes::Kind::kAssumed, "the file that names a group decides its", name);
     }
-    add_rack(file->second.rack, facts, given);
+    if (rack.empty()) rack = file->second.rack;
     client.is_static = client.is_static || file->second.is_static;
   }
+  add_rack(rack, facts, given);
   if (!facts.consumers.contains(id) && !facts.consumers.contains("")) {
     facts.notes.add(Notes::Kind::kAssumed,
                     "the Java client's defaults for all configs that are not shown here, in groups",

@@ -44,8 +44,16 @@ Properties properties_in(const Entries& entries, Notes& notes) {
 
 // A server logs all its configs at its start, with "null" for unset ones and lists in brackets.
 Entries server_entries(const std::string& text) {
-  Entries entries = live::parse_properties(text);
-  if (text.find("KafkaConfig values:") == std::string::npos) return entries;
+  constexpr std::string_view kHead = "KafkaConfig values:";
+  if (text.find(kHead) == std::string::npos) return live::parse_properties(text);
+  std::string configs;
+  bool inside = false;
+  for (const std::string_view line : split(text, "\r\n")) {
+    inside = inside && line.find(" =") != std::string_view::npos;
+    if (inside) configs.append(line) += '\n';
+    inside = inside || line.find(kHead) != std::string_view::npos;
+  }
+  Entries entries = live::parse_properties(configs);
   for (live::PropertyLine& entry : entries) {
     if (!entry.value.starts_with('[') || !entry.value.ends_with(']')) continue;
     entry.value = entry.value.substr(1, entry.value.size() - 2);

@@ -63,7 +63,10 @@ void place_in_time(const Lab& lab, std::size_t index, Fault& fault) {
   if (!fault.every && !fault.when && fault.after.empty()) {
     fault.at = Number::of(came + (fault.at ? fault.at->duration() : Duration{}));
   }
-  const scenario::Realised* struck = lab.run().driver().last_realised(fault.label);
+  const scenario::Realised* struck = nullptr;  // last
+  for (const scenario::Realised& one : lab.run().driver().realised()) {
+    if (one.fault == index) struck = &one;
+  }
   const auto* selection = fault.action.as<scenario::faults::MessageSelection>();
   const bool counted = selection != nullptr && selection->hits_max();
   const bool open_ended = fault.action.descriptor().can_last() && !fault.lasts && !fault.until;

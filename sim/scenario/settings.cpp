@@ -363,25 +363,27 @@ Result<Model> with_settings(Model model, const std::vector<std::string>& setting
   return Error{fmt::format("{}: {}", given, again.problems.front().message)};
 }
 
-std::vector<std::string> replaced_settings(const Model& model,
-                                           const std::vector<std::string>& settings) {
-  const auto text_with = [&model](const std::vector<std::string>& some) {
+std::vector<std::string> settings_in_effect(const Model& model,
+                                            const std::vector<std::string>& settings) {
+  const auto text_with = [&model](std::vector<std::string> some, std::size_t count) {
+    some.resize(count);
     const Result<Model> changed = with_settings(model, some, SameValue::kFine);
     return changed ? write(changed.value()) : std::string();
   };
   std::vector<std::string> out;
   for (std::size_t i = 0; i < settings.size(); ++i) {
     const Setting one = parse_setting(settings[i]).value();
-    // It makes no difference if it may as well have the value of a later one.
+    // Another value would matter at its place, and no longer at the end.
     const auto replaces = [&](const std::string& text) {
       const Setting later = parse_setting(text).value();
-      if (later.name != one.name || later.value == one.value) return false;
+      if (later.name != one.name) return false;
       std::vector<std::string> others = settings;
       others[i] = one.text.substr(0, one.text.find('=') + 1) + later.value;
-      return text_with(others) == text_with(settings);
+      return text_with(others, i + 1) != text_with(settings, i + 1) &&
+             text_with(others, settings.size()) == text_with(settings, settings.size());
     };
-    if (std::any_of(settings.begin() + static_cast<std::ptrdiff_t>(i) + 1, settings.end(),
-                    replaces))
+    if (std::none_of(settings.begin() + static_cast<std::ptrdiff_t>(i) + 1, settings.end(),
+                     replaces))
       out.push_back(settings[i]);
   }
   return out;

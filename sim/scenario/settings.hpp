@@ -40,9 +40,9 @@ enum class SameValue : std::uint8_t { kRefused, kFine };
 [[nodiscard]] Result<Model> with_settings(Model model, const std::vector<std::string>& settings,
                                           SameValue same = SameValue::kRefused,
                                           Naming naming = Naming::kClosed);
-// The settings that make no difference, because later ones replace them.
+// Without those that later ones replace everywhere.
 // REQUIRES: with_settings() accepts them.
-[[nodiscard]] std::vector<std::string> replaced_settings(const Model& model,
-                                                         const std::vector<std::string>& settings);
+[[nodiscard]] std::vector<std::string> settings_in_effect(const Model& model,
+                                                          const std::vector<std::string>& settings);
 
 }  // namespace logarium::scenario

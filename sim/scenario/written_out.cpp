@@ -4,6 +4,7 @@
 #include <string>
 
 #include "engine/base/random.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/plan.hpp"
 
 namespace logarium::scenario {
@@ -22,8 +23,13 @@ Model written_out(const Model& model, std::uint64_t seed) {
   // Targets and expectations may still name a fault that the seed left out.
   for (const Fault& fault : model.faults) {
     if (labels.contains(fault.label)) continue;
-    Fault& absent = plan.model.faults.emplace_back(resolve(fault, Random(seed)));
-    absent.chance = Number::constant(0);
+    Fault& absent = plan.model.faults.emplace_back();
+    absent.label = fault.label;
+    absent.at = absent.chance = Number::constant(0);
+    absent.action = resolve(fault, Random(seed)).action;
+    if (absent.action.as<faults::Duplicate>() == nullptr) continue;
+    absent.action = Action();  // the network that was drawn may not allow it
+    absent.action->target = {"servers"};
   }
   return std::move(plan.model);
 }

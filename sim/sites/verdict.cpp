@@ -257,4 +257,21 @@ Outcome judge(const SitesRun& run, const run::Evidence& evidence) {
   return out;
 }
 
+// Records that were written or read are left out, because mirrors write and read them too.
+std::map<std::string, std::int64_t> client_impact(const run::SitesOutcome& across) {
+  std::map<std::string, std::int64_t> out;
+  for (const Outcome& site : across.sites) {
+    for (const char* name :
+         {"explained losses", "failed", "never processed", "inputs lost", "inputs doubled"}) {
+      if (site.counts.contains(name)) out[name] += site.counts.at(name);
+    }
+    for (const char* name :
+         {"seconds without writes", "seconds without reads", "seconds without commits",
+          "p99 write latency", "p99 end-to-end latency"}) {
+      if (site.counts.contains(name)) out[name] = std::max(out[name], site.counts.at(name));
+    }
+  }
+  return out;
+}
+
 }  // namespace logarium::sites

@@ -20,5 +20,7 @@ namespace logarium::sites {
 void add_mirror(const std::string& name, const Copies& copies, run::Outcome& out);
 void finish_outcome(const scenario::SitesExpect& expect, run::SitesOutcome across,
                     const std::string& unrest, run::Outcome& out);
+// For comparisons: the lost and failed records of all sites, and the longest waits of any.
+[[nodiscard]] std::map<std::string, std::int64_t> client_impact(const run::SitesOutcome& across);
 
 }  // namespace logarium::sites

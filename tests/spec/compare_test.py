@@ -74,6 +74,14 @@ class Options(unittest.TestCase):
         self.assertNotIn('no effect', call(['run'], two, *options).stderr)
         self.assertEqual(str(run(*options, **two)['remarks']).count('overriding'), 2)
 
+    def test_a_value_that_is_given_again_or_to_another_client_stays_in_effect(self):
+        two = {**SHORT, 'clients': [producer(name='a'), producer(name='b')]}
+        for settings, lost in ((['client:a:linger.ms=1s', 'client:b:linger.ms=1000'], 0),
+                               (['linger.ms=50', 'linger.ms=10', 'linger.ms=50'], 1)):
+            done = call(['run'], two, *(f'--set={one}' for one in settings))
+            self.assertEqual(done.stderr.count('has no effect'), lost)
+            self.assertIn(f'with {settings[0]}', done.stdout)
+
     def test_of_two_formats_the_printed_one_is_named(self):
         done = compare('--json', '--csv', a=SHORT, b=READ)
         self.assertTrue(done.stdout.startswith('count,scenario'))

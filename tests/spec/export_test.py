@@ -17,6 +17,8 @@ FAULTS = {
     'end': [{**TICK, 'for': '5s'}, {'at': '7s', 'end': 'a'}],
     'the target of a fault that is left out': [{**TICK, 'chance': '50%'},
                                                {'at': '4s', 'for': '1s', 'crash': 'a.target'}],
+    'a late fault that is left out': [{'label': 'a', 'at': {'uniform': ['5s', '50s']},
+                                       'chance': '10%', **CRASH}],
     'a time beyond chaos': [{'at': {'uniform': ['5s', '15s']}, **CRASH}, {'at': '3s', **CRASH}],
 }
 
@@ -45,6 +47,19 @@ class Export(unittest.TestCase):
             with self.subTest(length):
                 self.check({'clients': [producer(rate='10/s')], **length,
                             'faults': [{'every': '2s', **CRASH}]}, 1)
+
+    def test_a_fault_that_the_drawn_network_does_not_allow(self):
+        for seed in range(1, 5):
+            self.check({'network': {'mode': {'pick': ['tcp', 'datagram']}},
+                        'phases': [{'chaos': '3s'}], 'clients': [producer(rate='10/s')],
+                        'faults': [{'label': 'a', 'at': '1s', 'duplicate': {}}]}, seed)
+
+    def test_a_required_fault_that_becomes_optional_has_a_note(self):
+        late = {'phases': [{'chaos': '10s'}],
+                'faults': [{'at': {'uniform': ['9s', '1000s']}, **CRASH}]}
+        for strict in False, True:
+            done = call(['scenario', 'export'], {**late, 'strict': strict})
+            self.assertEqual('written as optional' in done.stderr, strict)
 
     def test_chaos_scenarios(self):
         for name in 'late-requests', 'eligibility', 'damaged-logs':

@@ -32,6 +32,7 @@ class Nodes(unittest.TestCase):
             f'\t{name} = ' + (f'[{value.replace(",", ", ")}]' if name in lists else value) + '\n'
             for name, value in given.items()
         ) + '\tzookeeper.connect = null\n (kafka.server.KafkaConfig)\n'
+        log += 'INFO ProducerConfig values: \n\tconnections.max.idle.ms = 5400\n'
         file = ''.join(f'{name}={value}\n' for name, value in given.items())
         self.assertEqual(self.imported(CLEAN, servers=[log]), self.imported(CLEAN, servers=[file]))
 
