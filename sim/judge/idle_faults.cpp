@@ -65,12 +65,13 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     const scenario::Fault& fault = model.faults[i];
     const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];
-    if (outcome.over_budget > 0 || had_effect(run, i)) continue;
+    const bool required = model.strict && !fault.optional;
+    if ((outcome.over_budget > 0 && !required) || had_effect(run, i)) continue;
     if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
     const bool vague = outcome.applied > 0 && !names_what_it_hits(fault.action);
     if ((vague || never_done(run, i)) && effective.contains(name_of(fault))) continue;
     for (const Idle why : why_idle(run, i)) {
-      const IdleFault idle{name_of(fault), why, model.strict && !fault.optional};
+      const IdleFault idle{name_of(fault), why, required};
       if (std::find(out.begin(), out.end(), idle) == out.end()) out.push_back(idle);
     }
   }

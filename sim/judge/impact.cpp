@@ -118,19 +118,18 @@ class ImpactFinder {
     const Cause& cause = reason.cause;
     reason.why = why_of(cause, kind);
     if (cause.node) reason.node = client_name(run_, cause.node->value());
+    if (cause.peer) reason.peer = client_name(run_, cause.peer->value());
     if (cause.via)
       reason.via = fmt::format("{}-{}", topic_of(*cause.via), cause.via->partition.value());
     const bool of_clients = cause.why == Why::kOpenTransaction || cause.why == Why::kPendingOffsets;
     const std::string node = cause.node ? reason.node : of_clients ? "a producer" : "a broker";
     reason.text = fmt::format(fmt::runtime(row_of(cause.why).sentence), fmt::arg("node", node),
+                              fmt::arg("peer", reason.peer),
                               fmt::arg("error", cause.error == protocol::ErrorCode::kNone
                                                     ? "a failed attempt"
                                                     : protocol::name_of(cause.error)));
-    if (cause.peer) {
-      reason.peer = client_name(run_, cause.peer->value());
-      const bool of_leader = cause.why == Why::kFetchesRefused || cause.why == Why::kFetchesDropped;
-      reason.text += fmt::format("; the {} is {}", of_leader ? "follower" : "leader", reason.peer);
-    }
+    if (cause.peer && row_of(cause.why).sentence.find("{peer}") == std::string_view::npos)
+      reason.text += "; the leader is " + reason.peer;
     if (cause.why == Why::kMemberDied && cause.error != protocol::ErrorCode::kNone)
       reason.text += fmt::format("; its next process gets {}", protocol::name_of(cause.error));
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;

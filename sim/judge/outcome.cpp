@@ -54,6 +54,10 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "no TLS handshake took place while it lasted";
     case IdleFault::Kind::kNoDelay:
       return "it adds no delay";
+    case IdleFault::Kind::kNoLogin:
+      return "no login was refused while it lasted";
+    case IdleFault::Kind::kOverBudget:
+      return "it would have exceeded the fault budget";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }

@@ -292,8 +292,7 @@ std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
   const std::optional<IdleFault::Kind> kind =
       asked.continued_other ? std::nullopt : never_carried_out(run, *admin, fault);
   const auto* operation = run.plan().model.faults[fault].action.as<scenario::faults::AdminFault>();
-  const bool denied_none = operation != nullptr && operation->only_denies() && asked.denials == 0;
-  return kind || !denied_none ? kind : IdleFault::Kind::kNoDenial;
+  return kind || operation == nullptr || asked.denials > 0 ? kind : operation->without_denials();
 }
 
 std::string late_answer_text(const Run& run, const scenario::LateAnswer& late) {

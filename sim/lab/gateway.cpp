@@ -106,7 +106,7 @@ void Gateway::on_broken(live::Connection& connection, const std::string& reason)
   Line& line = lines_.at(connection.id());
   if (line.timer) line.timer->cancel();
   if (line.certificate_expired && line.client == nullptr && line.uninjected == 0) {
-    parts_.run.world().count_effect(world::FaultKind::kExpiredCertificate);
+    parts_.run.world().count_effect(world::FaultKind::kExpiredCertificate, broker_of(line));
   } else if (connection.refused()) {
     if (line.client == nullptr && line.uninjected == 0) ++unreadable_;
     parts_.log.limited(live::Level::kWarning, "-",

@@ -23,7 +23,7 @@ live::ConnectionTls Gateway::tls_of(const Line& line) const {
 void Gateway::start_secured(ConnectionId id, Line& line) {
   world::World& world = parts_.run.world();
   const Duration delay = world.handshake_delay(broker_of(line));
-  if (delay.ns > 0) world.count_effect(world::FaultKind::kSlowHandshake);
+  if (delay.ns > 0) world.count_effect(world::FaultKind::kSlowHandshake, broker_of(line));
   line.certificate_expired = world.certificate_expired(broker_of(line));
   line.timer = std::make_unique<live::LoopTimer>(parts_.loop);
   const auto at = std::chrono::steady_clock::now() + std::chrono::nanoseconds(delay.ns);

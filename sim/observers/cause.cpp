@@ -140,9 +140,10 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kSendBuffer, "round trips",
      "one send buffer reaches {node} per round trip, and the producer has more", kAdds},
     {Why::kFetchesRefused, "followers do not answer",
-     "leader {node} answers a follower's fetches with {error}", kHides},
+     "leader {node} answers the fetches of follower {peer} with {error}", kHides},
     {Why::kFetchesDropped, "followers do not answer",
-     "a follower's fetches from leader {node}, or their responses, are dropped again and again",
+     "the fetches of follower {peer} from leader {node}, or their responses, are dropped again and "
+     "again",
      kHides},
     {Why::kNotResumed, "reconnect backoff",
      "the client has lost its connection, and has not written to leader {node} since", kAdds},

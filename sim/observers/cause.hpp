@@ -106,7 +106,7 @@ struct WhyRow {
   };
   Why why;
   std::string_view name;      // in JSON
-  std::string_view sentence;  // with {node} and {error}
+  std::string_view sentence;  // with {node}, {peer} and {error}
   Time time;
 };
 [[nodiscard]] const WhyRow& row_of(Why why);

@@ -3,12 +3,15 @@
 #include <algorithm>
 
 #include "engine/base/note_host.hpp"
+#include "engine/base/note_security.hpp"
 #include "engine/base/state_visitor.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/server/expire.hpp"
 #include "engine/server/server_node.hpp"
 #include "engine/zookeeper/node.hpp"
 #include "sim/checkers/foreign_server.hpp"
+#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/security.hpp"
 #include "sim/workload/admin_application.hpp"
 
 namespace logarium::scenario {
@@ -217,6 +220,8 @@ void Driver::on_event(const world::EventView& event) {
   for (const Note& note : event.effects->notes) {
     ++notes_seen_[note.index()];
     if (heeded_.has(note.index())) heed(event, note);
+    if (note.is<note::RequestDenied>() || note.is<note::AuthenticationFailed>())
+      hear_denial(event, note);
   }
   if (!commands_.empty()) hear_answers(event);
   if (triggers_.wants_marks()) {
@@ -227,6 +232,19 @@ void Driver::on_event(const world::EventView& event) {
   if (const std::optional<Occurrence> request = request_in(event)) {
     triggers_.on_request(situation(), *request, fired_);
     plan_fired(event.time);
+  }
+}
+
+// The user of a real client is not known here, nor that of a forwarded request.
+void Driver::hear_denial(const world::EventView& event, const Note& note) {
+  const auto client = roster_->client_of.find(world::NodeIndex(event.origin.node));
+  const std::string user =
+      client == roster_->client_of.end() ? "" : user_of(plan_->model.clients[client->second]);
+  std::set<std::size_t> active = being_undone_;
+  for (const auto& [key, running] : running_) active.insert(running.fault);
+  for (const std::size_t fault : active) {
+    const auto* operation = plan_->model.faults[fault].action.as<faults::AdminFault>();
+    if (operation != nullptr && operation->may_cause(note, user)) ++outcomes_[fault].denials;
   }
 }
 
@@ -243,8 +261,8 @@ void Driver::hear_answers(const world::EventView& event) {
       outcome.early = std::max(outcome.early, ended->early);
     }
     // It lasts until the request that undoes it is carried out.
-    if (outcome.denials_at_end && std::ranges::count(outcome.commands, answered.id) == 0)
-      outcome.denials += denials() - *std::exchange(outcome.denials_at_end, std::nullopt);
+    if (std::ranges::count(outcome.commands, answered.id) == 0)
+      being_undone_.erase(answered.asked.fault);
     if (event.node == roster_->admin && event.time - answered.asked.at > seconds(1))
       late_answers_.push_back({answered.asked.fault, answered.id, answered.asked.at, event.time});
     if (!commands_.in(answered.asked.queue).empty())

@@ -51,20 +51,19 @@ enum class Stage : std::uint8_t {
 // What became of one fault of the plan.
 struct FaultOutcome {
   std::uint64_t fired = 0;
-  std::uint64_t applied = 0;      // took effect
-  std::uint64_t not_applied = 0;  // its target named nothing, or was in no state for it
-  std::uint64_t over_budget = 0;  // left out to keep the budget
-  std::set<Idle> why_not;         // it was not applied
-  std::uint64_t dormant = 0;      // applied, but none of its processes ran while it lasted
-  std::uint64_t needless = 0;     // applied, but AdminFault::changes_nothing()
-  std::uint64_t denials = 0;      // requests that were denied until it was undone
-  std::optional<std::uint64_t> denials_at_end;  // of the whole run, when it last ended
-  std::vector<CommandId> commands;              // given to the admin client, in this order
-  world::Tally tally;             // with Fires::kOnEachHit: of the times that it has ended
-  Duration early;                 // expire: the most that a deadline came before its time
-  bool continued_other = false;   // it kept the state of another fault beyond that one's end
-  bool withdrawn = false;         // it fires no more
-  std::uint64_t occurrences = 0;  // that its `when` had counted by then
+  std::uint64_t applied = 0;        // took effect
+  std::uint64_t not_applied = 0;    // its target named nothing, or was in no state for it
+  std::uint64_t over_budget = 0;    // left out to keep the budget
+  std::set<Idle> why_not;           // it was not applied
+  std::uint64_t dormant = 0;        // applied, but none of its processes ran while it lasted
+  std::uint64_t needless = 0;       // applied, but AdminFault::changes_nothing()
+  std::uint64_t denials = 0;        // of its user's requests or logins, until it was undone
+  std::vector<CommandId> commands;  // given to the admin client, in this order
+  world::Tally tally;               // with Fires::kOnEachHit: of the times that it has ended
+  Duration early;                   // expire: the most that a deadline came before its time
+  bool continued_other = false;     // it kept the state of another fault beyond that one's end
+  bool withdrawn = false;           // it fires no more
+  std::uint64_t occurrences = 0;    // that its `when` had counted by then
 };
 
 // Where a fault stands now.
@@ -199,9 +198,8 @@ class Driver final : public world::Observer {
     std::size_t fault = 0;
     std::size_t realised = 0;
     Hit hit;
-    std::uint64_t effects_before = 0;  // the world's count of `hit.effect`
-    std::uint64_t denials_before = 0;
-    bool began_down = false;  // it sets a value of processes, and all of them were down
+    std::uint64_t effects_before = 0;  // of `hit.effect` at its nodes
+    bool began_down = false;           // it sets a value of processes, and all of them were down
   };
   // Triggers make faults fire, and end what runs.
   [[nodiscard]] static Triggers::Key key_of_fault(std::size_t index) { return 2 * index; }
@@ -244,9 +242,7 @@ class Driver final : public world::Observer {
   // REQUIRES: it has been taken out of running_.
   void end(world::World& world, std::size_t key, Running running);
   bool end_at(world::World& world, const std::vector<world::NodeIndex>& nodes);
-  [[nodiscard]] std::uint64_t denials() const {
-    return notes_seen(note_index<note::RequestDenied>());
-  }
+  void hear_denial(const world::EventView& event, const Note& note);
   void heal(world::World& world);
   void heal_quorum(world::World& world);
   void start_down_nodes(world::World& world, const std::set<world::NodeIndex>& spared);
@@ -278,6 +274,7 @@ class Driver final : public world::Observer {
   std::vector<Realised> realised_;
   std::vector<LateAnswer> late_answers_;
   std::map<std::size_t, Running> running_;
+  std::set<std::size_t> being_undone_;  // faults that deny, until the cluster has undone them
   std::size_t next_running_ = 0;
   std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;

@@ -122,9 +122,8 @@ void Driver::end(world::World& world, std::size_t key, Running running) {
   Realised& realised = realised_[running.realised];
   realised.lasted = world.now() - *ready_at_ - realised.at;
   sum_up(world, running);
-  FaultOutcome& outcome = outcomes_[running.fault];
-  outcome.denials += denials() - running.denials_before;
-  outcome.denials_at_end = denials();
+  if (plan_->model.faults[running.fault].action.as<faults::AdminFault>() != nullptr)
+    being_undone_.insert(running.fault);
   if (plan_->model.faults[running.fault].until) triggers_.disarm(key_of_running(key));
   Injector(*this, world, running.fault, running.hit).undo(running.realised);
   if (plan_->model.faults[running.fault].action.descriptor().span != Descriptor::Span::kDowntime)

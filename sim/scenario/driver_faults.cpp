@@ -38,7 +38,11 @@ bool is_needless(const Action& action, const Hit& hit, const world::World& world
 }
 
 std::uint64_t effects_of(const world::World& world, const Hit& hit) {
-  return hit.effect ? world.fault_counts().of(*hit.effect) : 0;
+  std::uint64_t sum = 0;
+  // A heal may have taken some from `nodes`.
+  for (const auto& [node, incarnation] : hit.incarnations)
+    sum += hit.effect ? world.effects_at(node, *hit.effect) : 0;
+  return sum;
 }
 
 bool changes_node_state(const Descriptor& kind) {
@@ -129,6 +133,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   keep_budget(index, hit);
   if ((named && hit.nodes.empty()) || !budget_.allows_replicas_of(fault.action, watch_)) {
     ++outcome.over_budget;
+    outcome.why_not.insert(Idle::kOverBudget);
     return;
   }
   // An operation that is under way may change the state first.
@@ -163,14 +168,13 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   }
   if (fault.action.descriptor().span == Descriptor::Span::kInstant) return;
   const std::size_t key = next_running_++;
-  const std::uint64_t effects = effects_of(world, hit);
   for (const NodeIndex node : hit.nodes) hit.incarnations[node] = world.incarnation(node);
+  const std::uint64_t effects = effects_of(world, hit);
   const bool began_down = fault.action.as<faults::NodeSetting>() != nullptr &&
                           std::ranges::all_of(hit.nodes, [&world](NodeIndex node) {
                             return world.state(node) != world::ProcessState::kUp;
                           });
-  running_.emplace(
-      key, Running{index, realised_.size() - 1, std::move(hit), effects, denials(), began_down});
+  running_.emplace(key, Running{index, realised_.size() - 1, std::move(hit), effects, began_down});
   if (fault.lasts) plan_for(world.now() + fault.lasts->duration(), End{key});
   if (!fault.until) return;
   if (!triggers_.arm(key_of_running(key), *fault.until, watch_)) plan_for(world.now(), End{key});

@@ -18,6 +18,8 @@ enum class Idle : std::uint8_t {
   kNoHandshake,
   kIsRemoved,
   kNoDelay,
+  kNoLogin,
+  kOverBudget,
 };
 
 }  // namespace logarium::scenario

@@ -14,6 +14,7 @@
 #include "engine/config/client_config.hpp"
 #include "engine/config/value_text.hpp"
 #include "engine/group/coordinator.hpp"
+#include "sim/scenario/check.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
@@ -160,6 +161,15 @@ void add_cuts(const Model& model, std::vector<std::string>& out) {
     out.push_back(action_text(action) +
                   ": partitions these nodes from each other; omit \"to\" to isolate them from all "
                   "other nodes");
+  }
+}
+
+void add_late_faults(const Model& model, std::vector<std::string>& out) {
+  const std::int64_t end = course_of(model).chaos.greatest();
+  for (const Fault& fault : model.faults) {
+    if (fault.every && fault.every->least() >= end)
+      out.push_back(action_text(fault.action) +
+                    " never fires: chaos ends before its first interval");
   }
 }
 
@@ -336,6 +346,7 @@ std::vector<std::string> notices(const Model& model) {
   add_capped_offsets_topic(model, out);
   add_configs_of_controllers(model.cluster, out);
   add_cuts(model, out);
+  add_late_faults(model, out);
   add_empty_selections(model, out);
   add_uncounted(model, out);
   add_quotas_of_nobody(model, out);

@@ -101,12 +101,14 @@ void expand(const Fault& fault, Duration chaos, const Random& random, std::vecto
     one.chance = Number::constant(1'000'000);
     if (fault.every) {
       at += fault.every->draw(intervals);
-      if (at >= chaos.ns || static_cast<std::int64_t>(n) >= times) return;
+      // One that no draw could let fire stays, so that the report lists it.
+      const bool too_rare = n == 0 && fault.every->least() >= chaos.ns;
+      if ((at >= chaos.ns && !too_rare) || static_cast<std::int64_t>(n) >= times) return;
       one.every.reset();
       one.times = Fault{}.times;
       one.at = Number::constant(at);
       // Chance sets when it strikes: that may be too late.
-      one.optional = true;
+      one.optional = one.optional || !too_rare;
     }
     out.push_back(std::move(one));
     if (!fault.every) return;

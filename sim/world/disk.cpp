@@ -107,6 +107,11 @@ void Disk::write_back(Instant now) {
   next_writeback_ = last + interval;
 }
 
+void Disk::count(FaultKind kind, FaultCounts& counts) {
+  counts.add(kind);
+  ++effects_[kind];
+}
+
 Instant Disk::begin(Instant now, FaultCounts& counts) {
   write_back(now);
   // The one before ended just now, or there was none.
@@ -117,7 +122,7 @@ Instant Disk::begin(Instant now, FaultCounts& counts) {
     if (fault.kind != FaultKind::kDiskSlow) continue;
     took = took * fault.factor + fault.extra * stands_for_;
     slowed_by_.push_back(id);
-    counts.add(FaultKind::kDiskSlow);
+    count(FaultKind::kDiskSlow, counts);
   }
   done_at_ = now + took;
   return done_at_;
@@ -150,7 +155,7 @@ bool Disk::fails(const FileOp& op, FaultCounts& counts) {
       if (!path.starts_with(fault.path_prefix)) continue;
     }
     if (fault.ppm < 1'000'000 && !random_.chance_ppm(fault.ppm)) continue;
-    counts.add(FaultKind::kDiskError);
+    count(FaultKind::kDiskError, counts);
     return true;
   }
   return false;
@@ -158,7 +163,7 @@ bool Disk::fails(const FileOp& op, FaultCounts& counts) {
 
 void Disk::perform_open(const FileOp& op, IoDone& done, FaultCounts& counts) {
   if (full() && files_.find(op.path) == FileSystem::kNone) {
-    counts.add(FaultKind::kDiskFull);
+    count(FaultKind::kDiskFull, counts);
     done.status = IoStatus::kNoSpace;
     return;
   }
@@ -177,7 +182,7 @@ void Disk::perform_write(FileOp& op, FileSystem::Inode inode, IoDone& done, Faul
   const bool full_by_fault = full();
   const std::int64_t free_bytes = options_.capacity_bytes - files_.used_bytes();
   if (grows > 0 && (full_by_fault || grows * files_.weight(inode) > free_bytes)) {
-    if (full_by_fault) counts.add(FaultKind::kDiskFull);
+    if (full_by_fault) count(FaultKind::kDiskFull, counts);
     // Nothing or a part fits, as on a file system that allocates page by page.
     const std::int64_t part = wanted > 0 ? random_.between(0, wanted - 1) : 0;
     const std::int64_t room = free_bytes / files_.weight(inode);

@@ -4,6 +4,7 @@
 // the node and the application.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -69,7 +70,9 @@ struct Process {
   std::string principal;
   bool outside_faults;
   std::uint32_t certificates_rotated = 0;
-  ClockOptions first_clock;  // what the end of all faults goes back to
+  std::map<FaultKind, std::uint64_t> handshakes;  // that its own faults have affected
+  ClockOptions first_clock;                       // what the end of all faults goes back to
+  Duration stepped;  // the sum of its wall clock's steps, which outlast an offset
   NodeClock clock;
   Disk disk;
 

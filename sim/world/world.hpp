@@ -212,8 +212,13 @@ class World {
   }
   [[nodiscard]] bool certificate_expired(NodeIndex node) const;
   [[nodiscard]] Duration handshake_delay(NodeIndex node) const;
-  // A real socket has met such a fault.
-  void count_effect(FaultKind kind) { fault_counts_.add(kind); }
+  // A real socket has met such a fault of the node.
+  void count_effect(FaultKind kind, NodeIndex node) {
+    fault_counts_.add(kind);
+    ++at(node).handshakes[kind];
+  }
+  // The part of fault_counts() that a fault of the node's disk or handshakes has caused.
+  [[nodiscard]] std::uint64_t effects_at(NodeIndex node, FaultKind kind) const;
   // Whether `from` has an open connection to `to`.
   [[nodiscard]] bool connected(NodeIndex from, NodeIndex to) const {
     return network_.connected(from.value(), to.value());

@@ -324,6 +324,13 @@ void World::name_topic(Uuid id, const std::string& name) {
   answers_.name_topic(id, name);
 }
 
+std::uint64_t World::effects_at(NodeIndex node, FaultKind kind) const {
+  const Process& process = at(node);
+  const auto& counts =
+      process.handshakes.contains(kind) ? process.handshakes : process.disk.effects();
+  return counts.contains(kind) ? counts.at(kind) : 0;
+}
+
 const Tally* World::tally(FaultId fault) const {
   const Tally* of_links = network_.links().tally(fault);
   return of_links != nullptr ? of_links : answers_.tally(fault);
@@ -365,6 +372,7 @@ void World::end_all_faults() {
     resume(node);
     slow(node, 1);
     const ClockOptions& first = at(node).first_clock;
+    at(node).stepped = {};
     change_clock(node, first.drift_ppm, first.wall_offset, {});
   }
 }
@@ -419,11 +427,13 @@ bool World::set_drift(NodeIndex node, std::int64_t ppm, FaultTag tag) {
 }
 
 bool World::set_wall_offset(NodeIndex node, Duration offset, FaultTag tag) {
-  return change_clock(node, at(node).clock.drift_ppm(), offset, tag);
+  return change_clock(node, at(node).clock.drift_ppm(), offset + at(node).stepped, tag);
 }
 
 bool World::step_wall(NodeIndex node, Duration by, FaultTag tag) {
-  return set_wall_offset(node, at(node).clock.wall_offset() + by, tag);
+  const Duration offset = at(node).clock.wall_offset() - at(node).stepped;
+  at(node).stepped = at(node).stepped + by;
+  return set_wall_offset(node, offset, tag);
 }
 
 // What is still wrong then was so before: it keeps its number.

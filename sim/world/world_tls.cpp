@@ -18,7 +18,12 @@ void World::connection_requested(Pending& pending) {
     const NodeIndex client(*caller.node);
     const bool spared = at(client).outside_faults;
     const Duration delay = spared ? Duration{} : handshake_delay(server) + handshake_delay(client);
-    if (network_.begin_handshake(scope(), pending, delay)) return;
+    const bool begins = network_.begin_handshake(scope(), pending, delay);
+    for (const NodeIndex end : {server, client}) {
+      if (!spared && (begins ? handshake_delay(end).ns > 0 : certificate_expired(end)))
+        ++at(end).handshakes[begins ? FaultKind::kSlowHandshake : FaultKind::kExpiredCertificate];
+    }
+    if (begins) return;
     if (!spared && (certificate_expired(server) || certificate_expired(client))) {
       fault_counts_.add(FaultKind::kExpiredCertificate);
       answer = Network::Answer::kRefuse;

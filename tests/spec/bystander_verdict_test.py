@@ -165,18 +165,5 @@ class Links(Case):
         self.assertIn('leader broker-2 is down', lines['t-1'])
 
 
-class Idle(Case):
-    def test_a_fault_that_changes_nothing_says_so(self):
-        def reasons(**fault):
-            result = run(topics=[{'name': 't'}, {'name': 'u'}], phases=[{'chaos': '6s'}],
-                         clients=[producer(), member(name='w')], faults=[{'at': '4s', **fault}])
-            return [one['why'] for one in result['faults_without_effect']]
-        for value, why in (1, ['it adds no delay']), (2, []):
-            self.assertEqual(reasons(**{'disk slow': {'target': 'brokers', 'factor': value}}), why)
-            self.assertEqual(reasons(latency={'by': f'{value - 1}ms'}), why)
-        for topics, why in ('t', ['the cluster was in that state already']), (['t', 'u'], []):
-            self.assertEqual(reasons(subscribe={'target': 'client(w-1)', 'topics': topics}), why)
-
-
 if __name__ == '__main__':
     unittest.main()

@@ -24,8 +24,12 @@ struct AdminFault : FaultType {
                                              const world::World& /*world*/) const {
     return false;
   }
-  // Whether its only effect is that requests are denied.
-  [[nodiscard]] virtual bool only_denies() const { return false; }
+  // Set if denials are its only effect: why it had none.
+  [[nodiscard]] virtual std::optional<Idle> without_denials() const { return std::nullopt; }
+  // Whether it may be the reason for this note of a denial. An empty user is not known.
+  [[nodiscard]] virtual bool may_cause(const Note& /*denial*/, const std::string& /*user*/) const {
+    return false;
+  }
   // Whether the end of chaos undoes it, if it still lasts.
   [[nodiscard]] virtual bool heals() const { return false; }
 };

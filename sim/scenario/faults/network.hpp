@@ -83,6 +83,10 @@ struct Loss final : Described<Loss, PartialLinkFault> {
   }
 };
 
+inline std::optional<Idle> without_delay(const Number& by) {
+  return by == Number::constant(0) ? std::optional(Idle::kNoDelay) : std::nullopt;
+}
+
 struct Latency final : Described<Latency, PartialLinkFault>, MessageSelection {
   static constexpr auto kDescriptor =
       Descriptor("latency", "", "Delays a share of the messages, optionally of one API.",
@@ -101,7 +105,7 @@ struct Latency final : Described<Latency, PartialLinkFault>, MessageSelection {
     select(in, fault);
   }
   [[nodiscard]] std::optional<Idle> idle_after(std::uint64_t) const override {
-    return by == Number::constant(0) ? std::optional(Idle::kNoDelay) : std::nullopt;
+    return without_delay(by);
   }
 };
 
@@ -132,6 +136,9 @@ struct Reorder final : Described<Reorder, PartialLinkFault> {
   void describe(const Injection&, world::LinkFault& fault) const override {
     describe_as(world::FaultKind::kReorder, fault);
     fault.delay = to_delay(by);
+  }
+  [[nodiscard]] std::optional<Idle> idle_after(std::uint64_t) const override {
+    return without_delay(by);
   }
 };
 

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "engine/base/note_security.hpp"
 #include "sim/scenario/faults/admin.hpp"
 
 namespace logarium::scenario::faults {
@@ -23,6 +24,10 @@ struct RevokeCredentials final : Described<RevokeCredentials, AdminFault> {
     return error == protocol::ErrorCode::kResourceNotFound;
   }
   [[nodiscard]] bool heals() const override { return true; }
+  [[nodiscard]] std::optional<Idle> without_denials() const override { return Idle::kNoLogin; }
+  [[nodiscard]] bool may_cause(const Note& denial, const std::string& denied) const override {
+    return denial.is<note::AuthenticationFailed>() && (denied.empty() || user == denied);
+  }
   bool apply(Injection& in) const override;
   void undo(Injection& in) const override;
 };
@@ -35,7 +40,13 @@ struct AclChange : AdminFault {
   void check_against_start(const Validation& check, bool present) const;
   [[nodiscard]] virtual bool adds() const = 0;
   [[nodiscard]] bool heals() const final { return !(adds() ? acl.deny : acl.allow).empty(); }
-  [[nodiscard]] bool only_denies() const final { return (adds() ? acl.allow : acl.deny).empty(); }
+  [[nodiscard]] std::optional<Idle> without_denials() const final {
+    return (adds() ? acl.allow : acl.deny).empty() ? std::optional(Idle::kNoDenial) : std::nullopt;
+  }
+  [[nodiscard]] bool may_cause(const Note& denial, const std::string& denied) const final {
+    return denial.is<note::RequestDenied>() &&
+           (denied.empty() || acl.user == "*" || acl.user == denied);
+  }
   bool apply(Injection& in) const final;
   // Each ACL becomes what the newest active fault that names it says, or what it was before.
   void undo(Injection& in) const final;

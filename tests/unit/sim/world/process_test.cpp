@@ -65,6 +65,21 @@ TEST_CASE("a wall step moves the wall clock only") {
   CHECK(bench.world.clock(a).wall == before.wall);
 }
 
+TEST_CASE("a wall step adds to an offset and outlasts it") {
+  Bench bench;
+  const NodeIndex a = bench.add("a");
+  const WallTime before = bench.world.clock(a).wall;
+  bench.world.step_wall(a, seconds(3600));
+  bench.world.set_wall_offset(a, seconds(10));
+  bench.world.step_wall(a, seconds(20));
+  CHECK(bench.world.clock(a).wall - before == seconds(3630));
+  bench.world.restore_wall_offset(a);
+  CHECK(bench.world.clock(a).wall - before == seconds(3620));
+  bench.world.end_all_faults();
+  bench.world.set_wall_offset(a, seconds(10));
+  CHECK(bench.world.clock(a).wall - before == seconds(10));
+}
+
 TEST_CASE("a clock that was never right has a fault only while it is not as it was") {
   struct Watch : Observer {
     int running = 0;

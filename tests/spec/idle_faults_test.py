@@ -1,0 +1,79 @@
+#!/usr/bin/env python3
+"""A fault that affects nothing says so, also beside one that does. Finds the program in
+$LOGARIUM."""
+
+import unittest
+
+from verdict_test import call, member, producer, run
+
+LED_BY_1 = [{'name': 't', 'assignment': [[1, 2, 3]]}, {'name': 'u'}]
+CLIENTS = [producer(name='p'), {'consumer': {'name': 'c', 'assign': 't'}}]
+RESET = {'at': '3s', 'reset': {'from': 'client(p-1)'}}
+
+
+def idle(*faults, protocol='plaintext', **more):
+    """The reasons, by the labels that the faults have. Each makes a strict run inconclusive."""
+    scenario = {'topics': LED_BY_1, 'clients': CLIENTS, 'phases': [{'chaos': '8s'}],
+                'cluster': {'security': {'protocol': protocol}}, **more}
+    result = run(strict=True, faults=list(faults), **scenario)
+    found = {one['fault']: one['why'] for one in result['faults_without_effect']}
+    assert (result['verdict'] == 'inconclusive') == bool(found), result['reasons']
+    return found
+
+
+def lasting(label, kind, keys):
+    return {'label': label, 'at': '2s', 'for': '3s', kind: keys}
+
+
+class Idle(unittest.TestCase):
+    def test_no_delay(self):
+        for value, why in (1, {'a': 'it adds no delay'}), (2, {}):
+            by = {'by': f'{value - 1}ms'}
+            for fault in (('disk slow', {'target': 'brokers', 'factor': value}), ('latency', by),
+                          ('reorder', by)):
+                self.assertEqual(idle(lasting('a', *fault)), why)
+
+    def test_the_same_subscription(self):
+        for topics, why in ('t', {'a': 'the cluster was in that state already'}), (['t', 'u'], {}):
+            fault = {'label': 'a', 'at': '5s',
+                     'subscribe': {'target': 'client(w-1)', 'topics': topics}}
+            self.assertEqual(idle(fault, clients=[producer(), member(name='w')]), why)
+
+    def test_an_acl_of_a_user_that_does_not_write(self):
+        faults = [lasting(user, 'add acl', {'user': user, 'deny': 'write', 'topic': 't'})
+                  for user in 'pc']
+        self.assertEqual(idle(*faults, protocol='sasl'),
+                         {'c': 'no request was denied while it lasted'})
+
+    def test_credentials_of_a_user_that_does_not_log_in(self):
+        faults = [lasting(user, 'revoke credentials', user) for user in 'pc']
+        self.assertEqual(idle(*faults, RESET, protocol='sasl'),
+                         {'c': 'no login was refused while it lasted'})
+
+    def test_a_node_without_a_handshake(self):
+        for kind, more in ('expire certificate', {}), ('slow handshake', {'by': '1s'}):
+            faults = [lasting(label, kind, {'target': target, **more})
+                      for label, target in (('met', 'broker(1)'), ('not', 'controller(1002)'))]
+            self.assertEqual(list(idle(*faults, RESET, protocol='ssl')), ['not'])
+
+    def test_the_disk_of_a_broker_that_is_down(self):
+        faults = [lasting(f'b{broker}', 'disk slow', {'target': f'broker({broker})'})
+                  for broker in (1, 3)]
+        self.assertEqual(list(idle({'at': '1s', 'crash': 'broker(3)'}, *faults)), ['b3'])
+
+    def test_an_interval_that_is_longer_than_chaos(self):
+        for every, why in ('8s', {'a': 'its trigger never came'}), ('7s', {}):
+            faults = [{'label': 'a', 'every': every, 'reset': {'from': 'clients'}}]
+            self.assertEqual(idle(*faults), why)
+            done = call(['scenario', 'validate'], {'phases': [{'chaos': '8s'}], 'faults': faults})
+            self.assertEqual('never fires' in done.stdout + done.stderr, bool(why))
+
+    def test_a_fault_that_the_budget_skips(self):
+        self.assertEqual(idle({'label': 'a', 'at': '2s', 'wipe': 'brokers'}, budget='keep',
+                              topics=[{'name': 't', 'replication.factor': 1}],
+                              cluster={'brokers': 1}),
+                         {'a': 'it would have exceeded the fault budget'})
+
+
+if __name__ == '__main__':
+    unittest.main()
