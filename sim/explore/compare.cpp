@@ -8,6 +8,7 @@
 #include "engine/base/ensure.hpp"
 #include "sim/explore/pool.hpp"
 #include "sim/scenario/counts.hpp"
+#include "sim/scenario/sample.hpp"
 
 namespace logarium::explore {
 namespace {
@@ -28,6 +29,7 @@ class Gathered {
     out_.story = variant.model.story;
     out_.settings = variant.settings;
     out_.sample = variant.model.sample;
+    out_.acks_one = std::ranges::any_of(variant.model.clients, scenario::has_acks_one);
   }
 
   void add(SeedResult one) {

@@ -213,6 +213,10 @@ std::string range_words(const FeltCount& felt, const std::vector<std::int64_t>& 
   return least == greatest ? words : felt_words(felt, least) + " to " + words;
 }
 
+std::int64_t records_read(const VariantResult& one) {
+  return one.spread("consumed").median - one.spread("delivered twice").median;
+}
+
 // The variants that send records with acks=0, unless all do.
 std::vector<std::size_t> without_acks(const Comparison& comparison) {
   std::vector<std::size_t> out;
@@ -380,13 +384,33 @@ Finding find_best(const Comparison& comparison, const FeltCount& felt) {
   };
   if (felt.kind == FeltCount::Kind::kMilliseconds && std::ranges::any_of(ranked.bests, fails))
     out.sentence += " That leaves out the sends that failed with it.";
+  const auto reads_less = [&](std::size_t one) {
+    return std::ranges::any_of(comparison.variants, [&](const VariantResult& other) {
+      return is_above(records_read(other), records_read(comparison.variants[one]));
+    });
+  };
+  if (felt.count == "p99 end-to-end latency" && std::ranges::any_of(ranked.bests, reads_less))
+    out.sentence += " Fewer records were read with it, and only those count.";
   out.best = std::move(ranked.bests);
   return out;
 }
 
 std::vector<std::string> caveats(const Comparison& comparison) {
-  const std::vector<std::size_t> variants = without_acks(comparison);
-  if (variants.empty()) return {};
+  std::vector<std::string> out;
+  std::vector<std::size_t> variants;
+  for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
+    const VariantResult& one = comparison.variants[i];
+    if (one.sample > 1 && one.acks_one && one.spread("leader changes").greatest > 0)
+      variants.push_back(i);
+  }
+  if (!variants.empty()) {
+    out.push_back(
+        fmt::format("With {}, the exact run may lose records that the sample does not show: with "
+                    "acks=1 a change of leader can lose the last few.",
+                    words_for(comparison, variants)));
+  }
+  variants = without_acks(comparison);
+  if (variants.empty()) return out;
   std::int64_t certain = 0, at_most = 0;
   for (const std::size_t i : variants) {
     const std::int64_t own = comparison.variants[i].spread("not stored").greatest;
@@ -394,12 +418,13 @@ std::vector<std::string> caveats(const Comparison& comparison) {
     at_most =
         std::max(at_most, own + comparison.variants[i].spread("possibly not stored").greatest);
   }
-  return {fmt::format(
+  out.push_back(fmt::format(
       "With {}, records are sent with acks=0. Lost records, failed sends, the time without writes "
       "and produce latency do not cover those that left the producer. In the worst run, {} of them "
       "were not stored.",
       words_for(comparison, variants),
-      certain == at_most ? std::to_string(certain) : fmt::format("{} to {}", certain, at_most))};
+      certain == at_most ? std::to_string(certain) : fmt::format("{} to {}", certain, at_most)));
+  return out;
 }
 
 }  // namespace logarium::explore

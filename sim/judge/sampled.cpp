@@ -48,6 +48,34 @@ Duration unseen_read_stall(const Outcome& outcome) {
   return longest;
 }
 
+// A wait that the sample may lack altogether is as long as the longest of any kind. It begins with
+// a record that is unreplicated, unread or being committed when a fault fires.
+Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
+                     const scenario::Count& count) {
+  using scenario::Client;
+  using scenario::Count;
+  const auto is_exposed = [&count](const Client& client) {
+    const scenario::Processing& work = client.processing;
+    if (count.has(Count::kAfterReplicationWaits) &&
+        scenario::config_number(client.config, "acks", -1) >= 0)
+      return true;
+    if (count.has(Count::kAfterReadWaits) &&
+        work.per_poll.greatest() + work.per_record.greatest() > 0)
+      return true;
+    return count.has(Count::kAfterOffsetCommitWaits) &&
+           client.commit != scenario::CommitKind::kAutomatic;
+  };
+  Duration longest;
+  if (!count.has(Count::kOfWaits) || std::ranges::none_of(model.clients, is_exposed))
+    return longest;
+  const Impact& all = outcome.impact;
+  for (const auto* waits :
+       {&all.unacknowledged, &all.unreplicated, &all.unreadable, &all.offset_commits}) {
+    for (const Impact::Wait& wait : *waits) longest = std::max(longest, wait.total);
+  }
+  return longest;
+}
+
 // A tenth and half a second beyond the resolution, in the count's unit.
 std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
                          const scenario::CountName& name, std::int64_t seen, std::int64_t faults) {
@@ -119,11 +147,8 @@ std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario
   std::string_view limit = bottleneck_of(outcome);
   if (limit.empty()) limit = scenario::tight_setting(model);
   if (!limit.empty()) out.push_back(scenario::batches_notice(limit));
-  const auto acks_one = [](const scenario::Client& client) {
-    return scenario::config_number(client.config, "acks", -1) == 1;
-  };
   if (outcome.counts.at("lost") == 0 && outcome.counts.at("leader changes") > 0 &&
-      std::ranges::any_of(model.clients, acks_one)) {
+      std::ranges::any_of(model.clients, scenario::has_acks_one)) {
     out.emplace_back(
         "the exact run may lose records: with acks=1 a change of leader can lose the last few, "
         "and a sample rarely has one of them; run with --sample 1");
@@ -197,8 +222,16 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
                                     : wait_margin(outcome, model, parsed, seen,
                                                   seen <= limit ? outcome.counts.at("faults") : 0);
     const std::string_view unit = count.unit == Count::kMilliseconds ? " ms" : "";
+    const Duration unseen = unseen_wait(outcome, model, count);
+    const std::int64_t most =
+        count.unit == Count::kSeconds ? (unseen.whole_ms() + 999) / 1000 : unseen.whole_ms();
     if (std::abs(seen - limit) < margin) {
       why = fmt::format("the sample gives {0}{2}, which may be {1}{2} off", seen, margin, unit);
+    } else if (!reached && most > 0 && limit < most + margin) {
+      why = fmt::format(
+          "clients waited for {} s, and one record that the sample lacks can make this wait as "
+          "long",
+          in_seconds(unseen, 1));
     }
   }
   if (why.empty()) return std::nullopt;

@@ -21,6 +21,12 @@ constexpr std::int64_t kUsualBackoffMs = 1000;
 // Clients retry a refused request at least once a second, unless their backoff was raised.
 constexpr Duration kAnswerHolds = milliseconds(1500);
 
+// The other two are the client's own names for a connection that failed earlier.
+bool is_answer(protocol::ErrorCode error) {
+  using enum protocol::ErrorCode;
+  return error != kNone && error != kNetworkException && error != kRequestTimedOut;
+}
+
 // Brokers may have different defaults, and the leader's applies.
 std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
                         const checkers::PartitionState& partition) {
@@ -460,7 +466,10 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
     case BlockerKind::kLookup:
     case BlockerKind::kProducerId:
       for (const NodeIndex any : scene_.driver.roster().brokers) {
-        if (auto cause = silent(request.client, any)) return *cause;
+        const std::optional<Cause> cause = silent(request.client, any);
+        // An idle connection may be dead while the broker answers on another.
+        if (cause && (cause->why != Why::kDeadConnection || !is_answer(blocker.error)))
+          return *cause;
       }
       if (const auto refusal = clues_.refusals.find(request.client);
           blocker.kind == BlockerKind::kLookup && refusal != clues_.refusals.end() &&
@@ -503,9 +512,7 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
         shorter("retry.backoff.max.ms", Advice::Scope::kClient, config->retry_backoff_max_ms, 100),
         blocker.error};
   }
-  // These two are the client's own names for a connection that failed earlier.
-  const bool over = blocker.error == protocol::ErrorCode::kNetworkException ||
-                    blocker.error == protocol::ErrorCode::kRequestTimedOut;
+  const bool over = !is_answer(blocker.error);
   if (over && blocker.kind == BlockerKind::kResponse) return {};
   return {over ? Why::kRetryBackoff : Why::kRefused, broker, {}, blocker.error};
 }

@@ -113,7 +113,7 @@ std::vector<Chart> charts_of(const Series& series) {
                              {line("p50", Unit::kSeconds, &Interval::p50_ns),
                               line("p99", Unit::kSeconds, &Interval::p99_ns)}},
                             {"Consumer lag",
-                             "committed and not delivered yet",
+                             "offsets below the high watermark, not read yet",
                              Unit::kCount,
                              {line("records", Unit::kCount, &Interval::lag)}},
                             {"Partitions",

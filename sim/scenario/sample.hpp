@@ -51,5 +51,7 @@ struct Resolution {
 [[nodiscard]] Number weighed(Number per_record, const Model& model);
 // How many batches the exact run writes for each one that is simulated.
 [[nodiscard]] world::DiskOptions::WriteWeight write_weight(const Model& model);
+// Such a producer may lose a few records at a change of leader, which a sample rarely has.
+[[nodiscard]] bool has_acks_one(const Client& client);
 
 }  // namespace logarium::scenario
