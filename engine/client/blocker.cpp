@@ -17,6 +17,7 @@ Blocker Blocker::on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now) 
     out.kind = Kind::kReconnectBackoff;
   } else if (outbound.in_flight(peer) > 0) {
     out.kind = Kind::kResponse;
+    out.connection = outbound.connection(peer);
   }
   if (const rpc::AuthenticationFailure* failure = outbound.authentication_failure(peer)) {
     out.error = static_cast<ErrorCode>(failure->error);

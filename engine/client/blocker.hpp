@@ -46,6 +46,7 @@ struct Blocker {
   // The setting that limits what a producer has on its way to `node`.
   enum class Window : std::uint8_t { kBatchSize, kRequestSize, kBufferMemory };
   Window window = Window::kBatchSize;
+  std::optional<ConnectionId> connection = {};  // with kResponse
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

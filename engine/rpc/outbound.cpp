@@ -245,6 +245,12 @@ Outbound::Status Outbound::status(Peer to) const {
   return link->state == State::kReady ? Status::kUp : Status::kConnecting;
 }
 
+std::optional<ConnectionId> Outbound::connection(Peer to) const {
+  const Link* link = find_link(to);
+  return link != nullptr && link->state == State::kReady ? std::optional(link->connection)
+                                                         : std::nullopt;
+}
+
 bool Outbound::has_failed_to_connect(Peer to) const {
   const Link* link = find_link(to);
   return link != nullptr && link->failed_connects > 0;

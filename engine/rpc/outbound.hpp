@@ -158,6 +158,8 @@ class Outbound {
   // When the peer's last reconnect backoff ended or ends; 0 if it never had one.
   [[nodiscard]] Instant backoff_end(Peer to) const;
   [[nodiscard]] bool has_failed_to_connect(Peer to) const;  // since its last connection
+  // Empty unless its status is kUp.
+  [[nodiscard]] std::optional<ConnectionId> connection(Peer to) const;
   // Begins to connect without a request, unless there is a connection or the peer is not ready().
   // `timeout` limits the ApiVersions exchange.
   void open(StepContext& ctx, Peer to, Duration timeout);

@@ -21,12 +21,6 @@ constexpr std::int64_t kUsualBackoffMs = 1000;
 // Clients retry a refused request at least once a second, unless their backoff was raised.
 constexpr Duration kAnswerHolds = milliseconds(1500);
 
-// The other two are the client's own names for a connection that failed earlier.
-bool is_answer(protocol::ErrorCode error) {
-  using enum protocol::ErrorCode;
-  return error != kNone && error != kNetworkException && error != kRequestTimedOut;
-}
-
 // Brokers may have different defaults, and the leader's applies.
 std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
                         const checkers::PartitionState& partition) {
@@ -305,6 +299,11 @@ Cause Blame::follow(const Request& request) const {
   const bool engaged =
       blocker.kind == BlockerKind::kResponse || blocker.kind == BlockerKind::kConnection;
   std::optional<Cause> stuck = broker && engaged ? silent(request.client, *broker) : std::nullopt;
+  // Another of its connections to that broker may be dead, and idle.
+  if (stuck && stuck->why == Why::kDeadConnection && blocker.connection &&
+      scene_.world.obstacle(request.client, *broker, blocker.connection) <
+          world::Obstacle::kRetransmission)
+    stuck.reset();
   const Advice timeout = stuck ? timeout_of(request, *broker) : Advice{};
   // Then an earlier failover would not help by itself. The timeouts of a real client are not known.
   const bool outlasts = stuck && timeout.value >= session_timeout().value;
@@ -466,10 +465,7 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
     case BlockerKind::kLookup:
     case BlockerKind::kProducerId:
       for (const NodeIndex any : scene_.driver.roster().brokers) {
-        const std::optional<Cause> cause = silent(request.client, any);
-        // An idle connection may be dead while the broker answers on another.
-        if (cause && (cause->why != Why::kDeadConnection || !is_answer(blocker.error)))
-          return *cause;
+        if (auto cause = silent(request.client, any)) return *cause;
       }
       if (const auto refusal = clues_.refusals.find(request.client);
           blocker.kind == BlockerKind::kLookup && refusal != clues_.refusals.end() &&
@@ -512,7 +508,9 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
         shorter("retry.backoff.max.ms", Advice::Scope::kClient, config->retry_backoff_max_ms, 100),
         blocker.error};
   }
-  const bool over = !is_answer(blocker.error);
+  // These two are the client's own names for a connection that failed earlier.
+  const bool over = blocker.error == protocol::ErrorCode::kNetworkException ||
+                    blocker.error == protocol::ErrorCode::kRequestTimedOut;
   if (over && blocker.kind == BlockerKind::kResponse) return {};
   return {over ? Why::kRetryBackoff : Why::kRefused, broker, {}, blocker.error};
 }

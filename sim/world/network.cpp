@@ -547,13 +547,14 @@ std::uint64_t Network::reset_between(NetworkScope scope, std::uint32_t a, std::u
   return count;
 }
 
-Obstacle Network::obstacle(std::uint32_t a, std::uint32_t b, Instant now) const {
+Obstacle Network::obstacle(std::uint32_t a, std::uint32_t b, Instant now,
+                           std::optional<ConnectionId> only) const {
   constexpr Duration kLongWay = milliseconds(50);
   if (links_.cut_between(a, b)) return Obstacle::kPartition;
   Obstacle worst = Obstacle::kNone;
   for (const Name& name : ends_[a].by_id) {
     const Connection& connection = connections_[name.connection];
-    if (connection.ends[1 - name.side].node != b) continue;
+    if (connection.ends[1 - name.side].node != b || (only && only->value() != name.id)) continue;
     for (const End& end : connection.ends) {
       if (end.silenced || end.state == EndState::kVanished) return Obstacle::kDeadConnection;
       if (!end.held.empty()) worst = std::max(worst, Obstacle::kRetransmission);

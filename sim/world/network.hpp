@@ -100,7 +100,8 @@ class Network {
   std::uint64_t reset_between(NetworkScope scope, std::uint32_t a, std::uint32_t b);
 
   // The worst on any connection of `a` to `b`.
-  [[nodiscard]] Obstacle obstacle(std::uint32_t a, std::uint32_t b, Instant now) const;
+  [[nodiscard]] Obstacle obstacle(std::uint32_t a, std::uint32_t b, Instant now,
+                                  std::optional<ConnectionId> only) const;
   [[nodiscard]] bool connected(std::uint32_t from, std::uint32_t to) const;
   // Open or opening connections of one node.
   [[nodiscard]] std::size_t connections(std::uint32_t node) const {

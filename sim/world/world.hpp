@@ -134,8 +134,10 @@ class World {
   [[nodiscard]] bool saturated(NodeIndex from, NodeIndex to) const {
     return network_.links().saturated(from.value(), to.value(), now_);
   }
-  [[nodiscard]] Obstacle obstacle(NodeIndex a, NodeIndex b) const {
-    return network_.obstacle(a.value(), b.value(), now_);
+  // `only`: one connection of `a`, in place of all.
+  [[nodiscard]] Obstacle obstacle(NodeIndex a, NodeIndex b,
+                                  std::optional<ConnectionId> only = {}) const {
+    return network_.obstacle(a.value(), b.value(), now_, only);
   }
   // How long the node's disk has worked without a rest.
   [[nodiscard]] Duration disk_busy_for(NodeIndex node) const {

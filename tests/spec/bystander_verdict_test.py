@@ -152,6 +152,21 @@ class Links(Case):
                      faults=[{'at': '10s', 'cut': {'from': 'client(w-2)', 'to': 'brokers'}}])
         self.wait(result, 'without_reads', 17, 24, 'not reached', 'session.timeout.ms')
 
+    def test_an_idle_connection_that_is_dead_is_no_cause(self):
+        config = {'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1,
+                  'transaction.state.log.num.partitions': 2, 'min.insync.replicas': 2}
+        config['offsets.topic.num.partitions'] = 2
+        result = run(cluster={'racks': ['a', 'b', 'c'], 'config': config},
+                     topics=[{'name': 't', 'partitions': 2}],
+                     clients=[{'transfers': {'topic': 't', 'rate': '10/s'}},
+                              {'consumer': {'assign': 't', 'config': COMMITTED}}],
+                     duration='110s', phases=[{'chaos': '90s'}],
+                     faults=[{'at': '15s', 'for': '1m', 'power loss': 'broker(1)'}])
+        causes = {one['why']: one['lasted_s']
+                  for one in result['availability']['without_commits'][0]['causes']}
+        self.assertGreater(causes['CONCURRENT_TRANSACTIONS'], 30, causes)
+        self.assertLess(causes.get('dead connection', 0), 2)
+
     def test_partitions_with_other_causes_do_not_share_a_line(self):
         topic = {**LED_BY_1[0], 'partitions': 2, 'assignment': [[1, 2, 3], [2, 3, 1]]}
         report = call(['run'], {

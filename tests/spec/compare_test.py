@@ -47,6 +47,18 @@ class Unmeasured(unittest.TestCase):
         text = page('--vary', 'max.request.size=1048576,50', one=READ)
         self.assertRegex(text, r'Produce latency \(p99\)\. .*Not measured with max.request.size 50')
 
+    def test_the_latency_of_a_consumer_that_reads_less_has_a_caveat(self):
+        late = {**SHORT, 'phases': [{'chaos': '12s'}], 'clients': [
+            *SHORT['clients'], {'consumer': {'group': 'g', 'topics': 't', 'start': '4s'}}]}
+        self.assertIn('Fewer records were read with it',
+                      page('--vary', 'auto.offset.reset=latest,earliest', one=late))
+
+    def test_a_sample_may_hide_the_loss_of_acks_1(self):
+        crash = {**READ, 'faults': [{'at': '1s', 'stop': 'leader(t-0)'}]}
+        for sample, caveats in (1, 0), (2, 1):
+            done = compare('--json', '--vary', 'acks=1,all', one={**crash, 'sample': sample})
+            self.assertEqual(len(json.loads(done.stdout)['caveats']), caveats)
+
     def test_the_outage_in_one_site_is_compared(self):
         vary = ('--vary', 'broker.session.timeout.ms=3s,12s')
         waits = [one['counts']['seconds without writes']['median']

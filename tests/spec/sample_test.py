@@ -251,6 +251,26 @@ class Sampling(unittest.TestCase):
         done = self.program(silent({'restart': 'broker(1)'}, 4), '--sample', 50, code=0)
         self.assertNotIn('read stalls', done.stdout)
 
+    def test_no_limit_passes_that_one_record_or_other_batches_could_exceed(self):
+        hasty = {'config': {'acks': 1, 'enable.idempotence': False}}
+        slow = {'processing': {'per poll': '300ms'}, 'config': {'max.poll.records': 200}}
+        busy = {'processing': {'per poll': '450ms'}, 'config': {'max.poll.records': 200}}
+        small = {'config': {'buffer.memory': 120000, 'max.block.ms': 1000}, 'value size': '100B'}
+        later = [{**CRASH[0], 'at': '7s'}]
+        pause = [{'at': '5s', 'for': '8s', 'pause': 'leader(t-0)'}]
+        for limit, model in (
+                ({'seconds without replication': 5}, scenario(hasty, faults=CRASH)),
+                ({'seconds without reads': 5}, scenario(consumer=slow, faults=later)),
+                ({'seconds without offset commits': 5},
+                 scenario(consumer={'commit': 'before processing'}, faults=pause)),
+                ({'lag drain time': '60s'}, scenario(consumer=busy)),
+                ({'failed': 9000}, scenario(small, faults=CRASH))):
+            with self.subTest(limit):
+                found = self.outcome({**model, 'expect': {'at most': limit}}, 50)
+                self.assertFalse(found['as_expected'])
+        long = {'at most': {'seconds without reads': 20}}
+        self.outcome(scenario(consumer=slow, faults=CRASH, expect=long), 50, code=0)
+
     def test_failures_that_sampling_causes_exceed_no_limit(self):
         model = {
             'name': 'overtaken',
