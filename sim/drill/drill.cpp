@@ -371,6 +371,8 @@ Result<Drill> prepare(const scenario::Model& model, std::uint64_t seed,
   note_weak_acks(drill);
   if (const std::string_view tight = scenario::tight_setting(drill.steady); !tight.empty())
     drill.notes.push_back(scenario::batches_notice(tight));
+  if (drill.steady.sample > 1 && scenario::has_small_buffer(drill.steady))
+    drill.notes.push_back(scenario::batches_notice(scenario::kFullBuffer));
   note_unused_internal_topics(drill);
   return drill;
 }

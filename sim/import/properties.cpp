@@ -45,14 +45,19 @@ Properties properties_in(const Entries& entries, Notes& notes) {
 // A server logs all its configs at its start, with "null" for unset ones and lists in brackets.
 Entries server_entries(const std::string& text) {
   constexpr std::string_view kHead = "KafkaConfig values:";
-  if (text.find(kHead) == std::string::npos) return live::parse_properties(text);
   std::string configs;
-  bool inside = false;
+  bool logged = false, inside = false;
   for (const std::string_view line : split(text, "\r\n")) {
-    inside = inside && line.find(" =") != std::string_view::npos;
-    if (inside) configs.append(line) += '\n';
-    inside = inside || line.find(kHead) != std::string_view::npos;
+    // Clients within the server log their configs, too.
+    if (line.find("Config values:") != std::string_view::npos &&
+        !without_blanks(line).starts_with('#')) {
+      inside = line.find(kHead) != std::string_view::npos;
+      logged = logged || inside;
+    } else if (inside) {
+      configs.append(line) += '\n';
+    }
   }
+  if (!logged) return live::parse_properties(text);
   Entries entries = live::parse_properties(configs);
   for (live::PropertyLine& entry : entries) {
     if (!entry.value.starts_with('[') || !entry.value.ends_with(']')) continue;

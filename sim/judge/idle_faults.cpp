@@ -62,6 +62,8 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
     if (had_effect(run, i)) effective.insert(name_of(model.faults[i]));
   }
   std::vector<IdleFault> out;
+  for (const scenario::Fault& fault : run.plan().too_rare)
+    out.push_back({name_of(fault), Idle::kNeverFired, model.strict && !fault.optional});
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     const scenario::Fault& fault = model.faults[i];
     const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];

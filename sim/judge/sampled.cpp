@@ -66,7 +66,8 @@ Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
            client.commit != scenario::CommitKind::kAutomatic;
   };
   Duration longest;
-  if (!count.has(Count::kOfWaits) || std::ranges::none_of(model.clients, is_exposed))
+  if (!count.has(Count::kOfWaits) || count.name == "lag drain time" ||
+      std::ranges::none_of(model.clients, is_exposed))
     return longest;
   const Impact& all = outcome.impact;
   for (const auto* waits :
@@ -116,7 +117,7 @@ bool raised_by_overtaken_batch(const Outcome& outcome, const scenario::Count& co
 }
 
 // A fault or quota whose effect depends on the number of batches; else empty.
-std::string_view bottleneck_of(const Outcome& outcome) {
+std::string_view bottleneck_of(const Outcome& outcome, const scenario::Model& model) {
   const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
   const auto slow = [](const Impact::Wait& wait) {
     return wait.reasons.front().cause.why == Why::kSlowDisk;
@@ -127,6 +128,8 @@ std::string_view bottleneck_of(const Outcome& outcome) {
     return one.id == checkers::kCompaction.id && one.tally.checked > 0;
   };
   if (std::ranges::any_of(outcome.properties, compacted)) return "a log was compacted";
+  if (!outcome.impact.unacknowledged.empty() && scenario::has_small_buffer(model))
+    return scenario::kFullBuffer;
   if (had("disk full")) return "a disk was full";
   if (had("loss") || had("filter") || had("connection reset")) return "messages were lost";
   if (had("delay") || had("bandwidth")) return "a link was slow";
@@ -144,7 +147,7 @@ std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario
                     "single record that is committed as its broker stops answering causes one",
                     in_seconds(stall, 1)));
   }
-  std::string_view limit = bottleneck_of(outcome);
+  std::string_view limit = bottleneck_of(outcome, model);
   if (limit.empty()) limit = scenario::tight_setting(model);
   if (!limit.empty()) out.push_back(scenario::batches_notice(limit));
   if (outcome.counts.at("lost") == 0 && outcome.counts.at("leader changes") > 0 &&
@@ -202,7 +205,7 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
     why = "sampling changes latencies";
   } else if (reached && raised_by_overtaken_batch(outcome, count)) {
     why = "a batch stayed out of sequence, which a sample overstates";
-  } else if (const std::string_view bottleneck = bottleneck_of(outcome);
+  } else if (const std::string_view bottleneck = bottleneck_of(outcome, model);
              !bottleneck.empty() &&
              (count.has(Count::kOfWaits) ||
               (count.has(Count::kOfRecords | Count::kOfRequests) && !happened))) {

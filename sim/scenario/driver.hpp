@@ -274,7 +274,7 @@ class Driver final : public world::Observer {
   std::vector<Realised> realised_;
   std::vector<LateAnswer> late_answers_;
   std::map<std::size_t, Running> running_;
-  std::set<std::size_t> being_undone_;  // faults that deny, until the cluster has undone them
+  std::set<std::size_t> being_undone_;  // faults whose request to undo them has no answer yet
   std::size_t next_running_ = 0;
   std::uint64_t strikes_ = 0;
   std::map<std::string, std::vector<world::NodeIndex>> labels_;

@@ -7,7 +7,6 @@
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/scenario/driver.hpp"
-#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/injector.hpp"
 
 namespace logarium::scenario {
@@ -122,10 +121,10 @@ void Driver::end(world::World& world, std::size_t key, Running running) {
   Realised& realised = realised_[running.realised];
   realised.lasted = world.now() - *ready_at_ - realised.at;
   sum_up(world, running);
-  if (plan_->model.faults[running.fault].action.as<faults::AdminFault>() != nullptr)
-    being_undone_.insert(running.fault);
   if (plan_->model.faults[running.fault].until) triggers_.disarm(key_of_running(key));
-  Injector(*this, world, running.fault, running.hit).undo(running.realised);
+  Injector injector(*this, world, running.fault, running.hit);
+  injector.undo(running.realised);
+  if (!injector.requests().empty()) being_undone_.insert(running.fault);
   if (plan_->model.faults[running.fault].action.descriptor().span != Descriptor::Span::kDowntime)
     return;
   for (const NodeIndex node : running.hit.nodes) {

@@ -21,6 +21,7 @@
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/internal_topics.hpp"
+#include "sim/scenario/plan.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/selections.hpp"
 #include "sim/scenario/servers.hpp"
@@ -165,9 +166,8 @@ void add_cuts(const Model& model, std::vector<std::string>& out) {
 }
 
 void add_late_faults(const Model& model, std::vector<std::string>& out) {
-  const std::int64_t end = course_of(model).chaos.greatest();
   for (const Fault& fault : model.faults) {
-    if (fault.every && fault.every->least() >= end)
+    if (is_too_rare(model, fault))
       out.push_back(action_text(fault.action) +
                     " never fires: chaos ends before its first interval");
   }

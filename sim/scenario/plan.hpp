@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <vector>
 
 #include "sim/scenario/model.hpp"
 
@@ -15,7 +16,8 @@ struct Plan {
   // All numbers are constants, `every` has become single faults with `at`; only latencies, value
   // sizes and keys are still distributions, since they are drawn per message or record.
   Model model;
-  Duration chaos;  // faults stop here, counted from ready
+  std::vector<Fault> too_rare;  // is_too_rare(), so they are not in `model`
+  Duration chaos;               // faults stop here, counted from ready
   HealKind heal = HealKind::kAll;
   Duration quiesce_within;  // after the heal
 };
@@ -23,6 +25,9 @@ using PlanRef = std::shared_ptr<const Plan>;
 
 // REQUIRES: a model that read() accepted.
 [[nodiscard]] Plan resolve(const Model& model, std::uint64_t seed);
+
+// Whether chaos ends before the first interval of its `every` with any seed.
+[[nodiscard]] bool is_too_rare(const Model& model, const Fault& fault);
 
 // Of what is added to a run that goes on. `every` stays as it is.
 [[nodiscard]] Fault resolve(const Fault& fault, const Random& random);

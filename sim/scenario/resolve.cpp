@@ -101,14 +101,12 @@ void expand(const Fault& fault, Duration chaos, const Random& random, std::vecto
     one.chance = Number::constant(1'000'000);
     if (fault.every) {
       at += fault.every->draw(intervals);
-      // One that no draw could let fire stays, so that the report lists it.
-      const bool too_rare = n == 0 && fault.every->least() >= chaos.ns;
-      if ((at >= chaos.ns && !too_rare) || static_cast<std::int64_t>(n) >= times) return;
+      if (at >= chaos.ns || static_cast<std::int64_t>(n) >= times) return;
       one.every.reset();
       one.times = Fault{}.times;
       one.at = Number::constant(at);
       // Chance sets when it strikes: that may be too late.
-      one.optional = one.optional || !too_rare;
+      one.optional = true;
     }
     out.push_back(std::move(one));
     if (!fault.every) return;
@@ -133,6 +131,10 @@ void leave_out_waiting(std::vector<Fault>& faults) {
 }
 
 }  // namespace
+
+bool is_too_rare(const Model& model, const Fault& fault) {
+  return fault.every && fault.every->least() >= course_of(model).chaos.greatest();
+}
 
 Fault resolve(const Fault& fault, const Random& random) {
   Fault out = fault;
@@ -170,6 +172,7 @@ Plan resolve(const Model& model, std::uint64_t seed) {
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     Fault fault = model.faults[i];
     fault.origin = i;
+    if (is_too_rare(model, fault)) plan.too_rare.push_back(fault);
     expand(fault, plan.chaos, random.derive("fault", i), plan.model.faults);
   }
   std::vector<Fault> faults = std::exchange(plan.model.faults, {});

@@ -192,9 +192,7 @@ bool bound_by_round_trips(const Model& model) {
 double records_per_second(const Model& model, const Client& reader) {
   double out = 0;
   for (const Client& one : model.clients) {
-    const auto is_written = [&one](const std::string& name) { return name.starts_with(one.topic); };
-    if (one.kind == ClientKind::kProducer &&
-        std::ranges::any_of(reader.group.empty() ? reader.assign : reader.topics, is_written))
+    if (one.kind == ClientKind::kProducer && std::ranges::count(reader.topics, one.topic) > 0)
       out += static_cast<double>(one.rate.value()) / 3600;
   }
   return out;
@@ -272,19 +270,6 @@ bool waits_to_fill(const Client& client) {
          above(ConfigKind::kConsumer, "fetch.max.wait.ms", kFillMs);
 }
 
-// Each batch takes batch.size of the buffer, however few records it has, and a sample has fewer.
-bool may_fill_buffer(const Model& model) {
-  constexpr std::int64_t kBatchesPerPartition = 8;
-  const std::map<std::string, std::int64_t> partitions = partitions_by_topic(model);
-  return std::ranges::any_of(model.clients, [&](const Client& client) {
-    if (client.kind != ClientKind::kProducer || !partitions.contains(client.topic)) return false;
-    return values_of(client.config, ConfigKind::kProducer, "buffer.memory").front() /
-               kBatchesPerPartition <
-           partitions.at(client.topic) *
-               values_of(client.config, ConfigKind::kProducer, "batch.size").back();
-  });
-}
-
 // A backlog drains at the rate that is left, so small differences in it grow.
 bool keeps_consumers_busy(const Model& model) {
   return std::ranges::any_of(model.clients, [&](const Client& reader) {
@@ -293,8 +278,7 @@ bool keeps_consumers_busy(const Model& model) {
         values_of(reader.config, ConfigKind::kConsumer, "max.poll.records").at(0));
     const double each_ns = static_cast<double>(reader.processing.per_record.greatest()) +
                            static_cast<double>(reader.processing.per_poll.greatest()) / most;
-    const auto sharing = static_cast<double>(
-        reader.group.empty() ? 1 : std::max<std::int64_t>(reader.count.least(), 1));
+    const auto sharing = static_cast<double>(std::max<std::int64_t>(reader.count.least(), 1));
     return records_per_second(model, reader) * each_ns / sharing > 0.75e9;
   });
 }
@@ -311,6 +295,19 @@ bool keeps_disks_busy(const Model& model) {
 }
 
 }  // namespace
+
+// Each batch takes batch.size of the buffer, however few records it has, and a sample has fewer.
+bool has_small_buffer(const Model& model) {
+  constexpr std::int64_t kBatchesPerPartition = 8;
+  const std::map<std::string, std::int64_t> partitions = partitions_by_topic(model);
+  return std::ranges::any_of(model.clients, [&](const Client& client) {
+    if (client.kind != ClientKind::kProducer || !partitions.contains(client.topic)) return false;
+    return values_of(client.config, ConfigKind::kProducer, "buffer.memory").front() /
+               kBatchesPerPartition <
+           partitions.at(client.topic) *
+               values_of(client.config, ConfigKind::kProducer, "batch.size").back();
+  });
+}
 
 bool has_acks_one(const Client& client) { return config_number(client.config, "acks", -1) == 1; }
 
@@ -341,7 +338,6 @@ std::string_view tight_setting(const Model& model) {
     return "a fault hits a share of the operations";
   if (std::ranges::any_of(model.clients, waits_to_fill))
     return "a client may have waited for a full batch or fetch";
-  if (!model.faults.empty() && may_fill_buffer(model)) return "a producer's buffer may have filled";
   if (keeps_consumers_busy(model)) return "a consumer may have been saturated";
   if (keeps_disks_busy(model)) return "a disk may have been saturated";
   if (has_oversized_batches(model)) return "a batch may have exceeded max.message.bytes";

@@ -51,6 +51,9 @@ struct Resolution {
 [[nodiscard]] Number weighed(Number per_record, const Model& model);
 // How many batches the exact run writes for each one that is simulated.
 [[nodiscard]] world::DiskOptions::WriteWeight write_weight(const Model& model);
+// Whether batches that wait may fill buffer.memory long before their bytes do.
+[[nodiscard]] bool has_small_buffer(const Model& model);
+inline constexpr std::string_view kFullBuffer = "a producer's buffer may have filled";
 // Such a producer may lose a few records at a change of leader, which a sample rarely has.
 [[nodiscard]] bool has_acks_one(const Client& client);
 

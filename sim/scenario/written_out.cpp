@@ -20,6 +20,10 @@ Model written_out(const Model& model, std::uint64_t seed) {
     labels.insert(fault.label);
     if (fault.at && fault.at->duration() >= plan.chaos) fault.optional = true;
   }
+  for (const Fault& fault : plan.too_rare) {
+    labels.insert(fault.label);
+    plan.model.faults.push_back(fault);
+  }
   // Targets and expectations may still name a fault that the seed left out.
   for (const Fault& fault : model.faults) {
     if (labels.contains(fault.label)) continue;

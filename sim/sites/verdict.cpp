@@ -262,7 +262,8 @@ std::map<std::string, std::int64_t> client_impact(const run::SitesOutcome& acros
   std::map<std::string, std::int64_t> out;
   for (const Outcome& site : across.sites) {
     for (const char* name :
-         {"explained losses", "failed", "never processed", "inputs lost", "inputs doubled"}) {
+         {"explained losses", "failed", "never processed", "inputs lost", "inputs doubled",
+          "sent with acks=0", "not stored", "possibly not stored"}) {
       if (site.counts.contains(name)) out[name] += site.counts.at(name);
     }
     for (const char* name :

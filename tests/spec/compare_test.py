@@ -59,6 +59,11 @@ class Unmeasured(unittest.TestCase):
             done = compare('--json', '--vary', 'acks=1,all', one={**crash, 'sample': sample})
             self.assertEqual(len(json.loads(done.stdout)['caveats']), caveats)
 
+    def test_acks_0_at_a_site_has_its_caveat(self):
+        done = compare('--json', '--set', 'enable.idempotence=false', '--vary', 'acks=0,all',
+                       one=SITES)
+        self.assertIn('sent with acks=0', str(json.loads(done.stdout)['caveats']))
+
     def test_the_outage_in_one_site_is_compared(self):
         vary = ('--vary', 'broker.session.timeout.ms=3s,12s')
         waits = [one['counts']['seconds without writes']['median']

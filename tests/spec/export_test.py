@@ -19,6 +19,7 @@ FAULTS = {
                                                {'at': '4s', 'for': '1s', 'crash': 'a.target'}],
     'a late fault that is left out': [{'label': 'a', 'at': {'uniform': ['5s', '50s']},
                                        'chance': '10%', **CRASH}],
+    'an interval beyond chaos': [{**TICK, 'every': '10s'}, {'at': '3s', **CRASH}],
     'a time beyond chaos': [{'at': {'uniform': ['5s', '15s']}, **CRASH}, {'at': '3s', **CRASH}],
 }
 

@@ -45,6 +45,13 @@ class Idle(unittest.TestCase):
         self.assertEqual(idle(*faults, protocol='sasl'),
                          {'c': 'no request was denied while it lasted'})
 
+    def test_an_acl_that_has_ended_denies_nothing_later(self):
+        useless = {'user': 'c', 'deny': 'write', 'topic': 't'}
+        faults = [{**lasting('a', 'add acl', useless), 'at': '1s', 'for': '1s'},
+                  {**lasting('a2', 'add acl', useless), 'at': '1500ms', 'for': '1s'},
+                  {**lasting('b', 'add acl', {**useless, 'deny': 'read'}), 'at': '4s'}]
+        self.assertEqual(list(idle(*faults, protocol='sasl')), ['a', 'a2'])
+
     def test_credentials_of_a_user_that_does_not_log_in(self):
         faults = [lasting(user, 'revoke credentials', user) for user in 'pc']
         self.assertEqual(idle(*faults, RESET, protocol='sasl'),

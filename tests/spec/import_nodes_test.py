@@ -28,7 +28,8 @@ class Nodes(unittest.TestCase):
         given = {'node.id': '7', 'process.roles': 'broker,controller', 'min.insync.replicas': '2',
                  'controller.quorum.voters': '0@a:1,7@b:1,40@c:1', 'log.cleanup.policy': 'compact'}
         lists = ('process.roles', 'controller.quorum.voters', 'log.cleanup.policy')
-        log = '[2026-01-01] INFO KafkaConfig values: \n\tbroker.rack = null\n' + ''.join(
+        log = '[2026-01-01] INFO KafkaConfig values: \n\tbroker.rack = null\n'
+        log += '\tssl.principal.mapping.rules = RULE:a,\nDEFAULT\n' + ''.join(
             f'\t{name} = ' + (f'[{value.replace(",", ", ")}]' if name in lists else value) + '\n'
             for name, value in given.items()
         ) + '\tzookeeper.connect = null\n (kafka.server.KafkaConfig)\n'
