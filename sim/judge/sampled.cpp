@@ -9,9 +9,11 @@
 #include <initializer_list>
 
 #include "engine/base/time_text.hpp"
+#include "engine/metadata/partition.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
+#include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/sample.hpp"
 
 namespace logarium::run {
@@ -77,10 +79,23 @@ Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
   return longest;
 }
 
+// How many partitions' waits the count adds up.
+std::int64_t partitions_summed(const scenario::Model& model, const scenario::CountName& name) {
+  if (!name.count->name.starts_with("partition-seconds")) return 1;
+  std::int64_t partitions = 0;
+  for (const scenario::Topic& topic : model.topics) {
+    const bool counts = name.topic.empty() || topic.name == name.topic;
+    if (counts) partitions += std::max(topic.partitions.value(), std::ssize(topic.assignment));
+  }
+  return std::max<std::int64_t>(partitions, 1);
+}
+
 // A tenth and half a second beyond the resolution, in the count's unit.
 std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
                          const scenario::CountName& name, std::int64_t seen, std::int64_t faults) {
-  const std::int64_t spacing = scenario::resolution_of(model, name.topic).spacing.whole_ms();
+  std::int64_t spacing = scenario::resolution_of(model, name.topic).spacing.whole_ms();
+  if (name.count->name == "seconds without acks" || name.count->name == "longest write latency")
+    spacing = std::max(spacing, scenario::producer_spacing(model, name.topic).whole_ms());
   std::int64_t ms = 500 + spacing;
   // In a total each fault's wait may be too short, and then so short that it is left out.
   if (name.count->unit == scenario::Count::kSeconds)
@@ -88,14 +103,7 @@ std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
   if (name.count->has(scenario::Count::kAfterReadWaits) &&
       !name.count->has(scenario::Count::kAfterWriteWaits))
     ms += unseen_read_stall(outcome).whole_ms();
-  if (name.count->name.starts_with("partition-seconds")) {
-    std::int64_t partitions = 0;
-    for (const scenario::Topic& topic : model.topics) {
-      const bool counts = name.topic.empty() || topic.name == name.topic;
-      if (counts) partitions += std::max(topic.partitions.value(), std::ssize(topic.assignment));
-    }
-    ms *= std::max<std::int64_t>(partitions, 1);
-  }
+  ms *= partitions_summed(model, name);
   return seen / 10 + (name.count->unit == scenario::Count::kSeconds ? (ms + 999) / 1000 : ms);
 }
 
@@ -114,6 +122,42 @@ bool raised_by_overtaken_batch(const Outcome& outcome, const scenario::Count& co
   };
   return std::ranges::count(kRaised, count.name) > 0 &&
          std::ranges::any_of(outcome.impact.unacknowledged, overtaken);
+}
+
+// Internal topics are not sampled.
+std::int64_t internal_losses(const Outcome& outcome, const scenario::CountName& name) {
+  const bool counts = name.count->name == "lost" || name.count->name == "explained losses";
+  std::int64_t out = 0;
+  for (const checkers::ExplainedLoss& loss : outcome.explained) {
+    const std::string topic = topic_name(outcome, loss.partition.topic);
+    const bool internal = metadata::is_internal(topic) || loss.partition == kMetadataPartition;
+    if (counts && internal && name.client.empty() && (name.topic.empty() || name.topic == topic))
+      out += loss.next - loss.base;
+  }
+  return out;
+}
+
+// A request in flight has N records in the sample where the exact run may have one.
+bool counts_requests_in_flight(const scenario::Count& count) {
+  return count.name == "stored twice" || count.name == "reordered" || count.name == "unknown";
+}
+
+// Why a fault may raise the count in the exact run alone; else empty.
+std::string_view missed_by_faults(const Outcome& outcome, const scenario::Model& model,
+                                  const scenario::Count& count, std::int64_t limit) {
+  if (std::ranges::count(outcome.idle_faults, IdleFault::Kind::kHitNothing, &IdleFault::kind) > 0)
+    return "a fault hit nothing in the sample, and may hit something in the exact run";
+  const auto pauses_client = [limit](const scenario::Fault& fault) {
+    const auto is_client = [](const std::string& target) {
+      return target.find("client") != std::string::npos;
+    };
+    return fault.action.as<scenario::faults::Pause>() != nullptr &&
+           std::ranges::any_of(fault.action->target, is_client) &&
+           (!fault.lasts || fault.lasts->duration() > milliseconds(limit));
+  };
+  const bool holds =
+      count.name.ends_with(" latency") && std::ranges::any_of(model.faults, pauses_client);
+  return holds ? "a client was paused, and seldom holds a record of the sample then" : "";
 }
 
 // A fault or quota whose effect depends on the number of batches; else empty.
@@ -164,7 +208,9 @@ void weigh_records(Outcome& outcome) {
   if (factor == 1) return;
   for (auto& [name, value] : outcome.counts) {
     const Result<scenario::CountName> parsed = scenario::parse_count_name(name);
-    if (parsed && parsed.value().count->has(scenario::Count::kOfRecords)) value *= factor;
+    if (!parsed || !parsed.value().count->has(scenario::Count::kOfRecords)) continue;
+    const std::int64_t exact = std::min(value, internal_losses(outcome, parsed.value()));
+    value = (value - exact) * factor + exact;
   }
   for (auto& [client, sent, stored] : outcome.records.producers) {
     multiply(factor, {&sent.sent, &sent.acked, &sent.failed, &sent.unknown, &sent.unanswered,
@@ -203,6 +249,8 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
   std::string why;
   if (count.has(Count::kOfLatency)) {
     why = "sampling changes latencies";
+  } else if (reached && !happened && counts_requests_in_flight(count)) {
+    why = "a sample overstates the records that are in flight";
   } else if (reached && raised_by_overtaken_batch(outcome, count)) {
     why = "a batch stayed out of sequence, which a sample overstates";
   } else if (const std::string_view bottleneck = bottleneck_of(outcome, model);
@@ -230,13 +278,14 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
         count.unit == Count::kSeconds ? (unseen.whole_ms() + 999) / 1000 : unseen.whole_ms();
     if (std::abs(seen - limit) < margin) {
       why = fmt::format("the sample gives {0}{2}, which may be {1}{2} off", seen, margin, unit);
-    } else if (!reached && most > 0 && limit < most + margin) {
+    } else if (!reached && most > 0 && limit < most * partitions_summed(model, parsed) + margin) {
       why = fmt::format(
           "clients waited for {} s, and one record that the sample lacks can make this wait as "
           "long",
           in_seconds(unseen, 1));
     }
   }
+  if (why.empty() && !reached) why = missed_by_faults(outcome, model, count, limit);
   if (why.empty()) return std::nullopt;
   return Reason{fmt::format("not judged: \"at {} {}\"", bound == Bound::kAtLeast ? "least" : "most",
                             scenario::count_text(name, limit)),

@@ -417,6 +417,15 @@ Resolution resolution_of(const Model& model, const std::string& topic) {
   return out;
 }
 
+Duration producer_spacing(const Model& model, const std::string& topic) {
+  std::int64_t ms = 0;
+  for (const Client& one : model.clients) {
+    if (one.kind == ClientKind::kProducer && (topic.empty() || one.topic == topic))
+      ms = std::max(ms, one.count.greatest() * model.sample * 3'600'000 / one.rate.least());
+  }
+  return milliseconds(std::min(ms, std::int64_t{1} << 40));
+}
+
 std::string sample_notice(const Model& model) {
   if (model.sample == 1) return {};
   std::string out = fmt::format(
@@ -472,8 +481,15 @@ ProducerConfig weighed(ProducerConfig config, const Model& model, const Client& 
 }
 
 Number weighed(Number per_record, const Model& model) {
-  for (std::int64_t* ns : {&per_record.low, &per_record.high, &per_record.mean})
-    *ns *= model.sample;
+  // The sum of N draws has N times the mean, but only the root of N times the deviation.
+  const std::int64_t even =
+      model.sample - std::llround(std::sqrt(static_cast<double>(model.sample)));
+  const std::int64_t spread = per_record.high - per_record.low;
+  const bool uniform = per_record.shape == Number::Shape::kUniform;
+  const std::int64_t shift = even * (uniform ? spread / 2 : std::min(per_record.mean, spread));
+  per_record.low = per_record.low * model.sample + shift;
+  per_record.high = per_record.high * model.sample - (uniform ? shift : 0);
+  per_record.mean *= model.sample - even;
   return per_record;
 }
 

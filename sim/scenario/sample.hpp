@@ -51,6 +51,8 @@ struct Resolution {
 [[nodiscard]] Number weighed(Number per_record, const Model& model);
 // How many batches the exact run writes for each one that is simulated.
 [[nodiscard]] world::DiskOptions::WriteWeight write_weight(const Model& model);
+// The longest mean time between two simulated records of one producer; an empty topic: of any.
+[[nodiscard]] Duration producer_spacing(const Model& model, const std::string& topic);
 // Whether batches that wait may fill buffer.memory long before their bytes do.
 [[nodiscard]] bool has_small_buffer(const Model& model);
 inline constexpr std::string_view kFullBuffer = "a producer's buffer may have filled";

@@ -271,6 +271,34 @@ class Sampling(unittest.TestCase):
         long = {'at most': {'seconds without reads': 20}}
         self.outcome(scenario(consumer=slow, faults=CRASH, expect=long), 50, code=0)
 
+    def test_a_quiet_producer_and_a_short_fault_pass_no_limit(self):
+        quiet = scenario(faults=[{'at': '3s', 'for': '8s', 'cut': {'from': 'client(q-1)'}}],
+                         expect={'at most': {'seconds without acks': 5}})
+        quiet['clients'].append({'producer': {'name': 'q', 'topic': 't', 'rate': '2/s'}})
+        short = scenario(faults=[{'at': '5050ms', 'for': '100ms', 'disk full': {
+            'target': 'leader(t-0)'}}], expect={'at most': {'leader changes': 0}})
+        paused = scenario(faults=[{'at': '5050ms', 'for': '8s', 'pause': 'client(producer-1)'}],
+                          expect={'at most': {'longest write latency': '5s'}})
+        for model in quiet, short, paused:
+            self.outcome(model, 1, code=FAILED)
+            self.outcome(model, 100, code=INCONCLUSIVE)
+
+    def test_random_processing_times_even_out(self):
+        work = {'processing': {'per record': {'exponential': {'mean': '1ms', 'max': '1s'}}},
+                'config': {'max.poll.interval.ms': 300, 'max.poll.records': 100}}
+        for factor in 1, 100:
+            counts = self.outcome(scenario(consumer=work), factor)['counts']
+            self.assertEqual(counts['rebalances'], 1)
+
+    def test_losses_of_internal_topics_are_not_multiplied(self):
+        model = scenario(consumer={'config': {'auto.commit.interval.ms': 1000}},
+                         faults=[{'at': '12s', 'for': '2s', 'power loss': 'brokers'}])
+        exact, sampled = (self.outcome(model, n)['counts'] for n in (1, 50))
+        name = 'lost in __consumer_offsets'
+        self.assertGreater(exact[name], 0)
+        self.assertLess(sampled[name], 3 * exact[name])
+        self.assertEqual(sampled['lost'], sampled[name] + sampled['lost in t'])
+
     def test_failures_that_sampling_causes_exceed_no_limit(self):
         model = {
             'name': 'overtaken',
