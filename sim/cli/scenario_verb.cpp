@@ -56,7 +56,7 @@ scenario::Model exported(const scenario::Model& model, std::uint64_t seed) {
                       seed));
   }
   for (const scenario::Fault& fault : out.faults) {
-    if (fault.chance.value() == 0 && std::ranges::count(out.expect.happened, fault.label) > 0)
+    if (fault.chance.greatest() == 0 && std::ranges::count(out.expect.happened, fault.label) > 0)
       complain(fmt::format("note: seed {} has no fault \"{}\", which expect.happened names", seed,
                            fault.label));
   }
