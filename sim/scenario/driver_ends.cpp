@@ -7,6 +7,7 @@
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/scenario/driver.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/injector.hpp"
 
 namespace logarium::scenario {

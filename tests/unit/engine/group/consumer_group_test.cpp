@@ -66,6 +66,28 @@ TEST_CASE("a partition is given to another member when the first has given it up
   CHECK(completed.back().slowest == member_ref("a"));
 }
 
+TEST_CASE("a rebalance that is committed after its group was deleted is not reported") {
+  House house;
+  house.hold_commits();
+  Reader a(house, "a");
+  auto join = a.begin();
+  join->rebalance_timeout_ms = 60'000;
+  join->subscribed_topic_names = {"orders"};
+  join->topic_partitions.emplace();
+  house.ask(std::move(join), 1);
+  auto leave = a.begin();
+  leave->member_epoch = -1;
+  house.ask(std::move(leave), 1);
+  const bool deleted = GENERATE(false, true);
+  if (deleted) {
+    auto request = std::make_shared<protocol::DeleteGroupsRequest>();
+    request->groups_names = {"readers"};
+    house.ask(std::move(request), 2);
+  }
+  house.commit_all();
+  CHECK(house.notes<note::RebalanceCompleted>().size() == (deleted ? 0 : 1));
+}
+
 TEST_CASE("a consumer that does not name itself gets an id") {
   House house;
   Reader a(house, "");
