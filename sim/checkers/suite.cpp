@@ -103,15 +103,16 @@ void Suite::learn_changed_promises(const world::World& world, world::NodeIndex n
     promised_by_ = image->configs();
   }
   for (const PartitionState& partition : state_.partitions()) {
-    if (partition.ref.partition == PartitionIndex(0) && partition.ref != kMetadataPartition) {
-      promises_due_.push_back(partition.ref.topic);
+    if (partition.ref.partition == PartitionIndex(0) && partition.ref != kMetadataPartition &&
+        !partition.deleted) {
+      promises_due_.insert(partition.ref.topic);
     }
   }
 }
 
 void Suite::hear_of_promises(const world::World& world, world::NodeIndex node, const Note& note) {
   if (const auto* created = note.get_if<note::TopicCreated>()) {
-    promises_due_.push_back(created->topic);
+    promises_due_.insert(created->topic);
   } else {
     learn_changed_promises(world, node);
   }
@@ -218,8 +219,12 @@ void Suite::hear_of_notes(const world::World& world, const world::EventView& eve
   constexpr NoteSet kOfPromises = NoteSet::of<note::TopicCreated, note::MetadataApplied>();
   const ClusterState::At at{event.number, event.time, event.node, event.node_now};
   const auto learn_due = [&] {
-    std::erase_if(promises_due_,
-                  [&](Uuid topic) { return learn_promise(world, event.node, topic); });
+    std::erase_if(promises_due_, [&](Uuid topic) {
+      const PartitionState* first = state_.find({topic, PartitionIndex(0)});
+      // A broker that lags may still have the name of a deleted topic.
+      const bool gone = first != nullptr && first->deleted && !first->promise.name.empty();
+      return gone || learn_promise(world, event.node, topic);
+    });
   };
   finishing_.clear();
   // A controller may elect by a new config before any broker has read it.

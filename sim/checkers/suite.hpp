@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -79,7 +80,7 @@ class Suite {
   // The newest configs that any server acts by, and up to where they go.
   metadata::Position promised_at_;
   metadata::Image::Configs promised_by_;
-  std::vector<Uuid> promises_due_;  // topics whose configs are to be looked up
+  std::set<Uuid> promises_due_;  // topics whose configs are to be looked up
 };
 
 // Every property that is checked, in order of id: what `logarium` documents and reports cite.
