@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t kBlockBytesMax = std::size_t{1} << 30;
 constexpr std::size_t kRecentBlocks = 1024;
+constexpr std::size_t kUnpackedBlocks = 8;
 
 std::span<char> scratch(std::size_t size) {
   thread_local std::vector<char> buffer;
@@ -76,6 +77,25 @@ void Block::unpack(std::span<std::byte> out) const {
   const int unpacked = LZ4_decompress_safe(packed, reinterpret_cast<char*>(out.data()),
                                            static_cast<int>(stored_->packed_size), size);
   ENSURE(unpacked == size);
+}
+
+ByteView Block::view() const {
+  if (stored_->plain) return std::as_bytes(std::span(stored_->resident));
+  struct Unpacked {
+    std::weak_ptr<const Stored> stored;
+    std::vector<std::byte> bytes;
+  };
+  thread_local std::array<Unpacked, kUnpackedBlocks> recent;  // the newest first
+  auto* found = std::find_if(recent.begin(), recent.end(),
+                             [this](const Unpacked& one) { return one.stored.lock() == stored_; });
+  if (found == recent.end()) {
+    (--found)->stored.reset();
+    found->bytes.resize(size());
+    unpack(found->bytes);
+    found->stored = stored_;
+  }
+  std::rotate(recent.begin(), found, found + 1);
+  return recent.front().bytes;
 }
 
 }  // namespace logarium::archive

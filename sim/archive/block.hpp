@@ -20,6 +20,9 @@ class Block {
   [[nodiscard]] std::size_t size() const;
   // REQUIRES: out.size() == size().
   void unpack(std::span<std::byte> out) const;
+  // Its bytes, valid until this thread's next call on any block. The last few blocks stay unpacked,
+  // so reading one in small pieces unpacks it once.
+  [[nodiscard]] ByteView view() const;
 
  private:
   std::shared_ptr<const Stored> stored_;

@@ -109,6 +109,19 @@ class PackedVector {
     tail_.push_back(value);
     if (tail_.size() == kChunk) pack_tail();
   }
+  // Packs the element's chunk again, unless that is the last one.
+  void replace(std::size_t i, const T& value) {
+    ENSURE(i < size());
+    const std::size_t at = begin_ + i;
+    if (at >= packed_) {
+      tail_[at - packed_] = value;
+      return;
+    }
+    const auto rows = std::make_shared<std::vector<T>>(opened(at / kChunk));
+    (*rows)[at % kChunk] = value;
+    full_[at / kChunk] = pack(*rows);
+    opened_ = rows;
+  }
   // Cuts the end so that n elements remain. REQUIRES: n <= size().
   void truncate(std::size_t n) {
     ENSURE(n <= size());
@@ -199,12 +212,15 @@ class PackedVector {
     using Fields = decltype(fields_of(std::declval<T&>()));
     return std::vector<std::uint64_t>(kChunk * std::tuple_size_v<Fields>);
   }
-  [[gnu::noinline]] void pack_tail() {
+  static Chunk pack(const std::vector<T>& rows) {
     std::vector<std::uint64_t> words = room_for_words();
-    each_field(tail_, words, []<class Field>(const Field& field, std::uint64_t& word) {
+    each_field(rows, words, []<class Field>(const Field& field, std::uint64_t& word) {
       word = AsWord<Field>::get(field);
     });
-    full_.push_back({pack_words(words), tail_.back()});
+    return {pack_words(words), rows.back()};
+  }
+  [[gnu::noinline]] void pack_tail() {
+    full_.push_back(pack(tail_));
     packed_ += kChunk;
     tail_.clear();
   }

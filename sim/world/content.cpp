@@ -57,10 +57,8 @@ std::size_t Content::find(std::int64_t position) const {
   return low;
 }
 
-std::vector<std::byte> Content::unpacked(std::int64_t block) const {
-  std::vector<std::byte> bytes(kBlockBytes);
-  blocks_[static_cast<std::size_t>(block)].unpack(bytes);
-  return bytes;
+ByteView Content::unpacked(std::int64_t block) const {
+  return blocks_[static_cast<std::size_t>(block)].view();
 }
 
 void Content::append(FileBytes bytes) {
@@ -75,8 +73,8 @@ void Content::cut(std::int64_t length) {
   if (length < packed_size_) {
     const std::int64_t block = length / kBlockBytes;
     packed_size_ = size_ = block * kBlockBytes;
-    const Bytes rest = Bytes::copy_of(
-        ByteView(unpacked(block)).first(static_cast<std::size_t>(length - packed_size_)));
+    const Bytes rest =
+        Bytes::copy_of(unpacked(block).first(static_cast<std::size_t>(length - packed_size_)));
     blocks_.truncate(static_cast<std::size_t>(block));
     extents_.clear();
     return append(FileBytes::of(rest));
@@ -103,10 +101,10 @@ Bytes Content::read(std::int64_t position, std::int64_t length) const {
   std::vector<std::byte> out;
   out.reserve(static_cast<std::size_t>(end - position));
   while (position < std::min(end, packed_size_)) {
-    const std::vector<std::byte> block = unpacked(position / kBlockBytes);
+    const ByteView block = unpacked(position / kBlockBytes);
     const std::int64_t from = position % kBlockBytes;
     const std::int64_t taken = std::min(end - position, kBlockBytes - from);
-    out.insert(out.end(), block.begin() + from, block.begin() + from + taken);
+    out.insert(out.end(), block.data() + from, block.data() + from + taken);
     position += taken;
   }
   for (; position < end; ++at) {
@@ -134,7 +132,8 @@ void Content::flip_bit(std::int64_t position, unsigned bit) {
   ENSURE(position >= 0 && position < size_);
   const std::byte mask{static_cast<unsigned char>(1U << bit)};
   if (position < packed_size_) {
-    std::vector<std::byte> block = unpacked(position / kBlockBytes);
+    const ByteView before = unpacked(position / kBlockBytes);
+    std::vector<std::byte> block(before.begin(), before.end());
     block[static_cast<std::size_t>(position % kBlockBytes)] ^= mask;
     return blocks_.replace(static_cast<std::size_t>(position / kBlockBytes), archive::Block(block));
   }

@@ -40,7 +40,8 @@ class Content {
 
   // Index of the extent that holds `position`, or the number of extents.
   [[nodiscard]] std::size_t find(std::int64_t position) const;
-  [[nodiscard]] std::vector<std::byte> unpacked(std::int64_t block) const;
+  // Valid as long as archive::Block::view().
+  [[nodiscard]] ByteView unpacked(std::int64_t block) const;
   void pack_block();
 
   std::int64_t size_ = 0;
