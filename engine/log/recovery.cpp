@@ -18,10 +18,6 @@ namespace {
 
 constexpr std::int64_t kScanChunk = 1024 * 1024;
 
-bool contains(const std::vector<std::string>& names, const std::string& name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
 }  // namespace
 
 Recovery Recovery::of_open(const OpenOptions& options, std::uint32_t generation) {
@@ -117,13 +113,14 @@ void Recovery::listed(StepContext& ctx, const Identity& identity,
   const std::vector<std::string> names = finish_swaps(ctx, identity, found);
   const Cookie tolerant = cookie_of(identity.slot, What::kTolerant);
   const Offset kept_from = after_deleted(names);
+  const std::set<std::string_view> present(names.begin(), names.end());
   for (const std::string& name : names) {
     const auto parsed = parse_offset_name(name);
     // Left behind by a deletion or a replacement that a crash interrupted.
     const bool leftover = name.ends_with(kDeletedSuffix) || name.ends_with(kTemporarySuffix) ||
                           name.ends_with(kCleanedSuffix);
     const bool orphan = parsed && is_index_suffix(parsed->suffix) &&
-                        !contains(names, name.substr(0, 20) + std::string(kLogSuffix));
+                        !present.contains(name.substr(0, 20) + std::string(kLogSuffix));
     if (leftover || orphan) {
       MARK("log: recovery removes a leftover file");
       remove_path(ctx, tolerant, identity.directory + "/" + name);
@@ -140,8 +137,8 @@ void Recovery::listed(StepContext& ctx, const Identity& identity,
       log_.snapshots.push_back(parsed->base);
     }
   }
-  load_segments(ctx, identity, names);
-  if (contains(names, std::string(kEpochCheckpoint))) {
+  load_segments(ctx, identity, present);
+  if (present.contains(kEpochCheckpoint)) {
     load(ctx, identity, {PartKind::kEpochs, 0, {}},
          identity.directory + "/" + std::string(kEpochCheckpoint));
   } else {
@@ -151,7 +148,7 @@ void Recovery::listed(StepContext& ctx, const Identity& identity,
 }
 
 void Recovery::load_segments(StepContext& ctx, const Identity& identity,
-                             const std::vector<std::string>& names) {
+                             const std::set<std::string_view>& present) {
   for (std::size_t i = 0; i < log_.segments.size(); ++i) {
     Segment& segment = log_.segments[i];
     const auto number = static_cast<std::uint32_t>(i);
@@ -170,7 +167,7 @@ void Recovery::load_segments(StepContext& ctx, const Identity& identity,
     parts_.push_back({PartKind::kHead, number, segment.file});
     ++outstanding_;
     const auto listed_file = [&](std::string_view suffix) {
-      return contains(names, path(suffix).substr(identity.directory.size() + 1));
+      return present.contains(path(suffix).substr(identity.directory.size() + 1));
     };
     segment.has_aborted_file = listed_file(kAbortedSuffix);
     if (segment.has_aborted_file)

@@ -13,7 +13,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/node.hpp"
@@ -78,7 +80,7 @@ class Recovery {
   void listed(StepContext& ctx, const Identity& identity, const std::vector<std::string>& names);
   void load(StepContext& ctx, const Identity& identity, Part part, const std::string& path);
   void load_segments(StepContext& ctx, const Identity& identity,
-                     const std::vector<std::string>& names);
+                     const std::set<std::string_view>& present);
   void part_opened(StepContext& ctx, const Identity& identity, std::size_t part,
                    const IoDone& done);
   void part_read(StepContext& ctx, const Identity& identity, std::size_t part, const IoDone& done);

@@ -150,8 +150,9 @@ bool Disk::fails(const FileOp& op, FaultCounts& counts) {
   for (const auto& [id, fault] : faults_) {
     if (fault.kind != FaultKind::kDiskError || !covers(fault, op.kind)) continue;
     if (!fault.path_prefix.empty()) {
-      const std::size_t slot = slot_of(op.file);
-      const std::string& path = op.path.empty() && slot < open_.size() ? open_[slot].path : op.path;
+      const auto opened = paths_.find(op.file);
+      const std::string& path =
+          op.path.empty() && opened != paths_.end() ? opened->second : op.path;
       if (!path.starts_with(fault.path_prefix)) continue;
     }
     if (fault.ppm < 1'000'000 && !random_.chance_ppm(fault.ppm)) continue;
@@ -172,7 +173,8 @@ void Disk::perform_open(const FileOp& op, IoDone& done, FaultCounts& counts) {
   ENSURE(slot_of(op.file) == open_.size());
   const auto at = std::lower_bound(open_.begin(), open_.end(), op.file,
                                    [](const OpenFile& a, FileId b) { return a.id < b; });
-  open_.insert(at, {op.file, inode, op.path});
+  open_.insert(at, {op.file, inode});
+  paths_.emplace(op.file, op.path);
 }
 
 void Disk::perform_write(FileOp& op, FileSystem::Inode inode, IoDone& done, FaultCounts& counts) {
@@ -218,6 +220,7 @@ void Disk::perform_sound(FileOp& op, IoDone& done, FaultCounts& counts) {
   files_.perform(op, inode, done);
   if (op.kind == FileOpKind::kClose && open) {
     open_.erase(open_.begin() + static_cast<std::ptrdiff_t>(slot));
+    paths_.erase(op.file);
   }
 }
 
@@ -277,6 +280,7 @@ std::int64_t Disk::crash(Instant now) {
   write_back(now);
   const std::int64_t torn = apply_unfinished();
   open_.clear();
+  paths_.clear();
   spoiled_.clear();
   files_.release_all();
   return torn;
@@ -287,6 +291,7 @@ Disk::PowerLoss Disk::lose_power(Instant now) {
   PowerLoss loss;
   loss.torn_bytes = apply_unfinished();
   open_.clear();
+  paths_.clear();
   spoiled_.clear();
   loss.files = files_.lose_power(random_, options_.torn);
   return loss;
@@ -297,6 +302,7 @@ std::int64_t Disk::wipe() {
   const std::int64_t bytes = files_.used_bytes();
   files_ = FileSystem({options_.record_weight, options_.packs});
   open_.clear();
+  paths_.clear();
   spoiled_.clear();
   rotten_.clear();
   return bytes;

@@ -114,7 +114,6 @@ class Disk {
   struct OpenFile {
     FileId id;
     FileSystem::Inode inode = FileSystem::kNone;
-    std::string path;  // as opened, for faults by path
   };
 
   DiskOptions options_;
@@ -123,7 +122,8 @@ class Disk {
   DiskQueue queue_;
   std::vector<OpenFile> open_;  // by file id
   SearchHints open_hints_;
-  std::set<FileId> spoiled_;  // an operation on them failed: no rename may name them
+  std::map<FileId, std::string> paths_;  // of the open files as opened, for faults by path
+  std::set<FileId> spoiled_;             // an operation on them failed: no rename may name them
   std::map<FaultId, DiskFault> faults_;
   Instant done_at_{0};           // of the oldest operation, once begun
   std::int64_t stands_for_ = 1;  // so many operations, for the one in progress

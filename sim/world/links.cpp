@@ -51,6 +51,9 @@ LinkIndex Links::get(std::uint32_t from, std::uint32_t to) {
   const auto pair = pairs_.find({from, to});
   link.options = pair == pairs_.end() ? options_.link : pair->second;
   link.random = root_.derive("link", fold(names_[from], names_[to]));
+  for (const auto& [id, spent] : spent_) {
+    if (spent.fault.kind == FaultKind::kDelay && covers(spent.fault, from, to)) ++link.spent_delays;
+  }
   links_.push_back(std::move(link));
   apply_faults(links_.back());
   return found->second;
@@ -86,7 +89,7 @@ bool Links::lossy_between(std::uint32_t a, std::uint32_t b) const {
 
 void Links::apply_faults(Link& link) {
   link.cut = false;
-  link.slowed = false;
+  link.slowed = link.spent_delays > 0;
   link.bytes_per_second = link.options.bytes_per_second;
   link.limited_by_fault = false;
   link.faults.clear();
@@ -143,10 +146,13 @@ void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
     counts.add(fault.kind);
   };
   const Message& message = *exchange.message.body;
+  std::vector<FaultId> spent;
   const auto hits = [&](FaultId id, Running& one) {
     if (competes(one.fault) && exchange.hidden_from(id)) return false;
-    return matches(one.fault, protocol::carried_api_key(message), message.direction()) &&
-           one.selector.takes(exchange, link.random);
+    const bool hit = matches(one.fault, protocol::carried_api_key(message), message.direction()) &&
+                     one.selector.takes(exchange, link.random);
+    if (hit && one.selector.spent()) spent.push_back(id);
+    return hit;
   };
   for (const FaultId id : link.faults) {
     Running& running = faults_.find(id)->second;
@@ -177,6 +183,16 @@ void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
       default:
         break;
     }
+  }
+  for (const FaultId id : spent) retire(id);
+}
+
+void Links::retire(FaultId id) {
+  const LinkFault& fault = spent_.insert(faults_.extract(id)).position->second.fault;
+  for (Link& link : links_) {
+    if (!covers(fault, link.from, link.to)) continue;
+    if (fault.kind == FaultKind::kDelay) ++link.spent_delays;
+    apply_faults(link);
   }
 }
 
@@ -271,7 +287,9 @@ void Links::begin_fault(FaultId id, const LinkFault& fault) {
   ENSURE(fault.kind != FaultKind::kBandwidth || fault.bytes_per_second > 0);
   faults_.emplace(id, Running{fault, Selector(fault.selection, fault.ppm, fault.messages_max)});
   if (selects(fault)) ++selecting_;
-  for (Link& link : links_) apply_faults(link);
+  for (Link& link : links_) {
+    if (covers(fault, link.from, link.to)) apply_faults(link);
+  }
 }
 
 void Links::add_to_side(FaultId id, Side side, NodeIndex node) {
@@ -287,14 +305,20 @@ void Links::name_topic(Uuid id, const std::string& name) {
 }
 
 const Tally* Links::tally(FaultId id) const {
-  const auto found = faults_.find(id);
-  return found == faults_.end() ? nullptr : &found->second.selector.tally();
+  const auto& all = spent_.contains(id) ? spent_ : faults_;
+  const auto found = all.find(id);
+  return found == all.end() ? nullptr : &found->second.selector.tally();
 }
 
 void Links::end_fault(FaultId id) {
-  const auto ended = faults_.extract(id);
-  if (ended && selects(ended.mapped().fault)) --selecting_;
+  const bool spent = spent_.contains(id);
+  const auto ended = (spent ? spent_ : faults_).extract(id);
+  if (!ended) return;
+  const LinkFault& fault = ended.mapped().fault;
+  if (selects(fault)) --selecting_;
   for (Link& link : links_) {
+    if (!covers(fault, link.from, link.to)) continue;
+    if (spent && fault.kind == FaultKind::kDelay) --link.spent_delays;
     const bool limited = link.limited_by_fault;
     apply_faults(link);
     // What a narrow link still had to send goes out at once.

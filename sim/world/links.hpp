@@ -113,6 +113,7 @@ class Links {
     bool cut = false;
     bool plain = true;  // no fault beside cuts
     bool slowed = false;
+    std::int32_t spent_delays = 0;  // their messages may still be on their way
     std::int64_t bytes_per_second = 0;
     bool limited_by_fault = false;
     std::vector<FaultId> faults;  // beside cuts, in order
@@ -128,6 +129,7 @@ class Links {
 
   [[nodiscard]] static bool covers(const LinkFault& fault, std::uint32_t from, std::uint32_t to);
   void apply_faults(Link& link);
+  void retire(FaultId id);
   void pass_faults(Link& link, const Exchange& exchange, Passage& passage, FaultCounts& counts);
   void count_hit(const Link& link, FaultKind kind);
   [[nodiscard]] bool loses(Link& link, FaultCounts& counts);
@@ -141,6 +143,8 @@ class Links {
   std::map<std::pair<std::uint32_t, std::uint32_t>, LinkIndex> index_;
   std::map<std::pair<std::uint32_t, std::uint32_t>, LinkOptions> pairs_;
   std::map<FaultId, Running> faults_;
+  // Running faults that have reached their count. They cost a message nothing.
+  std::map<FaultId, Running> spent_;
 };
 
 }  // namespace logarium::world

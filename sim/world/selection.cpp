@@ -48,8 +48,7 @@ void Selection::name_topic(Uuid id, const std::string& name) {
 }
 
 bool Selector::matches(const Exchange& exchange) const {
-  if (hits_max_ && tally_.hits >= *hits_max_) return false;
-  return selection_.mismatch(exchange) == Mismatch::kNone;
+  return !spent() && selection_.mismatch(exchange) == Mismatch::kNone;
 }
 
 bool Selector::drawn(std::uint64_t ends, std::uint64_t number) const {

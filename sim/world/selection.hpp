@@ -68,6 +68,8 @@ class Selector {
   // For faults that select nothing: one more message was hit.
   void count() { ++tally_.seen, ++tally_.hits; }
 
+  // Whether it has taken all that it may.
+  [[nodiscard]] bool spent() const { return hits_max_ && tally_.hits >= *hits_max_; }
   [[nodiscard]] const Tally& tally() const { return tally_; }
   [[nodiscard]] Selection& selection() { return selection_; }
 
