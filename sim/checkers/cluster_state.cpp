@@ -69,8 +69,9 @@ struct ClusterState::Folder {
     ReplicaState& replica = self.replica(at, partition);
     const LogEntry found{n.base, n.next, n.leader_epoch, kNoContent, n.content, 0, at.event};
     // The search comes first, so that the first chunk is not unpacked for every batch.
-    const bool older = !replica.entries.empty() && entries_below(replica.entries, n.base) == 0 &&
-                       n.base < replica.entries.front().base;
+    const std::size_t known = entries_below(replica.entries, n.base);
+    const bool older =
+        !replica.entries.empty() && known == 0 && n.base < replica.entries.front().base;
     if (older || n.next <= replica.log_start) {
       // A recovery that was broken off begins anew.
       if (!replica.returned.empty() && n.base <= replica.returned.back().base) {
@@ -78,8 +79,7 @@ struct ClusterState::Folder {
       }
       return replica.returned.push_back(found);
     }
-    const std::size_t known = entry_at(replica.entries, n.base);
-    if (known < replica.entries.size()) {
+    if (known < replica.entries.size() && replica.entries[known].base <= n.base) {
       const LogEntry& entry = replica.entries[known];
       const bool compacted = n.next <= partition.compacted_below && entry.next == n.next;
       if (compacted && entry.leader_epoch == n.leader_epoch) return;

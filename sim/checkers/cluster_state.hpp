@@ -61,7 +61,7 @@ using LogEntries = archive::PackedVector<LogEntry>;
   return search_entries_below(entries, offset);
 }
 // The same for who has a guess: O(1) when that is right. Logs of one partition mostly hold the same
-// batches at the same places.
+// batches at the same places. A guess is not worth unpacking a chunk.
 [[nodiscard]] std::size_t entries_below(const LogEntries& entries, Offset offset,
                                         std::size_t guess);
 // Index of the entry that holds `offset`; entries.size() when none does. O(log n).

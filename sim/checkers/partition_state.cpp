@@ -12,14 +12,14 @@
 namespace logarium::checkers {
 
 std::size_t search_entries_below(const LogEntries& entries, Offset offset) {
-  // From the end back in growing steps, then between the last two.
-  std::size_t low = 0;
+  std::size_t low = entries.first_unpacked();
   std::size_t high = entries.size();
-  for (std::size_t stride = 1; high > 0; stride *= 2) {
-    const std::size_t probe = high > stride ? high - stride : 0;
-    if (probe < entries.first_unpacked()) {
+  // From the end back in growing steps, then between the last two.
+  for (std::size_t stride = 1;; stride *= 2) {
+    const bool far = stride > 2 && low > 0 && entries[low - 1].next > offset;
+    if (far || high < low + stride)
       return entries.partition_point([offset](const LogEntry& one) { return one.next <= offset; });
-    }
+    const std::size_t probe = high - stride;
     if (entries[probe].next <= offset) {
       low = probe + 1;
       break;
@@ -38,7 +38,8 @@ std::size_t search_entries_below(const LogEntries& entries, Offset offset) {
 }
 
 std::size_t entries_below(const LogEntries& entries, Offset offset, std::size_t guess) {
-  const bool right = guess <= entries.size() && (guess == 0 || entries[guess - 1].next <= offset) &&
+  const bool right = guess >= entries.first_unpacked() && guess <= entries.size() &&
+                     (guess == 0 || entries[guess - 1].next <= offset) &&
                      (guess == entries.size() || entries[guess].next > offset);
   return right ? guess : entries_below(entries, offset);
 }
@@ -50,7 +51,8 @@ std::size_t entry_at(const LogEntries& entries, Offset offset) {
 
 std::optional<LogEntry> entry_from(const LogEntries& entries, Offset base, std::size_t guess) {
   if (entries.empty() || entries.back().base < base) return std::nullopt;
-  if (guess < entries.size() && entries[guess].base == base) return entries[guess];
+  if (guess >= entries.first_unpacked() && guess < entries.size() && entries[guess].base == base)
+    return entries[guess];
   const std::size_t at = entry_at(entries, base);
   if (at == entries.size() || entries[at].base != base) return std::nullopt;
   return entries[at];
@@ -139,7 +141,7 @@ bool PartitionState::agrees(const ReplicaState& replica, Offset limit) const {
   const LogEntry& entry = ghost[count - 1];
   if (entry.next <= replica.log_start) return true;
   // Mostly it stands at the same place in both logs.
-  if (count <= replica.entries.size()) {
+  if (count >= replica.entries.first_unpacked() && count <= replica.entries.size()) {
     const LogEntry& same = replica.entries[count - 1];
     if (same.next == entry.next) return same_up_to(ghost, entry, replica.entries, same);
   }
