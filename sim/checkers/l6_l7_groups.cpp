@@ -33,6 +33,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     const GroupState* group = state.groups().group_of(at.node);
     if (group == nullptr) return;
     delivered_[group->ref].get(note.get<note::Delivered>().partition).value = at.time;
+    served_.get(at.node.value()).value = at.time;
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -159,9 +160,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const TransactionLedger& ledger = c.state.transactions();
       if (ledger.next_visible(*records, std::max(next, Offset(0))) >= ledger.stable_end(*records))
         continue;
-      const auto own = delivered_.find(c.group.ref);
-      const Instant* last = own == delivered_.end() ? nullptr : own->second.find(partition.ref);
-      const Instant since = std::max({last == nullptr ? Instant{0} : *last, records->changed,
+      const Instant since = std::max({last_progress(c.group, partition), records->changed,
                                       last_written(*records), c.coordinated_since});
       if (!overdue(c.moment, since, c.bounds.progress)) continue;
       std::optional<Excuse> excuse;
@@ -182,6 +181,19 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
             causes_in(c.group, partition)});
       return;
     }
+  }
+  // A consumer returns all that it has fetched from one partition before it turns to the next. With
+  // a slow application, that can take any time.
+  [[nodiscard]] Instant last_progress(const GroupState& group,
+                                      const GroupPartition& partition) const {
+    Instant last{0};
+    const auto add = [&last](const Instant* at) {
+      last = at == nullptr ? last : std::max(last, *at);
+    };
+    if (const auto own = delivered_.find(group.ref); own != delivered_.end())
+      add(own->second.find(partition.ref));
+    for (const Owner& owner : partition.owners) add(served_.find(owner.node.value()));
+    return last;
   }
   // Without a valid position its owner reports an error instead. The run does not converge then.
   static bool never_resets(const Case& c, const GroupPartition& partition) {
@@ -216,6 +228,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
 
   // When a member was last given records, by group and partition.
   std::map<GroupRef, FlatMap<PartitionRef, Instant>> delivered_;
+  FlatMap<std::uint64_t, Instant> served_;  // the same by node
 };
 
 }  // namespace
