@@ -227,10 +227,16 @@ class Blame {
   [[nodiscard]] std::optional<Cause> cut_off(const history::Reader& reader, NodeIndex member) const;
   [[nodiscard]] Cause of_group(const history::Reader& reader,
                                const PartitionState& partition) const;
+  // What the members of a group wait for, whichever partition is asked about.
+  struct Members {
+    std::vector<std::pair<NodeIndex, Cause>> held_up;  // by of_member()
+    std::optional<Cause> kept_out;         // the first that is refused, or is real and has gone
+    bool joining = false;                  // a real one is
+    std::vector<NodeIndex> working, slow;  // simulated ones; those of them that do not poll
+  };
+  [[nodiscard]] const Members& members_of(const history::Reader& reader) const;
   [[nodiscard]] std::optional<Cause> of_member(const history::Reader& reader,
                                                NodeIndex member) const;
-  [[nodiscard]] std::optional<Cause> ask_member(const history::Reader& reader,
-                                                NodeIndex member) const;
   [[nodiscard]] bool holds_place(const history::Reader& reader, NodeIndex member) const;
   [[nodiscard]] Cause of_rebalance(const history::Reader& reader,
                                    const PartitionState& partition) const;
@@ -244,7 +250,7 @@ class Blame {
   mutable std::optional<std::map<std::pair<NodeIndex, NodeIndex>, Lagging>> lagging_;
   // Nothing changes while a Blame lives, and thousands of partitions ask the same.
   mutable std::map<std::pair<NodeIndex, NodeIndex>, world::Obstacle> obstacles_;
-  mutable std::map<std::pair<std::string, NodeIndex>, std::optional<Cause>> members_;
+  mutable std::map<std::string, Members> members_;  // by reader
 };
 
 }  // namespace logarium::run

@@ -155,12 +155,6 @@ std::optional<Cause> Blame::cut_off(const history::Reader& reader, NodeIndex mem
 
 // What keeps one member from taking part in its group.
 std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex member) const {
-  const auto [known, fresh] = members_.try_emplace({reader.name, member});
-  if (fresh) known->second = ask_member(reader, member);
-  return known->second;
-}
-
-std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex member) const {
   if (holds_place(reader, member)) {
     constexpr ErrorCode kUnreleased = ErrorCode::kUnreleasedInstanceId;
     const auto* next = scene_.state.node(member).up ? member_application(member) : nullptr;
@@ -201,6 +195,30 @@ std::optional<Cause> Blame::ask_member(const history::Reader& reader, NodeIndex 
   return cause;
 }
 
+const Blame::Members& Blame::members_of(const history::Reader& reader) const {
+  const auto [known, fresh] = members_.try_emplace(reader.name);
+  Members& out = known->second;
+  if (!fresh) return out;
+  for (const history::ClientId id : reader.clients) {
+    const NodeIndex member(id);
+    if (auto cause = of_member(reader, member)) out.held_up.emplace_back(member, *cause);
+    if (!out.kept_out) out.kept_out = refused(member);
+    const auto* application = member_application(member);
+    if (application == nullptr) {
+      out.joining = out.joining || real_->joining(member, reader.group);
+      if (!out.kept_out && !real_->connected(member) && is_awaited(scene_, reader, member))
+        out.kept_out = cut_off(reader, member).value_or(Cause{Why::kMemberDied, member});
+    } else if (consumer_config(member) != nullptr &&
+               application->group_error() == ErrorCode::kNone) {
+      out.working.push_back(member);
+      if (!application->group_history()->commits_now() &&
+          application->poll_gap(scene_.world.clock(member).monotonic) >= history::kStall)
+        out.slow.push_back(member);
+    }
+  }
+  return out;
+}
+
 // No member has the partition.
 Cause Blame::of_group(const history::Reader& reader, const PartitionState& partition) const {
   const GroupRef ref = group_ref(reader.group);
@@ -213,13 +231,13 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
   Cause idle{Why::kNotRunning};
   bool any = false;
   for (const history::ClientId id : reader.clients) {
+    if (any) break;
     const NodeIndex member(id);
     const auto* application = member_application(member);
     const auto end = clues_.ends.find(member);
     if (application == nullptr) {
       const bool has_members = group != nullptr && group->state != note::GroupState::kEmpty;
-      any =
-          any || (real_->connected(member) && has_members) || real_->joining(member, reader.group);
+      any = (real_->connected(member) && has_members) || real_->joining(member, reader.group);
     } else if (std::ranges::count(application->topics(), partition.promise.name) == 0) {
       continue;
     } else if (scene_.state.node(member).up && application->group_error() != ErrorCode::kNone) {
@@ -246,13 +264,12 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
       ((last && !has_phantom(scene_.groups, *group)) || partition.placed > group->completed.time) &&
       std::ranges::any_of(reader.clients,
                           [this](history::ClientId id) { return runs(NodeIndex(id)); });
-  if (auto cause = last ? of_member(reader, *last) : std::nullopt) return *cause;
-  for (const history::ClientId id : reader.clients) {
-    std::optional<Cause> cause = of_member(reader, NodeIndex(id));
-    const bool absent =
-        cause && (cause->why == Why::kMemberDied || cause->why == Why::kMemberHangs);
-    if (cause && !(stable && absent) && may_delay(scene_, reader, NodeIndex(id), partition.ref))
-      return *cause;
+  for (const auto& [member, cause] : members_of(reader).held_up) {
+    if (member == last) return cause;
+  }
+  for (const auto& [member, cause] : members_of(reader).held_up) {
+    const bool absent = cause.why == Why::kMemberDied || cause.why == Why::kMemberHangs;
+    if (!(stable && absent) && may_delay(scene_, reader, member, partition.ref)) return cause;
   }
   return of_rebalance(reader, partition);
 }
@@ -262,16 +279,9 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
   if (auto cause = unwritable(home(group::kOffsetsTopic, reader.group)))
     return in_step(*cause, Cause::Step::kJoin);
-  bool joining = false;
-  for (const history::ClientId id : reader.clients) {
-    const NodeIndex member(id);
-    if (auto cause = refused(member)) return *cause;
-    if (scene_.world.application(member) != nullptr) continue;
-    joining = joining || real_->joining(member, reader.group);
-    if (!real_->connected(member) && is_awaited(scene_, reader, member))
-      return cut_off(reader, member).value_or(Cause{Why::kMemberDied, member});
-  }
-  if (group == nullptr || (joining && group->state == note::GroupState::kEmpty))
+  const Members& members = members_of(reader);
+  if (members.kept_out) return *members.kept_out;
+  if (group == nullptr || (members.joining && group->state == note::GroupState::kEmpty))
     return {Why::kRebalance};
   const bool prepares = group->state == note::GroupState::kPreparingRebalance;
   const bool initial = prepares && group->generation.value() <= 0;
@@ -283,26 +293,19 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
              brokers().group_initial_rebalance_delay_ms, 0}};
   }
   const checkers::GroupPartition* shared = group->find(partition.ref);
-  const ConsumerConfig* config = nullptr;
-  for (const history::ClientId id : reader.clients) {
-    const NodeIndex member(id);
-    const auto* application = member_application(member);
-    const ConsumerConfig* own = consumer_config(member);
-    if (own == nullptr || application->group_error() != ErrorCode::kNone) continue;
-    config = own;
-    if (library(member)
-            ->read_blocker(partition.ref, scene_.world.clock(member).monotonic)
-            .skipped_assignment &&
-        group->state == note::GroupState::kStable && shared == nullptr)
-      return {Why::kSkippedAssignment, member};
-    const bool awaited = group->state != note::GroupState::kStable;
-    const bool slow =
-        !application->group_history()->commits_now() &&
-        application->poll_gap(scene_.world.clock(member).monotonic) >= history::kStall;
-    if (awaited && slow && may_delay(scene_, reader, member, partition.ref))
+  const ConsumerConfig* config =
+      members.working.empty() ? nullptr : consumer_config(members.working.back());
+  for (const NodeIndex member : members.slow) {
+    if (group->state != note::GroupState::kStable &&
+        may_delay(scene_, reader, member, partition.ref))
       return {Why::kSlowMember, member};
   }
   if (group->state == note::GroupState::kStable && shared == nullptr) {
+    for (const NodeIndex member : members.working) {
+      const Instant now = scene_.world.clock(member).monotonic;
+      if (library(member)->read_blocker(partition.ref, now).skipped_assignment)
+        return {Why::kSkippedAssignment, member};
+    }
     return {Why::kUnassigned,
             {},
             config == nullptr ? Advice{}
