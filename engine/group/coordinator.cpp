@@ -184,6 +184,7 @@ void Coordinator::loaded(StepContext& step, const Loaded& read) {
   }
   if (read.next < read.log_end) {
     MARK("group: loading takes several reads");
+    shard.replayed_to(read.next);
     events_.push_back(event::Read{read.partition, read.epoch, read.next});
     return;
   }

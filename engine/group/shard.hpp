@@ -4,6 +4,7 @@
 // lead, reads the partition from its start, and is thrown away as a whole when the broker stops to
 // lead, with everything that was not committed.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -29,6 +30,9 @@ class Shard {
   // Takes in what a batch of the partition says. Records that cannot be read are passed over.
   void replay(const Rules& rules, const metadata::Image* image, const protocol::Batch& batch,
               GroupNumber& next_group);
+  // Settles the offsets that were replayed below `end` and were committed before this coordinator
+  // took over, so that loading needs memory for each key and not for each commit.
+  void replayed_to(Offset end) { offsets_.committed_to(std::min(end, inherited_.value_or(end))); }
   // `end`: of what was replayed, which need not be committed yet.
   void loaded(const Scene& scene, Offset end);
   // The same broker leads on, perhaps after another one had led in vain. REQUIRES: !loading().

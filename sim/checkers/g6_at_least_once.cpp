@@ -93,7 +93,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
       if (group == nullptr || history == nullptr) continue;
       const workload::GroupHistory* own = application->group_history();
       for (const workload::PollOp& poll : history->polls()) {
-        if (own != nullptr && left_undone(*own, poll.poll)) continue;
+        if (own != nullptr && own->left_undone(poll.poll)) continue;
         const PartitionRef ref = history->partitions()[poll.partition];
         Work& work = out[{group->ref, ref}];
         ++work.batches;
@@ -105,16 +105,6 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
       }
     }
     return out;
-  }
-  // The process ended before the work was done, and had not committed it before it began.
-  static bool left_undone(const workload::GroupHistory& own, std::uint32_t poll) {
-    const auto& abandoned = own.abandoned();
-    if (std::find(abandoned.begin(), abandoned.end(), poll) == abandoned.end()) return false;
-    const auto& commits = own.commits();
-    for (std::size_t i = 0; i < commits.size(); ++i) {
-      if (commits[i].polls == poll) return false;
-    }
-    return true;
   }
 
   void check(const ClusterState& state, const Case& c, const Moment& moment,

@@ -12,6 +12,7 @@
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
@@ -78,15 +79,18 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     group::Shard shard(one.replica.ref(), one.shard.epoch());
     group::GroupNumber number{1};
     const world::FileSystem& files = world.files(one.node);
-    const std::string folder = one.replica.log().identity().directory + "/";
-    for (const std::string& path : files.files()) {
-      if (path.find(folder) == std::string::npos || !path.ends_with(".log")) continue;
-      const world::File& file = files.file(files.find(path));
-      for (const protocol::Batch& batch :
-           protocol::split_batches(file.read(0, file.size()), protocol::Tail::kDropPartial)) {
-        if (batch.next_offset() > one.replica.log_start())
-          shard.replay(one.replica.log().identity().rules, nullptr, batch, number);
-      }
+    const std::string& folder = one.replica.log().identity().directory;
+    std::vector<std::string> names;
+    if (files.list(folder, names) != IoStatus::kOk) return shard;
+    for (const std::string& name : names) {
+      if (!name.ends_with(".log")) continue;
+      for_each_batch(
+          files.file(files.find(fmt::format("{}/{}", folder, name))),
+          [&](const protocol::Batch& batch) {
+            if (batch.next_offset() <= one.replica.log_start()) return;
+            shard.replay(one.replica.log().identity().rules, nullptr, batch, number);
+            shard.replayed_to(std::min(batch.next_offset(), one.replica.high_watermark()));
+          });
     }
     return shard;
   }

@@ -80,4 +80,20 @@ std::optional<protocol::Batch> remains_of_batch(const world::World& world,
   return find_stored(world, partition, entry, std::nullopt);
 }
 
+void for_each_batch(const world::File& file,
+                    const std::function<void(const protocol::Batch&)>& take) {
+  std::int64_t window = world::Content::kBlockBytes;
+  for (std::int64_t at = 0; at < file.size();) {
+    const std::int64_t from = at;
+    for (const protocol::Batch& batch :
+         protocol::split_batches(file.read(from, window), protocol::Tail::kDropPartial)) {
+      take(batch);
+      if (!batch.readable()) return;
+      at += static_cast<std::int64_t>(batch.size_bytes());
+    }
+    if (from + window >= file.size()) return;
+    if (at == from) window *= 2;
+  }
+}
+
 }  // namespace logarium::checkers

@@ -1,10 +1,12 @@
 #pragma once
 // The logs of running brokers, and the batches on their simulated disks.
 
+#include <functional>
 #include <optional>
 
 #include "engine/protocol/batch.hpp"
 #include "sim/checkers/cluster_state.hpp"
+#include "sim/world/file.hpp"
 
 namespace logarium::log {
 class Log;
@@ -23,5 +25,9 @@ namespace logarium::checkers {
 [[nodiscard]] std::optional<protocol::Batch> remains_of_batch(const world::World& world,
                                                               const PartitionState& partition,
                                                               const LogEntry& entry);
+
+// Calls `take` with each whole batch of a segment file. It holds only a part of the file at a time.
+void for_each_batch(const world::File& file,
+                    const std::function<void(const protocol::Batch&)>& take);
 
 }  // namespace logarium::checkers

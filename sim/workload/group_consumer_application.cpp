@@ -118,7 +118,7 @@ void GroupConsumerApplication::take(const client::PollResult& polled, Instant no
   const bool first_commits =
       records_ == 0 || load_.commits == GroupLoad::Commits::kBeforeProcessing;
   if (first_commits && owes_commit()) {
-    commit(records_ == 0 ? Next::kPoll : Next::kProcess, now, out);
+    commit(records_ == 0 ? Next::kPoll : Next::kProcess, out);
   } else {
     process(now, out);
   }
@@ -193,7 +193,7 @@ void GroupConsumerApplication::wake(const Now& now, Calls& out) {
 void GroupConsumerApplication::processed(Instant now, Calls& out) {
   done_at_ = kNever;
   if (records_ > 0 && owes_commit()) {
-    commit(Next::kPoll, now, out);
+    commit(Next::kPoll, out);
   } else {
     poll(now, out);
   }
@@ -205,20 +205,13 @@ bool GroupConsumerApplication::owes_commit() const {
                      [](const Place& place) { return place.read != place.committed; });
 }
 
-void GroupConsumerApplication::commit(Next next, Instant now, Calls& out) {
+void GroupConsumerApplication::commit(Next next, Calls& out) {
   auto call = std::make_shared<client::Commit>();
-  std::vector<CommitOp> partitions;
   for (const Place& place : places_) {
     if (place.read == place.committed) continue;
     call->offsets.push_back({place.partition, *place.read, place.epoch, place.topic});
-    CommitOp& one = partitions.emplace_back();
-    one.partition = place.partition;
-    one.topic = place.topic;
-    one.next = *place.read;
-    one.polls = polls_;
-    one.sent = now;
   }
-  group_.begin_commit(std::move(partitions));
+  if (!call->offsets.empty()) group_.begin_commit(polls_);
   out.add(CommandId(next_command_++), std::move(call));
   task_ = Task::kCommitting;
   next_ = next;
@@ -229,8 +222,7 @@ void GroupConsumerApplication::committed(const client::CommitResult& result, Ins
                                          Calls& out) {
   if (task_ != Task::kCommitting) return;
   const bool stored = result.error == client::ErrorCode::kNone;
-  group_.end_commit(stored ? CommitOp::Outcome::kStored : CommitOp::Outcome::kUnknown, result.error,
-                    now);
+  group_.end_commit();
   for (Place& place : places_) {
     if (stored) place.committed = place.read;
   }

@@ -105,7 +105,7 @@ class GroupConsumerApplication : public Application {
   [[nodiscard]] Duration work(Instant now);
   // Whether the application is to commit and has read beyond what is committed.
   [[nodiscard]] bool owes_commit() const;
-  void commit(Next next, Instant now, Calls& out);
+  void commit(Next next, Calls& out);
   void committed(const client::CommitResult& result, Instant now, Calls& out);
 
   GroupLoad load_;

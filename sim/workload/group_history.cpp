@@ -25,25 +25,20 @@ void GroupHistory::given_up(const TopicPartition& partition, Ownership::End how,
   owned_.erase(found);
 }
 
-void GroupHistory::begin_commit(std::vector<CommitOp> partitions) {
-  ENSURE(open_.empty());
-  ++commits_made_;
-  open_ = std::move(partitions);
-  for (CommitOp& one : open_) one.commit = commits_made_;
+void GroupHistory::begin_commit(std::uint32_t poll) {
+  ENSURE(!commits_now_);
+  ++commits_;
+  commits_now_ = true;
+  committed_poll_ = poll;
 }
 
-void GroupHistory::end_commit(CommitOp::Outcome outcome, protocol::ErrorCode error, Instant at) {
-  for (CommitOp& one : open_) {
-    one.ended = at;
-    one.outcome = outcome;
-    one.error = error;
-    commits_.push_back(one);
-  }
-  open_.clear();
+void GroupHistory::abandoned(std::uint32_t poll) {
+  abandoned_.push_back(poll);
+  if (committed_poll_ != poll) undone_.insert(poll);
 }
 
 void GroupHistory::process_ended(Instant at) {
-  end_commit(CommitOp::Outcome::kUnknown, protocol::ErrorCode::kNone, at);
+  end_commit();
   while (!owned_.empty()) {
     const TopicPartition partition = owned_.front().partition;
     given_up(partition, Ownership::End::kProcessEnded, at);
@@ -58,21 +53,11 @@ void Ownership::describe(StateVisitor& v) const {
   visit(v, "end", end);
 }
 
-void CommitOp::describe(StateVisitor& v) const {
-  visit(v, "partition", partition);
-  visit(v, "next", next);
-  visit(v, "commit", commit);
-  visit(v, "sent", sent);
-  visit(v, "ended", ended);
-  visit(v, "outcome", outcome);
-  visit(v, "error", error);
-}
-
 void GroupHistory::describe(StateVisitor& v) const {
   visit(v, "owned", owned_);
   visit(v, "owned before", ended_.size());
-  visit(v, "commits", commits_.size());
-  visit(v, "open commit", open_);
+  visit(v, "commits", commits_);
+  visit(v, "open commit", commits_now_);
   visit(v, "abandoned polls", abandoned_);
 }
 

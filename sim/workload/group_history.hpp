@@ -4,13 +4,13 @@
 // monotonic clock. It grows with the run; copies share what is full.
 
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <vector>
 
 #include "engine/base/chunked.hpp"
 #include "engine/base/ids.hpp"
 #include "engine/base/time.hpp"
-#include "engine/base/uuid.hpp"
-#include "engine/protocol/error_code.hpp"
 
 namespace logarium {
 
@@ -34,53 +34,38 @@ struct Ownership {
   void describe(StateVisitor& v) const;
 };
 
-// One partition of one commit of the application's own; what the client commits by itself only the
-// brokers know.
-struct CommitOp {
-  // An error leaves it open: an earlier try of the same commit may be stored all the same.
-  enum class Outcome : std::uint8_t { kStored, kUnknown };
-  TopicPartition partition;
-  Uuid topic;                // of the records that were read
-  Offset next;               // the first record that is not done yet
-  std::uint32_t commit = 0;  // its number, from 1; partitions of one commit share it
-  std::uint32_t polls = 0;   // how many polls had been answered when it was sent
-  Instant sent;
-  Instant ended;
-  Outcome outcome = Outcome::kUnknown;
-  protocol::ErrorCode error = protocol::ErrorCode::kNone;
-  void describe(StateVisitor& v) const;
-};
-
 class GroupHistory {
  public:
   void assigned(const TopicPartition& partition, std::int32_t generation, Instant at);
   // Passed over when it is not owned.
   void given_up(const TopicPartition& partition, Ownership::End how, Instant at);
 
-  // One commit at a time: what it asks for, then how it ended.
-  void begin_commit(std::vector<CommitOp> partitions);
-  void end_commit(CommitOp::Outcome outcome, protocol::ErrorCode error, Instant at);
+  // The application commits what it has read up to this poll. One commit at a time.
+  void begin_commit(std::uint32_t poll);
+  void end_commit() { commits_now_ = false; }
   // Whether the application waits for the end of one.
-  [[nodiscard]] bool commits_now() const { return !open_.empty(); }
+  [[nodiscard]] bool commits_now() const { return commits_now_; }
 
   // Polls (History) whose records the process did not finish when it ended.
-  void abandoned(std::uint32_t poll) { abandoned_.push_back(poll); }
+  void abandoned(std::uint32_t poll);
   // The process is gone, and with it all that was owned; of an open commit nobody hears.
   void process_ended(Instant at);
 
   // What has ended, in that order; and what is owned now.
   [[nodiscard]] const ChunkedVector<Ownership>& ended() const { return ended_; }
   [[nodiscard]] const std::vector<Ownership>& owned() const { return owned_; }
-  [[nodiscard]] const ChunkedVector<CommitOp>& commits() const { return commits_; }
   [[nodiscard]] const std::vector<std::uint32_t>& abandoned() const { return abandoned_; }
+  // Whether the poll was abandoned before the application had begun to commit it.
+  [[nodiscard]] bool left_undone(std::uint32_t poll) const { return undone_.contains(poll); }
   void describe(StateVisitor& v) const;
 
  private:
   ChunkedVector<Ownership> ended_;
   std::vector<Ownership> owned_;
-  ChunkedVector<CommitOp> commits_;
-  std::vector<CommitOp> open_;  // the commit under way
-  std::uint32_t commits_made_ = 0;
+  std::uint32_t commits_ = 0;
+  bool commits_now_ = false;
+  std::optional<std::uint32_t> committed_poll_;  // of the last commit, whatever its outcome
+  std::set<std::uint32_t> undone_;
   std::vector<std::uint32_t> abandoned_;
 };
 

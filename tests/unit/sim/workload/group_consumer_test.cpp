@@ -84,12 +84,15 @@ TEST_CASE("a member commits what it has processed, and polls on when that is sto
   REQUIRE(commit->offsets.size() == 1);
   CHECK(commit->offsets[0].next == Offset(8));
   CHECK(commit->offsets[0].epoch == LeaderEpoch(3));
+  CHECK(member.app.group_history()->commits_now());
   member.committed(client::ErrorCode::kNone, seconds(5));
   CHECK(member.asks<client::Poll>() != nullptr);
   const GroupHistory& group = *member.app.group_history();
-  REQUIRE(group.commits().size() == 1);
-  CHECK(group.commits()[0].outcome == CommitOp::Outcome::kStored);
-  CHECK(group.commits()[0].next == Offset(8));
+  CHECK_FALSE(group.commits_now());
+  member.reads(8, seconds(6));
+  member.app.ended(after(seconds(7)));
+  CHECK_FALSE(group.left_undone(2));
+  CHECK(group.left_undone(3));
 }
 
 TEST_CASE("a member that commits before processing loses what it had not finished in a crash") {
@@ -104,6 +107,7 @@ TEST_CASE("a member that commits before processing loses what it had not finishe
   member.app.ended(after(seconds(4)));
   const GroupHistory& group = *member.app.group_history();
   CHECK(group.abandoned() == std::vector<std::uint32_t>{2});
+  CHECK_FALSE(group.left_undone(2));
   CHECK(group.owned().empty());
   REQUIRE(group.ended().size() == 1);
   CHECK(group.ended()[0].end == Ownership::End::kProcessEnded);
