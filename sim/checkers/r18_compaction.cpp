@@ -19,6 +19,7 @@
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/workload/application.hpp"
 #include "sim/workload/record_value.hpp"
+#include "sim/workload/uid_set.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
@@ -43,27 +44,27 @@ bool read_records(const world::FileSystem& files, const std::string& path, KeptR
                   KeptMarkers* markers = nullptr) {
   const auto inode = files.find(path);
   if (inode == world::FileSystem::kNone) return false;
-  const world::File& file = files.file(inode);
-  for (const protocol::Batch& batch :
-       protocol::split_batches(file.read(0, file.size()), protocol::Tail::kDropPartial)) {
-    if (!batch.readable() || !batch.crc_matches()) return false;
+  bool sound = true;
+  for_each_batch(files.file(inode), [&](const protocol::Batch& batch) {
+    sound = sound && batch.readable() && batch.crc_matches();
+    if (!sound) return;
     if (batch.is_control()) {
       const auto marker = markers == nullptr ? std::nullopt : protocol::marker_of(batch);
       if (marker) (*markers)[{batch.producer_id, batch.base_offset}] = marker->commits();
-      continue;
+      return;
     }
     protocol::RecordReader reader(batch);
     protocol::RecordView record;
     while (reader.next(record)) {
-      Kept& kept = out[record.offset];
+      Kept& kept = out.try_emplace(out.end(), record.offset)->second;
       if (record.key) kept.key = hash_bytes(*record.key);
       if (record.value) kept.value = hash_bytes(*record.value);
       if (batch.is_transactional()) kept.transaction = batch.producer_id;
       kept.uid = workload::uid_of(record).value_or(kNoUid);
     }
-    if (reader.error()) return false;
-  }
-  return true;
+    sound = !reader.error();
+  });
+  return sound;
 }
 
 // Aborted records say nothing of their keys. A marker decides before it is replicated, since its
@@ -90,16 +91,92 @@ Offset committed_in(const ClusterState& state, NodeIndex node, const log::Log& l
                   replica == nullptr ? Offset(0) : partition.agreement(*replica));
 }
 
-std::map<std::uint64_t, Offset> newest_of_keys(const KeptRecords& first, const KeptRecords& second,
-                                               Offset below) {
-  std::map<std::uint64_t, Offset> newest;
-  for (const KeptRecords* records : {&first, &second}) {
-    for (const auto& [offset, record] : *records) {
-      if (record.key && offset < below) newest[*record.key] = offset;
+std::vector<Offset> segments_in(const world::FileSystem& files, const std::string& directory,
+                                Offset from) {
+  std::vector<std::string> names;
+  std::vector<Offset> bases;
+  if (files.list(directory, names) != IoStatus::kOk) return bases;
+  for (const std::string& name : names) {
+    if (!name.ends_with(log::kLogSuffix)) continue;
+    const auto parsed = log::parse_offset_name(name);
+    if (parsed && parsed->suffix == log::kLogSuffix && parsed->base >= from) {
+      bases.push_back(parsed->base);
     }
   }
-  return newest;
+  return bases;
 }
+
+// The segments that a cleaner has replaced, their replacement, and what follows them in the log.
+// Aborted records are left out.
+class CleanedSegments {
+ public:
+  KeptRecords before, after;
+
+  CleanedSegments(const ClusterState& state, const PartitionState& partition, Offset committed)
+      : state_(state), partition_(partition), committed_(committed) {}
+
+  // False when a file holds damage. It reads later segments only until each removed record has a
+  // successor, or a pass over n segments would read n^2.
+  bool read(const world::FileSystem& files, const std::string& directory,
+            const note::SegmentCompacted& one) {
+    if (!read_records(files, file_path(directory, one.base, log::kCleanedSuffix), after))
+      return false;
+    const std::vector<Offset> bases = segments_in(files, directory, one.base);
+    auto base = bases.begin();
+    KeptMarkers markers;
+    const auto read_next = [&](KeptRecords& out) {
+      return read_records(files, file_path(directory, *base++, log::kLogSuffix), out, &markers);
+    };
+    while (base != bases.end() && *base < one.next) {
+      if (!read_next(before)) return false;
+    }
+    for (const auto& [offset, record] : before) {
+      if (record.key && !after.contains(offset) && outcome_at(offset) != Outcome::kAborted)
+        without_successor_.emplace(*record.key, offset);
+    }
+    add_successors(before);
+    // The marker of an open transaction may be anywhere.
+    const bool needs_markers = !undecided_.empty();
+    while (base != bases.end() && (needs_markers || !without_successor_.empty())) {
+      KeptRecords later;
+      if (!read_next(later)) return false;
+      add_successors(later);
+    }
+    for (KeptRecords* records : {&before, &after, &undecided_})
+      drop_aborted(state_, partition_.ref, *records, markers);
+    for (const auto& [offset, record] : undecided_) add_successor(offset, record);
+    return true;
+  }
+  // Whether the cleaner has removed the record, and its key has no newer one that is committed.
+  [[nodiscard]] bool removed_newest(Offset offset, const Kept& record) const {
+    return record.key && without_successor_.contains({*record.key, offset});
+  }
+
+ private:
+  using Outcome = note::TransactionOutcome;
+
+  [[nodiscard]] Outcome outcome_at(Offset offset) const {
+    return state_.transactions().outcome_at(partition_, offset);
+  }
+  void add_successor(Offset offset, const Kept& record) {
+    if (!record.key || offset >= committed_) return;
+    without_successor_.erase(without_successor_.lower_bound({*record.key, Offset(INT64_MIN)}),
+                             without_successor_.lower_bound({*record.key, offset}));
+  }
+  void add_successors(const KeptRecords& records) {
+    for (const auto& [offset, record] : records) {
+      const Outcome outcome = outcome_at(offset);
+      if (outcome == Outcome::kCommitted) add_successor(offset, record);
+      if (outcome == Outcome::kUnknown) undecided_.emplace(offset, record);
+    }
+  }
+
+  const ClusterState& state_;
+  const PartitionState& partition_;
+  Offset committed_;
+  std::set<std::pair<std::uint64_t, Offset>> without_successor_;  // removed records, by key
+  KeptRecords undecided_;
+};
 
 // Property R18, from the files on the simulated disks: what a cleaner left is compared with what
 // stood there before, which is still there when it tells of it; and at the end the replicas with
@@ -133,16 +210,25 @@ class Compaction final : public CheckerOf<Compaction> {
   }
 
  private:
-  // A record of one key that a cleaner has met.
+  using Key = std::pair<PartitionRef, std::uint64_t>;
+  // A record with a key that a cleaner has met.
   struct Version {
+    Offset offset;
+    std::uint64_t key = 0;
     Uid uid = kNoUid;
     bool tombstone = false;
-    bool gone = false;  // it was the key's last record when compaction removed it
+    static auto columns(auto& self) {
+      auto& [a, b, c, d] = self;
+      return std::tie(a, b, c, d);
+    }
   };
-  using Versions = std::map<Offset, Version>;
+  struct Versions {
+    archive::PackedVector<Version> all;  // some more than once
+    Offset complete_below;               // except where the log was rewritten
+  };
   // What a consumer with its own assignment has read, or the members of a group together.
   struct Reads {
-    std::set<Uid> uids;
+    workload::UidSet uids;
     std::map<PartitionRef, Offset> reached;
   };
 
@@ -171,11 +257,15 @@ class Compaction final : public CheckerOf<Compaction> {
     }
     return least;
   }
-  void remember_versions(PartitionRef partition, const KeptRecords& records) {
+  void remember_versions(const PartitionState& partition, const note::SegmentCompacted& one,
+                         Offset log_start, const KeptRecords& records) {
+    auto& [all, complete_below] = versions_[partition.ref];
     for (const auto& [offset, record] : records) {
-      if (!record.key) continue;
-      versions_[{partition, *record.key}].try_emplace(offset, Version{record.uid, !record.value});
+      if (record.key && (offset >= complete_below || partition.rewritten(offset)))
+        all.push_back({offset, *record.key, record.uid, !record.value});
     }
+    if (one.base <= std::max(complete_below, log_start))
+      complete_below = std::max(complete_below, one.next);
   }
   static std::vector<Reads> reads_of(const ClusterState& state, const world::World& world) {
     std::vector<Reads> all;
@@ -201,14 +291,20 @@ class Compaction final : public CheckerOf<Compaction> {
   void count_missed_deletions(const ClusterState& state, const world::World& world,
                               Findings& findings) const {
     if (gone_.empty()) return;
+    std::map<Key, std::map<Offset, Version>> deleted;
+    for (const auto& [ref, versions] : versions_) {
+      for (const Version& one : versions.all) {
+        if (gone_.contains({ref, one.key})) deleted[{ref, one.key}].emplace(one.offset, one);
+      }
+    }
     for (Reads& reads : reads_of(state, world)) {
-      for (const auto& key : gone_) {
+      for (const auto& [key, removed] : gone_) {
         const Offset reached = reads.reached[key.first];
         bool holds = false;
-        for (const auto& [offset, version] : versions_.at(key)) {
+        for (const auto& [offset, version] : deleted[key]) {
           if (reads.uids.contains(version.uid)) {
             holds = !version.tombstone;
-          } else if (holds && version.gone && offset < reached) {
+          } else if (holds && removed.contains(offset) && offset < reached) {
             findings.missed_deletion();
             holds = false;
           }
@@ -219,30 +315,21 @@ class Compaction final : public CheckerOf<Compaction> {
 
   void compare(const ClusterState& state, const world::World& world, const log::Log& log,
                const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings) {
-    const world::FileSystem& files = world.files(at.node);
-    const std::string& directory = log.identity().directory;
-    KeptRecords before, later, after;
-    KeptMarkers markers;
-    bool sound = read_records(files, file_path(directory, one.base, log::kCleanedSuffix), after);
-    for (const Offset base : segments_in(files, directory, one.base)) {
-      KeptRecords& into = base < one.next ? before : later;
-      sound =
-          read_records(files, file_path(directory, base, log::kLogSuffix), into, &markers) && sound;
-    }
+    const PartitionState& partition = *state.find(one.partition);
+    CleanedSegments cleaned(state, partition, committed_in(state, at.node, log));
+    const bool sound = cleaned.read(world.files(at.node), log.identity().directory, one);
     findings.checked(kCompaction);
     if (!sound) {  // recovery will cut it
       findings.excuse(kCompaction, Excuse::kBitRot,
                       {at.event, one.partition, one.base, name_of(state.node(at.node).id)});
       return;
     }
-    for (KeptRecords* records : {&before, &later, &after})
-      drop_aborted(state, one.partition, *records, markers);
-    auto newest = newest_of_keys(before, later, committed_in(state, at.node, log));
-    remember_versions(one.partition, before);
+    const KeptRecords &before = cleaned.before, &after = cleaned.after;
+    remember_versions(partition, one, log.log_start(), before);
     // KIP-534: a tombstone's time runs from the start of the pass that met it.
     const Instant began = at.time - (at.clocks.monotonic - log.compaction_began());
-    const std::int64_t retention_ms = least_retention_ms(
-        *server_at(world, at.node), log, state.find(one.partition)->promise.name, at.node, began);
+    const std::int64_t retention_ms =
+        least_retention_ms(*server_at(world, at.node), log, partition.promise.name, at.node, began);
     for (const auto& [offset, record] : after) {
       const auto old = before.find(offset);
       if (old == before.end() || old->second != record) {
@@ -255,7 +342,7 @@ class Compaction final : public CheckerOf<Compaction> {
       met = {std::min(met.at, began), std::min(met.retention_ms, retention_ms)};
     }
     for (const auto& [offset, record] : before) {
-      if (after.contains(offset) || !record.key || newest[*record.key] > offset) continue;
+      if (!cleaned.removed_newest(offset, record)) continue;
       if (record.value) {
         tell(one, at, findings, "the newest record of each key",
              fmt::format("the record at offset {} is gone, and its key has no newer one",
@@ -266,8 +353,7 @@ class Compaction final : public CheckerOf<Compaction> {
       const Duration age = met == met_.end() ? Duration{} : at.time - met->second.at;
       const std::int64_t kept_ms =
           met == met_.end() ? retention_ms : std::min(retention_ms, met->second.retention_ms);
-      gone_.insert({one.partition, *record.key});
-      versions_[{one.partition, *record.key}][offset].gone = true;
+      gone_[{one.partition, *record.key}].insert(offset);
       // Clocks go a little wrong.
       const bool old_enough = age.ns / 1'000'000 >= kept_ms - kept_ms / 50;
       if (old_enough) continue;
@@ -294,20 +380,6 @@ class Compaction final : public CheckerOf<Compaction> {
            {fmt::format("compaction of {} from {} to {} changed the contents of the log",
                         name_of(one.partition), one.base.value(), one.next.value()),
             std::move(expected), std::move(seen)});
-  }
-
-  static std::vector<Offset> segments_in(const world::FileSystem& files,
-                                         const std::string& directory, Offset from) {
-    std::vector<std::string> names;
-    std::vector<Offset> bases;
-    if (files.list(directory, names) != IoStatus::kOk) return bases;
-    for (const std::string& name : names) {
-      const auto parsed = log::parse_offset_name(name);
-      if (parsed && parsed->suffix == log::kLogSuffix && parsed->base >= from) {
-        bases.push_back(parsed->base);
-      }
-    }
-    return bases;
   }
 
   // Whether a compacted segment is about to take its place, so that the files belong to two times.
@@ -348,12 +420,11 @@ class Compaction final : public CheckerOf<Compaction> {
   }
   // A replica may have removed a key's older values in favour of a record that was lost later.
   Values without_lost(Values values, const PartitionState& partition) const {
-    std::erase_if(values, [&](const auto& one) {
-      const auto met = versions_.find({partition.ref, one.first});
-      return met != versions_.end() && std::ranges::any_of(met->second, [&](const auto& version) {
-               return partition.rewritten(version.first);
-             });
-    });
+    if (const auto met = versions_.find(partition.ref); met != versions_.end()) {
+      for (const Version& one : met->second.all) {
+        if (partition.rewritten(one.offset)) values.erase(one.key);
+      }
+    }
     return without_deleted(std::move(values), partition.ref);
   }
   void compare_replicas(const ClusterState& state, const world::World& world,
@@ -390,8 +461,8 @@ class Compaction final : public CheckerOf<Compaction> {
   std::vector<note::SegmentCompacted> compacted_;  // in this event
   // Keys that had a tombstone which is gone. Like a reader, a replica that was away meanwhile never
   // learns of such a deletion: Kafka's replicas differ then, too.
-  std::set<std::pair<PartitionRef, std::uint64_t>> gone_;
-  std::map<std::pair<PartitionRef, std::uint64_t>, Versions> versions_;  // by key
+  std::map<Key, std::set<Offset>> gone_;
+  std::map<PartitionRef, Versions> versions_;
   // When any cleaner first met a tombstone, and with which delete.retention.ms: a later, longer one
   // does not move the batch's delete horizon.
   struct Met {
