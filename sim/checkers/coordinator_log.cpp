@@ -21,17 +21,26 @@ std::vector<std::pair<std::string, txn::Transaction>> transactions_in(
   return all;
 }
 
-CoordinatorLog coordinator_log(const ClusterState& state) {
-  CoordinatorLog all;
+void for_each_stored(const ClusterState& state,
+                     const std::function<void(const std::string&, StoredTransaction&&)>& take) {
   for (const PartitionState& partition : state.partitions()) {
     if (!state.transactions().of_coordinators(partition.ref)) continue;
-    for (const LedgerBatch& stored : state.transactions().of(partition).batches) {
-      for (auto& [id, transaction] : transactions_in(stored.batch)) {
-        all[id].push_back({std::move(transaction), stored.committed, &partition});
-      }
+    const PartitionLedger& ledger = state.transactions().of(partition);
+    for (const LedgerBatch& stored : ledger.batches) {
+      if (stored.is_control()) continue;
+      for (auto& [id, transaction] : transactions_in(ledger.records_of(stored)))
+        take(id, {std::move(transaction), stored.committed, &partition});
     }
   }
-  return all;
+}
+
+CoordinatorLog coordinator_log(const ClusterState& state) {
+  CoordinatorLog out;
+  for_each_stored(state, [&out](const std::string& id, StoredTransaction&& record) {
+    out.ids.try_emplace(record.transaction.producer.id, id);
+    out.last[id] = std::move(record);
+  });
+  return out;
 }
 
 std::optional<Excuse> forgotten(const ClusterState& state, const std::string& id,
@@ -50,12 +59,8 @@ std::optional<Excuse> forgotten(const ClusterState& state, const std::string& id
 
 std::optional<Excuse> forgotten(const ClusterState& state, const CoordinatorLog& log,
                                 ProducerId producer, std::uint64_t event) {
-  for (const auto& [id, records] : log) {
-    for (const StoredTransaction& record : records) {
-      if (record.transaction.producer.id == producer) return forgotten(state, id, event);
-    }
-  }
-  return forgotten(state, "", event);
+  const auto id = log.ids.find(producer);
+  return forgotten(state, id == log.ids.end() ? "" : id->second, event);
 }
 
 }  // namespace logarium::checkers

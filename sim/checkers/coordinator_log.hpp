@@ -1,6 +1,7 @@
 #pragma once
 // What transaction coordinators have stored, read from the ledger. O(history).
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -18,8 +19,15 @@ struct StoredTransaction {
   const PartitionState* home = nullptr;  // of __transaction_state
 };
 
-// By transactional id, oldest first; without the tombstones of ids that expired.
-using CoordinatorLog = std::map<std::string, std::vector<StoredTransaction>>;
+// Calls `take` with each record and its transactional id, in the order of each partition; without
+// the tombstones of ids that expired.
+void for_each_stored(const ClusterState& state,
+                     const std::function<void(const std::string&, StoredTransaction&&)>& take);
+
+struct CoordinatorLog {
+  std::map<std::string, StoredTransaction> last;  // by transactional id
+  std::map<ProducerId, std::string> ids;
+};
 [[nodiscard]] CoordinatorLog coordinator_log(const ClusterState& state);
 // What one batch of __transaction_state holds.
 [[nodiscard]] std::vector<std::pair<std::string, txn::Transaction>> transactions_in(

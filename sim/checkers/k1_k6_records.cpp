@@ -171,7 +171,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     if (offset < c.partition.compacted_below) return Excuse::kCompacted;
     if (all_leapt(c, offset)) return Excuse::kPositionReset;
     const TransactionLedger& ledger = c.state.transactions();
-    if (ledger.of(c.partition).at(offset) == nullptr && ledger.of(c.partition).holes.empty())
+    if (!ledger.of(c.partition).at(offset) && ledger.of(c.partition).holes.empty())
       return std::nullopt;
     return ledger.damage(c.partition, offset);
   }

@@ -25,28 +25,23 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
     if (!ledger.active()) return;
     const CoordinatorLog log = coordinator_log(state);
     const Scene scene{state, world, LivenessBounds::of(world), moment, findings};
-    std::map<ProducerId, const Id*> owners;
-    for (const Id& id : log) {
-      for (const StoredTransaction& record : id.second)
-        owners[record.transaction.producer.id] = &id;
-    }
     for (const PartitionState& partition : state.partitions()) {
-      for (const auto& [producer, index] : ledger.of(partition).open) {
-        const auto owner = owners.find(producer);
-        const Bracket& bracket = ledger.of(partition).brackets[index];
+      for (const auto& [producer, open] : ledger.of(partition).open) {
+        const auto owner = log.ids.find(producer);
+        const Bracket& bracket = ledger.of(partition).brackets[open.bracket];
         if (partition.deleted) break;
-        if (owner == owners.end()) {
+        if (owner == log.ids.end()) {
           check_unknown(scene, partition, bracket);
         } else {
-          check(scene, partition, bracket, *owner->second);
+          check(scene, partition, bracket, *log.last.find(owner->second));
         }
       }
     }
-    for (const Id& id : log) check(scene, id);
+    for (const Id& id : log.last) check(scene, id);
   }
 
  private:
-  using Id = CoordinatorLog::value_type;
+  using Id = decltype(CoordinatorLog::last)::value_type;
   struct Scene {
     const ClusterState& state;
     const world::World& world;
@@ -84,8 +79,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
                       const PartitionState* holder, Offset first) {
     std::optional<Excuse> excuse = forgotten(scene.state, id.first, scene.moment.event);
     if (!excuse && holder != nullptr) excuse = scene.state.transactions().damage(*holder, first);
-    if (!excuse && property.id == kTransactionsEnd.id &&
-        waits_for_leader(scene, id.second.back(), holder))
+    if (!excuse && property.id == kTransactionsEnd.id && waits_for_leader(scene, id.second, holder))
       excuse = Excuse::kNoLeader;
     if (holder == nullptr)
       return scene.findings.excuse(property, excuse, {scene.moment.event, {}, {}, id.first});
@@ -98,20 +92,21 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
 
   void check(const Scene& scene, const PartitionState& partition, const Bracket& bracket,
              const Id& id) const {
-    const StoredTransaction& last = id.second.back();
+    const StoredTransaction& last = id.second;
     check_known(scene, partition, bracket, id);
     const Duration bound = bound_of(scene, last);
     if (!overdue(scene.moment, bracket.began.time, bound)) return;
     if (excused(scene, kTransactionsEnd, id, &partition, bracket.first)) return;
-    report(scene.findings, moment_of(scene.moment, bracket.began.node),
-           {fmt::format("the last stable offset of {} is held at {} by a transaction of \"{}\"",
-                        name_of(partition.ref), bracket.first.value(), id.first),
-            fmt::format("{}, the high watermark", partition.ghost_end.value()),
-            lasted_text(scene.moment, bracket.began.time, bound), steps_before(id, last.at)});
+    report(
+        scene.findings, moment_of(scene.moment, bracket.began.node),
+        {fmt::format("the last stable offset of {} is held at {} by a transaction of \"{}\"",
+                     name_of(partition.ref), bracket.first.value(), id.first),
+         fmt::format("{}, the high watermark", partition.ghost_end.value()),
+         lasted_text(scene.moment, bracket.began.time, bound), steps_before(scene, id, last.at)});
   }
   static void check_known(const Scene& scene, const PartitionState& partition,
                           const Bracket& bracket, const Id& id) {
-    const StoredTransaction& last = id.second.back();
+    const StoredTransaction& last = id.second;
     if (last.transaction.producer.id == bracket.producer &&
         last.transaction.partitions.contains({partition.promise.name, partition.ref.partition}))
       return;
@@ -135,7 +130,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
           "a coordinator that knows the transaction and ends it",
           fmt::format("the coordinator has the state {}, without this partition",
                       txn::state_name(last.transaction.state)),
-          steps_before(id, bracket.began)});
+          steps_before(scene, id, bracket.began)});
   }
   // No coordinator has stored the producer id.
   static void check_unknown(const Scene& scene, const PartitionState& partition,
@@ -151,7 +146,7 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
           "no coordinator has stored this producer id"});
   }
   void check(const Scene& scene, const Id& id) const {
-    const StoredTransaction& last = id.second.back();
+    const StoredTransaction& last = id.second;
     const Duration bound = bound_of(scene, last);
     if (scene.moment.healed()) scene.findings.checked(kTransactionsEnd);
     if (!last.transaction.open() || !overdue(scene.moment, last.at.time, bound)) return;
@@ -160,22 +155,21 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
            {fmt::format("the transaction of \"{}\" stays in the state {}", id.first,
                         txn::state_name(last.transaction.state)),
             "CompleteCommit or CompleteAbort", lasted_text(scene.moment, last.at.time, bound),
-            steps_before(id, last.at)});
+            steps_before(scene, id, last.at)});
   }
 
   // The coordinator's last records up to that event.
-  static Origin steps_before(const Id& id, const EventAt& until) {
+  static Origin steps_before(const Scene& scene, const Id& id, const EventAt& until) {
     constexpr std::size_t kStepsTold = 4;
     std::vector<Cause> causes;
-    for (auto step = id.second.rbegin(); step != id.second.rend() && causes.size() < kStepsTold;
-         ++step) {
-      if (step->at.event > until.event) continue;
-      causes.push_back({step->at.event, step->at.time, step->at.node,
+    for_each_stored(scene.state, [&](const std::string& name, const StoredTransaction& step) {
+      if (name != id.first || step.at.event > until.event) return;
+      if (causes.size() == kStepsTold) causes.erase(causes.begin());
+      causes.push_back({step.at.event, step.at.time, step.at.node,
                         fmt::format("the coordinator stored {} in producer epoch {}",
-                                    txn::state_name(step->transaction.state),
-                                    step->transaction.producer.epoch.value())});
-    }
-    std::reverse(causes.begin(), causes.end());
+                                    txn::state_name(step.transaction.state),
+                                    step.transaction.producer.epoch.value())});
+    });
     return {std::move(causes)};
   }
 };

@@ -11,7 +11,6 @@
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/transaction_view.hpp"
 #include "sim/workload/application.hpp"
-#include "sim/workload/balance.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
@@ -74,28 +73,27 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
                         one.op->learned != TransactionOutcome::kAborted;
     const auto where = [](const Piece* piece) { return name_of(piece->partition->ref); };
     std::int64_t stored = 0;
-    for (const Piece& piece : one.pieces) stored += piece.stored->batch.record_count;
+    for (const Piece& piece : one.pieces) stored += piece.records;
     if (committed != nullptr && aborted != nullptr) {
-      const Piece* last =
-          committed->bracket->ended.event > aborted->bracket->ended.event ? committed : aborted;
-      wrong(last->bracket->ended,
+      const Piece* last = committed->ended.event > aborted->ended.event ? committed : aborted;
+      wrong(last->ended,
             {one.text() + " is only partly committed", "one outcome for all its records",
              fmt::format("committed in {}, aborted in {}", where(committed), where(aborted)),
-             one.origin()});
+             one.origin(c.state)});
     } else if (aborted != nullptr && acknowledged) {
-      wrong(aborted->bracket->ended,
+      wrong(aborted->ended,
             {one.text() + " is aborted, but its commit was acknowledged to the producer",
-             "a commit marker", "an abort marker in " + where(aborted), one.origin()});
+             "a commit marker", "an abort marker in " + where(aborted), one.origin(c.state)});
     } else if (committed != nullptr && !wanted) {
-      wrong(committed->bracket->ended,
+      wrong(committed->ended,
             {one.text() + " is committed, but its producer had aborted it or not ended it",
-             "an abort marker", "a commit marker in " + where(committed), one.origin()});
+             "an abort marker", "a commit marker in " + where(committed), one.origin(c.state)});
     } else if ((committed != nullptr || acknowledged) && stored < one.op->records &&
                c.moment.quiescent) {
-      wrong(committed != nullptr ? committed->bracket->ended : moment_of(c.moment, one.node),
+      wrong(committed != nullptr ? committed->ended : moment_of(c.moment, one.node),
             {one.text() + " is committed without all its records",
              fmt::format("{} records", one.op->records), fmt::format("{} in the logs", stored),
-             one.origin()});
+             one.origin(c.state)});
     }
   }
 
@@ -104,14 +102,15 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
     for (const SeenTransaction& one : c.all) {
       for (const Piece& piece : one.pieces) {
         const SeenTransaction* other =
-            std::exchange(owners[{piece.partition->ref, piece.bracket->first}], &one);
+            std::exchange(owners[{piece.partition->ref, piece.first}], &one);
         if (other == nullptr || other == &one) continue;
-        if (excused(c, kWithinTransaction, one, piece.stored->committed.event)) continue;
-        tell(kWithinTransaction, piece.stored->committed, c.findings,
+        const EventAt committed = piece.stored(c.state).committed;
+        if (excused(c, kWithinTransaction, one, committed.event)) continue;
+        tell(kWithinTransaction, committed, c.findings,
              {fmt::format("records of {} became part of another transaction in {}", other->text(),
                           name_of(piece.partition->ref)),
               "a marker between the records of two transactions",
-              "one marker ends both it and " + one.text(), other->origin()});
+              "one marker ends both it and " + one.text(), other->origin(c.state)});
       }
     }
   }
@@ -121,14 +120,10 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
     std::map<std::int32_t, std::int64_t> balances;
     std::int64_t surplus = 0;
     bool told = false;
-    void enter(const protocol::Batch& batch, std::int64_t opening) {
-      protocol::RecordReader reader(batch);
-      protocol::RecordView record;
-      while (reader.next(record)) {
-        const auto balance = workload::balance_of(record);
-        if (!balance) continue;
-        std::int64_t& amount = balances.try_emplace(balance->account, opening).first->second;
-        surplus += balance->amount - std::exchange(amount, balance->amount);
+    void enter(const Piece& piece, std::int64_t opening) {
+      for (const auto& [account, amount] : piece.balances) {
+        surplus +=
+            amount - std::exchange(balances.try_emplace(account, opening).first->second, amount);
       }
     }
   };
@@ -137,7 +132,7 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
     for (const SeenTransaction& one : c.all) {
       const Piece* piece = one.piece(TransactionOutcome::kCommitted);
       if (piece != nullptr && one.history->accounts())
-        in_order.emplace(piece->stored->written, std::pair(&one, piece));
+        in_order.emplace(piece->written, std::pair(&one, piece));
     }
     c.findings.checked(kReadCommitted, in_order.size());
     std::map<std::string, Books> owners;
@@ -147,11 +142,10 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
       Books& books = owners[one.history->transactional_id()];
       for (const Piece& piece : one.pieces) {
         // A marker that is still on its way will say commit, too.
-        if (piece.bracket->outcome != TransactionOutcome::kAborted)
-          books.enter(piece.stored->batch, accounts.opening);
+        if (piece.outcome != TransactionOutcome::kAborted) books.enter(piece, accounts.opening);
       }
       if (books.surplus == 0 || std::exchange(books.told, true)) continue;
-      const EventAt& ended = found.second->bracket->ended;
+      const EventAt& ended = found.second->ended;
       if (c.findings.excuse(kReadCommitted, wrong_balances(c, *one.history, ended.event),
                             one.scope(ended.event)) ||
           excused(c, kReadCommitted, one, ended.event))
@@ -159,7 +153,7 @@ class TransactionOutcomes final : public CheckerOf<TransactionOutcomes> {
       tell(kReadCommitted, ended, c.findings,
            {"the committed balances do not add up after " + one.text(),
             fmt::format("a sum of {}", accounts.sum()),
-            fmt::format("{}", accounts.sum() + books.surplus), one.origin()});
+            fmt::format("{}", accounts.sum() + books.surplus), one.origin(c.state)});
     }
   }
 

@@ -92,8 +92,8 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
   void check_decided(const TransactionLedger& all, const PartitionState& partition,
                      const Read& read, Findings& findings) const {
     const PartitionLedger& ledger = all.of(partition);
-    for (const auto& [producer, index] : ledger.open) {
-      const Offset first = ledger.brackets[index].first;
+    for (const auto& [producer, open] : ledger.open) {
+      const Offset first = open.first;
       const auto marker = markers_.find({read.note.partition, producer});
       if (first >= read.note.next || (marker != markers_.end() && marker->second > first)) continue;
       if (findings.excuse(kReadConsistency, all.damage(partition, first),

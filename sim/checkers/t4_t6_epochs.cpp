@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "engine/base/note_client.hpp"
-#include "engine/protocol/control.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/properties.hpp"
@@ -29,7 +29,7 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
   void at_end(const ClusterState& state, const world::World&, const Moment&,
               Findings& findings) override {
     if (!state.transactions().active()) return;
-    const Case c{state, coordinator_log(state), findings};
+    const Case c{state, findings};
     const Holders holders = check_holders(c);
     check_stored(c);
     for (const PartitionState& partition : state.partitions()) {
@@ -41,12 +41,13 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
  private:
   struct Case {
     const ClusterState& state;
-    CoordinatorLog log;
     Findings& findings;
+    mutable std::optional<CoordinatorLog> log = {};  // read when an excuse is needed
 
     [[nodiscard]] bool excused(const Property& property, ProducerId producer,
                                const EventAt& at) const {
-      return findings.excuse(property, forgotten(state, log, producer, at.event),
+      if (!log) log = coordinator_log(state);
+      return findings.excuse(property, forgotten(state, *log, producer, at.event),
                              {at.event, {}, {}, fmt::format("producer {}", producer.value())});
     }
   };
@@ -68,27 +69,24 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
 
   static void check_stored(const Case& c) {
     std::set<ProducerId> used;
-    for (const auto& [id, records] : c.log) {
-      c.findings.checked(kRisingEpochs, records.size());
-      const txn::Producer* before = nullptr;
-      for (const StoredTransaction& record : records) {
-        const txn::Producer& now = record.transaction.producer;
-        const bool same = before != nullptr && before->id == now.id;
-        const int step = same ? now.epoch.value() - before->epoch.value() : 0;
-        if (!same && !used.insert(now.id).second) {
-          tell(kRisingEpochs, record.at, c.findings,
-               {fmt::format("\"{}\" got a producer id that was in use before", id), "a new one",
-                fmt::format("{}", now.id.value())});
-        } else if ((step < 0 || step > 1) && !c.excused(kRisingEpochs, now.id, record.at)) {
-          tell(kRisingEpochs, record.at, c.findings,
-               {fmt::format("the producer epoch of \"{}\" {}", id,
-                            step < 0 ? "decreased" : "jumped"),
-                fmt::format("{} or the next one", now.epoch.value() - step),
-                fmt::format("{}", now.epoch.value()), causes_in(*record.home)});
-        }
-        before = &now;
+    std::map<std::string, std::optional<txn::Producer>> last;
+    for_each_stored(c.state, [&](const std::string& id, const StoredTransaction& record) {
+      c.findings.checked(kRisingEpochs);
+      const txn::Producer& now = record.transaction.producer;
+      const std::optional<txn::Producer> before = std::exchange(last[id], now);
+      const bool same = before && before->id == now.id;
+      const int step = same ? now.epoch.value() - before->epoch.value() : 0;
+      if (!same && !used.insert(now.id).second) {
+        tell(kRisingEpochs, record.at, c.findings,
+             {fmt::format("\"{}\" got a producer id that was in use before", id), "a new one",
+              fmt::format("{}", now.id.value())});
+      } else if ((step < 0 || step > 1) && !c.excused(kRisingEpochs, now.id, record.at)) {
+        tell(kRisingEpochs, record.at, c.findings,
+             {fmt::format("the producer epoch of \"{}\" {}", id, step < 0 ? "decreased" : "jumped"),
+              fmt::format("{} or the next one", now.epoch.value() - step),
+              fmt::format("{}", now.epoch.value()), causes_in(*record.home)});
       }
-    }
+    });
   }
 
   // With KIP-890 a commit gives its producer the next epoch before the markers are written. That
@@ -96,44 +94,42 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
   static bool ends_own_transaction(const PartitionLedger& ledger, const LedgerBatch& stored,
                                    const Holders& holders, const Holders::value_type& next) {
     const Bracket& bracket = ledger.brackets[stored.bracket];
-    const LedgerBatch* first = ledger.at(bracket.first);
-    const LedgerBatch* marker = bracket.marker ? ledger.at(*bracket.marker) : nullptr;
-    const auto writer = holders.find({stored.batch.producer_id, stored.batch.producer_epoch});
-    return first != nullptr && marker != nullptr && writer != holders.end() &&
-           writer->second.node == next.second.node && first->written < next.second.event &&
-           marker->batch.producer_epoch == next.first.second;
+    const std::optional<LedgerBatch> first = ledger.at(bracket.first);
+    const std::optional<LedgerBatch> marker =
+        bracket.marker ? ledger.at(*bracket.marker) : std::nullopt;
+    const auto writer = holders.find({stored.producer, stored.epoch});
+    return first && marker && writer != holders.end() && writer->second.node == next.second.node &&
+           first->written < next.second.event && marker->epoch == next.first.second;
   }
 
   void check_batches(const Case& c, const PartitionState& partition, const PartitionLedger& ledger,
                      const Holders& holders) const {
     std::map<ProducerId, ProducerEpoch> newest;
     for (const LedgerBatch& stored : ledger.batches) {
-      const protocol::Batch& batch = stored.batch;
-      if (!batch.is_transactional()) continue;
+      if (stored.kind == LedgerBatch::Kind::kState) continue;
       c.findings.checked(kZombiesFenced);
-      ProducerEpoch known = newest[batch.producer_id] =
-          std::max(newest[batch.producer_id], batch.producer_epoch);
+      ProducerEpoch known = newest[stored.producer] =
+          std::max(newest[stored.producer], stored.epoch);
       // A partition may not know of the new epoch yet; then the batch is aborted.
-      if (!batch.is_control() &&
+      if (!stored.is_control() &&
           ledger.brackets[stored.bracket].outcome == note::TransactionOutcome::kCommitted) {
-        const auto next = holders.upper_bound({batch.producer_id, batch.producer_epoch});
-        if (next != holders.end() && next->first.first == batch.producer_id &&
+        const auto next = holders.upper_bound({stored.producer, stored.epoch});
+        if (next != holders.end() && next->first.first == stored.producer &&
             next->second.event < stored.written &&
             !ends_own_transaction(ledger, stored, holders, *next))
           known = next->first.second;
       }
-      if (known == batch.producer_epoch) continue;
-      const Scope scope{stored.committed.event, partition.ref, batch.base_offset};
-      if (c.findings.excuse(kZombiesFenced,
-                            c.state.transactions().damage(partition, batch.base_offset), scope) ||
-          c.excused(kZombiesFenced, batch.producer_id, stored.committed))
+      if (known == stored.epoch) continue;
+      const Scope scope{stored.committed.event, partition.ref, stored.base};
+      if (c.findings.excuse(kZombiesFenced, c.state.transactions().damage(partition, stored.base),
+                            scope) ||
+          c.excused(kZombiesFenced, stored.producer, stored.committed))
         continue;
       report(c.findings, stored.committed,
              {fmt::format("producer {} wrote to {} at offset {} after it was fenced",
-                          batch.producer_id.value(), name_of(partition.ref),
-                          batch.base_offset.value()),
+                          stored.producer.value(), name_of(partition.ref), stored.base.value()),
               fmt::format("epoch {} or a later one", known.value()),
-              fmt::format("epoch {}", batch.producer_epoch.value())});
+              fmt::format("epoch {}", stored.epoch.value())});
     }
   }
 
@@ -141,20 +137,26 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
                             const PartitionLedger& ledger) {
     std::map<ProducerId, std::int32_t> newest;
     for (const LedgerBatch& stored : ledger.batches) {
-      const auto marker = protocol::marker_of(stored.batch);
-      if (!marker) continue;
-      const std::int32_t before =
-          std::exchange(newest[stored.batch.producer_id], marker->coordinator_epoch);
-      if (before <= marker->coordinator_epoch) continue;
+      if (!stored.is_marker()) continue;
+      const std::int32_t before = std::exchange(newest[stored.producer], stored.coordinator_epoch);
+      if (before <= stored.coordinator_epoch) continue;
       tell(kRisingEpochs, stored.committed, c.findings,
            {fmt::format("a fenced coordinator wrote the marker at offset {} of {}",
-                        stored.batch.base_offset.value(), name_of(partition.ref)),
+                        stored.base.value(), name_of(partition.ref)),
             fmt::format("coordinator epoch {} or a later one", before),
-            fmt::format("{}", marker->coordinator_epoch)});
+            fmt::format("{}", stored.coordinator_epoch)});
     }
   }
 
-  ChunkedVector<std::pair<note::ProducerIdAssigned, EventAt>, 32> assigned_;
+  struct Assigned {
+    note::ProducerIdAssigned got;
+    EventAt at;
+    static auto columns(auto& self) {
+      auto& [a, b] = self;
+      return std::tuple_cat(std::tie(a.id, a.epoch), EventAt::columns(b));
+    }
+  };
+  archive::PackedVector<Assigned> assigned_;
 };
 
 }  // namespace

@@ -60,7 +60,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
              {fmt::format("a member received an offset of {} that {} stored but did not commit",
                           name_of(position.partition), end->second->text()),
               "offsets of committed transactions only",
-              fmt::format("offset {}", position.offset.value()), end->second->origin()});
+              fmt::format("offset {}", position.offset.value()), end->second->origin(c.state)});
     }
     for (const auto& [key, inputs] : groups) {
       const PartitionState* partition = state.find(key.second);
@@ -108,7 +108,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
     for (const auto& [range, one] : c.inputs.all) {
       if (excuse || range.next < from || range.from >= next) continue;
       excuse = one->damage(c.state, c.world, event);
-      if (!one->pieces.empty()) since = std::min(since, one->pieces.front().stored->written);
+      if (!one->pieces.empty()) since = std::min(since, one->pieces.front().written);
     }
     const GroupState* group = c.state.groups().find(c.group);
     if (group == nullptr) return false;
@@ -131,7 +131,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
       covered = std::max(covered, next);
       const SeenTransaction::Piece* piece = one->piece(TransactionOutcome::kCommitted);
       if (piece == nullptr) continue;
-      const EventAt& ended = piece->bracket->ended;
+      const EventAt& ended = piece->ended;
       // What retention or compaction had taken, nobody had to process.
       Offset kept_from = std::max(partition.ghost_start, partition.compacted_below);
       if (missed < from) kept_from = std::min(kept_from, partition.whole_from(ended.event));
@@ -153,7 +153,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
                 fmt::format("{} for offsets {} to {}", twice ? "two" : "none",
                             (twice ? from : missed).value(),
                             (twice ? std::min(next, committed) : from).value() - 1),
-                one->origin()});
+                one->origin(c.state)});
         return;
       }
       if (next > committed) committed_at = ended.event;

@@ -8,7 +8,6 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/client/client_node.hpp"
-#include "engine/log/prefix_length.hpp"
 #include "engine/protocol/control.hpp"
 #include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/stored_batch.hpp"
@@ -22,28 +21,56 @@ namespace {
 
 constexpr Offset kNoEnd{std::numeric_limits<std::int64_t>::max()};
 
-void enter(PartitionLedger& ledger, LedgerBatch entry) {
-  const protocol::Batch& batch = entry.batch;
-  if (const auto marker = protocol::marker_of(batch)) {
-    if (const auto open = ledger.open.extract(batch.producer_id)) {
-      Bracket bracket = ledger.brackets[open.mapped()];
-      bracket.marker = batch.base_offset;
-      bracket.outcome =
-          marker->commits() ? TransactionOutcome::kCommitted : TransactionOutcome::kAborted;
-      bracket.ended = entry.committed;
-      ledger.brackets.replace(open.mapped(), bracket);
-    }
-  } else if (batch.is_transactional()) {
-    const auto [open, fresh] = ledger.open.try_emplace(batch.producer_id, ledger.brackets.size());
-    if (fresh) ledger.brackets.push_back({batch.producer_id, batch.base_offset, entry.committed});
-    entry.bracket = open->second;
-  } else {
-    for (const auto& [id, transaction] : transactions_in(batch)) {
-      ledger.unfinished.erase(id);
-      if (transaction.open()) ledger.unfinished.insert(id);
-    }
+LedgerBatch::Kind ledger_kind(const protocol::Batch& batch,
+                              std::optional<protocol::Marker> marker) {
+  using Kind = LedgerBatch::Kind;
+  if (marker) return marker->commits() ? Kind::kCommit : Kind::kAbort;
+  if (batch.is_control()) return Kind::kEmptiedMarker;
+  return batch.is_transactional() ? Kind::kRecords : Kind::kState;
+}
+
+void follow_states(PartitionLedger& ledger, const protocol::Batch& batch) {
+  for (const auto& [id, transaction] : transactions_in(batch)) {
+    ledger.unfinished.erase(id);
+    if (transaction.open()) ledger.unfinished.insert(id);
   }
-  ledger.batches.push_back(std::move(entry));
+}
+
+void enter(PartitionLedger& ledger, LedgerBatch entry) {
+  if (entry.is_marker()) {
+    if (const auto open = ledger.open.extract(entry.producer)) {
+      Bracket bracket = ledger.brackets[open.mapped().bracket];
+      bracket.marker = entry.base;
+      bracket.outcome = entry.kind == LedgerBatch::Kind::kCommit ? TransactionOutcome::kCommitted
+                                                                 : TransactionOutcome::kAborted;
+      bracket.ended = entry.committed;
+      ledger.brackets.replace(open.mapped().bracket, bracket);
+    }
+  } else if (entry.kind == LedgerBatch::Kind::kRecords) {
+    const auto [open, fresh] =
+        ledger.open.insert({entry.producer, {entry.base, ledger.brackets.size()}});
+    if (fresh) ledger.brackets.push_back({entry.producer, entry.base, entry.committed});
+    entry.bracket = open->second.bracket;
+  }
+  ledger.batches.push_back(entry);
+}
+
+void enter_new(PartitionLedger& ledger, const protocol::Batch& batch, const EventAt& committed,
+               std::uint64_t written) {
+  const std::optional<protocol::Marker> marker = protocol::marker_of(batch);
+  enter(ledger, {.kind = ledger_kind(batch, marker),
+                 .epoch = batch.producer_epoch,
+                 .coordinator_epoch = marker ? marker->coordinator_epoch : 0,
+                 .producer = batch.producer_id,
+                 .base = batch.base_offset,
+                 .next = batch.next_offset(),
+                 .committed = committed,
+                 .written = written,
+                 .position = ledger.bytes.size()});
+  if (batch.is_control()) return;
+  if (!batch.is_transactional()) follow_states(ledger, batch);
+  ledger.bytes.append(batch.to_file());
+  ledger.bytes.pack();
 }
 
 }  // namespace
@@ -98,13 +125,13 @@ void TransactionLedger::follow(const PartitionState& partition, const world::Wor
   PartitionLedger& ledger = edit(partition);
   for (; ledger.read < partition.ghost.size(); ++ledger.read) {
     const LogEntry& entry = partition.ghost[ledger.read];
-    std::optional<protocol::Batch> batch = stored_batch(world, partition, entry);
+    const std::optional<protocol::Batch> batch = stored_batch(world, partition, entry);
     if (!batch) {
       // Its replicas are down, and the next note brings it; or it is gone before it was seen here.
       if (entry.next > std::max(partition.compacted_below, partition.ghost_start)) break;
       ledger.holes.push_back({entry.base, Offset(entry.next.value() - 1), entry.event});
     } else if (batch->is_transactional() || of_coordinators(partition.ref)) {
-      enter(ledger, {std::move(*batch), at, entry.event});
+      enter_new(ledger, *batch, at, entry.event);
     }
   }
 }
@@ -115,22 +142,39 @@ void TransactionLedger::follow_cuts(const PartitionState& partition) {
   for (; ledger.cuts < partition.cuts.size(); ++ledger.cuts) {
     const Offset anew = partition.cuts[ledger.cuts].anew;
     ledger.read = std::min(ledger.read, entries_below(partition.ghost, anew));
+    if (ledger.batches.empty() || ledger.batches.back().next <= anew) continue;
     ledger.unfinished.clear();
     ledger.brackets.clear();
     ledger.open.clear();
     for (const LedgerBatch& entry : std::exchange(ledger.batches, {})) {
-      if (entry.batch.next_offset() <= anew) enter(ledger, entry);
+      if (entry.next > anew) break;
+      enter(ledger, entry);
+      if (entry.kind == LedgerBatch::Kind::kState) follow_states(ledger, ledger.records_of(entry));
     }
   }
 }
 
 // ---- questions ----------------------------------------------------------------------------------
 
-const LedgerBatch* PartitionLedger::at(Offset offset) const {
-  const std::size_t below = log::prefix_length(
-      batches, [offset](const LedgerBatch& one) { return one.batch.next_offset() <= offset; });
-  return below < batches.size() && batches[below].batch.base_offset <= offset ? &batches[below]
-                                                                              : nullptr;
+std::optional<LedgerBatch> PartitionLedger::at(Offset offset) const {
+  if (batches.empty() || batches.back().next <= offset) return std::nullopt;
+  const LedgerBatch found = batches[batches.partition_point(
+      [offset](const LedgerBatch& one) { return one.next <= offset; })];
+  return found.base <= offset ? std::optional(found) : std::nullopt;
+}
+
+std::optional<Bracket> PartitionLedger::bracket_at(Offset offset) const {
+  const std::optional<LedgerBatch> found = at(offset);
+  if (!found || found->kind != LedgerBatch::Kind::kRecords) return std::nullopt;
+  return brackets[found->bracket];
+}
+
+protocol::Batch PartitionLedger::records_of(const LedgerBatch& batch) const {
+  ENSURE(!batch.is_control());
+  constexpr auto kHeader = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
+  const auto head = protocol::parse_batch_header(bytes.read(batch.position, kHeader).view());
+  const auto size = static_cast<std::int64_t>(head.value().batch_bytes);
+  return {head.value().header, bytes.read(batch.position + kHeader, size - kHeader)};
 }
 
 const PartitionLedger& TransactionLedger::of(const PartitionState& partition) const {
@@ -142,16 +186,12 @@ std::optional<Excuse> TransactionLedger::damage(const PartitionState& partition,
                                                 Offset offset) const {
   if (partition.misled()) return Excuse::kCorruptHeader;
   const PartitionLedger& ledger = of(partition);
-  const LedgerBatch* found = ledger.at(offset);
-  if (found == nullptr || !found->batch.is_transactional() || found->batch.is_control()) {
-    if (partition.rewritten(offset)) return Excuse::kLostRecords;
-    found = nullptr;
-  }
-  const Offset first = found == nullptr ? offset : ledger.brackets[found->bracket].first;
-  const Offset last =
-      found == nullptr ? offset : ledger.brackets[found->bracket].marker.value_or(kNoEnd);
+  const std::optional<Bracket> found = ledger.bracket_at(offset);
+  if (!found && partition.rewritten(offset)) return Excuse::kLostRecords;
+  const Offset first = found ? found->first : offset;
+  const Offset last = found ? found->marker.value_or(kNoEnd) : offset;
   for (const GhostCut& cut : partition.cuts) {
-    if (found != nullptr && !cut.took_nothing() && first <= cut.reach && last >= cut.anew)
+    if (found && !cut.took_nothing() && first <= cut.reach && last >= cut.anew)
       return Excuse::kLostRecords;
   }
   for (const PartitionLedger::Hole& hole : ledger.holes) {
@@ -183,30 +223,25 @@ bool TransactionLedger::any_open() const {
 
 TransactionOutcome TransactionLedger::outcome_at(const PartitionState& partition,
                                                  Offset offset) const {
-  const PartitionLedger& ledger = of(partition);
-  const LedgerBatch* found = ledger.at(offset);
-  if (found == nullptr || !found->batch.is_transactional() || found->batch.is_control()) {
-    return TransactionOutcome::kCommitted;
-  }
-  return ledger.brackets[found->bracket].outcome;
+  const std::optional<Bracket> found = of(partition).bracket_at(offset);
+  return found ? found->outcome : TransactionOutcome::kCommitted;
 }
 
 Offset TransactionLedger::stable_end(const PartitionState& partition) const {
   const PartitionLedger& ledger = of(partition);
   Offset end = partition.ghost_end;
-  for (const auto& [producer, bracket] : ledger.open)
-    end = std::min(end, ledger.brackets[bracket].first);
+  for (const auto& [producer, open] : ledger.open) end = std::min(end, open.first);
   return end;
 }
 
 Offset TransactionLedger::next_visible(const PartitionState& partition, Offset from,
                                        std::optional<NodeIndex> reader) const {
   const bool committed_only = !reader || reads_committed(*reader);
-  while (const LedgerBatch* found = of(partition).at(from)) {
+  while (const std::optional<LedgerBatch> found = of(partition).at(from)) {
     const bool aborted =
         committed_only && outcome_at(partition, from) == TransactionOutcome::kAborted;
-    if (!aborted && !found->batch.is_control()) break;
-    from = found->batch.next_offset();
+    if (!aborted && !found->is_control()) break;
+    from = found->next;
   }
   return from;
 }

@@ -11,12 +11,13 @@
 #include <string>
 #include <vector>
 
-#include "engine/base/chunked.hpp"
 #include "engine/base/note.hpp"
 #include "engine/base/note_transaction.hpp"
 #include "engine/protocol/batch.hpp"
+#include "sim/archive/packed.hpp"
 #include "sim/checkers/excuses.hpp"
 #include "sim/checkers/verdict.hpp"
+#include "sim/world/content.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::world {
@@ -36,21 +37,51 @@ struct Bracket {
   std::optional<Offset> marker{};
   note::TransactionOutcome outcome = note::TransactionOutcome::kUnknown;  // while it is open
   EventAt ended{};
+  static auto columns(auto& self) {
+    auto& [a, b, c, d, e, f] = self;
+    return std::tuple_cat(std::tie(a, b, d, e), EventAt::columns(c), EventAt::columns(f));
+  }
 };
 
 struct LedgerBatch {
-  protocol::Batch batch;
+  enum class Kind : std::uint8_t {
+    kRecords,  // of a transaction
+    kCommit,
+    kAbort,
+    kEmptiedMarker,  // by compaction
+    kState,          // records of a coordinator
+  };
+  Kind kind = Kind::kRecords;
+  ProducerEpoch epoch;
+  std::int32_t coordinator_epoch = 0;  // of a marker
+  ProducerId producer;
+  Offset base, next;
   EventAt committed;
   std::uint64_t written = 0;  // event
   std::size_t bracket = 0;    // of a transaction's records
+  std::int64_t position = 0;  // in PartitionLedger::bytes
+
+  [[nodiscard]] bool is_marker() const { return kind == Kind::kCommit || kind == Kind::kAbort; }
+  [[nodiscard]] bool is_control() const { return is_marker() || kind == Kind::kEmptiedMarker; }
+  static auto columns(auto& self) {
+    auto& [a, b, c, d, e, f, at, g, h, i] = self;
+    return std::tuple_cat(std::tie(a, b, c, d, e, f, g, h, i), EventAt::columns(at));
+  }
 };
 
 struct PartitionLedger {
-  // By offset: those of transactions, markers included; of __transaction_state all.
-  ChunkedVector<LedgerBatch, 64> batches;
-  ChunkedVector<Bracket, 64> brackets;
-  std::map<ProducerId, std::size_t> open;  // among the brackets
-  std::size_t read = 0, cuts = 0;          // of the ghost, taken in
+  struct Open {
+    Offset first;
+    std::size_t bracket = 0;
+    auto operator<=>(const Open&) const = default;
+  };
+  // By offset: those of transactions, markers included; of __transaction_state all. The chunks are
+  // small, since consumers that lag read at several places.
+  archive::PackedVector<LedgerBatch, 64> batches;
+  archive::PackedVector<Bracket, 64> brackets;
+  world::Content bytes;  // the batches without control batches, as in a segment file
+  std::map<ProducerId, Open> open;
+  std::size_t read = 0, cuts = 0;  // of the ghost, taken in
   // Offsets, first to last, whose batches the ledger may lack, and since which event.
   struct Hole {
     Offset first, last;
@@ -60,8 +91,12 @@ struct PartitionLedger {
   std::vector<Hole> holes;
   std::set<std::string> unfinished;  // of __transaction_state: ids whose last state is an open one
 
-  // Null when no batch of the ledger holds the offset. O(log n).
-  [[nodiscard]] const LedgerBatch* at(Offset offset) const;
+  // Empty when no batch of the ledger holds the offset. O(log n).
+  [[nodiscard]] std::optional<LedgerBatch> at(Offset offset) const;
+  // The transaction that wrote the record there, if one did.
+  [[nodiscard]] std::optional<Bracket> bracket_at(Offset offset) const;
+  // Cheap in the order of offsets. REQUIRES: it is no control batch.
+  [[nodiscard]] protocol::Batch records_of(const LedgerBatch& batch) const;
 };
 
 class TransactionLedger {

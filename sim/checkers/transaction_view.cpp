@@ -7,6 +7,7 @@
 
 #include "sim/checkers/coordinator_log.hpp"
 #include "sim/workload/application.hpp"
+#include "sim/workload/balance.hpp"
 #include "sim/workload/record_value.hpp"
 #include "sim/world/world.hpp"
 
@@ -17,18 +18,24 @@ constexpr std::size_t kPiecesTold = 4;
 
 // A batch holds records of one transaction: any of them tells which.
 std::optional<workload::Uid> first_uid(const protocol::Batch& batch) {
-  if (!batch.is_transactional() || batch.is_control()) return std::nullopt;
   protocol::RecordReader reader(batch);
   protocol::RecordView record;
   return reader.next(record) ? workload::uid_of(record) : std::nullopt;
 }
 
+void add_balances(const protocol::Batch& batch, SeenTransaction::Piece& piece) {
+  protocol::RecordReader reader(batch);
+  for (protocol::RecordView record; reader.next(record);) {
+    if (const auto balance = workload::balance_of(record))
+      piece.balances.emplace_back(balance->account, balance->amount);
+  }
+}
+
 }  // namespace
 
 const SeenTransaction::Piece* SeenTransaction::piece(note::TransactionOutcome outcome) const {
-  const auto found = std::find_if(pieces.begin(), pieces.end(), [outcome](const Piece& one) {
-    return one.bracket->outcome == outcome;
-  });
+  const auto found = std::find_if(pieces.begin(), pieces.end(),
+                                  [outcome](const Piece& one) { return one.outcome == outcome; });
   return found == pieces.end() ? nullptr : &*found;
 }
 
@@ -40,8 +47,7 @@ std::optional<Excuse> SeenTransaction::damage(const ClusterState& state, const w
                                               std::uint64_t event) const {
   const TransactionLedger& ledger = state.transactions();
   for (const Piece& one : pieces) {
-    if (const auto excuse = ledger.damage(*one.partition, one.stored->batch.base_offset))
-      return excuse;
+    if (const auto excuse = ledger.damage(*one.partition, one.base)) return excuse;
   }
   // Records that were acknowledged, and are no pieces any more.
   const workload::History& sent = *world.application(node)->history();
@@ -56,19 +62,21 @@ std::optional<Excuse> SeenTransaction::damage(const ClusterState& state, const w
   return forgotten(state, history->transactional_id(), event);
 }
 
-Origin SeenTransaction::origin() const {
+Origin SeenTransaction::origin(const ClusterState& state) const {
   std::vector<Cause> causes;
   const auto add = [&causes](const EventAt& at, std::string text) {
     causes.push_back({at.event, at.time, at.node, std::move(text)});
   };
   for (std::size_t i = 0; i < std::min(pieces.size(), kPiecesTold); ++i) {
-    const protocol::Batch& batch = pieces[i].stored->batch;
-    const Bracket& bracket = *pieces[i].bracket;
+    const LedgerBatch batch = pieces[i].stored(state);
+    const Bracket bracket = state.transactions().of(*pieces[i].partition).brackets[batch.bracket];
     const std::string where = name_of(pieces[i].partition->ref);
-    add(pieces[i].stored->committed,
-        fmt::format("producer {} wrote to {} at offset {}, in epoch {}", batch.producer_id.value(),
-                    where, batch.base_offset.value(), batch.producer_epoch.value()));
-    if (!bracket.marker || (i > 0 && pieces[i - 1].bracket == &bracket)) continue;
+    add(batch.committed,
+        fmt::format("producer {} wrote to {} at offset {}, in epoch {}", batch.producer.value(),
+                    where, batch.base.value(), batch.epoch.value()));
+    const bool told = i > 0 && pieces[i - 1].partition == pieces[i].partition &&
+                      pieces[i - 1].first == bracket.first;
+    if (!bracket.marker || told) continue;
     const bool commits = bracket.outcome == note::TransactionOutcome::kCommitted;
     add(bracket.ended, fmt::format("the marker at offset {} of {} says {}", bracket.marker->value(),
                                    where, commits ? "commit" : "abort"));
@@ -97,10 +105,16 @@ std::vector<SeenTransaction> seen_transactions(const ClusterState& state,
   for (const PartitionState& partition : state.partitions()) {
     const PartitionLedger& ledger = state.transactions().of(partition);
     for (const LedgerBatch& stored : ledger.batches) {
-      const auto uid = first_uid(stored.batch);
+      if (stored.kind != LedgerBatch::Kind::kRecords) continue;
+      const protocol::Batch batch = ledger.records_of(stored);
+      const auto uid = first_uid(batch);
       const auto at = uid ? by_last_uid.lower_bound(*uid) : by_last_uid.end();
       if (at == by_last_uid.end() || all[at->second].op->first_uid > *uid) continue;
-      all[at->second].pieces.push_back({&partition, &stored, &ledger.brackets[stored.bracket]});
+      SeenTransaction& one = all[at->second];
+      const Bracket bracket = ledger.brackets[stored.bracket];
+      one.pieces.push_back({&partition, stored.base, bracket.first, stored.written,
+                            batch.record_count, bracket.outcome, bracket.ended});
+      if (one.history->accounts()) add_balances(batch, one.pieces.back());
     }
   }
   return all;

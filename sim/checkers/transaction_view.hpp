@@ -15,8 +15,17 @@ namespace logarium::checkers {
 struct SeenTransaction {
   struct Piece {
     const PartitionState* partition = nullptr;
-    const LedgerBatch* stored = nullptr;
-    const Bracket* bracket = nullptr;
+    Offset base;
+    Offset first;               // of its bracket
+    std::uint64_t written = 0;  // event
+    std::int32_t records = 0;
+    note::TransactionOutcome outcome = note::TransactionOutcome::kUnknown;
+    EventAt ended;                                                     // by its marker
+    std::vector<std::pair<std::int32_t, std::int64_t>> balances = {};  // account and amount
+
+    [[nodiscard]] LedgerBatch stored(const ClusterState& state) const {
+      return *state.transactions().of(*partition).at(base);
+    }
   };
   NodeIndex node;
   const workload::TransactionHistory* history = nullptr;
@@ -35,7 +44,7 @@ struct SeenTransaction {
     return {event, {}, {}, history->transactional_id()};
   }
   // Its batches and their markers, oldest first.
-  [[nodiscard]] Origin origin() const;
+  [[nodiscard]] Origin origin(const ClusterState& state) const;
 };
 
 // By application, in the order in which each made them.

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "engine/base/ids.hpp"
@@ -30,6 +31,10 @@ struct EventAt {
   Instant time;
   world::NodeIndex node;
   Now clocks = {};  // the node's own
+  static auto columns(auto& self) {
+    auto& [a, b, c, d] = self;
+    return std::tie(a, b, c, d.monotonic, d.wall);
+  }
 };
 
 // How often a property was checked, and how many checks each excuse set aside, by its name.

@@ -35,8 +35,9 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
     const bool aborted = outcome == note::TransactionOutcome::kAborted;
     if (!aborted && outcome != note::TransactionOutcome::kCommitted) continue;
     // The ledger keeps the batches of transactions, also those that the log has removed.
-    const checkers::LedgerBatch* kept = ledger.of(partition).at(entry.base);
-    const auto batch = kept != nullptr  ? std::optional(kept->batch)
+    const std::optional<checkers::LedgerBatch> kept = ledger.of(partition).at(entry.base);
+    if (kept && kept->is_control()) continue;
+    const auto batch = kept             ? std::optional(ledger.of(partition).records_of(*kept))
                        : evidence.batch ? evidence.batch(partition, entry)
                        : entry.next <= partition.ghost_start
                            ? std::nullopt
