@@ -123,7 +123,10 @@ void Readers::on_io(StepContext& ctx, const ReadScope& scope, const IoDone& done
   if (it == waiting_.end()) return;
   const auto index = static_cast<std::size_t>(it - waiting_.begin());
   if (it->generation != scope.generation) return finish(index, ReadStatus::kStale, events);
-  const std::vector<Scanner::Found> found = it->scanner.feed(done.data);
+  const std::vector<Scanner::Found> found =
+      it->kind == Kind::kRead
+          ? it->scanner.feed(done.data, std::max(it->request.from, it->request.limit))
+          : it->scanner.feed(done.data);
   const bool satisfied = take(*it, scope, found);
   const bool ended =
       !satisfied && !it->scanner.damaged() && it->scanner.finished() && !next_segment(*it, scope);

@@ -38,7 +38,7 @@ bool Scanner::plausible(const protocol::BatchHeader& header) const {
   return relative >= next_relative_ && relative <= INT32_MAX - header.last_offset_delta;
 }
 
-std::vector<Scanner::Found> Scanner::feed(const Bytes& data) {
+std::vector<Scanner::Found> Scanner::feed(const Bytes& data, Offset limit) {
   std::vector<Found> found;
   const auto read = static_cast<std::int64_t>(data.size());
   // The file is shorter than it was said to be: what is missing is damage.
@@ -73,6 +73,7 @@ std::vector<Scanner::Found> Scanner::feed(const Bytes& data) {
     found.push_back({std::move(batch), position_});
     position_ += size;
     at += static_cast<std::size_t>(size);
+    if (found.back().batch.next_offset() > limit) break;
   }
   if (cut_short && want_ == 0) damaged_ = true;
   if (read == 0) damaged_ = true;
