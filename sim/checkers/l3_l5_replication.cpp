@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <bit>
+#include <map>
 
+#include "engine/base/note_replica.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/world/world.hpp"
@@ -14,6 +16,11 @@ namespace {
 class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
  public:
   [[nodiscard]] Property property() const override { return kReplicasCatchUp; }
+  [[nodiscard]] NoteSet interests() const override { return NoteSet::of<note::Truncated>(); }
+  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    truncated_[{at.node, note.get<note::Truncated>().partition}] = at.time;
+  }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
     const Duration bound = LivenessBounds::of(world).replication;
@@ -37,6 +44,17 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
   }
 
  private:
+  // When a follower that lacks committed records last came closer. A long log takes any time to
+  // copy, but a follower that keeps truncating gets nowhere.
+  [[nodiscard]] Instant last_progress(const PartitionState& partition, NodeId id,
+                                      Duration bound) const {
+    const ReplicaState* replica = partition.replica(id);
+    if (replica == nullptr || replica->log_end >= partition.ghost_end) return Instant{0};
+    const auto last = truncated_.find({replica->node, partition.ref});
+    return last != truncated_.end() && replica->written - last->second < bound / 2
+               ? Instant{0}
+               : replica->written;
+  }
   void check_in_sync(const ClusterState& state, const PartitionState& partition, NodeId id,
                      const Moment& moment, Duration bound, Findings& findings) const {
     const NodeState* node = state.server(id);
@@ -44,7 +62,8 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
         node != nullptr && node->up && !node->fenced && !node->in_controlled_shutdown;
     if (!alive || partition.in(partition.isr, id)) return;
     const Instant since =
-        std::max({partition.changed, partition.placed, node->started, node->registration_changed});
+        std::max({partition.changed, partition.placed, node->started, node->registration_changed,
+                  last_progress(partition, id, bound)});
     if (!overdue(moment, since, bound)) return;
     report(
         findings, moment_of(moment, *state.server_index(id)),
@@ -65,6 +84,8 @@ class ReplicasCatchUp final : public CheckerOf<ReplicasCatchUp> {
                         lasted_text(moment, since, bound)),
             causes_in(partition)});
   }
+
+  std::map<std::pair<NodeIndex, PartitionRef>, Instant> truncated_;
 };
 
 // Property L5; a change of the ISR that is on its way for ever blocks every later one.
