@@ -83,27 +83,15 @@ void drop_aborted(const ClusterState& state, PartitionRef ref, KeptRecords& reco
   });
 }
 
-// A follower's high watermark falls with a new leader's, also during a pass of its cleaner.
-Offset committed_in(const ClusterState& state, NodeIndex node, const log::Log& log) {
-  const PartitionState& partition = *state.find(log.identity().partition);
-  const ReplicaState* replica = partition.replica(state.node(node).id);
-  return std::max(log.high_watermark(),
-                  replica == nullptr ? Offset(0) : partition.agreement(*replica));
-}
-
-std::vector<Offset> segments_in(const world::FileSystem& files, const std::string& directory,
-                                Offset from) {
-  std::vector<std::string> names;
-  std::vector<Offset> bases;
-  if (files.list(directory, names) != IoStatus::kOk) return bases;
-  for (const std::string& name : names) {
-    if (!name.ends_with(log::kLogSuffix)) continue;
-    const auto parsed = log::parse_offset_name(name);
-    if (parsed && parsed->suffix == log::kLogSuffix && parsed->base >= from) {
-      bases.push_back(parsed->base);
-    }
+// The base offset of the first segment file from `from` on.
+std::optional<Offset> segment_from(const world::FileSystem& files, const std::string& directory,
+                                   Offset from) {
+  const std::string* name = files.name_after(directory, fmt::format("{:020}", from.value()));
+  for (; name != nullptr; name = files.name_after(directory, *name)) {
+    const auto parsed = log::parse_offset_name(*name);
+    if (parsed && parsed->suffix == log::kLogSuffix) return parsed->base;
   }
-  return bases;
+  return std::nullopt;
 }
 
 // The segments that a cleaner has replaced, their replacement, and what follows them in the log.
@@ -112,8 +100,11 @@ class CleanedSegments {
  public:
   KeptRecords before, after;
 
-  CleanedSegments(const ClusterState& state, const PartitionState& partition, Offset committed)
-      : state_(state), partition_(partition), committed_(committed) {}
+  CleanedSegments(const ClusterState& state, NodeIndex node, const log::Log& log)
+      : state_(state),
+        partition_(*state.find(log.identity().partition)),
+        replica_(partition_.replica(state.node(node).id)),
+        high_watermark_(log.high_watermark()) {}
 
   // False when a file holds damage. It reads later segments only until each removed record has a
   // successor, or a pass over n segments would read n^2.
@@ -121,13 +112,14 @@ class CleanedSegments {
             const note::SegmentCompacted& one) {
     if (!read_records(files, file_path(directory, one.base, log::kCleanedSuffix), after))
       return false;
-    const std::vector<Offset> bases = segments_in(files, directory, one.base);
-    auto base = bases.begin();
+    std::optional<Offset> base = segment_from(files, directory, one.base);
     KeptMarkers markers;
     const auto read_next = [&](KeptRecords& out) {
-      return read_records(files, file_path(directory, *base++, log::kLogSuffix), out, &markers);
+      const std::string path = file_path(directory, *base, log::kLogSuffix);
+      base = segment_from(files, directory, *base + 1);
+      return read_records(files, path, out, &markers);
     };
-    while (base != bases.end() && *base < one.next) {
+    while (base && *base < one.next) {
       if (!read_next(before)) return false;
     }
     for (const auto& [offset, record] : before) {
@@ -137,7 +129,7 @@ class CleanedSegments {
     add_successors(before);
     // The marker of an open transaction may be anywhere.
     const bool needs_markers = !undecided_.empty();
-    while (base != bases.end() && (needs_markers || !without_successor_.empty())) {
+    while (base && (needs_markers || !without_successor_.empty())) {
       KeptRecords later;
       if (!read_next(later)) return false;
       add_successors(later);
@@ -158,10 +150,17 @@ class CleanedSegments {
   [[nodiscard]] Outcome outcome_at(Offset offset) const {
     return state_.transactions().outcome_at(partition_, offset);
   }
+  // A follower's high watermark falls with a new leader's, also during a pass of its cleaner.
+  bool is_committed(Offset offset) {
+    if (offset < high_watermark_) return true;
+    if (!agreed_) agreed_ = replica_ == nullptr ? Offset(0) : partition_.agreement(*replica_);
+    return offset < *agreed_;
+  }
   void add_successor(Offset offset, const Kept& record) {
-    if (!record.key || offset >= committed_) return;
-    without_successor_.erase(without_successor_.lower_bound({*record.key, Offset(INT64_MIN)}),
-                             without_successor_.lower_bound({*record.key, offset}));
+    if (!record.key) return;
+    const auto first = without_successor_.lower_bound({*record.key, Offset(INT64_MIN)});
+    const auto last = without_successor_.lower_bound({*record.key, offset});
+    if (first != last && is_committed(offset)) without_successor_.erase(first, last);
   }
   void add_successors(const KeptRecords& records) {
     for (const auto& [offset, record] : records) {
@@ -173,7 +172,9 @@ class CleanedSegments {
 
   const ClusterState& state_;
   const PartitionState& partition_;
-  Offset committed_;
+  const ReplicaState* replica_;
+  Offset high_watermark_;
+  std::optional<Offset> agreed_;
   std::set<std::pair<std::uint64_t, Offset>> without_successor_;  // removed records, by key
   KeptRecords undecided_;
 };
@@ -270,10 +271,11 @@ class Compaction final : public CheckerOf<Compaction> {
   static std::vector<Reads> reads_of(const ClusterState& state, const world::World& world) {
     std::vector<Reads> all;
     std::map<GroupRef, std::size_t> groups;
+    std::map<NodeIndex, std::size_t> places;
     for (std::uint32_t i = 0; i < world.size(); ++i) {
       const workload::Application* application = world.application(NodeIndex(i));
       const workload::History* history = application ? application->history() : nullptr;
-      if (history == nullptr || history->read() == 0) continue;
+      if (history == nullptr) continue;
       const GroupState* group = state.groups().group_of(NodeIndex(i));
       const std::size_t at =
           group == nullptr ? all.size() : groups.try_emplace(group->ref, all.size()).first->second;
@@ -283,7 +285,17 @@ class Compaction final : public CheckerOf<Compaction> {
         Offset& to = reads.reached[history->partitions()[poll.partition]];
         to = std::max(to, poll.next);
       }
+      places[NodeIndex(i)] = at;
     }
+    // A reset passes records, too.
+    for (const PartitionState& partition : state.partitions()) {
+      for (const Reader& reader : partition.readers) {
+        if (!places.contains(reader.node)) continue;
+        Offset& to = all[places.at(reader.node)].reached[partition.ref];
+        to = std::max(to, reader.next);
+      }
+    }
+    std::erase_if(all, [](const Reads& one) { return one.uids.empty(); });
     return all;
   }
   // A reader misses a deletion if it holds any value of the key when it passes the tombstone's
@@ -316,7 +328,7 @@ class Compaction final : public CheckerOf<Compaction> {
   void compare(const ClusterState& state, const world::World& world, const log::Log& log,
                const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings) {
     const PartitionState& partition = *state.find(one.partition);
-    CleanedSegments cleaned(state, partition, committed_in(state, at.node, log));
+    CleanedSegments cleaned(state, at.node, log);
     const bool sound = cleaned.read(world.files(at.node), log.identity().directory, one);
     findings.checked(kCompaction);
     if (!sound) {  // recovery will cut it
@@ -400,8 +412,9 @@ class Compaction final : public CheckerOf<Compaction> {
     const world::FileSystem& files = world.files(replica.node);
     if (swaps(files, directory)) return false;
     KeptRecords records;
-    for (const Offset base : segments_in(files, directory, Offset(0))) {
-      if (!read_records(files, file_path(directory, base, log::kLogSuffix), records)) return false;
+    for (auto base = segment_from(files, directory, Offset(0)); base;
+         base = segment_from(files, directory, *base + 1)) {
+      if (!read_records(files, file_path(directory, *base, log::kLogSuffix), records)) return false;
     }
     drop_aborted(state, ref, records);
     for (const auto& [offset, record] : records) {

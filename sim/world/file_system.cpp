@@ -244,6 +244,14 @@ IoStatus FileSystem::list(std::string_view path, std::vector<std::string>& names
   return IoStatus::kOk;
 }
 
+const std::string* FileSystem::name_after(std::string_view path, std::string_view name) const {
+  Inode inode = kNone;
+  if (find(path, inode) != IoStatus::kOk || !nodes_[inode].directory) return nullptr;
+  const auto& entries = nodes_[inode].dir->entries;
+  const auto next = entries.upper_bound(name);
+  return next == entries.end() ? nullptr : &next->first;
+}
+
 FileSystem::Inode FileSystem::perform(const FileOp& op, Inode file, IoDone& done) {
   switch (op.kind) {
     case FileOpKind::kOpen: {

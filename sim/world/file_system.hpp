@@ -51,6 +51,9 @@ class FileSystem {
   IoStatus rename(std::string_view from, std::string_view to);
   IoStatus remove(std::string_view path);
   IoStatus list(std::string_view path, std::vector<std::string>& names) const;
+  // The first name in the directory that sorts after `name`; null when there is none. Valid until
+  // the next change.
+  [[nodiscard]] const std::string* name_after(std::string_view path, std::string_view name) const;
   IoStatus sync_dir(std::string_view path);
 
   // The time of the changes that follow.
