@@ -1,11 +1,13 @@
 #include "sim/checkers/stored_batch.hpp"
 
 #include "engine/log/paths.hpp"
+#include "engine/protocol/records.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
+#include "sim/workload/record_value.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
@@ -78,6 +80,29 @@ std::optional<protocol::Batch> remains_of_batch(const world::World& world,
                                                 const LogEntry& entry) {
   if (entry.base >= partition.compacted_below) return stored_batch(world, partition, entry);
   return find_stored(world, partition, entry, std::nullopt);
+}
+
+bool compaction_removed(const world::World& world, const PartitionState& partition, Offset offset,
+                        workload::Uid uid) {
+  if (offset >= partition.compacted_below) return false;
+  const std::size_t at = entry_at(partition.ghost, offset);
+  if (at == partition.ghost.size()) return true;
+  const LogEntry entry = partition.ghost[at];
+  bool kept = false;
+  for (const ReplicaState& replica : partition.states) {
+    const log::Log* log = log_of(world, replica.node, partition.ref);
+    if (log == nullptr || !log->ready() || entry.base < log->log_start() ||
+        entry.next > log->log_end())
+      continue;
+    const auto batch = batch_from(world.files(replica.node), *log, entry.base);
+    if (!batch) return true;
+    protocol::RecordReader reader(*batch);
+    kept = false;
+    for (protocol::RecordView record; !kept && reader.next(record);)
+      kept = workload::uid_of(record) == uid;
+    if (!kept) return true;
+  }
+  return !kept;
 }
 
 void for_each_batch(const world::File& file,

@@ -6,6 +6,7 @@
 
 #include "engine/protocol/batch.hpp"
 #include "sim/checkers/cluster_state.hpp"
+#include "sim/workload/history.hpp"
 #include "sim/world/file.hpp"
 
 namespace logarium::log {
@@ -25,6 +26,11 @@ namespace logarium::checkers {
 [[nodiscard]] std::optional<protocol::Batch> remains_of_batch(const world::World& world,
                                                               const PartitionState& partition,
                                                               const LogEntry& entry);
+
+// Whether compaction has removed this record of the committed batch at `offset` from a replica.
+// Also true in a compacted part of the log that no replica can show.
+[[nodiscard]] bool compaction_removed(const world::World& world, const PartitionState& partition,
+                                      Offset offset, workload::Uid uid);
 
 // Calls `take` with each whole batch of a segment file. It holds only a part of the file at a time.
 void for_each_batch(const world::File& file,

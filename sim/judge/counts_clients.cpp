@@ -87,7 +87,8 @@ std::int64_t Counter::unread_outputs(const Filter& filter) const {
   std::int64_t sum = 0;
   for (const Copied& one : outcome_.copied) {
     if (has_topic(filter, one.topic) && (filter.group.empty() || filter.group == one.group))
-      sum += one.unread;
+      sum += one.unread +
+             (filter.count->name == "inputs doubled" ? one.possibly_doubled : one.possibly_lost);
   }
   return sum;
 }

@@ -33,6 +33,10 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||
                          reason.cause.why == Why::kLatePolls ||
                          advice.setting == "transaction.max.timeout.ms";
+  // Something else has made the transaction too long.
+  if (why == Why::kTransactionTimeout && reason.lasted * 5 < wait &&
+      reason.lasted * 2 < milliseconds(advice.value))
+    return false;
   // An `expire` fault aborts a transaction whatever its timeout.
   if (reason.cause.why == Why::kTransactionTimeout && wait * 2 < milliseconds(advice.value))
     return false;

@@ -75,7 +75,9 @@ struct Happening {
 struct Copied {
   std::string group, topic;
   std::int64_t lost = 0, doubled = 0, pending = 0;
-  std::int64_t unread = 0;  // outputs that no auditing consumer has reached
+  std::int64_t unread = 0;            // outputs that no auditing consumer has reached
+  std::int64_t possibly_doubled = 0;  // their outputs may have been removed before they were read
+  std::int64_t possibly_lost = 0;     // compaction may have removed them before retention did
 };
 
 // The same run with one setting changed.

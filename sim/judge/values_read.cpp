@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "sim/judge/copied_inputs.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/copy_history.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -89,82 +90,6 @@ void add_unread(const Run& run, NodeIndex client, const workload::SendOp& send,
   }
 }
 
-// The inputs of one group of copiers, each with the number of its outputs.
-class CopiedInputs {
- public:
-  CopiedInputs(const Run& run, const std::string& group, const std::vector<NodeIndex>& copiers)
-      : run_(run),
-        copiers_(copiers),
-        state_(run.suite().state()),
-        group_(state_.groups().find(group_ref(group))) {}
-
-  void count(const UidSet& outputs, Copied& out) {
-    add_given(outputs);
-    add_acknowledged(run_.world().application(copiers_.front())->copy_history()->from);
-    for (const auto& [uid, input] : inputs_) {
-      if (input.outputs == 0) ++(input.passed ? out.lost : out.pending);
-      if (input.outputs > 1) ++out.doubled;
-    }
-  }
-
- private:
-  struct Input {
-    bool passed = false;  // the group will not be given it again
-    std::int64_t outputs = 0;
-  };
-
-  [[nodiscard]] Offset committed_in(PartitionRef ref) const {
-    const checkers::GroupPartition* own = group_ == nullptr ? nullptr : group_->find(ref);
-    return own != nullptr && own->last_written ? own->last_written->offset : Offset(0);
-  }
-
-  void add_given(const UidSet& outputs) {
-    for (const NodeIndex node : copiers_) {
-      const workload::Application& copier = *run_.world().application(node);
-      const workload::History& own = *copier.history();
-      for (const workload::PollOp& poll : own.polls()) {
-        const PartitionRef ref = own.partitions()[poll.partition];
-        const checkers::PartitionState& partition = *state_.find(ref);
-        const Offset passed = std::max(committed_in(ref), partition.ghost_start);
-        for (std::uint32_t i = 0; i < poll.records; ++i) {
-          inputs_[own.uids()[poll.first_uid + i]].passed |=
-              partition.deleted || poll.from + i < passed;
-        }
-        Offset& reached = reached_[ref];
-        reached = std::max(reached, poll.next);
-      }
-      for (const workload::SendOp& send : own.sends()) {
-        if (outputs.contains(send.uid))
-          ++inputs_[copier.copy_history()->input_of(send.uid)].outputs;
-      }
-    }
-  }
-
-  // The copiers may never have been given some, as after a reset to the latest offset.
-  void add_acknowledged(const std::string& topic) {
-    for (const history::Writer& writer : run_.history().writers()) {
-      const workload::History* own = history_of(run_, NodeIndex(writer.client));
-      if (own == nullptr || writer.topic != topic) continue;
-      for (const workload::SendOp& send : own->sends()) {
-        if (send.outcome != workload::SendOutcome::kAcked || !send.offset) continue;
-        const checkers::PartitionState& partition = *state_.find(own->partitions()[send.partition]);
-        const bool passed = *send.offset < reached_[partition.ref];
-        const bool visible = *send.offset >= partition.compacted_below &&
-                             state_.transactions().outcome_at(partition, *send.offset) ==
-                                 note::TransactionOutcome::kCommitted;
-        if (visible && (passed || !partition.deleted)) inputs_.try_emplace(send.uid, Input{passed});
-      }
-    }
-  }
-
-  const Run& run_;
-  const std::vector<NodeIndex>& copiers_;
-  const checkers::ClusterState& state_;
-  const checkers::GroupState* group_;
-  std::map<workload::Uid, Input> inputs_;
-  std::map<PartitionRef, Offset> reached_;
-};
-
 }  // namespace
 
 const workload::History* history_of(const Run& run, world::NodeIndex client) {
@@ -225,7 +150,7 @@ std::vector<Copied> copied_in(const Run& run) {
     const auto outputs = read_by(run, audits);
     if (!outputs) continue;
     Copied& copied = out.emplace_back(Copied{group, copies->to});
-    CopiedInputs(run, group, members).count(*outputs, copied);
+    count_inputs(run, members, *outputs, copied);
     copied.unread = unread_by(run, copies->to, audits);
     const std::int64_t unseen = std::min(copied.lost, copied.unread);
     copied.lost -= unseen;

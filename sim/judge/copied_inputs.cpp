@@ -1,0 +1,174 @@
+#include "sim/judge/copied_inputs.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "sim/checkers/stored_batch.hpp"
+#include "sim/judge/values_read.hpp"
+#include "sim/workload/copy_history.hpp"
+#include "sim/workload/group_history.hpp"
+#include "sim/workload/transaction_history.hpp"
+
+namespace logarium::run {
+namespace {
+
+using workload::UidSet;
+
+// The inputs of one group of copiers, each with the number of its outputs.
+class CopiedInputs {
+ public:
+  CopiedInputs(const Run& run, const std::string& group, const std::vector<NodeIndex>& copiers)
+      : run_(run),
+        copiers_(copiers),
+        state_(run.suite().state()),
+        group_(state_.groups().find(group_ref(group))) {}
+
+  void count(const UidSet& outputs, Copied& out) {
+    for (const NodeIndex node : copiers_) add_outputs(*run_.world().application(node), outputs);
+    for (const NodeIndex node : copiers_) add_given(node);
+    add_acknowledged(run_.world().application(copiers_.front())->copy_history()->from, out);
+    for (const auto& [uid, input] : inputs_) {
+      const bool passed = input.passed || (input.behind && !input.in_hand);
+      if (input.outputs == 0 && !input.superseded) ++(passed ? out.lost : out.pending);
+      if (input.outputs > 1) ++out.doubled;
+      if (outputs_removed_ && input.outputs <= 1 && input.attempts > 1) ++out.possibly_doubled;
+    }
+  }
+
+ private:
+  struct Input {
+    bool passed = false;      // the group will not be given it again
+    bool behind = false;      // the position of its partition's owner
+    bool in_hand = false;     // a copier may still be working on it
+    bool superseded = false;  // compaction removed it before the copier could read it again
+    bool copied = false;      // the copier took an output for delivered
+    std::int32_t outputs = 0;
+    std::int32_t attempts = 0;  // outputs that may be stored and committed
+  };
+
+  [[nodiscard]] Offset committed_in(PartitionRef ref) const {
+    const checkers::GroupPartition* own = group_ == nullptr ? nullptr : group_->find(ref);
+    return own != nullptr && own->last_written ? own->last_written->offset : Offset(0);
+  }
+
+  [[nodiscard]] bool is_committed(const checkers::PartitionState& partition, Offset offset) const {
+    return state_.transactions().outcome_at(partition, offset) ==
+           note::TransactionOutcome::kCommitted;
+  }
+
+  // The position of the running copier that owns the partition.
+  [[nodiscard]] Offset position_in(const checkers::PartitionState& partition) const {
+    const checkers::GroupPartition* own = group_ == nullptr ? nullptr : group_->find(partition.ref);
+    std::optional<Offset> least;
+    for (const checkers::Reader& reader : partition.readers) {
+      if (own != nullptr && own->owner(reader.node) != nullptr && state_.node(reader.node).up)
+        least = std::min(least.value_or(reader.next), reader.next);
+    }
+    return least.value_or(Offset(0));
+  }
+
+  // Whether the group's fetches went across the offset, so that it got what was there.
+  [[nodiscard]] bool was_fetched(PartitionRef ref, Offset offset, const std::string& group) const {
+    for (const auto& [id, reading] : run_.history().partitions().at(ref).readings) {
+      if (run_.history().readers()[id].group != group) continue;
+      const auto leaps = [offset](const auto& jump) {
+        return jump.from <= offset && offset < jump.to;
+      };
+      return reading.start <= offset && offset < reading.reached &&
+             std::ranges::none_of(reading.jumps, leaps);
+    }
+    return false;
+  }
+
+  void add_outputs(const workload::Application& copier, const UidSet& seen) {
+    const workload::History& own = *copier.history();
+    const workload::TransactionHistory* transactions = copier.transaction_history();
+    for (const workload::SendOp& send : own.sends()) {
+      Input& input = inputs_[copier.copy_history()->input_of(send.uid)];
+      const workload::TransactionOp* op = transactions ? transactions->find(send.uid) : nullptr;
+      input.copied |= op != nullptr
+                          ? op->learned == note::TransactionOutcome::kCommitted
+                          : send.error == 0 && send.partition != workload::SendOp::kNoPartition;
+      if (seen.contains(send.uid)) {
+        ++input.outputs;
+        ++input.attempts;
+      } else if (send.outcome == workload::SendOutcome::kAcked && send.offset) {
+        const checkers::PartitionState& partition = *state_.find(own.partitions()[send.partition]);
+        if (!is_committed(partition, *send.offset)) continue;
+        ++input.attempts;
+        outputs_removed_ = outputs_removed_ || partition.gone(*send.offset);
+      } else if (send.outcome != workload::SendOutcome::kFailed && transactions == nullptr) {
+        ++input.attempts;
+      }
+    }
+  }
+
+  void add_given(NodeIndex node) {
+    const workload::Application& copier = *run_.world().application(node);
+    const workload::History& own = *copier.history();
+    const bool retries =
+        copier.copy_history()->guarantee != workload::Guarantee::kAtMostOnce &&
+        run_.plan().model.clients[run_.driver().roster().client_of.at(node)].rewind;
+    for (const workload::PollOp& poll : own.polls()) {
+      const PartitionRef ref = own.partitions()[poll.partition];
+      const checkers::PartitionState& partition = *state_.find(ref);
+      const Offset passed = std::max(committed_in(ref), partition.ghost_start);
+      const Offset position = position_in(partition);
+      const bool in_hand = poll.poll == own.polls().back().poll &&
+                           std::ranges::count(copier.group_history()->abandoned(), poll.poll) == 0;
+      for (std::uint32_t i = 0; i < poll.records; ++i) {
+        const workload::Uid uid = own.uids()[poll.first_uid + i];
+        Input& input = inputs_[uid];
+        input.passed |= partition.deleted || poll.from + i < passed;
+        input.behind |= poll.from + i < position;
+        input.in_hand |= in_hand;
+        input.superseded = retries && input.outputs == 0 && !input.copied && !partition.deleted &&
+                           poll.from >= partition.ghost_start &&
+                           checkers::compaction_removed(run_.world(), partition, poll.from, uid);
+      }
+      Offset& reached = reached_[ref];
+      reached = std::max(reached, poll.next);
+    }
+  }
+
+  // The copiers may never have been given some, as after a reset to the latest offset.
+  void add_acknowledged(const std::string& topic, Copied& out) {
+    for (const history::Writer& writer : run_.history().writers()) {
+      const workload::History* own = history_of(run_, NodeIndex(writer.client));
+      if (own == nullptr || writer.topic != topic) continue;
+      for (const workload::SendOp& send : own->sends()) {
+        if (send.outcome != workload::SendOutcome::kAcked || !send.offset) continue;
+        if (inputs_.contains(send.uid)) continue;
+        const checkers::PartitionState& partition = *state_.find(own->partitions()[send.partition]);
+        const Offset offset = *send.offset;
+        const bool removed = offset < partition.ghost_start;
+        const bool passed =
+            removed || offset < std::max(reached_[partition.ref], position_in(partition));
+        if ((!passed && partition.deleted) || !is_committed(partition, offset)) continue;
+        if (!checkers::compaction_removed(run_.world(), partition, offset, send.uid)) {
+          inputs_.emplace(send.uid, Input{passed});
+        } else if (removed && !was_fetched(partition.ref, offset, out.group)) {
+          ++out.possibly_lost;
+        }
+      }
+    }
+  }
+
+  const Run& run_;
+  const std::vector<NodeIndex>& copiers_;
+  const checkers::ClusterState& state_;
+  const checkers::GroupState* group_;
+  std::map<workload::Uid, Input> inputs_;
+  std::map<PartitionRef, Offset> reached_;
+  bool outputs_removed_ = false;  // before an auditor read them
+};
+
+}  // namespace
+
+void count_inputs(const Run& run, const std::vector<NodeIndex>& copiers, const UidSet& outputs,
+                  Copied& out) {
+  CopiedInputs(run, out.group, copiers).count(outputs, out);
+}
+
+}  // namespace logarium::run
