@@ -30,9 +30,9 @@ LedgerBatch::Kind ledger_kind(const protocol::Batch& batch,
 }
 
 void follow_states(PartitionLedger& ledger, const protocol::Batch& batch) {
-  for (const auto& [id, transaction] : transactions_in(batch)) {
+  for (auto& [id, transaction] : transactions_in(batch)) {
     ledger.unfinished.erase(id);
-    if (transaction.open()) ledger.unfinished.insert(id);
+    if (transaction.open()) ledger.unfinished.emplace(id, std::move(transaction.partitions));
   }
 }
 

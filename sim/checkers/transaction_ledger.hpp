@@ -89,7 +89,8 @@ struct PartitionLedger {
     Excuse excuse = Excuse::kRemoved;
   };
   std::vector<Hole> holes;
-  std::set<std::string> unfinished;  // of __transaction_state: ids whose last state is an open one
+  // In __transaction_state: the ids whose last state is an open one, with their partitions.
+  std::map<std::string, std::set<TopicPartition>> unfinished;
 
   // Empty when no batch of the ledger holds the offset. O(log n).
   [[nodiscard]] std::optional<LedgerBatch> at(Offset offset) const;

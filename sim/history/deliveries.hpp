@@ -20,7 +20,8 @@ struct Range {
 class Deliveries {
  public:
   // How sure it is that two sources are the same reader. On the wire a source is a connection.
-  enum class Identity : std::uint8_t { kSure, kSureAfterChange, kUnsure };
+  // kMember: it is sure, and a source is a member, so only a rebalance leads from one to another.
+  enum class Identity : std::uint8_t { kMember, kSure, kSureAfterChange, kUnsure };
   struct Source {
     std::uint32_t id = 0;
     std::uint32_t changes = 0;  // rebalances and leader changes so far

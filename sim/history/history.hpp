@@ -221,6 +221,11 @@ class History {
   // ---- producers --------------------------------------------------------------------------------
   // The same one when it exists.
   [[nodiscard]] WriterId add_writer(ClientId client, const std::string& topic);
+  [[nodiscard]] std::optional<WriterId> find_writer(ClientId client,
+                                                    const std::string& topic) const {
+    const auto found = writer_ids_.find({client, topic});
+    return found == writer_ids_.end() ? std::nullopt : std::optional(found->second);
+  }
   [[nodiscard]] Writer& writer(WriterId id) { return writers_[id]; }
   // Without a partition the records never had one.
   void ended(std::optional<PartitionRef> ref, const Write& write);

@@ -125,6 +125,8 @@ class Blame {
                                  const Cause& cause) const;
   [[nodiscard]] Cause of_commit(const history::Committer& who) const;
   [[nodiscard]] Cause of_transaction(NodeIndex producer) const;
+  // The partitions of this id's unfinished transaction in which nothing can be committed.
+  [[nodiscard]] std::vector<PartitionRef> blocking(const std::string& transactional_id) const;
   // What keeps happening to the client's requests, if `cause` is only its consequence.
   [[nodiscard]] Cause or_setback(NodeIndex client, Cause cause) const;
 
@@ -216,6 +218,8 @@ class Blame {
   [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
   [[nodiscard]] Cause open_transaction(Why why, const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> unfinished_transaction(NodeIndex producer) const;
+  [[nodiscard]] std::vector<const PartitionState*> partitions_of_transaction(
+      const std::string& transactional_id) const;
   [[nodiscard]] Cause without_idle_advice(NodeIndex producer, Cause cause) const;
   [[nodiscard]] const PartitionState* home(std::string_view topic, const std::string& key) const;
   [[nodiscard]] const ConsumerConfig* consumer_config(NodeIndex client) const;

@@ -139,6 +139,30 @@ Cause Blame::without_idle_advice(NodeIndex producer, Cause cause) const {
 
 // ---- producers ----------------------------------------------------------------------------------
 
+// Without internal ones, as the coordinator has stored them.
+std::vector<const checkers::PartitionState*> Blame::partitions_of_transaction(
+    const std::string& transactional_id) const {
+  std::vector<const PartitionState*> out;
+  const PartitionState* state = home(txn::kStateTopic, transactional_id);
+  if (state == nullptr) return out;
+  const auto& unfinished = scene_.state.transactions().of(*state).unfinished;
+  if (!unfinished.contains(transactional_id)) return out;
+  for (const TopicPartition& name : unfinished.at(transactional_id)) {
+    const std::optional<PartitionRef> ref = history_.newest(name);
+    const PartitionState* partition = ref ? scene_.state.find(*ref) : nullptr;
+    if (partition != nullptr && !partition->deleted) out.push_back(partition);
+  }
+  return out;
+}
+
+std::vector<PartitionRef> Blame::blocking(const std::string& transactional_id) const {
+  std::vector<PartitionRef> out;
+  for (const PartitionState* partition : partitions_of_transaction(transactional_id)) {
+    if (unserved(*partition, true) || unreplicated(*partition)) out.push_back(partition->ref);
+  }
+  return out;
+}
+
 // A transaction needs its coordinator's log, and markers in all of its partitions.
 std::optional<Cause> Blame::unfinished_transaction(NodeIndex producer) const {
   const workload::Application* application = scene_.world.application(producer);
@@ -146,9 +170,7 @@ std::optional<Cause> Blame::unfinished_transaction(NodeIndex producer) const {
   if (made == nullptr) return std::nullopt;
   if (auto cause = unwritable(home(txn::kStateTopic, made->transactional_id())))
     return without_idle_advice(producer, *cause);
-  for (const PartitionRef ref : application->history()->partitions()) {
-    const PartitionState* partition = scene_.state.find(ref);
-    if (partition == nullptr || scene_.state.transactions().of(*partition).open.empty()) continue;
+  for (const PartitionState* partition : partitions_of_transaction(made->transactional_id())) {
     if (auto cause = unwritable(partition)) return cause;
   }
   const ConsumerConfig* member = consumer_config(producer);
@@ -240,6 +262,8 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
     return follow({client, real_->write_blocker(client, ref), partition, nullptr, replicated});
   }
   const Cause cause = of_producer(client, partition);
+  // Its transaction cannot end without this very partition.
+  if (cause.via == ref && cause.step == Cause::Step::kTransaction) return of_high_watermark(ref);
   // Records for a partition without trouble of its own wait for memory, not behind another leader.
   const PartitionState* other =
       cause.via && cause.step == Cause::Step::kRecords ? scene_.state.find(*cause.via) : nullptr;
@@ -271,7 +295,9 @@ Cause Blame::of_buffer(NodeIndex producer) const {
 
 Cause Blame::of_transaction(NodeIndex producer) const {
   if (!scene_.state.node(producer).up) return {Why::kClientDown, producer};
-  const Cause cause = of_producer(producer, nullptr);
+  Cause cause = of_producer(producer, nullptr);
+  // Records and markers wait for a partition alike.
+  if (cause.via && cause.why != Why::kPartitioned) cause.step = Cause::Step::kTransaction;
   const auto& made = *scene_.world.application(producer)->transaction_history();
   const bool own = is_vague(cause) || cause.why == Why::kLinger || cause.why == Why::kNoMetadata;
   if (!own || !cause.advice.setting.empty()) return cause;
@@ -364,9 +390,13 @@ std::optional<Cause> Blame::refused(NodeIndex client) const {
 
 Cause Blame::of_commit(const history::Committer& who) const {
   const NodeIndex client(who.client);
-  return who.kind == history::Committer::Kind::kOffsets
-             ? of_offset_commit(client, who.key)
-             : of_coordinator({client, real_->commit_blocker(who)}, who.key);
+  if (who.kind == history::Committer::Kind::kOffsets) return of_offset_commit(client, who.key);
+  const Cause cause = of_coordinator({client, real_->commit_blocker(who)}, who.key);
+  const std::vector<PartitionRef> blocked = blocking(who.key);
+  if (blocked.empty() ||
+      (cause.why != Why::kUnknown && cause.error != ErrorCode::kConcurrentTransactions))
+    return cause;
+  return unwritable(scene_.state.find(blocked.front())).value_or(cause);
 }
 
 Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const {

@@ -75,6 +75,30 @@ std::optional<protocol::ErrorCode> outcome_of_step(const Message& response) {
   return error;
 }
 
+// A transactional producer sends nothing until its last transaction has ended, and that needs a
+// marker in each of its partitions. So it still waits for a partition after its records have
+// failed.
+void add_blocked_transactions(const Scene& scene, ClientFeed& feed, const Blame& blame) {
+  const Instant now = scene.world.now();
+  history::History& history = feed.history();
+  const auto add = [&](history::ClientId client, const std::string& transactional_id) {
+    for (const PartitionRef ref : blame.blocking(transactional_id)) {
+      const auto writer = history.find_writer(client, history.partitions().at(ref).topic);
+      if (writer) history.waiter(*writer, ref).waits(now, now);
+    }
+  };
+  for (const NodeIndex client : feed.transactions().waiting_before(now - kWorthBlaming)) {
+    if (scene.state.node(client).up)
+      add(client.value(),
+          scene.world.application(client)->transaction_history()->transactional_id());
+  }
+  for (const auto& [who, waiter] : history.commit_waiters()) {
+    if (who.kind == history::Committer::Kind::kTransactions &&
+        waiter.waited_after(now - history::kStall))
+      add(who.client, who.key);
+  }
+}
+
 }  // namespace
 
 void CauseLog::on_response(NodeIndex client, const Message& response, Instant now) {
@@ -340,6 +364,7 @@ void CauseLog::look(const Scene& scene, ClientFeed& feed, const RealClients* rea
   clues_.stalled = feed.transactions().waiting_before(now - history::kStall);
   const Blame blame(scene, history, clues_, real);
   next_look_ = now + kIdleLookInterval;
+  add_blocked_transactions(scene, feed, blame);
   const std::vector<history::History::Touched> touched = history.take_touched();
   if (real != nullptr) {
     look_at_all_writers(scene, history, blame);

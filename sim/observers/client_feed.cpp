@@ -453,7 +453,8 @@ void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollRe
                         Client& client) {
   client.last_poll.clear();
   if (!result.batches.empty()) client.processes_since = scene.world.now();
-  const history::History::Delivery delivery{*client.reader, node.value()};
+  const history::History::Delivery delivery{*client.reader, node.value(), node.value(),
+                                            history::Deliveries::Identity::kMember};
   for (const client::PolledBatch& batch : result.batches) {
     ranges_.clear();
     history::append_ranges(batch.batch, batch.from, batch.next, ranges_);

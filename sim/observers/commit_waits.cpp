@@ -1,10 +1,17 @@
 #include "sim/observers/commit_waits.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace logarium::run {
 
 void CommitWaits::finish(OfId& id) const {
+  if (const auto idle = std::exchange(id.idle, std::nullopt)) {
+    const Wait after{idle->second, std::max(idle->second, id.present->to), id.present->client};
+    id.present->to = idle->first;
+    finish(id);
+    id.present = after;
+  }
   if (id.present && id.present->to - id.present->from > least_) id.over.push_back(*id.present);
   id.present.reset();
 }
@@ -15,9 +22,15 @@ void CommitWaits::look(world::NodeIndex node, const workload::Application& appli
   const workload::TransactionHistory& made = *application.transaction_history();
   const workload::History& sent = *application.history();
   const bool waits = made.calling() || sent.unended() > 0;
-  const OfClient before =
-      std::exchange(clients_[node], {made.ended().size(), sent.acked(), made.errors(), waits});
+  const bool aborted = !made.open() && !made.ended().empty() &&
+                       made.ended().back().learned == note::TransactionOutcome::kAborted;
+  const OfClient before = std::exchange(
+      clients_[node], {made.ended().size(), sent.acked(), made.errors(), waits, aborted});
   OfId& id = ids_[made.transactional_id()];
+  if (made.errors() > before.errors) id.idle.reset();
+  if (id.present && before.aborted && !before.waited && made.open() &&
+      now - id.present->to > least_)
+    id.idle = {id.present->to, now};
   if (id.present && before.waited) {
     Wait& wait = *id.present;
     wait.to = now;

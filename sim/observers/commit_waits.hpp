@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/workload/application.hpp"
@@ -39,9 +40,12 @@ class CommitWaits {
     std::size_t ended = 0;
     std::uint64_t acked = 0, errors = 0;
     bool waited = false;
+    bool aborted = false;  // its last transaction, and it has begun no other
   };
   struct OfId {
     std::optional<Wait> present;
+    // When it went idle after an abort, and began again. That counts only if it fails once more.
+    std::optional<std::pair<Instant, Instant>> idle;
     std::vector<Wait> over;
   };
   void finish(OfId& id) const;

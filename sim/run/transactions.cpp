@@ -42,7 +42,8 @@ std::string transactions_missing(const world::World& world, const scenario::Driv
   for (const checkers::PartitionState& partition : state.partitions()) {
     const checkers::PartitionLedger& ledger = state.transactions().of(partition);
     if (!ledger.unfinished.empty())
-      return fmt::format("the transaction of \"{}\" has not ended", *ledger.unfinished.begin());
+      return fmt::format("the transaction of \"{}\" has not ended",
+                         ledger.unfinished.begin()->first);
     if (partition.deleted || ledger.open.empty()) continue;
     return fmt::format("a transaction is open in {}-{} from offset {}", partition.promise.name,
                        partition.ref.partition.value(),
