@@ -340,5 +340,33 @@ def test_the_note_on_refused_commits_names_a_fault():
         says(lab.judge()['report'], 'ILLEGAL_GENERATION: a fault has injected that error')
 
 
+def test_a_write_waits_beyond_the_timeout_of_its_transaction():
+    with Lab() as lab:
+        lab.fault({'change config': {'topic': 'orders', 'config': {'min.insync.replicas': 3}}})
+        settings = config(lab, 'teller', transactional_id='bank', transaction_timeout_ms=2000)
+        bank, took = None, []
+        while len(took) < 2:
+            if took:
+                lab.fault({'stop': 'follower(orders-0)[0]', 'for': '12s'})
+                time.sleep(2)  # it leaves the ISR
+            began = time.monotonic()
+            while time.monotonic() - began < PATIENCE_S:
+                try:
+                    if bank is None:
+                        bank = confluent_kafka.Producer(settings)
+                        bank.init_transactions(PATIENCE_S)
+                    bank.begin_transaction()
+                    bank.produce('orders', 'goods', partition=0)
+                    bank.commit_transaction(PATIENCE_S)
+                    break
+                except confluent_kafka.KafkaException:
+                    bank = None
+            took.append(time.monotonic() - began)
+        verdict = lab.judge()
+        seen = verdict['counts']['seconds without writes']
+        check(6 <= seen <= math.ceil(sum(took)), f'{seen} s without writes; it took {took} s')
+        says(verdict['report'], 'orders-0: too few replicas are in sync')
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

@@ -89,6 +89,13 @@ class MemoryLimit(unittest.TestCase):
         done = self.program('run', self.file(LONG), '--json', '--memory', '200MiB', code=0)
         self.assertGreater(json.loads(done.stdout)['counts']['acked'], 59_000)
 
+    def test_so_may_its_transactions(self):
+        # 3,000 transfers of two records each make 300 MB.
+        transfers = {'topic': 't', 'rate': '50/s', 'value size': '50KB'}
+        scenario = {'duration': '80s', 'topics': [{'name': 't'}], 'clients': [{'transfers': transfers}]}
+        done = self.program('run', self.file(scenario), '--json', '--memory', '200MiB', code=0)
+        self.assertGreater(json.loads(done.stdout)['counts']['committed transfers'], 2_500)
+
     def test_an_ambiguous_limit_is_refused(self):
         self.assertIn('GiB', self.program('run', self.file(SMALL), '--memory', '4G').stderr)
 

@@ -63,12 +63,16 @@ TEST_CASE("a packed vector holds what a plain one holds, and its copies do not c
       const Rows copy = packed;
       const std::vector<Row> before = plain;
       const std::size_t n = random.below(plain.size() + 1);
-      if (const std::uint64_t what = random.below(6); what == 0) {
+      if (const std::uint64_t what = random.below(8); what == 0) {
         packed.truncate(n);
         plain.resize(n);
       } else if (what == 1) {
         packed.drop_front(n);
         plain.erase(plain.begin(), plain.begin() + static_cast<std::ptrdiff_t>(n));
+      } else if (what == 2 && n < plain.size()) {
+        plain[n] = row_of(random, plain[n].rising);
+        packed.replace(n, plain[n]);
+        REQUIRE(packed[n] == plain[n]);
       } else {
         grow(random, packed, plain, random.below(30));
       }
@@ -79,6 +83,20 @@ TEST_CASE("a packed vector holds what a plain one holds, and its copies do not c
       REQUIRE(packed.partition_point(below) ==
               static_cast<std::size_t>(std::count_if(plain.begin(), plain.end(), below)));
     }
+  }
+}
+
+TEST_CASE("a block's view has its own bytes, whichever blocks were read or freed before") {
+  Random random(1);
+  std::vector<std::string> texts(20, "first");
+  std::vector<Block> blocks(texts.size(), Block(view_of("first")));
+  for (int step = 0; step < 1000; ++step) {
+    const std::size_t at = random.below(texts.size());
+    if (step % 3 == 0) {
+      texts[at] = std::string(random.below(500), 'x') + std::to_string(step);
+      blocks[at] = Block(view_of(texts[at]));
+    }
+    REQUIRE(text_of(blocks[at].view()) == texts[at]);
   }
 }
 
