@@ -22,7 +22,9 @@ void CommitWaits::look(world::NodeIndex node, const workload::Application& appli
   const workload::TransactionHistory& made = *application.transaction_history();
   const workload::History& sent = *application.history();
   const bool waits = made.calling() || sent.unended() > 0;
-  const bool aborted = !made.open() && !made.ended().empty() &&
+  // A copier is not idle after an abort: its inputs wait for the next transaction.
+  const bool aborted = application.copy_history() == nullptr && !made.open() &&
+                       !made.ended().empty() &&
                        made.ended().back().learned == note::TransactionOutcome::kAborted;
   const OfClient before = std::exchange(
       clients_[node], {made.ended().size(), sent.acked(), made.errors(), waits, aborted});

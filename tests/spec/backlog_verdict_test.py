@@ -90,7 +90,8 @@ class Inputs(Case):
 
     def test_one_that_was_read_and_then_passed_by_a_reset_is_lost(self):
         for policy, lost in ('latest', 1), ('earliest', 0):
-            copy = {'processing': {'per poll': '8s'}, 'consumer config': {'auto.offset.reset': policy}}
+            copy = {'processing': {'per poll': '8s'},
+                    'consumer config': {'auto.offset.reset': policy}}
             result = self.copied({}, {'start': '5s', 'records': 1}, copy,
                                  {'at': '10s', 'crash': 'client(copier-1)', 'for': '30s'})
             self.assertEqual(result['counts']['inputs lost'], lost)
@@ -112,7 +113,8 @@ class Inputs(Case):
     def test_outputs_that_nobody_read_may_be_doubled(self):
         crash = {'when': {'appended': 'out-0', 'nth': 30}, 'crash': 'client(copier-1)', 'for': '1s'}
         for faults, verdict in ([crash], 'inconclusive'), ([], 'pass'):
-            result = self.copied({}, {'rate': '2/s'}, {'guarantee': 'at least once', 'static': True},
+            result = self.copied({}, {'rate': '2/s'},
+                                 {'guarantee': 'at least once', 'static': True},
                                  *faults, limit='inputs doubled',
                                  out={'segment.ms': 5000, 'retention.ms': 20_000},
                                  auditor={'consumer': {**AUDITOR['consumer'], 'start': '120s'}})
@@ -126,7 +128,8 @@ class Members(Case):
         keys = {'rate': '2/s', 'keys': {'uniform': [0, 4]}, 'records': 40}
         result = run(cluster=CLEANING, duration='260s', topics=[{'name': 't', 'config': config}],
                      clients=[producer(**keys), producer(**keys, start='35s', tombstones='100%'),
-                              producer(rate='2/s', keys={'uniform': [0, 0]}, start='60s', records=80),
+                              producer(rate='2/s', keys={'uniform': [0, 0]}, start='60s',
+                                       records=80),
                               member()],
                      faults=[{'at': '30s', 'leave': 'members(g)', 'for': '190s'}])
         # Of the five keys, one is written again.
@@ -145,8 +148,8 @@ class SlowRecovery(Case):
     """The backlog takes longer than the deadline. That is no bug of the cluster."""
 
     def assert_needs_more_time(self, **scenario):
-        result = run(duration='520s', phases=[{'chaos': '20s'}, {'heal': 'all'}, {'quiesce': '500s'}],
-                     **scenario)
+        result = run(phases=[{'chaos': '20s'}, {'heal': 'all'}, {'quiesce': '500s'}],
+                     duration='520s', **scenario)
         self.assertEqual((result['verdict'], result['violations']), ('inconclusive', []))
 
     def test_a_member_works_through_one_partition_first(self):

@@ -92,7 +92,8 @@ class MemoryLimit(unittest.TestCase):
     def test_so_may_its_transactions(self):
         # 3,000 transfers of two records each make 300 MB.
         transfers = {'topic': 't', 'rate': '50/s', 'value size': '50KB'}
-        scenario = {'duration': '80s', 'topics': [{'name': 't'}], 'clients': [{'transfers': transfers}]}
+        scenario = {'duration': '80s', 'topics': [{'name': 't'}],
+                    'clients': [{'transfers': transfers}]}
         done = self.program('run', self.file(scenario), '--json', '--memory', '200MiB', code=0)
         self.assertGreater(json.loads(done.stdout)['counts']['committed transfers'], 2_500)
 

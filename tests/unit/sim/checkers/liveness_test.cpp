@@ -151,6 +151,35 @@ TEST_CASE("a healthy cluster has every liveness property") {
   CHECK(s.first() == "");
 }
 
+TEST_CASE("a follower that copies slowly violates L3 only if it stops or keeps truncating") {
+  const auto violations = [](const auto& each_second) {
+    Stream s;
+    healthy(s);
+    s.commit(1, 0, 1, 3);
+    for (std::uint64_t i = 0; i < 1000; ++i) {
+      s.append(0, 100 + i, 0, note::Role::kLeader);
+      s.append(1, 100 + i);
+    }
+    s.raise(0, 1001);
+    for (std::uint64_t i = 0; i < 600; ++i) {
+      each_second(s, i);
+      s.wait(seconds(1));
+    }
+    Moment moment;
+    moment.healed_since = Instant{0};
+    s.end(world::World({}), moment);
+    return s.count("L3");
+  };
+  CHECK(violations([](Stream& s, std::uint64_t i) { s.append(2, 100 + i); }) == 0);
+  CHECK(violations([](Stream& s, std::uint64_t i) {
+          if (i < 100) s.append(2, 100 + i);
+        }) == 1);
+  CHECK(violations([](Stream& s, std::uint64_t) {
+          s.append(2, 100);
+          s.truncate(2, 1);
+        }) == 1);
+}
+
 TEST_CASE("what should come about after the heal and does not is found") {
   for (const LivenessCase& one : kLivenessCases) {
     DYNAMIC_SECTION(one.id << ": " << one.what) {
