@@ -310,10 +310,8 @@ TEST_CASE("a group deals with all records that it commits past, whoever of it do
   }
   SECTION("or committed them before it began to work") {
     g.second.poll(50, 70);
-    workload::CommitOp commit;
-    commit.polls = 1;
-    g.second.group.begin_commit({commit});
-    g.second.group.end_commit(workload::CommitOp::Outcome::kStored, protocol::ErrorCode::kNone, {});
+    g.second.group.begin_commit(1);
+    g.second.group.end_commit();
     g.second.group.abandoned(1);
     g.finish();
     CHECK(g.s.count("G6") == 0);
