@@ -365,7 +365,7 @@ def test_a_write_waits_beyond_the_timeout_of_its_transaction():
         verdict = lab.judge()
         seen = verdict['counts']['seconds without writes']
         check(6 <= seen <= math.ceil(sum(took)), f'{seen} s without writes; it took {took} s')
-        says(verdict['report'], 'orders-0: too few replicas are in sync')
+        says(verdict['report'].split('transactions of bank stalled')[1], 'min.insync.replicas=3')
 
 
 if __name__ == '__main__':
