@@ -267,8 +267,8 @@ logarium_folder(sim/fuzz COLD LINKS sim_workload)
 logarium_folder(sim/world WITH hot_sim LINKS engine_server sim_workload)
 logarium_folder(sim/cluster WITH hot_sim LINKS engine_base)
 logarium_folder(sim/checkers WITH cold_sim LINKS sim_world sim_cluster sim_fuzz engine_server
-  HOT hot_sim client_view cluster_* foreign_server ghost partition_state producer_expiry r0[1236-9]*
-    r1[034]* r2[23]* sends sent_batches stored_batch suite transaction_ledger)
+  HOT hot_sim client_view cluster_* exchanges foreign_server ghost partition_state producer_expiry
+    r0[1236-9]* r1[034]* r2[23]* sends sent_batches stored_batch suite transaction_ledger)
 logarium_folder(sim/scenario WITH cold_sim LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json
   HOT hot_sim driver)
 logarium_folder(sim/trace WITH cold_sim LINKS engine_protocol sim_cluster

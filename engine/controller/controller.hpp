@@ -99,6 +99,8 @@ class Controller {
 
   // The image decisions are made from. REQUIRES: active().
   [[nodiscard]] const metadata::Image& image() const;
+  // REQUIRES: active().
+  [[nodiscard]] const Sessions& sessions() const { return active_->sessions; }
   // What is committed as far as this node has told it in notes; null unless active().
   [[nodiscard]] metadata::ImageRef committed_image() const {
     return active_ ? active_->committed : nullptr;

@@ -201,6 +201,11 @@ std::size_t Inbound::unanswered(ConnectionId connection) const {
   return found == nullptr ? 0 : found->waiting.size() + (found->in_progress ? 1 : 0);
 }
 
+bool Inbound::has_waiting(ConnectionId connection) const {
+  const Connection* found = find(connection);
+  return found != nullptr && !found->waiting.empty();
+}
+
 Queue Inbound::queue_of(std::int16_t api_key, std::string_view client_id) const {
   Queue worst = Queue::kEmpty;
   for (const Connection& connection : connections_) {

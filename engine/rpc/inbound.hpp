@@ -64,6 +64,7 @@ class Inbound {
   [[nodiscard]] const Caller* caller(ConnectionId connection) const;
   // Requests of the connection that wait or are in progress.
   [[nodiscard]] std::size_t unanswered(ConnectionId connection) const;
+  [[nodiscard]] bool has_waiting(ConnectionId connection) const;
   // Of the connections on which such a request waits. Linear in all waiting requests.
   [[nodiscard]] Queue queue_of(std::int16_t api_key, std::string_view client_id) const;
 

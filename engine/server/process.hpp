@@ -56,6 +56,9 @@ class Process final : private ControlPlane::Owner {
   [[nodiscard]] std::size_t unanswered(ConnectionId connection) const {
     return inbound_.unanswered(connection);
   }
+  [[nodiscard]] bool has_queued_requests(ConnectionId connection) const {
+    return inbound_.has_waiting(connection);
+  }
   [[nodiscard]] std::optional<std::size_t> frame_limit(ConnectionId connection) const {
     return authenticator_ ? authenticator_->frame_limit(connection) : std::nullopt;
   }

@@ -58,6 +58,10 @@ std::size_t ServerNode::unanswered(ConnectionId connection) const {
   return process_ ? process_->unanswered(connection) : 0;
 }
 
+bool ServerNode::has_queued_requests(ConnectionId connection) const {
+  return process_ && process_->has_queued_requests(connection);
+}
+
 std::optional<std::size_t> ServerNode::frame_limit(ConnectionId connection) const {
   return process_ ? process_->frame_limit(connection) : std::nullopt;
 }

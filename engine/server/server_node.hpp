@@ -83,6 +83,9 @@ class ServerNode : public Node {
   [[nodiscard]] const txn::Coordinator* transactions() const;
   // The Produce requests of this client that it has received and not begun to handle.
   [[nodiscard]] rpc::Queue queued_writes(std::string_view client_id) const;
+  // The same of any API, on one connection.
+  [[nodiscard]] bool has_queued_requests(ConnectionId connection) const;
+  [[nodiscard]] const Timers& timers() const { return core_.timers; }
   // Null when there is no such accepted connection.
   [[nodiscard]] const rpc::Caller* caller(ConnectionId connection) const;
   // The committed metadata this process acts by; null before the first.

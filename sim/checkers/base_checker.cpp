@@ -40,6 +40,18 @@ Origin with_loss(Origin origin, const PartitionState& partition, const ReplicaSt
   return origin;
 }
 
+void tell(const Property& property, const ServerStep& step, PartitionRef ref, Findings& findings,
+          Words words) {
+  const PartitionState& partition = *step.state.find(ref);
+  const NodeState& node = step.state.node(step.at.node);
+  if (node.rot_in(partition)) {
+    findings.excuse(property, Excuse::kBitRot, {step.at.event, ref, {}, name_of(node.id)});
+    return;
+  }
+  words.origin = records_of(partition);
+  tell(property, step.at, findings, std::move(words));
+}
+
 Origin causes_in(const GroupState& group) { return {group.rebalances, nullptr}; }
 
 Origin causes_in(const GroupState& group, const GroupPartition& partition) {

@@ -38,6 +38,10 @@ struct Words {
 // A violation, unless it is about records that a corrupt batch header has changed (Misread).
 void tell(const Property& property, const ClusterState::At& at, Findings& findings, Words words);
 
+// The same for a check that read the server's replica of the partition, which bit rot excuses.
+void tell(const Property& property, const ServerStep& step, PartitionRef ref, Findings& findings,
+          Words words);
+
 [[nodiscard]] inline ClusterState::At moment_of(const Moment& moment, NodeIndex node) {
   return {moment.event, moment.time, node};
 }
@@ -62,6 +66,10 @@ class CheckerOf : public Checker {
 
   [[nodiscard]] bool looks_at_nodes() const final {
     return !std::is_same_v<decltype(&Self::look), decltype(&Checker::look)>;
+  }
+  [[nodiscard]] bool watches_servers() const final {
+    return !std::is_same_v<decltype(&Self::on_exchange), decltype(&Checker::on_exchange)> ||
+           !std::is_same_v<decltype(&Self::audit), decltype(&Checker::audit)>;
   }
 
  protected:

@@ -16,6 +16,7 @@
 #include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
 #include "sim/checkers/cluster_state.hpp"
+#include "sim/checkers/exchanges.hpp"
 #include "sim/checkers/excuses.hpp"
 #include "sim/checkers/verdict.hpp"
 
@@ -129,6 +130,14 @@ class Checker {
   // Each step of a server once a consumer group exists, before the notes of that event.
   virtual void on_group_step(const ClusterState& /*state*/, const world::World& /*world*/,
                              const world::EventView& /*event*/, Findings& /*findings*/) {}
+  // Whether the next two are to be called; CheckerOf sees whether there is one.
+  [[nodiscard]] virtual bool watches_servers() const = 0;
+  // A request has arrived at a server, or it has responded. After the notes of that event.
+  virtual void on_exchange(const Exchange& /*exchange*/, Findings& /*findings*/) {}
+  // After an event of a server, at most twice per simulated second: for what must always hold, and
+  // costs too much to check at each event.
+  virtual void audit(const ServerStep& /*step*/, const OpenRequests& /*open*/,
+                     Findings& /*findings*/) {}
   // After ClusterState::apply. `state` already holds the note.
   virtual void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                        Findings& findings) {

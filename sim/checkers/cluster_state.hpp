@@ -459,6 +459,7 @@ class ClusterState {
   [[nodiscard]] const NodeState* server(NodeId id) const;
   [[nodiscard]] std::optional<NodeIndex> server_index(NodeId id) const;
   [[nodiscard]] bool has_zookeeper() const { return has_zookeeper_; }
+  [[nodiscard]] bool has_fuzzers() const { return has_fuzzers_; }
   // Whether it belongs to the run's fuzzers. Reports and most counts leave that out.
   [[nodiscard]] bool is_fuzzed(std::string_view topic) const;
   [[nodiscard]] bool is_fuzzed(GroupRef group) const;

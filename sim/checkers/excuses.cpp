@@ -67,7 +67,7 @@ constexpr std::array kExcuses = {
               "The process that enforces a timeout was paused or slowed, or its clock was wrong.",
               "That process, until the timeout has passed again after the fault.",
               "scenarios/excuses/paused-process.json"},
-    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 L3 L7 K3",
+    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 R25 R26 G11 T7 L3 L7 K3",
               "A bit flipped in a file of the replica.",
               "That replica. R9 and R19 excuse one difference for each bit. For K3 in a lab, its "
               "partition.",
@@ -84,8 +84,8 @@ constexpr std::array kExcuses = {
               "The network itself loses messages, or is too slow for a broker's session.",
               "These two liveness properties.", "scenarios/excuses/unreliable-network.json"},
     ExcuseRow{Excuse::kCorruptHeader, "corrupt-header",
-              "R1 R5 R7 R9 R13 R14 R15 R16 R19 R23 R24 G1 G3 G4 G5 G6 G7 T1 T2 T3 T4 T5 L7 L8 K1 "
-              "K2 K3 K4 K7 K9",
+              "R1 R5 R7 R9 R13 R14 R15 R16 R19 R23 R24 R25 R26 G1 G3 G4 G5 G6 G7 G11 T1 T2 T3 "
+              "T4 T5 T7 L7 L8 K1 K2 K3 K4 K7 K9",
               "A bit flipped where no checksum covers it, and log recovery accepted the batch.",
               "That partition, until the replica is wiped and in sync again. It does not end if "
               "the replica led or served a consumer before.",

@@ -125,6 +125,12 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
     differ(one, moment, findings, text(stored, known), text(known, stored));
   }
 
+  static std::vector<std::pair<std::int32_t, std::int32_t>> timeouts_in(const group::Group& group) {
+    std::vector<std::pair<std::int32_t, std::int32_t>> out;
+    for (const auto& [number, member] : group.members().all())
+      out.emplace_back(member.session_timeout_ms, member.rebalance_timeout_ms);
+    return out;
+  }
   void check_groups(const ClusterState& state, const Coordinated& one,
                     const group::Shard& successor, const Moment& moment, Findings& findings) const {
     using State = group::Group::State;
@@ -140,7 +146,8 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
                            one_group.members().size());
       };
       if (stored && group.generation() == found->second.generation() &&
-          group.described() == found->second.described()) {
+          group.described() == found->second.described() &&
+          timeouts_in(group) == timeouts_in(found->second)) {
         continue;
       }
       if (excused(state, id, one, moment, findings)) continue;
@@ -179,7 +186,7 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
   }
   void differ(const Coordinated& one, const Moment& moment, Findings& findings, std::string stored,
               std::string known) const {
-    if (known == stored) known += ", with other ids, subscriptions or assignments";
+    if (known == stored) known += ", with other ids, timeouts, subscriptions or assignments";
     report(findings, moment_of(moment, one.node),
            {fmt::format("the state of the coordinator of {} differs from its log",
                         name_of(one.replica.ref())),

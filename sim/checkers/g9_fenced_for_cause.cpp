@@ -63,7 +63,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
   // What one coordinator has told a member.
   struct Told {
     std::optional<Instant> renewed;  // its session began no earlier
-    std::uint64_t event = 0;         // it was a member then
+    std::uint64_t claims_ended = 0;  // of its broker, when it was known to be a member
     std::optional<std::int32_t> epoch, previous_epoch;
     std::optional<std::set<PartitionRef>> assigned;
     std::optional<std::string> instance;  // that its last request named
@@ -77,7 +77,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
   struct Open {
     MemberRequest request;
     Instant arrived;
-    std::uint64_t event = 0;
+    std::uint64_t claims_ended = 0;
     bool clear = true;   // it overlaps no other request, and no change of the coordinator
     bool waits = false;  // for the rest of the group
   };
@@ -94,6 +94,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     std::map<std::pair<ConnectionId, std::int32_t>, Open> open;  // by correlation id
     std::map<GroupRef, std::vector<Rebalance>> rebalances;
     std::map<std::pair<GroupRef, std::string>, Claims> claims;
+    std::uint64_t claims_ended = 0;  // orders them, since one event may end several
   };
   struct Step {
     const ClusterState& state;
@@ -159,7 +160,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     }
     if (!request.member.empty()) learn_terms(step, request);
     if (request.kind == Kind::kJoin) owe_sync(step, key, step.now);
-    Open open{std::move(request), step.now, step.event.number};
+    Open open{std::move(request), step.now, step.broker.claims_ended};
     open.clear = standing.open++ == 0 || open.request.member.empty();
     open.waits = waits_for_group(step, open.request, received.connection);
     // The network may deliver a request twice. Its member then stays in doubt.
@@ -221,7 +222,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     if (!request.claims_instance()) return;
     Claims& claims = step.broker.claims[{group_ref(request.group), *request.instance}];
     --claims.open;
-    claims.last_ended = step.event.number;
+    claims.last_ended = ++step.broker.claims_ended;
   }
 
   static void drop(const Step& step, ConnectionId connection) {
@@ -242,7 +243,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     const bool accepted =
         response.error == ErrorCode::kNone || (open.request.kind == Kind::kHeartbeat &&
                                                response.error == ErrorCode::kRebalanceInProgress);
-    if (accepted && open.request.claims_instance()) open.event = step.event.number;
+    if (accepted && open.request.claims_instance()) open.claims_ended = step.broker.claims_ended;
     if (accepted && open.request.member.empty()) {
       open.request.member = response.member;
       learn_terms(step, open.request);
@@ -264,7 +265,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
   static Told told_after(Told told, const Open& open, const MemberResponse& response) {
     const Kind kind = open.request.kind;
     if (kind == Kind::kHeartbeat || kind == Kind::kConsumerHeartbeat) told.renewed = open.arrived;
-    told.event = open.event;
+    told.claims_ended = open.claims_ended;
     told.instance = open.request.instance;
     if (kind != Kind::kConsumerHeartbeat) return told;
     const bool moved = told.epoch == open.request.epoch && response.epoch > open.request.epoch;
@@ -339,7 +340,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
       return {};
     if (terms.instance) {
       const Claims& claims = step.broker.claims[{group, *terms.instance}];
-      const std::uint64_t known = open.waits ? open.event : standing.told.event;
+      const std::uint64_t known = open.waits ? open.claims_ended : standing.told.claims_ended;
       if (claims.open > 0 || claims.last_ended > known) return {};
     }
     return open.waits ? "it was waiting for the rest of the group"

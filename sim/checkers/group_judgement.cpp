@@ -60,6 +60,14 @@ bool reads_on_for_group(const ClusterState& state, NodeIndex node,
   return owner != nullptr && owner->began.value() >= 0;
 }
 
+const group::Shard* shard_of(const ServerStep& step, const std::string& group) {
+  const replica::Partition* home = step.home(group::kOffsetsTopic, group);
+  if (home == nullptr || step.server.groups() == nullptr) return nullptr;
+  const auto& shards = step.server.groups()->shards();
+  const auto found = shards.find(home->index());
+  return found == shards.end() || found->second.loading() ? nullptr : &found->second;
+}
+
 std::vector<Coordinated> coordinated(const ClusterState& state, const world::World& world) {
   std::vector<Coordinated> out;
   const std::optional<Uuid>& topic = state.groups().offsets_topic();

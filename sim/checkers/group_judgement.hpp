@@ -8,6 +8,7 @@
 
 #include "engine/base/note_client.hpp"
 #include "sim/checkers/cluster_state.hpp"
+#include "sim/checkers/exchanges.hpp"
 
 namespace logarium::group {
 class Shard;
@@ -40,6 +41,9 @@ namespace logarium::checkers {
 // Whether a member begins where its group had committed: it skips nothing by that.
 [[nodiscard]] bool reads_on_for_group(const ClusterState& state, NodeIndex node,
                                       const note::PositionReset& reset);
+
+// What the server knows as the group's coordinator. Null when it is not, or still loads.
+[[nodiscard]] const group::Shard* shard_of(const ServerStep& step, const std::string& group);
 
 // A partition of the offsets topic with the broker that leads it and knows its groups.
 struct Coordinated {

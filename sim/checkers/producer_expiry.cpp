@@ -115,11 +115,13 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
 bool ProducerExpiry::may_have_expired(const world::World& world, const EventAt& at,
                                       std::int64_t timestamp_ms) const {
   const std::optional<std::int64_t> limit_ms = expiration_ms(world, at.node);
-  if (!limit_ms) return false;
-  WallTime latest = at.clocks.wall;  // that its clock can have shown
-  if (const auto ahead = most_ahead_.find(at.node); ahead != most_ahead_.end())
-    latest = std::max(latest, WallTime{at.time.ns + ahead->second.ns});
-  return latest.unix_ms() - timestamp_ms >= *limit_ms;
+  return limit_ms && latest_shown(at).unix_ms() - timestamp_ms >= *limit_ms;
+}
+
+WallTime ProducerExpiry::latest_shown(const EventAt& at) const {
+  const auto ahead = most_ahead_.find(at.node);
+  if (ahead == most_ahead_.end()) return at.clocks.wall;
+  return std::max(at.clocks.wall, WallTime{at.time.ns + ahead->second.ns});
 }
 
 // Asked at every append, and config_in_force() copies all configs.

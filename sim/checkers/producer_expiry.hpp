@@ -34,6 +34,8 @@ class ProducerExpiry {
   // Whether the broker of this event may have forgotten a producer whose last batch has this time.
   [[nodiscard]] bool may_have_expired(const world::World& world, const EventAt& at,
                                       std::int64_t timestamp_ms) const;
+  // The latest time that the wall clock of the event's node can have shown.
+  [[nodiscard]] WallTime latest_shown(const EventAt& at) const;
 
  private:
   // producer.id.expiration.ms of one process under these dynamic configs.

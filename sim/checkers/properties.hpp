@@ -90,6 +90,14 @@ inline constexpr Property kProducerState{
     "R24", "producer state matches the log",
     "After a restart or a truncation, a replica's producer epochs, sequences, and open and aborted "
     "transactions agree with the last 32 batches of its log, or 128 with transactions."};
+inline constexpr Property kResponsesMatchLog{
+    "R25", "responses match the log",
+    "A broker's responses to ListOffsets, OffsetForLeaderEpoch and DeleteRecords, and to a "
+    "fuzzer's Produce and Fetch, agree with the batches in its log."};
+inline constexpr Property kLogMatchesFiles{
+    "R26", "a log's indexes and configs are current",
+    "A log has no gap between its segments, its indexes and leader epochs agree with their "
+    "batches, and it uses its topic's current configs."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
     "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases."};
@@ -169,6 +177,15 @@ inline constexpr Property kOffsetsExpireByRule{
     "No offset expires while a member subscribes to its topic, while a classic group rebalances, "
     "or while a transaction has a pending offset for its partition."};
 
+inline constexpr Property kGroupAnswersCommitted{
+    "G11", "a group coordinator answers from its committed log",
+    "A coordinator acknowledges a commit or a KIP-848 heartbeat only when its records are "
+    "committed. OffsetFetch returns the offsets of the committed log, and no unstable one where "
+    "that is asked for."};
+inline constexpr Property kMembershipFollowed{
+    "G12", "a group follows its members and topics",
+    "A group rebalances when its members, their subscriptions or its partitions change. A KIP-848 "
+    "member may commit in an older epoch only what it has owned since."};
 inline constexpr Property kOneOutcome{
     "T1", "a transaction has one outcome",
     "All records of a transaction are committed or none is, and the outcome matches the producer's "
@@ -190,6 +207,11 @@ inline constexpr Property kRisingEpochs{
     "A producer's epoch increases in steps of one, the coordinator epoch of markers never "
     "decreases, and no producer id is assigned twice."};
 
+inline constexpr Property kTransactionStates{
+    "T7", "a transaction coordinator follows its log",
+    "A coordinator's state and responses agree with its committed log, whose records follow "
+    "Kafka's state machine. It aborts a transaction only in a new epoch, and not before its "
+    "timeout."};
 inline constexpr Property kQuorumLeaderKnown{
     "L1", "the quorum finds a leader",
     "Soon after the last fault, the metadata quorum has a leader that every running server knows."};
@@ -232,6 +254,10 @@ inline constexpr Property kHealthyUnfenced{
     "L12", "healthy brokers are not fenced",
     "A running broker's session expires only if a fault was active somewhere in the cluster within "
     "the session timeout."};
+inline constexpr Property kSessionsExpire{
+    "L13", "every session can expire",
+    "Each unfenced broker and each group member that does not wait for its group has a running "
+    "session. A former coordinator holds no JoinGroup or SyncGroup."};
 inline constexpr Property kLostWrite{
     "K1", "no acknowledged record is passed over",
     "A consumer that reads beyond an acknowledged record's offset gets the record (Jepsen: "
@@ -325,6 +351,12 @@ inline constexpr Property kNotesAgree{
 [[nodiscard]] std::unique_ptr<Checker> make_log_starts();
 [[nodiscard]] std::unique_ptr<Checker> make_follower_high_watermark();
 [[nodiscard]] std::unique_ptr<Checker> make_producer_state();
+[[nodiscard]] std::unique_ptr<Checker> make_responses_match_log();
+[[nodiscard]] std::unique_ptr<Checker> make_log_matches_files();
+[[nodiscard]] std::unique_ptr<Checker> make_group_answers();
+[[nodiscard]] std::unique_ptr<Checker> make_group_membership();
+[[nodiscard]] std::unique_ptr<Checker> make_transaction_states();
+[[nodiscard]] std::unique_ptr<Checker> make_sessions_expire();
 [[nodiscard]] std::unique_ptr<Checker> make_one_quorum_leader();
 [[nodiscard]] std::unique_ptr<Checker> make_one_vote();
 [[nodiscard]] std::unique_ptr<Checker> make_quorum_log_kept();

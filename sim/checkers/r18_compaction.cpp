@@ -33,11 +33,15 @@ struct Kept {
   std::optional<std::uint64_t> value;  // none: a tombstone
   Uid uid = kNoUid;                    // of what a simulated application wrote
   ProducerId transaction = protocol::kNoProducerId;
+  std::int64_t timestamp_ms = 0;
   bool operator==(const Kept&) const = default;
 };
 using KeptRecords = std::map<Offset, Kept>;
-// Whether each marker commits, by its producer and offset.
-using KeptMarkers = std::map<std::pair<ProducerId, Offset>, bool>;
+struct KeptMarker {
+  bool commits = false;
+  std::optional<std::int64_t> delete_horizon;
+};
+using KeptMarkers = std::map<std::pair<ProducerId, Offset>, KeptMarker>;
 
 // Adds the records of a segment file; false when it holds damage.
 bool read_records(const world::FileSystem& files, const std::string& path, KeptRecords& out,
@@ -50,7 +54,9 @@ bool read_records(const world::FileSystem& files, const std::string& path, KeptR
     if (!sound) return;
     if (batch.is_control()) {
       const auto marker = markers == nullptr ? std::nullopt : protocol::marker_of(batch);
-      if (marker) (*markers)[{batch.producer_id, batch.base_offset}] = marker->commits();
+      if (marker)
+        (*markers)[{batch.producer_id, batch.base_offset}] = {marker->commits(),
+                                                              batch.delete_horizon()};
       return;
     }
     protocol::RecordReader reader(batch);
@@ -60,6 +66,7 @@ bool read_records(const world::FileSystem& files, const std::string& path, KeptR
       if (record.key) kept.key = hash_bytes(*record.key);
       if (record.value) kept.value = hash_bytes(*record.value);
       if (batch.is_transactional()) kept.transaction = batch.producer_id;
+      kept.timestamp_ms = record.timestamp;
       kept.uid = workload::uid_of(record).value_or(kNoUid);
     }
     sound = !reader.error();
@@ -79,7 +86,7 @@ void drop_aborted(const ClusterState& state, PartitionRef ref, KeptRecords& reco
     if (outcome == note::TransactionOutcome::kCommitted) return false;
     const auto marker = markers.lower_bound({record.second.transaction, record.first});
     return marker != markers.end() && marker->first.first == record.second.transaction &&
-           !marker->second;
+           !marker->second.commits;
   });
 }
 
@@ -99,6 +106,7 @@ std::optional<Offset> segment_from(const world::FileSystem& files, const std::st
 class CleanedSegments {
  public:
   KeptRecords before, after;
+  std::map<Offset, std::optional<std::int64_t>> removed_markers;  // with their delete horizons
 
   CleanedSegments(const ClusterState& state, NodeIndex node, const log::Log& log)
       : state_(state),
@@ -110,10 +118,11 @@ class CleanedSegments {
   // successor, or a pass over n segments would read n^2.
   bool read(const world::FileSystem& files, const std::string& directory,
             const note::SegmentCompacted& one) {
-    if (!read_records(files, file_path(directory, one.base, log::kCleanedSuffix), after))
+    KeptMarkers markers, markers_after;
+    if (!read_records(files, file_path(directory, one.base, log::kCleanedSuffix), after,
+                      &markers_after))
       return false;
     std::optional<Offset> base = segment_from(files, directory, one.base);
-    KeptMarkers markers;
     const auto read_next = [&](KeptRecords& out) {
       const std::string path = file_path(directory, *base, log::kLogSuffix);
       base = segment_from(files, directory, *base + 1);
@@ -121,6 +130,9 @@ class CleanedSegments {
     };
     while (base && *base < one.next) {
       if (!read_next(before)) return false;
+    }
+    for (const auto& [place, marker] : markers) {
+      if (!markers_after.contains(place)) removed_markers[place.second] = marker.delete_horizon;
     }
     for (const auto& [offset, record] : before) {
       if (record.key && !after.contains(offset) && outcome_at(offset) != Outcome::kAborted)
@@ -247,16 +259,42 @@ class Compaction final : public CheckerOf<Compaction> {
       configs.replaced.emplace_back(at.time, configs.current);
     configs.current = image;
   }
-  // The config may change during a pass. The cleaner uses it whenever it reads a tombstone.
-  std::int64_t least_retention_ms(const server::ServerNode& server, const log::Log& log,
-                                  const std::string& topic, NodeIndex node, Instant since) {
-    std::int64_t least = log.identity().config->delete_retention_ms;
+  // The least value that the config had before its current one, from `since` on.
+  std::int64_t least_former(std::int64_t TopicConfig::*which, const server::ServerNode& server,
+                            const std::string& topic, NodeIndex node, Instant since) {
+    std::int64_t least = INT64_MAX;
     for (const auto& [until, image] : configs_[node].replaced) {
-      if (until < since) continue;
+      if (until < since || image->topic(topic) == nullptr) continue;
       const TopicConfig config = image->topic_config(server.setup()->config.topic_defaults, topic);
-      least = std::min(least, config.delete_retention_ms);
+      least = std::min(least, config.*which);
     }
     return least;
+  }
+  // What a cleaner must leave for a while: records for min.compaction.lag.ms, and markers until
+  // their delete horizon.
+  void check_ages(const ClusterState& state, const world::World& world, const log::Log& log,
+                  const note::SegmentCompacted& one, const CleanedSegments& cleaned,
+                  const ClusterState::At& at, Findings& findings) {
+    const std::int64_t now_ms = state.producer_expiry().latest_shown(at).unix_ms();
+    for (const auto& [offset, horizon] : cleaned.removed_markers) {
+      if (horizon && *horizon <= now_ms) continue;
+      return tell(one, at, findings, "markers that stay for delete.retention.ms",
+                  fmt::format("the marker at offset {} was removed before that", offset.value()));
+    }
+    const server::ServerNode& server = *server_at(world, at.node);
+    const metadata::Topic* topic = server.image()->topic(one.partition.topic);
+    if (topic == nullptr || log.identity().config->min_compaction_lag_ms == 0) return;
+    // A longer lag does not protect what was compacted once before.
+    const std::int64_t lag_ms = std::min(log.identity().config->min_compaction_lag_ms,
+                                         least_former(&TopicConfig::min_compaction_lag_ms, server,
+                                                      topic->name, at.node, Instant{0}));
+    for (const auto& [offset, record] : cleaned.before) {
+      if (lag_ms == 0 || cleaned.after.contains(offset) || record.timestamp_ms <= now_ms - lag_ms)
+        continue;
+      return tell(one, at, findings,
+                  fmt::format("records that stay for min.compaction.lag.ms = {}", lag_ms),
+                  fmt::format("the record at offset {} was removed before that", offset.value()));
+    }
   }
   void remember_versions(const PartitionState& partition, const note::SegmentCompacted& one,
                          Offset log_start, const KeptRecords& records) {
@@ -340,8 +378,12 @@ class Compaction final : public CheckerOf<Compaction> {
     remember_versions(partition, one, log.log_start(), before);
     // KIP-534: a tombstone's time runs from the start of the pass that met it.
     const Instant began = at.time - (at.clocks.monotonic - log.compaction_began());
+    // The config may change during a pass. The cleaner uses it whenever it reads a tombstone.
     const std::int64_t retention_ms =
-        least_retention_ms(*server_at(world, at.node), log, partition.promise.name, at.node, began);
+        std::min(log.identity().config->delete_retention_ms,
+                 least_former(&TopicConfig::delete_retention_ms, *server_at(world, at.node),
+                              partition.promise.name, at.node, began));
+    check_ages(state, world, log, one, cleaned, at, findings);
     for (const auto& [offset, record] : after) {
       const auto old = before.find(offset);
       if (old == before.end() || old->second != record) {
@@ -394,14 +436,6 @@ class Compaction final : public CheckerOf<Compaction> {
             std::move(expected), std::move(seen)});
   }
 
-  // Whether a compacted segment is about to take its place, so that the files belong to two times.
-  static bool swaps(const world::FileSystem& files, const std::string& directory) {
-    std::vector<std::string> names;
-    if (files.list(directory, names) != IoStatus::kOk) return true;
-    return std::any_of(names.begin(), names.end(), [](const std::string& name) {
-      return name.ends_with(log::kCleanedSuffix) || log::parse_swap_name(name);
-    });
-  }
   // What the log says of each key; tombstones are as good as nothing.
   using Values = std::map<std::uint64_t, std::pair<Offset, std::uint64_t>>;
   [[nodiscard]] bool read_values(const ClusterState& state, const world::World& world,
@@ -410,7 +444,7 @@ class Compaction final : public CheckerOf<Compaction> {
     if (log == nullptr || !log->ready()) return false;
     const std::string& directory = log->identity().directory;
     const world::FileSystem& files = world.files(replica.node);
-    if (swaps(files, directory)) return false;
+    if (is_swapping(files, directory)) return false;
     KeptRecords records;
     for (auto base = segment_from(files, directory, Offset(0)); base;
          base = segment_from(files, directory, *base + 1)) {

@@ -25,16 +25,9 @@ std::optional<protocol::Batch> batch_from(const world::FileSystem& files, const 
       files.find(log::file_path(log.identity().directory, segment.base, log::kLogSuffix));
   if (inode == world::FileSystem::kNone) return std::nullopt;
   const world::File& file = files.file(inode);
-  constexpr auto kHeader = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
-  for (std::int64_t at = segment.position_before(base); at + kHeader <= file.size();) {
-    const auto head = protocol::parse_batch_header(file.read(at, kHeader).view());
-    if (!head) break;
-    const auto size = static_cast<std::int64_t>(head.value().batch_bytes);
-    if (head.value().header.base_offset >= base && at + size <= file.size()) {
-      const protocol::Batch batch(head.value().header, file.read(at + kHeader, size - kHeader));
-      return batch.crc_matches() ? std::optional(batch) : std::nullopt;
-    }
-    at += size;
+  for (std::int64_t at = segment.position_before(base); auto batch = batch_at(file, at);) {
+    if (batch->base_offset >= base) return batch->crc_matches() ? batch : std::nullopt;
+    at += static_cast<std::int64_t>(batch->size_bytes());
   }
   return std::nullopt;
 }
@@ -103,6 +96,48 @@ bool compaction_removed(const world::World& world, const PartitionState& partiti
     if (!kept) return true;
   }
   return !kept;
+}
+
+Offset highest_start(const ClusterState& state, NodeIndex node, const log::Log& log) {
+  const ReplicaState* replica = state.find(log.identity().partition)->replica(state.node(node).id);
+  return replica == nullptr ? log.log_start() : std::max(log.log_start(), replica->dropped_below);
+}
+
+bool is_swapping(const world::FileSystem& files, const std::string& directory) {
+  std::vector<std::string> names;
+  if (files.list(directory, names) != IoStatus::kOk) return true;
+  return std::any_of(names.begin(), names.end(), [](const std::string& name) {
+    return name.ends_with(log::kCleanedSuffix) || log::parse_swap_name(name);
+  });
+}
+
+bool read_log(const world::FileSystem& files, const log::Log& log, Offset from, Offset to,
+              const std::function<bool(const protocol::Batch&)>& take) {
+  to = std::min(to, log.log_end());
+  if (from >= to) return true;
+  const auto goes_on = [&](const protocol::Batch& batch) {
+    return batch.next_offset() <= from ||
+           (batch.base_offset < to && take(batch) && batch.next_offset() < to);
+  };
+  if (const log::Tail& tail = log.tail(); from >= tail.start()) {
+    std::size_t at = tail.find(from);
+    while (at < tail.entries().size() && goes_on(tail.entries()[at].batch)) ++at;
+    return true;
+  }
+  const std::string& directory = log.identity().directory;
+  const log::Segments& segments = log.segments();
+  if (from < segments.active().base && is_swapping(files, directory)) return false;
+  for (std::size_t i = segments.find(from); i < segments.size() && segments[i].base < to; ++i) {
+    const auto inode = files.find(log::file_path(directory, segments[i].base, log::kLogSuffix));
+    if (inode == world::FileSystem::kNone) return false;
+    for (std::int64_t at = segments[i].position_before(from); at < segments[i].size;) {
+      const std::optional<protocol::Batch> batch = batch_at(files.file(inode), at);
+      if (!batch || !batch->crc_matches()) return false;
+      if (!goes_on(*batch)) return true;
+      at += static_cast<std::int64_t>(batch->size_bytes());
+    }
+  }
+  return true;
 }
 
 void for_each_batch(const world::File& file,

@@ -8,6 +8,7 @@
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/workload/history.hpp"
 #include "sim/world/file.hpp"
+#include "sim/world/file_system.hpp"
 
 namespace logarium::log {
 class Log;
@@ -31,6 +32,29 @@ namespace logarium::checkers {
 // Also true in a compacted part of the log that no replica can show.
 [[nodiscard]] bool compaction_removed(const world::World& world, const PartitionState& partition,
                                       Offset offset, workload::Uid uid);
+
+// The highest start that the server's log has had. As in Kafka, a crash may bring back records
+// below it, whose leader epochs are forgotten.
+[[nodiscard]] Offset highest_start(const ClusterState& state, NodeIndex node, const log::Log& log);
+
+// Whether a compacted segment is about to take its place, so that the files belong to two times.
+[[nodiscard]] bool is_swapping(const world::FileSystem& files, const std::string& directory);
+
+// Calls `take` with the written batches of a log that end above `from` and begin below `to`, until
+// it returns false. False when the files cannot tell: they are damaged, or being replaced.
+[[nodiscard]] bool read_log(const world::FileSystem& files, const log::Log& log, Offset from,
+                            Offset to, const std::function<bool(const protocol::Batch&)>& take);
+
+// The batch at a position of a segment file. Empty when it is not whole there.
+template <class File>
+[[nodiscard]] std::optional<protocol::Batch> batch_at(const File& file, std::int64_t at) {
+  constexpr auto kHeader = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
+  if (at + kHeader > file.size()) return std::nullopt;
+  const auto head = protocol::parse_batch_header(file.read(at, kHeader).view());
+  const auto size = head ? static_cast<std::int64_t>(head.value().batch_bytes) : 0;
+  if (!head || at + size > file.size()) return std::nullopt;
+  return protocol::Batch(head.value().header, file.read(at + kHeader, size - kHeader));
+}
 
 // Calls `take` with each whole batch of a segment file. It holds only a part of the file at a time.
 void for_each_batch(const world::File& file,

@@ -30,6 +30,7 @@ Suite::Suite(std::vector<std::unique_ptr<Checker>> checkers) : checkers_(std::mo
         wanted_by.finishing.push_back(i);
     };
     if (checkers_[i]->watches_group_steps()) index->group_steps.push_back(i);
+    if (checkers_[i]->watches_servers()) index->servers.push_back(i);
     const NoteSet interests = checkers_[i]->interests();
     const NoteSet of_leaders_only = checkers_[i]->of_leaders_only();
     for (std::size_t kind = 0; kind < kNoteKindsMax; ++kind) {
@@ -47,6 +48,8 @@ Suite::Suite(const Suite& other)
       results_(other.results_),
       findings_(other.findings_),
       review_(other.review_),
+      exchanges_(other.exchanges_),
+      next_audits_(other.next_audits_),
       quorum_memory_(other.quorum_memory_),
       promised_at_(other.promised_at_),
       promised_by_(other.promised_by_),
@@ -65,6 +68,8 @@ void Suite::start(const world::World& world) {
     state_.add_node(node, world.node_id(node), world.kind(node));
     if (dynamic_cast<const fuzz::Fuzzer*>(world.application(node)) != nullptr) state_.add_fuzzer();
   }
+  exchanges_.resize(state_.nodes().size());
+  next_audits_.resize(state_.nodes().size());
 }
 
 // What a topic promises stands in the metadata of the node that tells of its creation.
@@ -208,10 +213,27 @@ void Suite::hear_of_server_step(const world::World& world, const world::EventVie
   }
 }
 
+void Suite::watch_server(const world::World& world, const world::EventView& event) {
+  constexpr Duration kAuditInterval = milliseconds(500);
+  exchanges_.hear(state_, world, event, [this](const Exchange& exchange) {
+    for (const std::size_t i : interests_->servers) checkers_[i]->on_exchange(exchange, findings_);
+  });
+  Instant& next_audit = next_audits_[event.node.value()];
+  if (event.time < next_audit) return;
+  next_audit = event.time + kAuditInterval;
+  if (const std::optional<ServerStep> step =
+          ServerStep::of(state_, world, {event.number, event.time, event.node, event.node_now})) {
+    for (const std::size_t i : interests_->servers)
+      checkers_[i]->audit(*step, exchanges_.open_at(event.node), findings_);
+  }
+}
+
 void Suite::on_event(const world::World& world, const world::EventView& event) {
   const bool of_client = state_.node(event.node).kind == world::NodeKind::kClient;
   if (!of_client) hear_of_server_step(world, event);
   if (!event.effects->notes.empty()) hear_of_notes(world, event);
+  if (!of_client && event.input != nullptr && !event.broken && !quorum_memory_.lost())
+    watch_server(world, event);
   if (of_client && !state_.groups().all().empty()) hear_of_fatal_error(event);
 }
 

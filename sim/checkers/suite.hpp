@@ -49,6 +49,7 @@ class Suite {
 
  private:
   void hear_of_server_step(const world::World& world, const world::EventView& event);
+  void watch_server(const world::World& world, const world::EventView& event);
   void hear_of_input(const world::World& world, const world::EventView& event);
   void hear_of_fatal_error(const world::EventView& event);
   void hear_of_notes(const world::World& world, const world::EventView& event);
@@ -69,14 +70,16 @@ class Suite {
       Places finishing;  // those of them that have an after_event() or a look()
     };
     std::array<OfNote, kNoteKindsMax> all, in_followers;  // by kind of note
-    Places group_steps;
+    Places group_steps, servers;
   };
   std::shared_ptr<const Interests> interests_;
   Interests::Places finishing_;  // of this event's notes, ascending
   std::vector<PropertyResult> results_;
   Findings findings_;
   Review review_;
-  QuorumMemory quorum_memory_;  // once that is lost, no checker is asked any more
+  Exchanges exchanges_;
+  std::vector<Instant> next_audits_;  // by node
+  QuorumMemory quorum_memory_;        // once that is lost, no checker is asked any more
   // The newest configs that any server acts by, and up to where they go.
   metadata::Position promised_at_;
   metadata::Image::Configs promised_by_;

@@ -7,6 +7,9 @@
 #include <utility>
 
 #include "engine/base/note_client.hpp"
+#include "engine/metadata/image.hpp"
+#include "engine/protocol/messages/allocate_producer_ids.hpp"
+#include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/properties.hpp"
@@ -25,6 +28,20 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
     assigned_.push_back({note.get<note::ProducerIdAssigned>(), at});
+  }
+  // The next controller would give out a block of ids again whose record is not committed.
+  void on_exchange(const Exchange& e, Findings& findings) override {
+    if (e.response == nullptr || e.request.api() != protocol::ApiKey::kAllocateProducerIds) return;
+    const auto& block = protocol::as<protocol::AllocateProducerIdsResponse>(*e.response);
+    const metadata::ImageRef image = e.state.has_zookeeper() ? nullptr : e.server.committed_image();
+    if (image == nullptr || block.error_code != protocol::ErrorCode::kNone) return;
+    findings.checked(kRisingEpochs);
+    const std::int64_t end = block.producer_id_start + block.producer_id_len;
+    if (end <= image->next_producer_id().value()) return;
+    tell(kRisingEpochs, e.at, findings,
+         {"the controller gave out producer ids before it had committed their record",
+          fmt::format("ids below {}", image->next_producer_id().value()),
+          fmt::format("ids up to {}", end - 1)});
   }
   void at_end(const ClusterState& state, const world::World&, const Moment&,
               Findings& findings) override {

@@ -171,10 +171,7 @@ std::optional<Bracket> PartitionLedger::bracket_at(Offset offset) const {
 
 protocol::Batch PartitionLedger::records_of(const LedgerBatch& batch) const {
   ENSURE(!batch.is_control());
-  constexpr auto kHeader = static_cast<std::int64_t>(protocol::kBatchHeaderBytes);
-  const auto head = protocol::parse_batch_header(bytes.read(batch.position, kHeader).view());
-  const auto size = static_cast<std::int64_t>(head.value().batch_bytes);
-  return {head.value().header, bytes.read(batch.position + kHeader, size - kHeader)};
+  return batch_at(bytes, batch.position).value();
 }
 
 const PartitionLedger& TransactionLedger::of(const PartitionState& partition) const {

@@ -39,6 +39,10 @@ constexpr ApiKey kTransaction[] = {kInitProducerId,
                                    kEndTxn,
                                    kProduce,
                                    kEndTxn};
+constexpr ApiKey kTransactionalOffsets[] = {kInitProducerId, kAddOffsetsToTxn, kTxnOffsetCommit,
+                                            kOffsetFetch,    kTxnOffsetCommit, kEndTxn,
+                                            kOffsetFetch,    kAddOffsetsToTxn, kTxnOffsetCommit,
+                                            kOffsetCommit,   kEndTxn,          kOffsetFetch};
 constexpr ApiKey kRecords[] = {kMetadata,      kProduce,       kProduce,
                                kProduce,       kFetch,         kFetch,
                                kListOffsets,   kListOffsets,   kOffsetForLeaderEpoch,
@@ -66,9 +70,9 @@ constexpr ApiKey kClusterAdmin[] = {kAlterClientQuotas,
                                     kAlterClientQuotas,
                                     kDescribeCluster,
                                     kDescribeQuorum};
-constexpr std::span<const ApiKey> kScripts[] = {kTopicAdmin, kClassicMember, kNewerMember,
-                                                kGroupAdmin, kTransaction,   kRecords,
-                                                kRecords,    kConfigAdmin,   kClusterAdmin};
+constexpr std::span<const ApiKey> kScripts[] = {
+    kTopicAdmin, kClassicMember, kNewerMember, kGroupAdmin,   kTransaction,
+    kRecords,    kRecords,       kConfigAdmin, kClusterAdmin, kTransactionalOffsets};
 
 // These may name the scenario's own topics and groups.
 constexpr ApiKey kReadOnly[] = {kFetch,
@@ -119,7 +123,7 @@ void Fuzzer::begin_script() {
   if (random_.below(4) == 0)
     next.instance = "fuzz-instance-" + std::to_string(random_.between(1, 2));
   next.connect = random_.below(8) == 0;
-  next.transactional = kScripts[script_].data() == kTransaction;
+  next.transactional = kScripts[script_].front() == kInitProducerId;
   if (next.group != subject_.group) known_.forget_member();
   known_.producer = known_.producer_epoch = -1;
   subject_ = std::move(next);

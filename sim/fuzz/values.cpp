@@ -79,6 +79,7 @@ constexpr FieldRow kValues[] = {
     {"ProtocolType", {"$protocol type", "null||connect"}},
     {"SubscribedTopicRegex", {"null|null|fuzz-.*|fuzz-[12]", "|("}},
     {"ServerAssignor", {"null|uniform|range", "fuzz"}},
+    {"TxnOffsetCommit:CommittedOffset", {"0|1|2"}},
     // Any other offset might go back or lie beyond the log's end, which G5 holds against a client.
     {"CommittedOffset", {"0"}},
     {"RetentionTimeMs", {"-1", "0|1000|$limit"}},
@@ -89,8 +90,8 @@ constexpr FieldRow kValues[] = {
     {"Produce:TransactionalId|InitProducerId:TransactionalId", {"$transaction", "null|"}},
     {"TransactionalId|V3AndBelowTransactionalId|TransactionalIds",
      {"$transactional id", "|fuzz-none"}},
-    {"InitProducerId:ProducerId", {"-1", "$producer"}},
-    {"InitProducerId:ProducerEpoch", {"-1", "$epoch|$previous epoch"}},
+    {"InitProducerId:ProducerId", {"$producer", "-1"}},
+    {"InitProducerId:ProducerEpoch", {"$epoch", "-1|$previous epoch"}},
     {"ProducerId|V3AndBelowProducerId|ProducerIdFilters", {"$producer", "-1|9223372036854775807"}},
     {"ProducerEpoch|V3AndBelowProducerEpoch", {"$epoch", "$previous epoch|$limit"}},
     {"TransactionTimeoutMs", {"1000|3000", "0|$limit"}},

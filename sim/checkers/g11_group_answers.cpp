@@ -1,0 +1,195 @@
+// Property G11. An answer from uncommitted state harms a client only if the coordinator fails in
+// the next milliseconds, so each answer is compared with the coordinator's log.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "engine/base/note_group.hpp"
+#include "engine/group/changes.hpp"
+#include "engine/metadata/image.hpp"
+#include "engine/protocol/control.hpp"
+#include "engine/protocol/messages/consumer_group_heartbeat.hpp"
+#include "engine/protocol/messages/offset_commit.hpp"
+#include "engine/protocol/messages/offset_fetch.hpp"
+#include "engine/protocol/messages/txn_offset_commit.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/committed_fold.hpp"
+#include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/properties.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+// The offsets in a log. It shares no code with group::OffsetTable.
+struct LoggedOffsets {
+  using Key = std::pair<std::string, TopicPartition>;
+  using Table = std::map<Key, std::optional<group::OffsetCommitValue>>;
+  Table stable;
+  // Without a value where a later record has overtaken it, as in compaction.
+  std::map<ProducerId, std::map<Key, std::pair<Offset, std::optional<group::OffsetCommitValue>>>>
+      pending;
+
+  void add(const protocol::Batch& batch) {
+    if (const auto marker = protocol::marker_of(batch)) {
+      auto ended = pending.extract(batch.producer_id);
+      if (!ended || !marker->commits()) return;
+      for (auto& [key, record] : ended.mapped()) {
+        if (record.second) store(key, record.first, std::move(record.second));
+      }
+      return;
+    }
+    for (auto& [at, change] : group::changes_of(batch)) {
+      auto* record = std::get_if<group::OffsetCommitRecord>(&change);
+      if (record == nullptr) continue;
+      const Key key{record->key.group, {record->key.topic, PartitionIndex(record->key.partition)}};
+      if (batch.is_transactional()) {
+        pending[batch.producer_id][key] = {at, std::move(record->value)};
+      } else {
+        store(key, at, std::move(record->value));
+      }
+    }
+  }
+  void store(const Key& key, Offset at, std::optional<group::OffsetCommitValue> value) {
+    stable[key] = std::move(value);
+    for (auto& [producer, records] : pending) {
+      const auto older = records.find(key);
+      if (older != records.end() && older->second.first < at) older->second.second.reset();
+    }
+  }
+  [[nodiscard]] bool is_unstable(const Key& key) const {
+    return std::ranges::any_of(pending,
+                               [&key](const auto& one) { return one.second.contains(key); });
+  }
+};
+
+class GroupAnswers final : public CheckerOf<GroupAnswers> {
+ public:
+  [[nodiscard]] Property property() const override { return kGroupAnswersCommitted; }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::GroupCoordinatorLoaded>();
+  }
+  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    logs_.erase({at.node, note.get<note::GroupCoordinatorLoaded>().partition});
+  }
+  void on_exchange(const Exchange& e, Findings& findings) override {
+    using namespace protocol;
+    const ApiKey api = e.request.api();
+    if (api == ApiKey::kOffsetCommit) {
+      check_write<OffsetCommitRequest, OffsetCommitResponse>(e, "OffsetCommit", findings);
+    } else if (api == ApiKey::kTxnOffsetCommit) {
+      check_write<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(e, "TxnOffsetCommit", findings);
+    } else if (api == ApiKey::kConsumerGroupHeartbeat) {
+      check_write<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
+          e, "ConsumerGroupHeartbeat", findings);
+    } else if (api == ApiKey::kOffsetFetch && e.response != nullptr && e.is_immediate()) {
+      const auto& told = as<OffsetFetchResponse>(*e.response);
+      if (told.error_code != ErrorCode::kNone) return;
+      check_fetch(e, e.asked<OffsetFetchRequest>().group_id, told.topics, findings);
+      for (const auto& group : told.groups) {
+        if (group.error_code == ErrorCode::kNone)
+          check_fetch(e, group.group_id, group.topics, findings);
+      }
+    }
+  }
+
+ private:
+  static bool acknowledges(const auto& told) {
+    [[maybe_unused]] const auto any = [](const auto& parts) {
+      return std::ranges::any_of(parts, [](const auto& part) { return acknowledges(part); });
+    };
+    if constexpr (requires { told.topics; }) {
+      return any(told.topics);
+    } else if constexpr (requires { told.partitions; }) {
+      return any(told.partitions);
+    } else {
+      return told.error_code == protocol::ErrorCode::kNone;
+    }
+  }
+
+  // Markers do not count: they change no group.
+  static bool has_uncommitted_records(const Exchange& e, const log::Log& log, Offset end) {
+    if (log.high_watermark() >= end) return false;
+    bool found = false;
+    const auto goes_on = [&](const protocol::Batch& batch) {
+      found = found || (batch.base_offset < end && !batch.is_control());
+      return !found;
+    };
+    const auto& in_memory = log.tail().entries();
+    for (std::size_t at = log.tail().find(log.log_end()); at < in_memory.size(); ++at)
+      goes_on(in_memory[at].batch);
+    return read_log(e.world.files(e.at.node), log, log.high_watermark(), end, goes_on) && found;
+  }
+
+  template <class Request, class Response>
+  void check_write(const Exchange& e, std::string_view api, Findings& findings) const {
+    const std::string& group = e.asked<Request>().group_id;
+    const replica::Partition* home = e.home(coordinator::kOffsetsTopic, group);
+    const LogPosition* then = e.position_on_arrival(home);
+    if (then == nullptr || !acknowledges(protocol::as<Response>(*e.response))) return;
+    findings.checked(kGroupAnswersCommitted);
+    if (!has_uncommitted_records(e, home->log(), then->pending_end)) return;
+    report(findings, e.at,
+           {fmt::format("the coordinator of group {} acknowledged {} before its log was committed",
+                        group, api),
+            fmt::format("a high watermark of at least {} in {}", then->pending_end.value(),
+                        name_of(home->ref())),
+            fmt::format("high watermark {}", home->high_watermark().value())});
+  }
+
+  static std::string text_of(std::int64_t offset, std::int32_t epoch, std::string_view metadata) {
+    return fmt::format("offset {}, leader epoch {}, metadata \"{}\"", offset, epoch, metadata);
+  }
+  static std::string expected_of(const LoggedOffsets& log, const LoggedOffsets::Key& key,
+                                 Uuid topic, bool stable_only) {
+    const auto found = log.stable.find(key);
+    const auto* value = found != log.stable.end() && found->second ? &*found->second : nullptr;
+    const bool former_topic = value != nullptr && !topic.is_zero() && !value->topic_id.is_zero() &&
+                              value->topic_id != topic;
+    if (former_topic) return {};
+    if (stable_only && log.is_unstable(key)) return "UNSTABLE_OFFSET_COMMIT";
+    return value == nullptr ? text_of(-1, -1, "")
+                            : text_of(value->offset, value->leader_epoch, value->metadata);
+  }
+
+  void check_fetch(const Exchange& e, const std::string& group, const auto& topics,
+                   Findings& findings) {
+    const replica::Partition* home =
+        topics.empty() ? nullptr : e.home(coordinator::kOffsetsTopic, group);
+    if (home == nullptr || shard_of(e, group) == nullptr) return;
+    const LoggedOffsets* log = logs_[{e.at.node, home->ref()}].read(e, *home);
+    if (log == nullptr) return;
+    const bool stable_only = e.asked<protocol::OffsetFetchRequest>().require_stable;
+    for (const auto& topic : topics) {
+      Uuid id;
+      if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
+      const metadata::Topic* known = id.is_zero() ? nullptr : e.server.image()->topic(id);
+      for (const auto& told : topic.partitions) {
+        if (told.error_code != protocol::ErrorCode::kNone) continue;
+        findings.checked(kGroupAnswersCommitted);
+        const TopicPartition partition{known == nullptr ? topic.name : known->name,
+                                       PartitionIndex(told.partition_index)};
+        std::string expected = expected_of(*log, {group, partition}, id, stable_only);
+        std::string seen =
+            text_of(told.committed_offset, told.committed_leader_epoch, told.metadata.value_or(""));
+        if (expected.empty() || expected == seen) continue;
+        return tell(
+            kGroupAnswersCommitted, e, home->ref(), findings,
+            {fmt::format("the fetched offset of group {} in {} differs from the committed log",
+                         group, to_string(partition)),
+             std::move(expected), std::move(seen)});
+      }
+    }
+  }
+
+  std::map<std::pair<NodeIndex, PartitionRef>, CommittedFold<LoggedOffsets>> logs_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_group_answers() { return std::make_unique<GroupAnswers>(); }
+
+}  // namespace logarium::checkers

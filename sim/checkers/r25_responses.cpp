@@ -1,0 +1,254 @@
+// Property R25. Simulated consumers ask few of the questions that the protocol allows, and fuzzers
+// do not know the right answers. So each response is computed again from the broker's own batches.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "engine/metadata/image.hpp"
+#include "engine/protocol/messages/delete_records.hpp"
+#include "engine/protocol/messages/fetch.hpp"
+#include "engine/protocol/messages/list_offsets.hpp"
+#include "engine/protocol/messages/offset_for_leader_epoch.hpp"
+#include "engine/protocol/messages/produce.hpp"
+#include "engine/protocol/records.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+// One partition of a successful response, whose log has only grown since the request arrived.
+struct AnsweredPartition {
+  const Exchange& exchange;
+  const log::Log& log;
+  const LogPosition& then;
+  Findings& findings;
+
+  bool read(Offset from, Offset to, const std::function<bool(const protocol::Batch&)>& take) const {
+    return read_log(exchange.world.files(exchange.at.node), log, from, to, take);
+  }
+  // At most `count`; empty when they cannot be read.
+  [[nodiscard]] std::vector<protocol::Batch> batches(Offset from, std::size_t count) const {
+    std::vector<protocol::Batch> out;
+    const auto add = [&](const auto& batch) { return out.push_back(batch), out.size() < count; };
+    if (!read(from, log.log_end(), add)) out.clear();
+    return out;
+  }
+  void wrong(std::string_view question, std::string expected, std::string seen) const {
+    const PartitionRef ref = log.identity().partition;
+    tell(kResponsesMatchLog, exchange, ref, findings,
+         {fmt::format("the response to {} in {} differs from the log", question, name_of(ref)),
+          std::move(expected), std::move(seen)});
+  }
+};
+
+std::string found_offset_text(std::int64_t offset) {
+  return offset < 0 ? "no offset" : fmt::format("offset {}", offset);
+}
+
+std::string batch_identity_text(const protocol::Batch& batch) {
+  return fmt::format("{} records of producer {}, epoch {}, sequence {}",
+                     batch.last_offset_delta + 1, batch.producer_id.value(),
+                     batch.producer_epoch.value(), batch.base_sequence.value());
+}
+
+void check_answer(const AnsweredPartition& p,
+                  const protocol::ListOffsetsRequest::ListOffsetsPartition& asked,
+                  const protocol::ListOffsetsResponse::ListOffsetsPartitionResponse& told) {
+  constexpr std::int64_t kLatestOffset = -1, kMaxTimestamp = -3;
+  constexpr std::int64_t kScannedBytesMax = std::int64_t{256} << 10;
+  const auto& request = p.exchange.asked<protocol::ListOffsetsRequest>();
+  if (request.replica_id != -1) return;
+  const Offset end = request.isolation_level == 1 ? p.then.stable_end : p.then.high_watermark;
+  std::int64_t offset = end.value(), timestamp = told.timestamp;
+  if (asked.timestamp != kLatestOffset) {
+    // As in Kafka, there is no answer if the greatest timestamp is deleted or not committed.
+    const bool greatest = asked.timestamp == kMaxTimestamp && told.offset >= 0;
+    if ((asked.timestamp < 0 && !greatest) || p.log.size_bytes() > kScannedBytesMax) return;
+    offset = timestamp = -1;
+    const bool read = p.read(p.then.start, end, [&](const protocol::Batch& batch) {
+      protocol::RecordReader reader(batch);
+      for (protocol::RecordView record; reader.next(record);) {
+        if (record.offset < p.then.start || record.offset >= end) continue;
+        if (greatest ? record.timestamp <= timestamp : record.timestamp < asked.timestamp) continue;
+        offset = record.offset.value(), timestamp = record.timestamp;
+        if (!greatest) return false;
+      }
+      return true;
+    });
+    if (!read) return;
+  }
+  if (offset == told.offset && timestamp == told.timestamp) return;
+  p.wrong(fmt::format("ListOffsets for timestamp {}", asked.timestamp),
+          fmt::format("{}, timestamp {}", found_offset_text(offset), timestamp),
+          fmt::format("{}, timestamp {}", found_offset_text(told.offset), told.timestamp));
+}
+
+void check_answer(const AnsweredPartition& p,
+                  const protocol::OffsetForLeaderEpochRequest::OffsetForLeaderPartition& asked,
+                  const protocol::OffsetForLeaderEpochResponse::EpochEndOffset& told) {
+  if (told.end_offset < 0) return;
+  const Offset start = highest_start(p.exchange.state, p.exchange.at.node, p.log);
+  const Offset end = std::max(Offset(told.end_offset), start);
+  for (const protocol::Batch& batch : p.batches(std::max(Offset(end.value() - 1), start), 2)) {
+    const bool newer = batch.partition_leader_epoch.value() > asked.leader_epoch;
+    if (newer ? std::max(batch.base_offset, start) >= end : batch.next_offset() <= end) continue;
+    return p.wrong(
+        fmt::format("OffsetForLeaderEpoch for epoch {}", asked.leader_epoch),
+        fmt::format("an end {} offset {}, which has epoch {}", newer ? "not above" : "above",
+                    batch.base_offset.value(), batch.partition_leader_epoch.value()),
+        found_offset_text(told.end_offset));
+  }
+}
+
+void check_answer(const AnsweredPartition& p,
+                  const protocol::DeleteRecordsRequest::DeleteRecordsPartition& asked,
+                  const protocol::DeleteRecordsResponse::DeleteRecordsPartitionResult&) {
+  const PartitionState& partition = *p.exchange.state.find(p.log.identity().partition);
+  const Offset wanted = asked.offset == -1 ? p.then.high_watermark : Offset(asked.offset);
+  for (const NodeId id : p.exchange.replica(partition.ref)->committed_isr()) {
+    const metadata::Broker* broker = p.exchange.server.image()->broker(id);
+    const ReplicaState* replica = partition.replica(id);
+    // A follower that has restarted may have had another log start when it last fetched.
+    if (broker == nullptr || !broker->active() || replica == nullptr || !replica->open ||
+        replica->leader_epoch != p.then.epoch ||
+        std::max(replica->log_start, replica->dropped_below) >= wanted)
+      continue;
+    return p.wrong("DeleteRecords",
+                   fmt::format("no live replica that starts below offset {}", wanted.value()),
+                   fmt::format("{} starts at {}", name_of(id), replica->log_start.value()));
+  }
+}
+
+void check_answer(const AnsweredPartition& p,
+                  const protocol::ProduceRequest::PartitionProduceData& asked,
+                  const protocol::ProduceResponse::PartitionProduceResponse& told) {
+  const Offset base(told.base_offset);
+  const PartitionState& partition = *p.exchange.state.find(p.log.identity().partition);
+  if (!asked.records || asked.records->size() != 1 ||
+      base < std::max(p.then.start, partition.compacted_below))
+    return;
+  for (const protocol::Batch& stored : p.batches(base, 1)) {
+    const protocol::Batch& sent = asked.records->front();
+    if (stored.base_offset == base && batch_identity_text(stored) == batch_identity_text(sent))
+      return;
+    p.wrong(
+        "Produce", fmt::format("{} at offset {}", batch_identity_text(sent), base.value()),
+        fmt::format("{} at offset {}", batch_identity_text(stored), stored.base_offset.value()));
+  }
+}
+
+void check_answer(const AnsweredPartition& p, const protocol::FetchRequest::FetchPartition& asked,
+                  const protocol::FetchResponse::PartitionData& told) {
+  const auto& request = p.exchange.asked<protocol::FetchRequest>();
+  if (!told.records || told.records->empty() || request.replica_id != -1 ||
+      request.replica_state.replica_id != -1)
+    return;
+  const std::string question = fmt::format("Fetch from offset {}", asked.fetch_offset);
+  const Offset end = request.isolation_level == 1
+                         ? std::max(p.then.stable_end, p.log.last_stable_offset())
+                         : std::max(p.then.high_watermark, p.log.high_watermark());
+  const auto text = [](const protocol::Batch& batch) {
+    return fmt::format("the batch at offset {} with CRC {:08x}", batch.base_offset.value(),
+                       batch.crc);
+  };
+  if (told.records->back().base_offset >= end)
+    return p.wrong(question, fmt::format("records below offset {}", end.value()),
+                   text(told.records->back()));
+  auto sent = told.records->begin();
+  p.read(Offset(asked.fetch_offset), end, [&](const protocol::Batch& stored) {
+    // A response need not begin with batches that compaction has emptied.
+    if (stored.record_count == 0 && stored.base_offset < told.records->front().base_offset)
+      return true;
+    const bool same = sent->base_offset == stored.base_offset && sent->crc == stored.crc;
+    if (!same) p.wrong(question, text(stored), text(*sent));
+    return same && ++sent != told.records->end();
+  });
+}
+
+// The APIs give these fields different names.
+const auto& partitions_in_message(const auto& topic) {
+  if constexpr (requires { topic.partition_data; }) {
+    return topic.partition_data;
+  } else if constexpr (requires { topic.partition_responses; }) {
+    return topic.partition_responses;
+  } else {
+    return topic.partitions;
+  }
+}
+
+const replica::Partition* replica_in_message(const Exchange& e, const auto& topic,
+                                             const auto& part) {
+  const std::string* name = nullptr;
+  Uuid id;
+  std::int32_t index = 0;
+  if constexpr (requires { topic.name; }) name = &topic.name;
+  if constexpr (requires { topic.topic; }) name = &topic.topic;
+  if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
+  if constexpr (requires { part.index; }) index = part.index;
+  if constexpr (requires { part.partition; }) index = part.partition;
+  if constexpr (requires { part.partition_index; }) index = part.partition_index;
+  return e.replica(*name, id, index);
+}
+
+template <class Request, class Response, class AskedTopics, class ToldTopics>
+void check_answers(const Exchange& e, AskedTopics Request::*asked_topics,
+                   ToldTopics Response::*told_topics, Findings& findings) {
+  const AskedTopics& topics = e.asked<Request>().*asked_topics;
+  std::multimap<PartitionRef, decltype(partitions_in_message(topics[0]).data())> asked;
+  for (const auto& topic : topics) {
+    for (const auto& part : partitions_in_message(topic)) {
+      const replica::Partition* replica = replica_in_message(e, topic, part);
+      if (e.position_on_arrival(replica) != nullptr) asked.emplace(replica->ref(), &part);
+    }
+  }
+  if (asked.empty()) return;
+  for (const auto& topic : protocol::as<Response>(*e.response).*told_topics) {
+    for (const auto& told : partitions_in_message(topic)) {
+      const replica::Partition* replica = replica_in_message(e, topic, told);
+      if (told.error_code != protocol::ErrorCode::kNone || replica == nullptr ||
+          asked.count(replica->ref()) != 1)
+        continue;
+      const LogPosition &then = *e.position_on_arrival(replica), now = LogPosition::of(*replica);
+      if (then.start != now.start || then.closed_bytes != now.closed_bytes) continue;
+      findings.checked(kResponsesMatchLog);
+      check_answer({e, replica->log(), then, findings}, *asked.find(replica->ref())->second, told);
+    }
+  }
+}
+
+class ResponsesMatchLog final : public CheckerOf<ResponsesMatchLog> {
+ public:
+  [[nodiscard]] Property property() const override { return kResponsesMatchLog; }
+  void on_exchange(const Exchange& e, Findings& findings) override {
+    using namespace protocol;
+    const ApiKey api = e.request.api();
+    if (api == ApiKey::kListOffsets) {
+      check_answers(e, &ListOffsetsRequest::topics, &ListOffsetsResponse::topics, findings);
+    } else if (api == ApiKey::kOffsetForLeaderEpoch) {
+      check_answers(e, &OffsetForLeaderEpochRequest::topics, &OffsetForLeaderEpochResponse::topics,
+                    findings);
+    } else if (api == ApiKey::kDeleteRecords) {
+      check_answers(e, &DeleteRecordsRequest::topics, &DeleteRecordsResponse::topics, findings);
+    } else if (api == ApiKey::kProduce) {
+      check_answers(e, &ProduceRequest::topic_data, &ProduceResponse::responses, findings);
+    } else if (api == ApiKey::kFetch) {
+      check_answers(e, &FetchRequest::topics, &FetchResponse::responses, findings);
+    }
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_responses_match_log() {
+  return std::make_unique<ResponsesMatchLog>();
+}
+
+}  // namespace logarium::checkers

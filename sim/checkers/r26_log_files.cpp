@@ -1,0 +1,182 @@
+// Property R26. A wrong index, epoch cache or config harms a client only if that replica later
+// leads and gets the right request. So a log is compared with its batches after each change that
+// rebuilds these. An audit reads a bounded part of a few logs.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "engine/base/note_replica.hpp"
+#include "engine/log/paths.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
+#include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
+#include "sim/world/world.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
+ public:
+  [[nodiscard]] Property property() const override { return kLogMatchesFiles; }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::ReplicaOpened, note::Truncated, note::LogStartMoved,
+                       note::SegmentCompacted>();
+  }
+  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    Broker& broker = brokers_[at.node];
+    const auto mark = [&broker](const auto* changed) {
+      if (changed == nullptr || changed->partition == kMetadataPartition) return;
+      broker.logs.insert(changed->partition);
+      broker.changed.insert(changed->partition);
+    };
+    mark(note.get_if<note::ReplicaOpened>()), mark(note.get_if<note::Truncated>());
+    mark(note.get_if<note::LogStartMoved>()), mark(note.get_if<note::SegmentCompacted>());
+  }
+  void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
+    constexpr int kLogsMax = 4;
+    Broker& broker = brokers_[step.at.node];
+    const metadata::ImageRef image = step.server.image();
+    if (image == nullptr || step.server.broker_state() != note::BrokerState::kRunning) return;
+    if (!image->configs().same_object(broker.configs)) {
+      broker.configs = image->configs();
+      check_configs(step, *image, broker.logs, findings);
+    }
+    for (int i = 0; i < kLogsMax && !broker.changed.empty(); ++i) {
+      auto next = broker.changed.upper_bound(broker.last);
+      broker.last =
+          broker.changed.extract(next == broker.changed.end() ? broker.changed.begin() : next)
+              .value();
+      if (const replica::Partition* replica = step.replica(broker.last))
+        check_segments(step, replica->log(), findings);
+    }
+  }
+
+ private:
+  struct Broker {
+    std::set<PartitionRef> logs, changed;
+    PartitionRef last;  // that was compared
+    metadata::Image::Configs configs;
+  };
+  struct Difference {
+    std::string expected, seen;
+  };
+
+  static std::string policy_text(const auto& config, bool compacts, bool deletes) {
+    return fmt::format(
+        "compact={}, delete={}, retention.ms={}, segment.ms={}, delete.retention.ms={}, "
+        "min.compaction.lag.ms={}, max.message.bytes={}",
+        compacts, deletes, config.retention_ms, config.segment_ms, config.delete_retention_ms,
+        config.min_compaction_lag_ms, config.max_message_bytes);
+  }
+  void check_configs(const ServerStep& step, const metadata::Image& image,
+                     std::set<PartitionRef>& logs, Findings& findings) const {
+    const auto defaults = config_in_force(step.world, step.at.node).topic_defaults;
+    std::erase_if(logs, [&](PartitionRef ref) { return image.topic(ref.topic) == nullptr; });
+    const log::Config* compared = nullptr;  // a topic's logs share it
+    for (const PartitionRef ref : logs) {
+      const replica::Partition* replica = step.replica(ref);
+      if (replica == nullptr || !replica->leader_epoch()) continue;
+      const log::Config& used = *replica->log().identity().config;
+      if (std::exchange(compared, &used) == &used) continue;
+      findings.checked(kLogMatchesFiles);
+      const TopicConfig config = effective_topic_config(
+          defaults, {}, image.config(metadata::ResourceType::kTopic, image.topic(ref.topic)->name));
+      const auto has = [&](const char* policy) {
+        return config.cleanup_policy.find(policy) != std::string::npos;
+      };
+      const std::string expected = policy_text(config, has("compact"), has("delete"));
+      const std::string seen = policy_text(used, used.compacted, used.delete_by_retention);
+      if (expected != seen)
+        report(
+            findings, step.at,
+            {fmt::format("a replica of {} uses outdated configs", name_of(ref)), expected, seen});
+    }
+  }
+
+  // The oldest and the newest segments, and those around the end of the compacted part.
+  static void check_segments(const ServerStep& step, const log::Log& log, Findings& findings) {
+    const log::Segments& segments = log.segments();
+    if (log.log_start() >= log.log_end()) return;
+    const PartitionState& partition = *step.state.find(log.identity().partition);
+    if (partition.compacted_below > Offset(0) &&
+        is_swapping(step.world.files(step.at.node), log.identity().directory))
+      return;
+    std::set<std::size_t> chosen;
+    for (const Offset offset :
+         {log.log_start(), log.compacted_end(), partition.compacted_below, log.log_end()}) {
+      const std::size_t at = segments.find(offset);
+      chosen.insert({at - std::min<std::size_t>(at, 1), at});
+    }
+    findings.checked(kLogMatchesFiles);
+    for (const std::size_t at : chosen) {
+      std::optional<Difference> wrong = compare(step, log, at);
+      if (!wrong) continue;
+      return tell(kLogMatchesFiles, step, partition.ref, findings,
+                  {fmt::format("segment {} of {} differs from what its broker knows of it",
+                               segments[at].base.value(), name_of(partition.ref)),
+                   std::move(wrong->expected), std::move(wrong->seen)});
+    }
+  }
+
+  static std::optional<Difference> compare(const ServerStep& step, const log::Log& log,
+                                           std::size_t at) {
+    constexpr std::int64_t kReadBytesMax = std::int64_t{16} << 10;
+    const log::Segment& segment = log.segments()[at];
+    const Offset end = std::min(log.segments().upper_bound(at, log.log_end()), log.log_end());
+    const world::FileSystem& files = step.world.files(step.at.node);
+    const auto inode =
+        files.find(log::file_path(log.identity().directory, segment.base, log::kLogSuffix));
+    const Offset start = highest_start(step.state, step.at.node, log);
+    if (inode == world::FileSystem::kNone || end <= start) return std::nullopt;
+    Offset next = segment.base;
+    for (std::int64_t position = 0; position < segment.size && next < end;) {
+      const auto batch =
+          position < kReadBytesMax ? batch_at(files.file(inode), position) : std::nullopt;
+      if (!batch) return std::nullopt;
+      next = batch->next_offset();
+      if (auto wrong = next > start ? compare(log, segment, *batch, position) : std::nullopt)
+        return wrong;
+      position += static_cast<std::int64_t>(batch->size_bytes());
+    }
+    if (next >= end || end <= step.state.find(log.identity().partition)->compacted_below)
+      return std::nullopt;
+    return {{fmt::format("records up to offset {}", end.value()),
+             fmt::format("a gap from offset {}", next.value())}};
+  }
+
+  static std::optional<Difference> compare(const log::Log& log, const log::Segment& segment,
+                                           const protocol::Batch& batch, std::int64_t position) {
+    const Offset last = batch.last_offset();
+    const auto differs = [last](std::string_view what, std::int64_t expected, std::int64_t seen) {
+      return Difference{fmt::format("{} {} for offset {}", what, expected, last.value()),
+                        fmt::format("{}", seen)};
+    };
+    const LeaderEpoch epoch = log.epochs().epoch_at(last).value_or(LeaderEpoch(-1));
+    if (epoch != batch.partition_leader_epoch)
+      return differs("leader epoch", batch.partition_leader_epoch.value(), epoch.value());
+    if (segment.position_before(last) > position)
+      return differs("an indexed position of at most", position, segment.position_before(last));
+    if (batch.record_count == 0 || batch.max_timestamp < 0) return std::nullopt;
+    if (segment.max_timestamp_ms < batch.max_timestamp)
+      return differs("a greatest timestamp of at least", batch.max_timestamp,
+                     segment.max_timestamp_ms);
+    const Offset indexed = segment.offset_before_time(batch.max_timestamp);
+    if (indexed > last)
+      return differs("a time index entry of at most", last.value(), indexed.value());
+    return std::nullopt;
+  }
+
+  std::map<NodeIndex, Broker> brokers_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_log_matches_files() { return std::make_unique<LogMatchesFiles>(); }
+
+}  // namespace logarium::checkers

@@ -1,0 +1,261 @@
+// Property T7: KIP-98, KIP-360 and KIP-890. Applications recover from most wrong decisions of a
+// coordinator, such as an early abort, so T1 to T6 do not see them.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "engine/protocol/messages/end_txn.hpp"
+#include "engine/protocol/messages/init_producer_id.hpp"
+#include "engine/protocol/records.hpp"
+#include "engine/server/expire.hpp"
+#include "engine/server/server_node.hpp"
+#include "engine/txn/coordinator.hpp"
+#include "engine/txn/records.hpp"
+#include "sim/checkers/committed_fold.hpp"
+#include "sim/checkers/liveness.hpp"
+#include "sim/checkers/properties.hpp"
+
+namespace logarium::checkers {
+namespace {
+
+// The last two states of each transactional id in a log.
+struct LoggedTransactions {
+  struct Id {
+    std::string name;
+    std::optional<txn::Transaction> before, last;  // empty: not known, or expired
+    std::int64_t written_ms = 0;
+  };
+  std::map<TransactionRef, Id> ids;
+
+  void add(const protocol::Batch& batch) {
+    protocol::RecordReader reader(batch);
+    for (protocol::RecordView record; !batch.is_control() && reader.next(record);) {
+      const auto name = txn::decode_key(record.key ? reader.share(*record.key) : Bytes());
+      if (!name) continue;
+      Id& id = ids[transaction_ref(name.value())];
+      id = {name.value(), std::move(id.last), {}, record.timestamp};
+      if (!record.value) continue;
+      if (auto value = txn::decode_value(reader.share(*record.value)))
+        id.last = std::move(value).value();
+    }
+  }
+};
+
+std::string producer_text(const txn::Producer& producer) {
+  return fmt::format("producer {}, epoch {}", producer.id.value(), producer.epoch.value());
+}
+
+std::string transaction_text(const std::optional<txn::Transaction>& t) {
+  if (!t) return "no state";
+  return fmt::format("{} with {}, {} partitions, timeout {} ms, started at {}, version {}{}{}",
+                     txn::state_name(t->state), producer_text(t->producer), t->partitions.size(),
+                     t->timeout_ms, t->started_ms.value_or(-1), t->client_version,
+                     t->previous ? ", formerly " + producer_text(*t->previous) : "",
+                     t->next_id ? fmt::format(", next id {}", t->next_id->value()) : "");
+}
+
+// Without what Kafka's record does not keep in this transaction.version.
+std::optional<txn::Transaction> durable_part(std::optional<txn::Transaction> t,
+                                             std::int64_t version) {
+  if (!t) return t;
+  if (version == 0) t->client_version = 0, t->next_id.reset();
+  if (t->client_version < txn::kEpochPerTransaction || !(t->decided() || t->complete()))
+    t->previous.reset();
+  return t;
+}
+
+// What the state machine demands of this step and it lacks. Empty when it is allowed.
+std::string_view unmet_by_step(const txn::Transaction& from, const txn::Transaction& to,
+                               note::TransactionCause cause) {
+  const bool was_ongoing = from.state == txn::State::kOngoing;
+  if (from.decided() != to.complete() || (to.complete() && from.commits() != to.commits()))
+    return "a completion that follows its decision, with the same outcome";
+  if (to.state == txn::State::kEmpty) return was_ongoing ? "an abort before a new producer" : "";
+  if (to.timeout_ms != from.timeout_ms) return "the same timeout";
+  if (to.complete()) return {};
+  if (to.started_ms != (was_ongoing ? from.started_ms : to.updated_ms))
+    return "the time of the transaction's first record as its start";
+  if (!std::ranges::includes(to.partitions, from.partitions))
+    return "all partitions that were added";
+  if (to.commits() && !was_ongoing) return "a commit only of an ongoing transaction";
+  const bool fences = cause != note::TransactionCause::kProducer;
+  if (fences && to.state != txn::State::kPrepareAbort) return "an abort";
+  return fences && to.producer == from.producer ? "a new epoch, which fences the producer" : "";
+}
+
+class TransactionStates final : public CheckerOf<TransactionStates> {
+ public:
+  [[nodiscard]] Property property() const override { return kTransactionStates; }
+  [[nodiscard]] NoteSet interests() const override {
+    return NoteSet::of<note::TransactionCoordinatorLoaded, note::TransactionChanged>();
+  }
+  void on_request(const ClusterState::At&, const Input& input) override {
+    const auto* command = std::get_if<CommandInput>(&input);
+    const auto* expire =
+        command ? dynamic_cast<const server::Expire*>(command->command.get()) : nullptr;
+    if (expire != nullptr && expire->what == server::Expire::What::kTransaction)
+      expired_by_fault_.insert(transaction_ref(expire->name));
+  }
+  void on_note(const ClusterState&, const ClusterState::At&, const Note& note, Findings&) override {
+    notes_.push_back(note);
+  }
+  void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
+            Findings& findings) override {
+    const std::optional<ServerStep> step = ServerStep::of(state, world, at);
+    for (const Note& note : std::exchange(notes_, {})) {
+      const auto* loaded = note.get_if<note::TransactionCoordinatorLoaded>();
+      if (loaded != nullptr) logs_.erase({at.node, loaded->partition});
+      if (!step || step->server.transactions() == nullptr) continue;
+      loaded ? check_loaded(*step, loaded->partition, findings)
+             : check_change(*step, note.get<note::TransactionChanged>(), findings);
+    }
+  }
+  void on_exchange(const Exchange& e, Findings& findings) override {
+    if (e.request.api() == protocol::ApiKey::kInitProducerId) {
+      const auto& id = e.asked<protocol::InitProducerIdRequest>().transactional_id;
+      if (id) names_.try_emplace(transaction_ref(*id), *id);
+      if (id && e.response != nullptr) check_init(e, *id, findings);
+    } else if (e.request.api() == protocol::ApiKey::kEndTxn && e.response != nullptr) {
+      check_end(e, findings);
+    }
+  }
+
+ private:
+  using Id = LoggedTransactions::Id;
+
+  // Null unless the server is the partition's loaded coordinator, and its log can be read.
+  const LoggedTransactions* log_at(const ServerStep& step, const replica::Partition* home) {
+    if (home == nullptr || step.server.transactions() == nullptr) return nullptr;
+    const auto& shards = step.server.transactions()->shards();
+    const auto shard = shards.find(home->index());
+    if (shard == shards.end() || shard->second.loading()) return nullptr;
+    return logs_[{step.at.node, home->ref()}].read(step, *home);
+  }
+  const Id* logged(const ServerStep& step, const std::string& name, Findings& findings) {
+    static const Id kUnknown;
+    const LoggedTransactions* log = log_at(step, step.home(txn::kStateTopic, name));
+    if (log == nullptr) return nullptr;
+    findings.checked(kTransactionStates);
+    const auto found = log->ids.find(transaction_ref(name));
+    return found == log->ids.end() ? &kUnknown : &found->second;
+  }
+  static void wrong(const ServerStep& step, const std::string& name, Findings& findings,
+                    Words words) {
+    words.explanation = fmt::format("the coordinator of \"{}\" {}", name, words.explanation);
+    tell(kTransactionStates, step, step.home(txn::kStateTopic, name)->ref(), findings,
+         std::move(words));
+  }
+
+  const Id* check_state(const ServerStep& step, const std::string& name, Findings& findings) {
+    const Id* id = logged(step, name, findings);
+    if (id == nullptr) return nullptr;
+    const txn::Transaction* held = step.server.transactions()->find(name);
+    if (held != nullptr && *held == id->last) return id;
+    const std::int64_t version = step.server.setup()->config.broker.logarium_transaction_version;
+    const auto stored = durable_part(id->last, version);
+    const auto known = durable_part(held == nullptr ? std::nullopt : std::optional(*held), version);
+    if (stored == known) return id;
+    wrong(step, name, findings,
+          {"has another state than its committed log", "in the log: " + transaction_text(stored),
+           transaction_text(known)});
+    return nullptr;
+  }
+  void check_loaded(const ServerStep& step, PartitionRef home, Findings& findings) {
+    const LoggedTransactions* log = log_at(step, step.replica(home));
+    if (log == nullptr) return;
+    std::set<std::string> names;
+    for (const auto& [ref, id] : log->ids) names.insert(id.name);
+    for (const auto& [name, entry] : step.server.transactions()->shards().at(home.partition).ids())
+      names.insert(name);
+    for (const std::string& name : names) check_state(step, name, findings);
+  }
+  void check_change(const ServerStep& step, const note::TransactionChanged& changed,
+                    Findings& findings) {
+    const auto name = names_.find(changed.transaction);
+    const Id* id = name == names_.end() ? nullptr : check_state(step, name->second, findings);
+    if (id == nullptr || !id->before) return;
+    const txn::Transaction& from = *id->before;
+    std::string_view unmet;
+    if (id->last) {
+      unmet = unmet_by_step(from, *id->last, changed.cause);
+    } else if (from.open() ||
+               id->written_ms - from.updated_ms <
+                   step.server.setup()->config.broker.transactional_id_expiration_ms) {
+      unmet = "an id that was idle for transactional.id.expiration.ms";
+    }
+    if (changed.cause == note::TransactionCause::kTimedOut &&
+        !expired_by_fault_.contains(changed.transaction) &&
+        id->written_ms - from.started_ms.value_or(0) < from.timeout_ms)
+      unmet = "no abort before transaction.timeout.ms";
+    if (unmet.empty()) return;
+    wrong(step, id->name, findings,
+          {"made a step that is not allowed", std::string(unmet),
+           fmt::format("{}; then at {}: {}", transaction_text(from), id->written_ms,
+                       transaction_text(id->last))});
+  }
+
+  static txn::Producer producer_in(const auto& message) {
+    return {ProducerId(message.producer_id), ProducerEpoch(message.producer_epoch)};
+  }
+  static bool succeeds(const txn::Producer& former, const txn::Producer& next) {
+    return former.id == next.id ? next.epoch.value() == former.epoch.value() + 1
+                                : former.epoch >= txn::kLastEpoch;
+  }
+  void check_init(const Exchange& e, const std::string& name, Findings& findings) {
+    const auto& told = protocol::as<protocol::InitProducerIdResponse>(*e.response);
+    const Id* id =
+        told.error_code == protocol::ErrorCode::kNone ? logged(e, name, findings) : nullptr;
+    if (id == nullptr) return;
+    const auto& asked = e.asked<protocol::InitProducerIdRequest>();
+    const txn::Producer given = producer_in(told);
+    const bool stored = id->last && id->last->state == txn::State::kEmpty &&
+                        id->last->producer == given &&
+                        id->last->timeout_ms == asked.transaction_timeout_ms;
+    if (!stored)
+      return wrong(e, name, findings,
+                   {"answered InitProducerId from another state than its log",
+                    transaction_text(id->last), producer_text(given)});
+    if (!id->before) return;
+    const txn::Producer former = asked.producer_id < 0 ? id->before->producer : producer_in(asked);
+    if (!succeeds(former, given))
+      wrong(e, name, findings,
+            {"answered InitProducerId with a wrong epoch",
+             "the successor of " + producer_text(former), producer_text(given)});
+  }
+  void check_end(const Exchange& e, Findings& findings) {
+    const auto& asked = e.asked<protocol::EndTxnRequest>();
+    const auto& told = protocol::as<protocol::EndTxnResponse>(*e.response);
+    const Id* id = told.error_code == protocol::ErrorCode::kNone
+                       ? logged(e, asked.transactional_id, findings)
+                       : nullptr;
+    if (id == nullptr) return;
+    const bool bumps = told.producer_id >= 0;
+    const txn::Producer next = bumps ? producer_in(told) : producer_in(asked);
+    const std::optional<txn::Transaction>& last = id->last;
+    const bool decided =
+        last && (last->decided() || last->complete()) && last->commits() == asked.committed;
+    const bool exhausted = decided && last->producer.epoch > txn::kLastEpoch;
+    if (decided && (!bumps || succeeds(producer_in(asked), next)) &&
+        (exhausted && bumps ? next.id != last->producer.id : next == last->producer))
+      return;
+    wrong(e, asked.transactional_id, findings,
+          {"answered EndTxn from another state than its log", transaction_text(last),
+           fmt::format("{} of {} succeeded, and it goes on as {}",
+                       asked.committed ? "the commit" : "the abort",
+                       producer_text(producer_in(asked)), producer_text(next))});
+  }
+
+  std::map<std::pair<NodeIndex, PartitionRef>, CommittedFold<LoggedTransactions>> logs_;
+  std::map<TransactionRef, std::string> names_;
+  std::set<TransactionRef> expired_by_fault_;
+  std::vector<Note> notes_;  // of this event
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_transaction_states() { return std::make_unique<TransactionStates>(); }
+
+}  // namespace logarium::checkers
