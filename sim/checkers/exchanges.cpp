@@ -93,7 +93,7 @@ void Exchanges::hear(const ClusterState& state, const world::World& world,
   if (const Received* received = followed_request(state, world, event)) {
     const std::optional<ServerStep> step = this_step();
     if (step && !step->server.has_queued_requests(received->connection))
-      take({*step, event, open[received->connection] = {received->frame, event.number}});
+      take({*step, open[received->connection] = {received->frame, event.number}});
   }
   if (open.empty()) return;
   if (std::get_if<Started>(event.input) != nullptr) open.clear();
@@ -108,7 +108,7 @@ void Exchanges::hear(const ClusterState& state, const world::World& world,
         one.mapped().frame.body->api_key() != sent->frame.body->api_key())
       continue;
     if (const std::optional<ServerStep> step = this_step())
-      take({*step, event, one.mapped(), sent->frame.body.get()});
+      take({*step, one.mapped(), sent->frame.body.get()});
   }
 }
 

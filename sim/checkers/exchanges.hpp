@@ -69,7 +69,6 @@ struct ServerStep {
 };
 
 struct Exchange : ServerStep {
-  const world::EventView& event;
   OpenRequest& request;
   const Message* response = nullptr;  // null when the request has just arrived
 

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <map>
+#include <vector>
 
 #include "engine/base/note_group.hpp"
 #include "engine/group/changes.hpp"
+#include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/control.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
@@ -18,6 +20,7 @@
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/committed_fold.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/member_exchange.hpp"
 #include "sim/checkers/properties.hpp"
 
 namespace logarium::checkers {
@@ -59,6 +62,10 @@ struct LoggedOffsets {
       if (older != records.end() && older->second.first < at) older->second.second.reset();
     }
   }
+  [[nodiscard]] const group::OffsetCommitValue* find(const Key& key) const {
+    const auto found = stable.find(key);
+    return found != stable.end() && found->second ? &*found->second : nullptr;
+  }
   [[nodiscard]] bool is_unstable(const Key& key) const {
     return std::ranges::any_of(pending,
                                [&key](const auto& one) { return one.second.contains(key); });
@@ -73,7 +80,16 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
   }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
-    logs_.erase({at.node, note.get<note::GroupCoordinatorLoaded>().partition});
+    loaded_.push_back(note.get<note::GroupCoordinatorLoaded>().partition);
+    logs_.erase({at.node, loaded_.back()});
+  }
+  void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
+            Findings& findings) override {
+    const std::optional<ServerStep> step = ServerStep::of(state, world, at);
+    for (const PartitionRef home : std::exchange(loaded_, {})) {
+      if (step && step->replica(home) != nullptr)
+        check_loaded(*step, *step->replica(home), findings);
+    }
   }
   void on_exchange(const Exchange& e, Findings& findings) override {
     using namespace protocol;
@@ -97,19 +113,6 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
   }
 
  private:
-  static bool acknowledges(const auto& told) {
-    [[maybe_unused]] const auto any = [](const auto& parts) {
-      return std::ranges::any_of(parts, [](const auto& part) { return acknowledges(part); });
-    };
-    if constexpr (requires { told.topics; }) {
-      return any(told.topics);
-    } else if constexpr (requires { told.partitions; }) {
-      return any(told.partitions);
-    } else {
-      return told.error_code == protocol::ErrorCode::kNone;
-    }
-  }
-
   // Markers do not count: they change no group.
   static bool has_uncommitted_records(const Exchange& e, const log::Log& log, Offset end) {
     if (log.high_watermark() >= end) return false;
@@ -143,16 +146,30 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
   static std::string text_of(std::int64_t offset, std::int32_t epoch, std::string_view metadata) {
     return fmt::format("offset {}, leader epoch {}, metadata \"{}\"", offset, epoch, metadata);
   }
-  static std::string expected_of(const LoggedOffsets& log, const LoggedOffsets::Key& key,
-                                 Uuid topic, bool stable_only) {
-    const auto found = log.stable.find(key);
-    const auto* value = found != log.stable.end() && found->second ? &*found->second : nullptr;
-    const bool former_topic = value != nullptr && !topic.is_zero() && !value->topic_id.is_zero() &&
-                              value->topic_id != topic;
-    if (former_topic) return {};
-    if (stable_only && log.is_unstable(key)) return "UNSTABLE_OFFSET_COMMIT";
+  static std::string text_of(const group::OffsetCommitValue* value) {
     return value == nullptr ? text_of(-1, -1, "")
                             : text_of(value->offset, value->leader_epoch, value->metadata);
+  }
+
+  void check_loaded(const ServerStep& step, const replica::Partition& home, Findings& findings) {
+    const auto& shards = step.server.groups()->shards();
+    const auto shard = shards.find(home.index());
+    if (shard == shards.end() || shard->second.loading()) return;
+    const LoggedOffsets* log = logs_[{step.at.node, home.ref()}].read(step, home);
+    if (log == nullptr) return;
+    for (const auto& [group, offsets] : shard->second.offsets().all()) {
+      for (const auto& [partition, entry] : offsets) {
+        findings.checked(kGroupAnswersCommitted);
+        std::string expected = text_of(log->find({group, partition})),
+                    seen = text_of(entry.committed.get());
+        if (expected == seen) continue;
+        return tell(
+            kGroupAnswersCommitted, step, home.ref(), findings,
+            {fmt::format("the loaded offset of group {} in {} differs from the committed log",
+                         group, to_string(partition)),
+             std::move(expected), std::move(seen)});
+      }
+    }
   }
 
   void check_fetch(const Exchange& e, const std::string& group, const auto& topics,
@@ -162,20 +179,32 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     if (home == nullptr || shard_of(e, group) == nullptr) return;
     const LoggedOffsets* log = logs_[{e.at.node, home->ref()}].read(e, *home);
     if (log == nullptr) return;
+    constexpr const char* kUnstable = "UNSTABLE_OFFSET_COMMIT";
     const bool stable_only = e.asked<protocol::OffsetFetchRequest>().require_stable;
     for (const auto& topic : topics) {
       Uuid id;
       if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
       const metadata::Topic* known = id.is_zero() ? nullptr : e.server.image()->topic(id);
       for (const auto& told : topic.partitions) {
-        if (told.error_code != protocol::ErrorCode::kNone) continue;
-        findings.checked(kGroupAnswersCommitted);
+        // An uncommitted record may make it unstable, too.
+        const bool unstable = told.error_code == protocol::ErrorCode::kUnstableOffsetCommit &&
+                              home->high_watermark() == home->log().pending_end();
+        if (told.error_code != protocol::ErrorCode::kNone && !unstable) continue;
         const TopicPartition partition{known == nullptr ? topic.name : known->name,
                                        PartitionIndex(told.partition_index)};
-        std::string expected = expected_of(*log, {group, partition}, id, stable_only);
-        std::string seen =
-            text_of(told.committed_offset, told.committed_leader_epoch, told.metadata.value_or(""));
-        if (expected.empty() || expected == seen) continue;
+        const group::OffsetCommitValue* value = log->find({group, partition});
+        // Whether the offset of a former topic of this name is returned depends on how it was asked
+        // for.
+        if (value != nullptr && !id.is_zero() && !value->topic_id.is_zero() &&
+            value->topic_id != id)
+          continue;
+        findings.checked(kGroupAnswersCommitted);
+        std::string expected =
+            stable_only && log->is_unstable({group, partition}) ? kUnstable : text_of(value);
+        std::string seen = unstable ? kUnstable
+                                    : text_of(told.committed_offset, told.committed_leader_epoch,
+                                              told.metadata.value_or(""));
+        if (expected == seen) continue;
         return tell(
             kGroupAnswersCommitted, e, home->ref(), findings,
             {fmt::format("the fetched offset of group {} in {} differs from the committed log",
@@ -186,6 +215,7 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
   }
 
   std::map<std::pair<NodeIndex, PartitionRef>, CommittedFold<LoggedOffsets>> logs_;
+  std::vector<PartitionRef> loaded_;  // in this event
 };
 
 }  // namespace

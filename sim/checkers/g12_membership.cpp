@@ -10,11 +10,12 @@
 #include "engine/base/note_group.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
+#include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/member_exchange.hpp"
 #include "sim/checkers/properties.hpp"
-#include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -31,33 +32,44 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   void on_exchange(const Exchange& e, Findings& findings) override {
     using namespace protocol;
     const ApiKey api = e.request.api();
-    if (!e.is_immediate()) return;
-    if (api == ApiKey::kJoinGroup && e.response != nullptr) {
-      if (as<JoinGroupResponse>(*e.response).error_code == ErrorCode::kNone)
-        check_join(e, findings);
-    } else if (api == ApiKey::kConsumerGroupHeartbeat && e.response != nullptr) {
-      if (as<ConsumerGroupHeartbeatResponse>(*e.response).error_code == ErrorCode::kNone)
-        check_target(e, findings);
-    } else if (api == ApiKey::kOffsetCommit && e.response == nullptr) {
-      check_commit(e, findings);
+    const bool answered_at_once = e.is_immediate() && e.response != nullptr;
+    if (api == ApiKey::kJoinGroup && answered_at_once) {
+      if (acknowledges(as<JoinGroupResponse>(*e.response))) check_join(e, findings);
+    } else if (api == ApiKey::kConsumerGroupHeartbeat && answered_at_once) {
+      if (acknowledges(as<ConsumerGroupHeartbeatResponse>(*e.response))) check_target(e, findings);
+    } else if (api == ApiKey::kHeartbeat) {
+      check_sender<HeartbeatResponse>(e, &HeartbeatRequest::generation_id, findings);
+    } else if (api == ApiKey::kSyncGroup) {
+      check_sender<SyncGroupResponse>(e, &SyncGroupRequest::generation_id, findings);
+    } else if (api == ApiKey::kOffsetCommit) {
+      check_sender<OffsetCommitResponse>(e, &OffsetCommitRequest::generation_id_or_member_epoch,
+                                         findings);
+    } else if (api == ApiKey::kTxnOffsetCommit) {
+      check_sender<TxnOffsetCommitResponse>(e, &TxnOffsetCommitRequest::generation_id, findings);
     }
   }
-  void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
+  void audit(const ServerStep& step, const OpenRequests& open, Findings& findings) override {
     if (step.server.groups() == nullptr) return;
     Known& known = coordinators_[step.at.node];
-    const auto before = std::exchange(known.generations, {});
+    const Sizes before = std::exchange(known.sizes, {});
     known.targets_checked.clear();
+    if (open.empty()) known.from_outsiders.clear();
     for (const auto& [index, shard] : step.server.groups()->shards()) {
+      if (shard.loading()) continue;
+      for (const auto& [id, group] : shard.consumers()) {
+        known.sizes[{group.number(), group.epoch()}] = group.members().size();
+        check_reconciled(step, group, findings);
+      }
       for (const auto& [id, group] : shard.groups()) {
         using State = group::Group::State;
-        const bool completing = group.state() == State::kCompletingRebalance;
-        if (shard.loading() || (!completing && group.state() != State::kStable)) continue;
+        if (group.state() != State::kCompletingRebalance && group.state() != State::kStable)
+          continue;
         const std::pair key(group.number(), group.generation());
-        const std::size_t size = known.generations[key] = group.members().size();
+        const std::size_t size = known.sizes[key] = group.members().size();
         findings.checked(kMembershipFollowed);
-        if (!before.contains(key) || before.at(key) == size) continue;
+        if (!before.contains(key) || before.at(key) <= size) continue;
         report(findings, step.at,
-               {fmt::format("the members of group {} changed without a rebalance", id),
+               {fmt::format("group {} lost a member without a rebalance", id),
                 fmt::format("{} members in generation {}", before.at(key), key.second),
                 fmt::format("{} members", size)});
       }
@@ -65,11 +77,27 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   }
 
  private:
-  // Since the last audit of a coordinator.
+  using Sizes =
+      std::map<std::pair<group::GroupNumber, std::int32_t>, std::size_t>;  // by generation
   struct Known {
-    std::map<std::pair<group::GroupNumber, std::int32_t>, std::size_t> generations;  // their sizes
-    std::set<GroupRef> targets_checked;
+    Sizes sizes;                             // at the coordinator's last audit
+    std::set<GroupRef> targets_checked;      // since then
+    std::set<std::uint64_t> from_outsiders;  // requests, by the events in which they arrived
   };
+
+  void check_reconciled(const ServerStep& step, const group::ConsumerGroup& group,
+                        Findings& findings) const {
+    if (group.state() != group::ConsumerGroup::State::kStable) return;
+    for (const auto& [id, member] : group.members()) {
+      if (member.reading.epoch != group.target_epoch() || member.reading.assigned == member.target)
+        continue;
+      return report(
+          findings, step.at,
+          {fmt::format("group {} is stable, but a member lacks its target assignment", group.id()),
+           fmt::format("its target of {} partitions", member.target.size()),
+           fmt::format("{} assigned partitions", member.reading.assigned.size())});
+    }
+  }
 
   // Null unless the server coordinates such a KIP-848 group with this member.
   static const group::ConsumerGroup* group_with_member(const Exchange& e, const auto& request) {
@@ -120,25 +148,54 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     }
   }
 
-  void check_commit(const Exchange& e, Findings& findings) const {
-    const auto& request = e.asked<protocol::OffsetCommitRequest>();
+  // Whether the request names a generation in which its sender may not speak now. A KIP-848 member
+  // may commit in an older epoch what it has owned since.
+  static bool is_from_outsider(const Exchange& e, const auto& request, std::int32_t generation) {
+    const group::Shard* shard = generation < 0 ? nullptr : shard_of(e, request.group_id);
+    if (shard == nullptr) return false;
+    if (const auto classic = shard->groups().find(request.group_id);
+        classic != shard->groups().end())
+      return classic->second.generation() != generation ||
+             !classic->second.members().find(request.member_id);
     const group::ConsumerGroup* group = group_with_member(e, request);
-    if (group == nullptr) return;
+    if (group == nullptr) return true;
     const group::Reading& reading = group->members().at(request.member_id).reading;
-    const std::int32_t epoch = request.generation_id_or_member_epoch;
-    findings.checked(kMembershipFollowed);
-    for (const Note& note : e.event.effects->notes) {
-      const auto* stored = note.get_if<note::OffsetCommitted>();
-      if (stored == nullptr || epoch == reading.epoch) continue;
-      if (epoch < reading.epoch &&
-          reading.assignment_epoch(stored->partition).value_or(INT32_MAX) <= epoch)
-        continue;
-      return report(findings, e.at,
-                    {fmt::format("group {} stored an offset of {} from another member epoch",
-                                 request.group_id, name_of(stored->partition)),
-                     fmt::format("epoch {}, or one since which the member has owned the partition",
-                                 reading.epoch),
-                     fmt::format("epoch {}", epoch)});
+    if constexpr (requires { request.topics; }) {
+      if (generation < reading.epoch) return !owns_any(e, reading, request.topics, generation);
+    }
+    return generation != reading.epoch;
+  }
+  static bool owns_any(const Exchange& e, const group::Reading& reading, const auto& topics,
+                       std::int32_t since) {
+    for (const auto& topic : topics) {
+      const metadata::Topic* named = e.server.image()->topic(topic.name);
+      Uuid id = named == nullptr ? Uuid() : named->id;
+      if constexpr (requires { topic.topic_id; })
+        id = topic.topic_id.is_zero() ? id : topic.topic_id;
+      for (const auto& one : topic.partitions) {
+        if (reading.assignment_epoch({id, PartitionIndex(one.partition_index)})
+                .value_or(INT32_MAX) <= since)
+          return true;
+      }
+    }
+    return false;
+  }
+  // The coordinator decides at some time between the arrival and the response.
+  template <class Response, class Request>
+  void check_sender(const Exchange& e, std::int32_t Request::*generation, Findings& findings) {
+    const auto& request = e.asked<Request>();
+    std::set<std::uint64_t>& suspects = coordinators_[e.at.node].from_outsiders;
+    if (e.response == nullptr) {
+      findings.checked(kMembershipFollowed);
+      if (is_from_outsider(e, request, request.*generation)) suspects.insert(e.request.arrived);
+    } else if (suspects.erase(e.request.arrived) > 0 &&
+               acknowledges(protocol::as<Response>(*e.response)) &&
+               is_from_outsider(e, request, request.*generation)) {
+      report(findings, e.at,
+             {fmt::format("group {} accepted {} from outside its current generation",
+                          request.group_id, protocol::name_of(e.request.api())),
+              "an error for a former member or generation",
+              fmt::format("success for generation {}", request.*generation)});
     }
   }
 

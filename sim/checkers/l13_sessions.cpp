@@ -5,9 +5,12 @@
 
 #include "engine/controller/controller.hpp"
 #include "engine/group/coordinator.hpp"
+#include "engine/protocol/messages/end_txn.hpp"
+#include "engine/protocol/messages/init_producer_id.hpp"
+#include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
+#include "engine/txn/records.hpp"
 #include "sim/checkers/base_checker.hpp"
-#include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/properties.hpp"
 
 namespace logarium::checkers {
@@ -22,13 +25,7 @@ class SessionsExpire final : public CheckerOf<SessionsExpire> {
     for (const auto& [index, shard] : step.server.groups()->shards()) {
       if (!shard.loading()) check_members(step, shard, findings);
     }
-    for (const auto& [connection, request] : open) {
-      const Message& body = *request.frame.body;
-      if (protocol::is<protocol::JoinGroupRequest>(body))
-        check_held(step, protocol::as<protocol::JoinGroupRequest>(body).group_id, findings);
-      if (protocol::is<protocol::SyncGroupRequest>(body))
-        check_held(step, protocol::as<protocol::SyncGroupRequest>(body).group_id, findings);
-    }
+    for (const auto& [connection, request] : open) check_held(step, request, findings);
   }
 
  private:
@@ -67,13 +64,28 @@ class SessionsExpire final : public CheckerOf<SessionsExpire> {
     }
   }
 
-  void check_held(const ServerStep& step, const std::string& group, Findings& findings) const {
-    if (step.home(group::kOffsetsTopic, group) == nullptr || shard_of(step, group) != nullptr)
-      return;
-    report(
-        findings, step.at,
-        {fmt::format("a broker holds a request of group {}, which it does not coordinate", group),
-         "NOT_COORDINATOR", "no response"});
+  // The partition whose leader has to answer the request; null for other APIs.
+  static const replica::Partition* home_for(const ServerStep& step, const Message& m) {
+    using namespace protocol;
+    const auto of_group = [&](const auto& asked) {
+      return step.home(group::kOffsetsTopic, asked.group_id);
+    };
+    if (is<JoinGroupRequest>(m)) return of_group(as<JoinGroupRequest>(m));
+    if (is<SyncGroupRequest>(m)) return of_group(as<SyncGroupRequest>(m));
+    if (is<OffsetCommitRequest>(m)) return of_group(as<OffsetCommitRequest>(m));
+    if (is<ConsumerGroupHeartbeatRequest>(m)) return of_group(as<ConsumerGroupHeartbeatRequest>(m));
+    std::optional<std::string> id;
+    if (is<EndTxnRequest>(m)) id = as<EndTxnRequest>(m).transactional_id;
+    if (is<InitProducerIdRequest>(m)) id = as<InitProducerIdRequest>(m).transactional_id;
+    return id ? step.home(txn::kStateTopic, *id) : nullptr;
+  }
+  void check_held(const ServerStep& step, const OpenRequest& request, Findings& findings) const {
+    const replica::Partition* home = home_for(step, *request.frame.body);
+    if (home == nullptr || home->follower() == nullptr) return;
+    report(findings, step.at,
+           {fmt::format("a follower of {} holds {}", name_of(home->ref()),
+                        protocol::name_of(request.api())),
+            "NOT_COORDINATOR", "no response"});
   }
 };
 

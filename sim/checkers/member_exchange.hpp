@@ -2,6 +2,7 @@
 // The requests of group members and their responses, in one form for both group protocols:
 // JoinGroup, SyncGroup, Heartbeat, LeaveGroup and ConsumerGroupHeartbeat.
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -41,5 +42,17 @@ struct MemberResponse {
 };
 // REQUIRES: it answers a request of that kind, other than kLeave.
 [[nodiscard]] MemberResponse member_response(MemberRequest::Kind kind, const Message& message);
+
+// Whether a response, or one of its partitions, has no error.
+template <class Response>
+[[nodiscard]] bool acknowledges(const Response& told) {
+  if constexpr (requires { told.topics; }) {
+    return std::ranges::any_of(told.topics, [](const auto& one) { return acknowledges(one); });
+  } else if constexpr (requires { told.partitions; }) {
+    return std::ranges::any_of(told.partitions, [](const auto& one) { return acknowledges(one); });
+  } else {
+    return told.error_code == protocol::ErrorCode::kNone;
+  }
+}
 
 }  // namespace logarium::checkers

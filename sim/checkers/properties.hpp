@@ -92,8 +92,8 @@ inline constexpr Property kProducerState{
     "transactions agree with the last 32 batches of its log, or 128 with transactions."};
 inline constexpr Property kResponsesMatchLog{
     "R25", "responses match the log",
-    "A broker's responses to ListOffsets, OffsetForLeaderEpoch and DeleteRecords, and to a "
-    "fuzzer's Produce and Fetch, agree with the batches in its log."};
+    "A broker's responses to ListOffsets, OffsetForLeaderEpoch, DeleteRecords and WriteTxnMarkers, "
+    "and to a fuzzer's Produce and Fetch, agree with its log."};
 inline constexpr Property kLogMatchesFiles{
     "R26", "a log's indexes and configs are current",
     "A log has no gap between its segments, its indexes and leader epochs agree with their "
@@ -184,8 +184,8 @@ inline constexpr Property kGroupAnswersCommitted{
     "that is asked for."};
 inline constexpr Property kMembershipFollowed{
     "G12", "a group follows its members and topics",
-    "A group rebalances when its members, their subscriptions or its partitions change. A KIP-848 "
-    "member may commit in an older epoch only what it has owned since."};
+    "A group rebalances when its members, their subscriptions or its partitions change. It accepts "
+    "no heartbeat or commit from a former member or generation."};
 inline constexpr Property kOneOutcome{
     "T1", "a transaction has one outcome",
     "All records of a transaction are committed or none is, and the outcome matches the producer's "
@@ -256,8 +256,8 @@ inline constexpr Property kHealthyUnfenced{
     "the session timeout."};
 inline constexpr Property kSessionsExpire{
     "L13", "every session can expire",
-    "Each unfenced broker and each group member that does not wait for its group has a running "
-    "session. A former coordinator holds no JoinGroup or SyncGroup."};
+    "Each active broker, and each group member that does not wait for its group, has a running "
+    "session. A former coordinator holds no request."};
 inline constexpr Property kLostWrite{
     "K1", "no acknowledged record is passed over",
     "A consumer that reads beyond an acknowledged record's offset gets the record (Jepsen: "

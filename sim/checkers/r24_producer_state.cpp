@@ -83,15 +83,17 @@ std::string open_transaction_text(std::optional<Offset> first) {
                : "no open transaction";
 }
 
-std::string last_batch_text(Offset offset, Sequence sequence) {
-  return fmt::format("last offset {} with sequence {}", offset.value(), sequence.value());
+std::string last_batch_text(Offset first, Offset last, Sequence sequence) {
+  return fmt::format("offsets {} to {} with last sequence {}", first.value(), last.value(),
+                     sequence.value());
 }
 
 std::optional<StateMismatch> compare_producer(const ImpliedState& implied, ProducerId id,
                                               const log::ProducerEntry& known) {
   const std::string seen =
       known.count == 0 ? "no batch"
-                       : last_batch_text(known.last().last_offset, known.last().last_sequence);
+                       : last_batch_text(known.last().first_offset(), known.last().last_offset,
+                                         known.last().last_sequence);
   const auto found = implied.producers.find(id);
   if (found == implied.producers.end()) {
     if (known.count == 0 || known.last().last_offset < implied.from) return std::nullopt;
@@ -106,11 +108,10 @@ std::optional<StateMismatch> compare_producer(const ImpliedState& implied, Produ
   if (open && first ? !implied.same_start(*open, *first) : open != first)
     return {{id, open_transaction_text(open), open_transaction_text(first)}};
   if (last.is_control()) return std::nullopt;
-  if (known.count > 0 && known.last().last_offset == last.last_offset() &&
-      known.last().last_sequence == last.last_sequence()) {
-    return std::nullopt;
-  }
-  return {{id, last_batch_text(last.last_offset(), last.last_sequence()), seen}};
+  const std::string expected =
+      last_batch_text(last.base_offset, last.last_offset(), last.last_sequence());
+  if (expected == seen) return std::nullopt;
+  return {{id, expected, seen}};
 }
 
 std::optional<StateMismatch> compare_aborts(const ImpliedState& implied, const log::Log& log) {

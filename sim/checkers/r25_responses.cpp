@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "engine/metadata/image.hpp"
@@ -13,6 +14,7 @@
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_for_leader_epoch.hpp"
 #include "engine/protocol/messages/produce.hpp"
+#include "engine/protocol/messages/write_txn_markers.hpp"
 #include "engine/protocol/records.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
@@ -224,6 +226,42 @@ void check_answers(const Exchange& e, AskedTopics Request::*asked_topics,
   }
 }
 
+// A coordinator never repeats a marker that was acknowledged.
+void check_marker_answers(const Exchange& e, Findings& findings) {
+  if (e.response == nullptr) {
+    for (const auto& marker : e.asked<protocol::WriteTxnMarkersRequest>().markers) {
+      for (const auto& topic : marker.topics) {
+        for (const std::int32_t index : topic.partition_indexes)
+          e.position_on_arrival(e.replica(topic.name, {}, index));
+      }
+    }
+    return;
+  }
+  std::set<PartitionRef> acknowledged, refused;
+  for (const auto& marker : protocol::as<protocol::WriteTxnMarkersResponse>(*e.response).markers) {
+    for (const auto& topic : marker.topics) {
+      for (const auto& told : topic.partitions) {
+        if (const replica::Partition* replica = replica_in_message(e, topic, told))
+          (told.error_code == protocol::ErrorCode::kNone ? acknowledged : refused)
+              .insert(replica->ref());
+      }
+    }
+  }
+  for (const PartitionRef ref : acknowledged) {
+    const replica::Partition& replica = *e.replica(ref);
+    const LogPosition* then = e.position_on_arrival(&replica);
+    if (then == nullptr || refused.contains(ref)) continue;
+    findings.checked(kResponsesMatchLog);
+    if (replica.leader() != nullptr && replica.high_watermark() >= then->pending_end) continue;
+    AnsweredPartition{e, replica.log(), *then, findings}.wrong(
+        "WriteTxnMarkers",
+        fmt::format("a leader with a high watermark of at least {}", then->pending_end.value()),
+        replica.leader() == nullptr
+            ? "a follower"
+            : fmt::format("high watermark {}", replica.high_watermark().value()));
+  }
+}
+
 class ResponsesMatchLog final : public CheckerOf<ResponsesMatchLog> {
  public:
   [[nodiscard]] Property property() const override { return kResponsesMatchLog; }
@@ -237,6 +275,8 @@ class ResponsesMatchLog final : public CheckerOf<ResponsesMatchLog> {
                     findings);
     } else if (api == ApiKey::kDeleteRecords) {
       check_answers(e, &DeleteRecordsRequest::topics, &DeleteRecordsResponse::topics, findings);
+    } else if (api == ApiKey::kWriteTxnMarkers) {
+      check_marker_answers(e, findings);
     } else if (api == ApiKey::kProduce) {
       check_answers(e, &ProduceRequest::topic_data, &ProduceResponse::responses, findings);
     } else if (api == ApiKey::kFetch) {

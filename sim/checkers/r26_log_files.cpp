@@ -135,6 +135,7 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     const Offset start = highest_start(step.state, step.at.node, log);
     if (inode == world::FileSystem::kNone || end <= start) return std::nullopt;
     Offset next = segment.base;
+    std::size_t entry = 0;  // of the offset index
     for (std::int64_t position = 0; position < segment.size && next < end;) {
       const auto batch =
           position < kReadBytesMax ? batch_at(files.file(inode), position) : std::nullopt;
@@ -142,7 +143,16 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
       next = batch->next_offset();
       if (auto wrong = next > start ? compare(log, segment, *batch, position) : std::nullopt)
         return wrong;
-      position += static_cast<std::int64_t>(batch->size_bytes());
+      const std::int64_t begins =
+          std::exchange(position, position + static_cast<std::int64_t>(batch->size_bytes()));
+      for (; entry < segment.index.size() && segment.index[entry].position < position; ++entry) {
+        const log::IndexEntry indexed = segment.index[entry];
+        if (indexed.position == begins && segment.base + indexed.relative == batch->last_offset())
+          continue;
+        return {{fmt::format("offset {} at position {}", batch->last_offset().value(), begins),
+                 fmt::format("an index entry for offset {} at {}",
+                             (segment.base + indexed.relative).value(), indexed.position)}};
+      }
     }
     if (next >= end || end <= step.state.find(log.identity().partition)->compacted_below)
       return std::nullopt;

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_transaction.hpp"
@@ -24,10 +25,12 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
  public:
   [[nodiscard]] Property property() const override { return kReadCommitted; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::Delivered, note::TransactionEnded>();
+    return NoteSet::of<note::Delivered, note::TransactionEnded, note::UnstableFrom>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
+    if (const auto* moved = note.get_if<note::UnstableFrom>())
+      return moved_.push_back(moved->partition);
     if (const auto* ended = note.get_if<note::TransactionEnded>()) {
       Offset& last = markers_[{ended->partition, ended->producer}];
       last = std::max(last, ended->marker);
@@ -41,6 +44,21 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     findings.checked(kReadCommitted);
     check_decided(ledger, *partition, read, findings);
     if (!judge(state, read, findings)) early_.push_back(read);
+  }
+  void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
+            Findings& findings) override {
+    for (const PartitionRef ref : std::exchange(moved_, {})) {
+      const PartitionState& partition = *state.find(ref);
+      const NodeState& node = state.node(at.node);
+      const ReplicaState* replica = partition.replica(node.id);
+      if (replica == nullptr || !partition.legitimate(*replica) || !state.transactions().active())
+        continue;
+      const log::Log* log = log_of(world, at.node, ref);
+      if (log != nullptr && log->ready() && log->high_watermark() == partition.ghost_end &&
+          !partition.deleted)
+        check_stable_offset(
+            {state.transactions(), partition, *log, node.id, at, findings, node.rot_in(partition)});
+    }
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -158,6 +176,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
 
   std::map<std::pair<PartitionRef, ProducerId>, Offset> markers_;  // the last one in any log
   ChunkedVector<Read, 32> early_;
+  std::vector<PartitionRef> moved_;  // their last stable offsets, in this event
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "engine/protocol/messages/add_partitions_to_txn.hpp"
 #include "engine/protocol/messages/end_txn.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/protocol/records.hpp"
@@ -120,18 +121,35 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
       if (id && e.response != nullptr) check_init(e, *id, findings);
     } else if (e.request.api() == protocol::ApiKey::kEndTxn && e.response != nullptr) {
       check_end(e, findings);
+    } else if (e.request.api() == protocol::ApiKey::kAddPartitionsToTxn && e.response != nullptr) {
+      check_additions(e, findings);
+    }
+  }
+  void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
+    if (step.server.transactions() == nullptr) return;
+    for (const auto& [index, shard] : step.server.transactions()->shards()) {
+      for (const std::string& name : shard.open()) {
+        const replica::Partition* home =
+            shard.find(name)->pending ? step.home(txn::kStateTopic, name) : nullptr;
+        if (home != nullptr && home->high_watermark() == home->log().pending_end())
+          wrong(step, name, findings,
+                {"waits for a record that is not on its way", "no pending state",
+                 transaction_text(shard.find(name)->pending)});
+      }
     }
   }
 
  private:
   using Id = LoggedTransactions::Id;
 
+  static bool is_loaded(const ServerStep& step, const replica::Partition& home) {
+    if (step.server.transactions() == nullptr) return false;
+    const auto& shards = step.server.transactions()->shards();
+    return shards.contains(home.index()) && !shards.at(home.index()).loading();
+  }
   // Null unless the server is the partition's loaded coordinator, and its log can be read.
   const LoggedTransactions* log_at(const ServerStep& step, const replica::Partition* home) {
-    if (home == nullptr || step.server.transactions() == nullptr) return nullptr;
-    const auto& shards = step.server.transactions()->shards();
-    const auto shard = shards.find(home->index());
-    if (shard == shards.end() || shard->second.loading()) return nullptr;
+    if (home == nullptr || !is_loaded(step, *home)) return nullptr;
     return logs_[{step.at.node, home->ref()}].read(step, *home);
   }
   const Id* logged(const ServerStep& step, const std::string& name, Findings& findings) {
@@ -225,9 +243,59 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
             {"answered InitProducerId with a wrong epoch",
              "the successor of " + producer_text(former), producer_text(given)});
   }
+  void check_refusal(const Exchange& e, const std::string& name, const txn::Producer& producer,
+                     protocol::ErrorCode error, Findings& findings) {
+    using enum protocol::ErrorCode;
+    const bool fatal = error == kInvalidProducerIdMapping || error == kProducerFenced ||
+                       error == kInvalidProducerEpoch;
+    if (!fatal || !e.is_immediate() || e.home(txn::kStateTopic, name) == nullptr) return;
+    const bool loaded = is_loaded(e, *e.home(txn::kStateTopic, name));
+    const Id* id = logged(e, name, findings);
+    if (loaded && (id == nullptr || !id->last || id->last->producer != producer ||
+                   producer.epoch > txn::kLastEpoch))
+      return;
+    wrong(e, name, findings,
+          {loaded ? "refused its current producer"
+                  : "refused a producer before it had loaded its log",
+           "success, or an error that can be retried", std::string(protocol::name_of(error))});
+  }
+  void check_additions(const Exchange& e, Findings& findings) {
+    const auto& asked = e.asked<protocol::AddPartitionsToTxnRequest>();
+    const auto& told = protocol::as<protocol::AddPartitionsToTxnResponse>(*e.response);
+    // A response for several transactions waits for the slowest, while the others may go on.
+    if (asked.transactions.size() > 1 ||
+        asked.transactions.size() != told.results_by_transaction.size())
+      return;
+    const bool batched = !asked.transactions.empty();
+    const std::string& name =
+        batched ? asked.transactions[0].transactional_id : asked.v3_and_below_transactional_id;
+    const txn::Producer producer =
+        batched ? producer_in(asked.transactions[0])
+                : txn::Producer{ProducerId(asked.v3_and_below_producer_id),
+                                ProducerEpoch(asked.v3_and_below_producer_epoch)};
+    for (const auto& topic : batched ? told.results_by_transaction[0].topic_results
+                                     : told.results_by_topic_v3_and_below) {
+      for (const auto& one : topic.results_by_partition) {
+        if (one.partition_error_code != protocol::ErrorCode::kNone)
+          return check_refusal(e, name, producer, one.partition_error_code, findings);
+        const Id* id = logged(e, name, findings);
+        const TopicPartition partition{topic.name, PartitionIndex(one.partition_index)};
+        if (id == nullptr ||
+            (id->last && id->last->state == txn::State::kOngoing &&
+             id->last->producer == producer && id->last->partitions.contains(partition)))
+          continue;
+        return wrong(e, name, findings,
+                     {"answered AddPartitionsToTxn from another state than its log",
+                      transaction_text(id->last),
+                      fmt::format("{} is in the transaction of {}", to_string(partition),
+                                  producer_text(producer))});
+      }
+    }
+  }
   void check_end(const Exchange& e, Findings& findings) {
     const auto& asked = e.asked<protocol::EndTxnRequest>();
     const auto& told = protocol::as<protocol::EndTxnResponse>(*e.response);
+    check_refusal(e, asked.transactional_id, producer_in(asked), told.error_code, findings);
     const Id* id = told.error_code == protocol::ErrorCode::kNone
                        ? logged(e, asked.transactional_id, findings)
                        : nullptr;
