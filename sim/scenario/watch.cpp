@@ -9,13 +9,6 @@
 #include "sim/scenario/target.hpp"
 
 namespace logarium::scenario {
-namespace {
-
-bool has(const std::vector<Uuid>& topics, Uuid topic) {
-  return std::find(topics.begin(), topics.end(), topic) != topics.end();
-}
-
-}  // namespace
 
 void Watch::on_note(world::NodeIndex node, const Note& note) {
   if (controllers_.outdated(node.value(), note)) return;
@@ -34,7 +27,8 @@ void Watch::on_note(world::NodeIndex node, const Note& note) {
     partitions_[placed->partition].apply(*placed);
   } else if (const auto* created = note.get_if<note::TopicCreated>()) {
     // A controller that was restarted tells of all topics anew.
-    const bool known = name_of(created->topic) != nullptr || has(unnamed_, created->topic);
+    const bool known =
+        name_of(created->topic) != nullptr || std::ranges::count(unnamed_, created->topic) > 0;
     if (!known) unnamed_.push_back(created->topic);
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     std::erase(unnamed_, deleted->topic);
@@ -73,13 +67,12 @@ const note::GroupStateChanged* Watch::group(GroupRef ref) const {
 void Watch::name_topic(Uuid id, const std::string& name) {
   std::erase(unnamed_, id);
   topics_[name].push_back(id);
+  names_.emplace(id, name);
 }
 
 const std::string* Watch::name_of(Uuid topic) const {
-  for (const auto& [name, ids] : topics_) {
-    if (has(ids, topic)) return &name;
-  }
-  return nullptr;
+  const auto found = names_.find(topic);
+  return found == names_.end() ? nullptr : &found->second;
 }
 
 std::map<Uuid, std::string> Watch::names() const {

@@ -74,6 +74,7 @@ class Watch {
  private:
   Partitions partitions_;
   std::map<std::string, std::vector<Uuid>> topics_;  // by name, the newest last
+  std::map<Uuid, std::string> names_;
   std::vector<Uuid> unnamed_;
   std::map<GroupRef, note::GroupStateChanged> groups_;
   cluster::Controllers controllers_;
