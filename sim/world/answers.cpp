@@ -33,21 +33,25 @@ void Answers::begin_fault(FaultId id, const AnswerFault& fault) {
     selection.partitions.emplace();
   faults_.emplace(id, Running{fault, root_.derive("fault", id.value()),
                               Selector(std::move(selection), fault.ppm, fault.answers_max)});
+  unspent_.insert(id);
   any_begun_ = true;
 }
 
 std::optional<Answers::Decision> Answers::decide(NodeIndex node, const Exchange& exchange) {
-  for (auto& [id, running] : faults_) {
+  for (const FaultId id : unspent_) {
+    Running& running = faults_.at(id);
     const AnswerFault& fault = running.fault;
     if (exchange.hidden_from(id) || !meets(fault, node, exchange)) continue;
     if (!running.selector.takes(exchange, running.random)) continue;
+    if (running.selector.spent()) unspent_.erase(id);
     return Decision{{fault.error, running.selector.selection().partitions}, fault.handled};
   }
   return std::nullopt;
 }
 
 std::optional<FaultId> Answers::first_to_take(NodeIndex node, const Exchange& exchange) const {
-  for (const auto& [id, running] : faults_) {
+  for (const FaultId id : unspent_) {
+    const Running& running = faults_.at(id);
     if (meets(running.fault, node, exchange) && running.selector.would_take(exchange)) return id;
   }
   return std::nullopt;

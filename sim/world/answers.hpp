@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "engine/base/message.hpp"
@@ -26,7 +27,10 @@ class Answers {
   explicit Answers(Random root) : root_(root) {}
 
   void begin_fault(FaultId id, const AnswerFault& fault);
-  void end_fault(FaultId id) { faults_.erase(id); }
+  void end_fault(FaultId id) {
+    faults_.erase(id);
+    unspent_.erase(id);
+  }
   // No such fault runs.
   [[nodiscard]] bool idle() const { return faults_.empty(); }
   // Such a fault runs or ran: notes may tell of its answers.
@@ -57,6 +61,7 @@ class Answers {
 
   Random root_;
   std::map<FaultId, Running> faults_;
+  std::set<FaultId> unspent_;  // the others stay only for their tally
   bool any_begun_ = false;
 };
 

@@ -364,6 +364,7 @@ class World {
   std::map<Endpoint, std::optional<NodeIndex>> by_address_;   // empty: its node has moved
   std::map<NodeIndex, std::pair<Endpoint, Endpoint>> moves_;  // from, to
   std::map<FaultId, RunningFault> running_faults_;
+  bool any_tls_fault_ = false;                                   // has begun
   std::vector<Uuid> internal_topics_{kMetadataPartition.topic};  // their records have no weight
   FaultId next_fault_{1};
   Digest digest_;

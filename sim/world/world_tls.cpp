@@ -39,6 +39,7 @@ void World::connection_requested(Pending& pending) {
 
 std::optional<FaultId> World::begin(NodeIndex node, const HandshakeFault& fault, FaultTag tag) {
   ENSURE(!in_observer_);
+  any_tls_fault_ = true;
   const bool applies = fault.kind == FaultKind::kSlowHandshake || has_certificate(node);
   if (!options_.security.tls || !applies) return std::nullopt;
   return remember({fault.kind, std::nullopt, {node}, tag, {}, fault.delay});
@@ -56,6 +57,7 @@ bool World::rotate_certificate(NodeIndex node) {
 }
 
 bool World::certificate_expired(NodeIndex node) const {
+  if (!any_tls_fault_) return false;
   return std::any_of(running_faults_.begin(), running_faults_.end(), [node](const auto& one) {
     return one.second.kind == FaultKind::kExpiredCertificate && one.second.nodes.front() == node;
   });
@@ -63,6 +65,7 @@ bool World::certificate_expired(NodeIndex node) const {
 
 Duration World::handshake_delay(NodeIndex node) const {
   Duration delay;
+  if (!any_tls_fault_) return delay;
   for (const auto& [id, fault] : running_faults_) {
     if (fault.kind == FaultKind::kSlowHandshake && fault.nodes.front() == node) {
       delay = delay + fault.delay;
