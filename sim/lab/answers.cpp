@@ -205,10 +205,8 @@ std::string posted_json(const Lab& lab, const std::vector<std::string>& ids) {
 }
 
 std::string verdict_json(const Lab& lab, const run::Outcome& outcome) {
-  Json json = Json::parse(run::to_json(outcome));
-  json["faults"] = statuses_json(lab, lab.faults().ids());
-  json["report"] = run::to_text(outcome);
-  return dumped(json);
+  return run::to_json(outcome, dumped({{"faults", statuses_json(lab, lab.faults().ids())},
+                                       {"report", run::to_text(outcome)}}));
 }
 
 std::string state_json(const Lab& lab) {

@@ -387,9 +387,10 @@ void add_sites(const SitesOutcome& across, Json& json) {
 
 }  // namespace
 
-std::string to_json(const Outcome& outcome) {
+std::string to_json(const Outcome& outcome, const std::string& more) {
   Json json = outcome_json(outcome);
   if (outcome.sites) add_sites(*outcome.sites, json);
+  json.update(Json::parse(more));
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

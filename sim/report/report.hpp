@@ -9,7 +9,8 @@
 namespace logarium::run {
 
 // The one object of `run --json`. Its times count from the start of the run.
-[[nodiscard]] std::string to_json(const Outcome& outcome);
+// `more` is a JSON object whose members are added.
+[[nodiscard]] std::string to_json(const Outcome& outcome, const std::string& more = "{}");
 // Its times count from when the cluster was ready, as those of a scenario do.
 [[nodiscard]] std::string to_text(const Outcome& outcome);
 // "  4019 acknowledged records LOST" as a line of a report; empty when none was.

@@ -48,9 +48,7 @@ Result<scenario::SitesExpect> read_expect(std::string_view text, scenario::Sites
 }
 
 std::string verdict_json(const run::Outcome& outcome) {
-  Json json = Json::parse(run::to_json(outcome));
-  json["report"] = run::to_text(outcome);
-  return text_of_json(json, 2);
+  return run::to_json(outcome, text_of_json({{"report", run::to_text(outcome)}}, 2));
 }
 
 std::string ready_json(const scenario::Sites& model, const std::string& control,
