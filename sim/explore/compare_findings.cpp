@@ -300,6 +300,8 @@ const std::vector<FeltCount>& felt_counts() {
        kRecords},
       {"read twice", "Records read at both sites",
        "A group that failed over got them more than once.", kRecords},
+      {"skipped", "Skipped records", "A consumer moved past them without receiving them.",
+       kRecords},
       {"never processed", "Records never processed",
        "A consumer group had already committed past them when the member that fetched them died.",
        kRecords},

@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 import unittest
 
-from verdict_test import PROGRAM, call, producer, run
+from verdict_test import PROGRAM, call, member, producer, run
 
 SHORT = {'topics': [{'name': 't'}], 'phases': [{'chaos': '3s'}], 'clients': [producer(rate='20/s')]}
 READ = {**SHORT, 'clients': [*SHORT['clients'], {'consumer': {'assign': 't'}}]}
@@ -46,6 +46,13 @@ class Unmeasured(unittest.TestCase):
     def test_a_producer_whose_records_all_fail_is_not_the_fastest(self):
         text = page('--vary', 'max.request.size=1048576,50', one=READ)
         self.assertRegex(text, r'Produce latency \(p99\)\. .*Not measured with max.request.size 50')
+
+    def test_skipped_records_are_ranked(self):
+        reader = member(config={'auto.commit.interval.ms': 60000})
+        crash = {**SHORT, 'phases': [{'chaos': '15s'}], 'clients': [*SHORT['clients'], reader],
+                 'faults': [{'at': '8s', 'for': '2s', 'crash': 'members(g)[0]'}]}
+        self.assertIn('Skipped records. Best is auto.offset.reset earliest, with 0 records',
+                      page('--vary', 'auto.offset.reset=latest,earliest', one=crash))
 
     def test_the_latency_of_a_consumer_that_reads_less_has_a_caveat(self):
         late = {**SHORT, 'phases': [{'chaos': '12s'}], 'clients': [
