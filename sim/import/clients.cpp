@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/coordinator/state_topic.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/import/configs.hpp"
 #include "sim/import/servers.hpp"
@@ -73,7 +74,9 @@ void assume_groups(Facts& facts) {
   if (facts.groups.empty()) facts.groups.try_emplace("readers");
   for (auto& [id, group] : facts.groups) {
     group.member_count = 2;
-    for (const auto& [name, topic] : facts.topics) group.topics.insert(name);
+    for (const auto& [name, topic] : facts.topics) {
+      if (!metadata::is_internal(name)) group.topics.insert(name);
+    }
     facts.notes.add(Notes::Kind::kAssumed, "groups of 2 members that read all topics", id);
   }
 }
@@ -140,7 +143,10 @@ std::string_view without_members(Facts& facts, const std::string& id, GroupFacts
   };
   for (const std::string& topic : group.topics) {
     if (is_missing(topic) && !std::ranges::all_of(group.topics, is_missing))
-      facts.notes.add(Notes::Kind::kLeftOut, "subscriptions to topics that were not imported",
+      facts.notes.add(Notes::Kind::kLeftOut,
+                      metadata::is_internal(topic)
+                          ? "subscriptions to internal topics"
+                          : "subscriptions to topics that were not imported",
                       fmt::format("{} of {}", topic, id));
   }
   std::erase_if(group.topics, is_missing);
@@ -150,6 +156,20 @@ std::string_view without_members(Facts& facts, const std::string& id, GroupFacts
     facts.notes.add(Notes::Kind::kAssumed, "2 members in groups that were rebalancing", id);
   }
   return {};
+}
+
+// In a scenario the preferred leader of the group's offsets partition is its coordinator.
+void note_coordinator(Facts& facts, const std::string& id, BrokerId broker) {
+  const auto offsets = facts.topics.find(std::string(kOffsetsTopic));
+  if (offsets != facts.topics.end() && offsets->second.partitions > 0) {
+    const TopicFacts& topic = offsets->second;
+    const auto home = topic.replicas.find(coordinator::partition_for(id, topic.partitions).value());
+    if (home != topic.replicas.end() && !home->second.empty() && home->second.front() == broker)
+      return;
+  }
+  facts.notes.add(Notes::Kind::kLeftOut,
+                  "coordinators, which follow from the replicas of __consumer_offsets",
+                  fmt::format("broker {} of {}", broker, id));
 }
 
 void add_groups(Facts& facts, std::set<std::string>& names, std::vector<scenario::Client>& out) {
@@ -186,6 +206,7 @@ void add_groups(Facts& facts, std::set<std::string>& names, std::vector<scenario
       notes.add(Notes::Kind::kMapped, "groups are limited to 1000 members", id);
     client.count = Number::constant(static_cast<std::int64_t>(std::min(members, kMembersMax)));
     configure_members(id, facts, client);
+    if (group.coordinator) note_coordinator(facts, id, *group.coordinator);
     notes.add(Notes::Kind::kAssumed,
               "all members of a group subscribe to all of its topics, and process records at once");
     if (!facts.topics.contains(std::string(kOffsetsTopic))) {

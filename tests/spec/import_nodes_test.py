@@ -9,6 +9,7 @@ import import_test
 from import_test import CLEAN, reassignment
 
 VOTERS = 'controller.quorum.voters=0@a:1,7@b:1,100@c:1\n'
+OFFSETS = CLEAN.replace('pay_in', '__consumer_offsets')
 
 
 class Nodes(unittest.TestCase):
@@ -56,6 +57,19 @@ class Nodes(unittest.TestCase):
         for index, noted in (1, False), (2, True):
             self.imported(reassignment(('pay_in', index, [0, 7])) + '\n' + CLEAN)
             self.assertEqual('only a reassignment names' in self.notes, noted)
+
+    def test_an_assumed_group_does_not_subscribe_to_internal_topics(self):
+        self.imported(CLEAN + OFFSETS)
+        self.assertNotIn('subscriptions', self.notes)
+
+    def test_a_coordinator_that_is_not_kept_is_named(self):
+        group = ('\nGROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST '
+                 'CLIENT-ID\ng pay_in 0 5 6 1 m /h m\n\n'
+                 'GROUP  COORDINATOR (ID)  ASSIGNMENT-STRATEGY  STATE   #MEMBERS\n'
+                 'g      k:9092 ({})        range                Stable  1\n')
+        for offsets, broker, noted in ('', 7, True), (OFFSETS, 7, False), (OFFSETS, 0, True):
+            self.imported(CLEAN + offsets + group.format(broker))
+            self.assertEqual(f'broker {broker} of g' in self.notes, noted)
 
     def test_an_input_is_not_overwritten(self):
         (self.folder / 'in.txt').write_text(CLEAN)
