@@ -1,5 +1,7 @@
 #include "sim/lab/clients.hpp"
 
+#include <fmt/format.h>
+
 #include "engine/base/printable.hpp"
 #include "engine/protocol/messages/api_versions.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
@@ -13,11 +15,12 @@ namespace logarium::lab {
 namespace {
 
 constexpr std::size_t kNodeNameMax = 100;
+constexpr const char* kOtherClients = "others";
 
 }  // namespace
 
 Client& Clients::get(const std::string& id) {
-  return named(clients_.size() < kClientsMax || clients_.contains(id) ? id : "others");
+  return named(clients_.size() < kClientsMax || clients_.contains(id) ? id : kOtherClients);
 }
 
 Client& Clients::named(const std::string& id) {
@@ -73,6 +76,14 @@ void Clients::hear(Client& client, NodeIndex broker, const Frame& request) {
   } else if (key == ApiKey::kOffsetCommit || key == ApiKey::kTxnOffsetCommit) {
     membership(client, world::groups_of(body).front());
   }
+}
+
+std::string advice_on_shared_id(const run::Run& run, const std::string& id) {
+  if (id != kOtherClients || run.driver().roster().foreign.size() <= Clients::kClientsMax)
+    return "give each consumer its own client.id";
+  return fmt::format(
+      "all client ids after the first {} count as this one; reuse ids or start a new lab",
+      Clients::kClientsMax);
 }
 
 }  // namespace logarium::lab

@@ -69,4 +69,7 @@ class Clients {
   std::map<std::string, Client> clients_;
 };
 
+// What to do about several consumers that count as the client `id`.
+[[nodiscard]] std::string advice_on_shared_id(const run::Run& run, const std::string& id);
+
 }  // namespace logarium::lab

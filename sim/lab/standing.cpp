@@ -25,12 +25,26 @@ bool has_only_greeted(const Client& client) {
   });
 }
 
+std::optional<std::int64_t> summed_lag(const run::Run& run, const run::GroupCosts& costs,
+                                       const std::string& group,
+                                       const std::vector<std::string>& topics) {
+  const checkers::GroupState* known = run.suite().state().groups().find(group_ref(group));
+  if (known == nullptr || known->partitions.empty()) return std::nullopt;
+  std::int64_t lag = 0;
+  for (const auto& [ref, records] :
+       run::lags_of(run.suite().state(), run.history(), costs, group)) {
+    const std::string* topic = run.driver().watch().name_of(ref.topic);
+    if (topic != nullptr && run::fits_any(topics, *topic)) lag += records;
+  }
+  return lag;
+}
+
 void add_groups(const run::Run& run, const std::vector<std::string>& topics,
                 std::vector<std::string>& out) {
   const std::size_t enough = out.size() + kToldMax;
   for (const auto& [name, members] : run.driver().roster().foreign_members) {
     const note::GroupStateChanged* group = run.driver().watch().group(group_ref(name));
-    const std::optional<std::int64_t> lag = lag_of(run, name, topics);
+    const std::optional<std::int64_t> lag = summed_lag(run, run.group_costs(), name, topics);
     const bool unsettled = group != nullptr && group->members > 0 && topics.empty() &&
                            group->state != note::GroupState::kStable;
     if (out.size() >= enough || (lag.value_or(0) == 0 && !unsettled)) continue;
@@ -75,14 +89,8 @@ void add_open_transactions(const run::Run& run, const std::vector<std::string>& 
 
 std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group,
                                    const std::vector<std::string>& topics) {
-  const checkers::GroupState* known = run.suite().state().groups().find(group_ref(group));
-  if (known == nullptr || known->partitions.empty()) return std::nullopt;
-  std::int64_t lag = 0;
-  for (const auto& [ref, records] : run::lags_of(run.suite().state(), run.history(), group)) {
-    const std::string* topic = run.driver().watch().name_of(ref.topic);
-    if (topic != nullptr && run::fits_any(topics, *topic)) lag += records;
-  }
-  return lag;
+  // A test may delete a group to read everything again, so deleted offsets end no wait.
+  return summed_lag(run, run::GroupCosts{}, group, topics);
 }
 
 void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence& evidence) {
@@ -149,8 +157,8 @@ void add_left_undone(const Lab& lab, run::Evidence& evidence) {
   for (const std::string& id : lab.feed().reads().ambiguous()) {
     evidence.remarks.push_back(fmt::format(
         "several groups read one topic with the client.id \"{}\", so each is credited with the "
-        "others' fetches; give each consumer its own client.id",
-        printable(id)));
+        "others' fetches; {}",
+        printable(id), advice_on_shared_id(lab.run(), id)));
   }
 }
 

@@ -131,10 +131,11 @@ void add_hidden_misses(const Lab& lab, const scenario::Expect& expect, run::Evid
     if ((one.skipped == 0 && !limited) || !evidence.covers(one.topic) ||
         !noted.emplace(one.client, one.topic).second)
       continue;
+    const std::string id = run::client_name(lab.run(), one.client);
     evidence.remarks.push_back(printable(fmt::format(
         "several consumers read {} with the client.id \"{}\", so one may hide records that "
-        "another has missed; give each consumer its own client.id",
-        one.topic, run::client_name(lab.run(), one.client))));
+        "another has missed; {}",
+        one.topic, id, advice_on_shared_id(lab.run(), id))));
   }
 }
 

@@ -281,7 +281,7 @@ void WireCommits::closed(Ledger::Line line) {
 
 void WireCommits::left(NodeIndex client) {
   for (auto& [who, state] : committers_) {
-    if (who.client != client.value()) continue;
+    if (who.client != client.value() || (!state.present && !state.member_at)) continue;
     state.present = false;
     state.ends_announcement(run_.world().now());
     state.expelled = times_expelled(who);

@@ -9,6 +9,7 @@
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/touched.hpp"
 #include "sim/judge/impact.hpp"
+#include "sim/lab/clients.hpp"
 #include "sim/lab/standing.hpp"
 
 namespace logarium::lab {
@@ -34,9 +35,7 @@ void ReadDoubts::disconnected(NodeIndex client) {
   contacts_.erase(client);
   for (auto* since : {&refused_, &leaderless_})
     std::erase_if(*since, [client](const auto& one) { return one.first.first == client; });
-  for (const auto& [member, polling] : polling_) {
-    if (member.first == client) closed(client, member.second);
-  }
+  for (const history::ReaderId group : std::exchange(joined_[client], {})) closed(client, group);
 }
 
 // ---- members that may hang ----------------------------------------------------------------------
@@ -44,6 +43,7 @@ void ReadDoubts::disconnected(NodeIndex client) {
 void ReadDoubts::joins(Ledger::Line line, NodeIndex client, history::ReaderId group,
                        Duration poll_interval) {
   leaves_.erase(line);
+  joined_[client].insert(group);
   Polling& own = polling_[{client, group}];
   own.interval = poll_interval;
   if (!own.may_hang.empty() && own.may_hang.back().to == kNever) return;
@@ -257,9 +257,10 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
     for (const auto& [of, time] : times) {
       if (!evidence.covers(of.second)) continue;
       evidence.unseen_reads.push_back({of.first.value(), "", of.second, time});
+      const std::string id = run::client_name(run_, of.first.value());
       evidence.remarks.push_back(
-          printable(fmt::format(fmt::runtime(remark), run::client_name(run_, of.first.value()),
-                                of.second, in_seconds(time, 1))));
+          printable(fmt::format(fmt::runtime(remark), id, of.second, in_seconds(time, 1),
+                                advice_on_shared_id(run_, id))));
     }
   };
   add(late,
@@ -267,7 +268,7 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
       "because the wire does not show when it started");
   add(overtaken,
       "several consumers have the client.id \"{}\", and one did not read {} for {} s while another "
-      "did; give each consumer its own client.id");
+      "did; {}");
 }
 
 }  // namespace logarium::lab

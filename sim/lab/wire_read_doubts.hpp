@@ -98,6 +98,7 @@ class ReadDoubts {
   std::optional<history::Period> blackout_;  // the latest time in which no broker took connections
   std::map<history::ReaderId, NodeIndex> first_members_;
   std::map<Member, Polling> polling_;
+  std::map<NodeIndex, std::set<history::ReaderId>> joined_;  // since the client connected
   // By group: from a member's request until one asks to leave. The last may be open.
   std::map<history::ReaderId, std::vector<history::Period>> attended_;
   Unread unread_{run_};

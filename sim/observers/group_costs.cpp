@@ -106,6 +106,7 @@ struct GroupCosts::Folder {
     if (!coordinates(n.group)) return;
     if (puts_out(n.reason)) self.put_out(n.member, event.time);
     group(n.group).rebalances.apply(at(), n);
+    for (auto& [ref, partition] : group(n.group).partitions) partition.deleted.reset();
     count_partitions(group(n.group), subscribed(n.group));
   }
   void operator()(const note::RebalanceCompleted& n) const {
@@ -139,6 +140,10 @@ struct GroupCosts::Folder {
   }
   void operator()(const note::OffsetForgotten& n) const {
     Group& of = group(n.group);
+    if (const auto own = of.partitions.find(n.partition); n.cause == note::ForgetCause::kDeleted &&
+                                                          own != of.partitions.end() &&
+                                                          own->second.committed)
+      own->second.deleted = own->second.committed;
     if (n.cause != note::ForgetCause::kExpired || self.deleted_.contains(n.partition.topic))
       return move_offset(of, n.partition, std::nullopt);
     move_offset(of, n.partition, of.partitions[n.partition].committed);

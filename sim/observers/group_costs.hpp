@@ -39,6 +39,7 @@ class GroupCosts {
     std::int64_t end_at_first_commit = 0;
     bool ever_committed = false;
     bool expired = false;  // `committed` is gone, and the group still has to read on from there
+    std::optional<Offset> deleted;  // the offset that a tool deleted, until a member joins again
   };
   struct Lag {
     std::int64_t records = 0;

@@ -20,6 +20,23 @@ const checkers::ReplicaState* with_tail(const checkers::PartitionState& partitio
   return found;
 }
 
+std::int64_t lag_from(const checkers::ClusterState& state, PartitionRef ref, Offset from) {
+  const checkers::PartitionState* partition = state.find(ref);
+  if (partition == nullptr || partition->deleted) return 0;
+  from = std::max(from, partition->ghost_start);
+  if (state.transactions().active()) from = state.transactions().next_visible(*partition, from);
+  return std::max<std::int64_t>(partition->ghost_end - from, 0);
+}
+
+Offset last_offset_of(const checkers::GroupState& group, const checkers::GroupPartition& one,
+                      const GroupCosts& costs) {
+  if (one.last_written) return one.last_written->offset;
+  if (group.state != note::GroupState::kDead || !costs.groups().contains(group.ref))
+    return Offset(0);
+  const auto& known = costs.groups().at(group.ref).partitions;
+  return known.contains(one.ref) ? known.at(one.ref).deleted.value_or(Offset(0)) : Offset(0);
+}
+
 }  // namespace
 
 Offset end_of_copies(const checkers::PartitionState& partition) {
@@ -83,32 +100,33 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
 
 std::int64_t lag_in(const checkers::ClusterState& state,
                     const checkers::GroupPartition& committed) {
-  const checkers::PartitionState* partition = state.find(committed.ref);
-  if (partition == nullptr || partition->deleted) return 0;
-  Offset from = partition->ghost_start;
-  if (committed.last_written) from = std::max(from, committed.last_written->offset);
-  if (state.transactions().active()) from = state.transactions().next_visible(*partition, from);
-  return std::max<std::int64_t>(partition->ghost_end - from, 0);
+  return lag_from(state, committed.ref,
+                  committed.last_written ? committed.last_written->offset : Offset(0));
 }
 
 std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,
                                              const history::History& history,
-                                             const std::string& group) {
+                                             const GroupCosts& costs, const std::string& group) {
   std::map<PartitionRef, std::int64_t> out;
+  const GroupRef named = group_ref(group);
   for (const checkers::GroupState& known : state.groups().all()) {
-    if (!group.empty() && known.ref != group_ref(group)) continue;
-    for (const checkers::GroupPartition& one : known.partitions) out[one.ref] += lag_in(state, one);
+    if (!group.empty() && known.ref != named) continue;
+    for (const checkers::GroupPartition& one : known.partitions)
+      out[one.ref] += lag_from(state, one.ref, last_offset_of(known, one, costs));
   }
   // A client.id may also read topics that have nothing to do with its group.
   std::set<std::pair<std::string, std::string>> committed;  // groups and topics
-  for (const history::Reader& reader : history.readers())
-    committed.insert(reader.commit_topics.begin(), reader.commit_topics.end());
+  for (const history::Reader& reader : history.readers()) {
+    for (const auto& of : reader.commit_topics) {
+      if (group.empty() || of.first == group) committed.insert(of);
+    }
+  }
   std::set<std::pair<std::string, std::string>> wanted = committed;
   for (const auto& [id, topics] : history.subscriptions()) {
+    if (!group.empty() && history.readers()[id].group != group) continue;
     for (const std::string& topic : topics) wanted.emplace(history.readers()[id].group, topic);
   }
   for (const auto& of : wanted) {
-    if (!group.empty() && of.first != group) continue;
     const auto reads = [&](const auto& one) {
       const history::Reader& reader = history.readers()[one.first];
       return (reader.group.empty() ? reader.resumed : reader.group) == of.first &&
@@ -119,9 +137,7 @@ std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state
       if ((known != nullptr && known->find(ref) != nullptr) ||
           std::ranges::none_of(history.partitions().at(ref).readings, reads))
         continue;
-      checkers::GroupPartition uncommitted;
-      uncommitted.ref = ref;
-      out[ref] += lag_in(state, uncommitted);
+      out[ref] += lag_from(state, ref, Offset(0));
     }
   }
   return out;

@@ -8,6 +8,7 @@
 
 #include "sim/history/accounting.hpp"
 #include "sim/observers/client_feed.hpp"
+#include "sim/observers/group_costs.hpp"
 
 namespace logarium::run {
 
@@ -24,9 +25,11 @@ using SplitBatch = std::function<bool(const checkers::PartitionState&, const che
 [[nodiscard]] std::int64_t lag_in(const checkers::ClusterState& state,
                                   const checkers::GroupPartition& committed);
 // The same by partition, for one group or, without a name, summed over all. A group also lags where
-// its readers never got as far as an assignment or a commit.
+// its readers never got as far as an assignment or a commit. A deleted group keeps its last
+// offsets.
 [[nodiscard]] std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,
                                                            const history::History& history,
+                                                           const GroupCosts& costs,
                                                            const std::string& group);
 
 // Without a leader nothing says which log counts. What no replica holds is lost in any case.

@@ -368,5 +368,21 @@ def test_a_write_waits_beyond_the_timeout_of_its_transaction():
         says(verdict['report'].split('transactions of bank stalled')[1], 'min.insync.replicas=3')
 
 
+@with_each(10, 7)
+def test_a_deleted_group_keeps_its_lag_until_it_starts_again(committed):
+    with Lab() as lab:
+        hand = lab.client()
+        hand.produce(labs.records(10))
+        joined = hand.join()
+        hand.fetch(0)
+        hand.commit(joined, committed)
+        hand.ask_coordinator('billing', 'LeaveGroup', 1, **joined)
+        hand.ask(lab.group()['coordinator'], 'DeleteGroups', 1, GroupsNames=['billing'])
+        has(lab.group(), state='dead')
+        has(lab.judge()['counts'], lag=10 - committed)
+        hand.join()
+        has(lab.judge()['counts'], lag=10)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))

@@ -165,5 +165,20 @@ def test_members_with_one_id_that_hand_partitions_over_leave_no_doubt():
         decided(lab, 'skipped', 'undelivered', 'lag')
 
 
+def test_the_note_names_the_limit_of_client_ids():
+    with Lab() as lab:
+        hand = lab.client()
+        for number in range(1000):
+            hand.name = f'id-{number}'
+            hand.ask(1, 'ApiVersions', 0)
+            hand.close()
+        half_read(lab, STORED)
+        turn(lab, 'observer', 0, 20, commits=False, group='other')
+        turn(lab, 'second', 14, 6)
+        report = lab.judge()['report']
+        says(report, NOTE, 'all client ids after the first 1000')
+        check('its own client.id' not in report, report)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))
