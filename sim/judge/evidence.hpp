@@ -22,6 +22,7 @@ struct Evidence {
   bool real_clients = false;        // some have sent requests
   std::string clients;              // Outcome::clients
   std::vector<std::string> topics;  // names or patterns: only their records count; none: all
+  Duration warm_up;                 // Impact::warm_up
   SplitBatch split;
   // A committed batch, also when retention or compaction has removed it. Null: read from a log.
   std::function<std::optional<protocol::Batch>(const checkers::PartitionState&,

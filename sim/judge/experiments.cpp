@@ -8,6 +8,7 @@
 #include <memory>
 #include <utility>
 
+#include "engine/group/coordinator.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
@@ -132,6 +133,11 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
     if (auto some = for_some_topics(model, resolved, claim, value); !some.empty())
       experiment.settings = std::move(some);
   }
+  // The brokers' value stands for that of the offsets topic, unless the scenario lists the topic.
+  if (advice.scope == Advice::Scope::kBroker && advice.setting == "min.insync.replicas" &&
+      std::ranges::count(model.topics, group::kOffsetsTopic, &scenario::Topic::name) > 0)
+    experiment.settings = {
+        fmt::format("topic:{}:{}={}", group::kOffsetsTopic, advice.setting, value)};
   Result<scenario::Model> everywhere = apply(experiment.settings);
   if (advice.scope != Advice::Scope::kClient ||
       (everywhere && !changes_in(resolved, everywhere.value(), advice, value).wrong_way))
@@ -221,7 +227,9 @@ std::optional<Experiment> experiment(const scenario::Model& model, const Outcome
           options);
   if (finish && !finish(run)) return std::nullopt;
   run.to_end();
-  const Outcome after = judge(run);
+  Evidence evidence;
+  evidence.warm_up = before.impact.warm_up;
+  const Outcome after = judge(run, evidence);
   add_side_effects(before, after, out);
   Duration longest;
   for (const Impact::Wait& same : after.impact.*claim.list->waits) {

@@ -57,6 +57,7 @@ class ImpactFinder {
 
   Impact find() {
     const history::History& history = run_.history();
+    out_.warm_up = evidence_.warm_up;
     history::Latencies writes, end_to_end;
     for (const auto& [ref, partition] : history.partitions()) {
       if (!evidence_.covers(partition.topic)) continue;
@@ -172,6 +173,13 @@ class ImpactFinder {
     }
   }
 
+  void add_stall(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open,
+                 Duration idle = {}) const {
+    const std::optional<Instant> ready = run_.driver().ready_at();
+    if (out_.warm_up.ns > 0 && ready && phases.back().to <= *ready + out_.warm_up) return;
+    add_stretch(wait, std::move(phases), kind, open, idle);
+  }
+
   // A real producer sends no records while it waits for its producer id or its coordinator.
   [[nodiscard]] std::vector<Phase> observed(const Party& writer, const Period& period) const {
     const auto& transactional = run_.history().transactional();
@@ -224,7 +232,7 @@ class ImpactFinder {
   }
 
   void add_period(Impact::Wait& wait, const Party& party, const Period& period) const {
-    add_stretch(wait, phases_of(party, period), party.kind, period.open);
+    add_stall(wait, phases_of(party, period), party.kind, period.open);
   }
 
   // Parties that wait at the same time are one stretch. The first of them says why.
@@ -243,7 +251,7 @@ class ImpactFinder {
         to = one->first.to;
         open = one->first.open;
       }
-      add_stretch(wait, phases, kind, open);
+      add_stall(wait, phases, kind, open);
     }
   }
 
@@ -375,8 +383,8 @@ class ImpactFinder {
       std::optional<Instant> waited_until;
       for (const std::vector<Phase>& stall : stalls_in(phases, is_no_wait)) {
         waited_until = stall.back().to;
-        add_stretch(wait, stall, PartyKind::kReader, period.open && waited_until == period.to,
-                    stall.front().from == period.from ? idle : Duration{});
+        add_stall(wait, stall, PartyKind::kReader, period.open && waited_until == period.to,
+                  stall.front().from == period.from ? idle : Duration{});
       }
       if (reader.joins && (period.open || !evidence_.lab)) waited_until = period.to;
       if (never_read && waited_until)

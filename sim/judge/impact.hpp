@@ -67,6 +67,8 @@ struct Impact {
     Duration time;
   };
 
+  // Stalls that ended within this time after the cluster was ready are left out. Only in a drill.
+  Duration warm_up;
   // Each list has the longest first.
   std::vector<Wait> unwritable;      // by partition
   std::vector<Wait> unacknowledged;  // by producer and partition
