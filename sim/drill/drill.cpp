@@ -44,7 +44,7 @@ std::map<std::size_t, Measured> run_round(const Drill& drill, const std::vector<
     const scenario::Model model =
         with_failure(job.fixed ? drill.risks.fixed : drill.steady,
                      job.extended_to.ns > 0 ? lasting(failure, job.extended_to) : failure);
-    return to_result(measure(model, drill.seed, drill.layout, job.wanted), number);
+    return to_result(measure(model, drill.seed, drill.layout, failure.warm_up, job.wanted), number);
   };
   std::map<std::size_t, Measured> out;
   if (options.progress && !jobs.empty()) options.progress(round, 0, jobs.size());
@@ -392,6 +392,7 @@ bool Findings::FixTest::helps() const {
     return false;
   // Records with acks=0 that a failure catches on their way are missing with any fix.
   return after.lost < before.lost || 2 * after.not_stored < before.not_stored ||
+         (before.explained_losses > 0 && after.explained_losses == 0) ||
          waits().after_ms + kNoiseMs < waits().before_ms;
 }
 

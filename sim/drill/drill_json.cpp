@@ -14,6 +14,7 @@ double to_seconds(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
 Json impact_json(const ClientImpact& impact) {
   return {{"lost", impact.lost},
           {"not_stored", impact.not_stored},
+          {"explained_losses", impact.explained_losses},
           {"partitions", impact.partitions},
           {"partition_s", to_seconds(impact.partition_ms)},
           {"writes_s", to_seconds(impact.writes_ms)},

@@ -113,6 +113,10 @@ std::string fix_text(const Drill& drill, const std::string& topic, const Finding
     out += fmt::format("; {} records are not stored instead of {}", test.after.not_stored,
                        test.before.not_stored);
   }
+  if (!loss && test.before.explained_losses > 0) {
+    out += fmt::format("; {} committed records are lost instead of {}", test.after.explained_losses,
+                       test.before.explained_losses);
+  }
   if (!test.helps() && !test.after.cause.empty())
     out += fmt::format("\n{:13}with the fix, {}", "", printable(test.after.cause));
   return out;

@@ -9,6 +9,8 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/config/broker_config.hpp"
+#include "engine/config/value_text.hpp"
+#include "engine/group/coordinator.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/process.hpp"
@@ -21,8 +23,8 @@ namespace {
 namespace faults = scenario::faults;
 using scenario::Number;
 
-// From the start of the last client, so that groups are stable.
-constexpr Duration kWarmUp = seconds(15);
+// From the start of the last client until the fault.
+constexpr Duration kWarmUp = seconds(15), kWarmUpMax = seconds(600);
 // From the end of a fault until producers stop.
 constexpr Duration kRecovery = seconds(15);
 // What a scenario without phases leaves for the cluster to converge; it may take longer.
@@ -50,14 +52,63 @@ std::string servers_text(std::string_view role, const std::vector<std::int64_t>&
   return fmt::format("{}{} {}", role, ids.size() > 1 ? "s" : "", fmt::join(ids, ", "));
 }
 
+// Until a member has its final assignment and has committed. Joins extend the initial rebalance
+// delay once. With KIP-848 one heartbeat revokes a partition, and another assigns it.
+Duration time_to_first_commit(const scenario::Cluster& cluster, const scenario::Client& member) {
+  using scenario::ConfigKind;
+  constexpr Duration kMargin = seconds(4);
+  const auto protocol = member.config.find("group.protocol");
+  const std::string name =
+      protocol != member.config.end() && lower_case(protocol->second.text) == "consumer"
+          ? "group.consumer.heartbeat.interval.ms"
+          : "group.initial.rebalance.delay.ms";
+  std::int64_t ms = 0;
+  for (const auto& [id, value] :
+       broker_values(cluster, name, scenario::config_number({}, ConfigKind::kServer, name)))
+    ms = std::max(ms, 2 * value);
+  if (member.commit == scenario::CommitKind::kAutomatic)
+    ms += scenario::config_number(member.config, ConfigKind::kConsumer, "auto.commit.interval.ms");
+  return milliseconds(ms) + kMargin;
+}
+
+// Until a commit is on disk, if one power loss can take all of its replicas. An established group
+// loses only its latest commits then.
+Duration time_to_sync_offsets(const scenario::Model& model, const Layout& layout) {
+  const auto offsets = layout.topics.find(std::string(group::kOffsetsTopic));
+  if (offsets == layout.topics.end()) return {};
+  bool at_risk = false;
+  for (const auto& [id, broker] : layout.brokers) at_risk |= offsets->second.depends_on({id});
+  for (const auto& [rack, ids] : layout.racks()) at_risk |= offsets->second.depends_on(ids);
+  if (!at_risk) return {};
+  return model.disk.writeback_after.duration() + model.disk.writeback_interval.duration();
+}
+
+Duration warm_up_of(const scenario::Model& model, const Layout& layout,
+                    std::vector<std::string>& notes) {
+  const Duration sync = time_to_sync_offsets(model, layout);
+  Duration out = kWarmUp, longest;
+  for (const scenario::Client& client : model.clients) {
+    const Duration needs =
+        client.group.empty() ? kWarmUp : time_to_first_commit(model.cluster, client) + sync;
+    longest = std::max(longest, needs);
+    out = std::max(out, client.start.duration() + std::clamp(needs, kWarmUp, kWarmUpMax));
+  }
+  if (longest > kWarmUpMax)
+    notes.push_back(
+        fmt::format("failures begin after {}, when a group may have no committed offsets yet",
+                    seconds_text(out)));
+  return out;
+}
+
 class FailureList {
  public:
   FailureList(const scenario::Model& model, const Layout& layout, const FailureOptions& options,
               std::vector<std::string>& notes)
-      : model_(model), layout_(layout), options_(options), notes_(notes) {
-    for (const scenario::Client& client : model.clients)
-      at_ = std::max(at_, kWarmUp + client.start.duration());
-  }
+      : model_(model),
+        layout_(layout),
+        options_(options),
+        notes_(notes),
+        at_(warm_up_of(model, layout, notes)) {}
 
   std::vector<Failure> list() && {
     const std::string none(kNoFailure);
@@ -76,6 +127,7 @@ class FailureList {
           fault_at<faults::PowerLoss>(at_, {broker_target(busiest)}));
       add_needed_voter(busiest);
       add_only_replicas();
+      add_needed_followers();
     }
     if (wants("restart")) add_restart();
     if (wants("disk")) {
@@ -93,6 +145,7 @@ class FailureList {
           fault_at(at_, {broker_target(busiest)}, slow));
     }
     if (wants("coordinator") || wants("consumer")) add_of_group();
+    for (Failure& failure : out_) failure.warm_up = at_;
     return std::move(out_);
   }
 
@@ -142,6 +195,22 @@ class FailureList {
       if (topic.assignment[index].size() > 1) continue;
       add_lost_broker(topic.assignment[index].front(),
                       fmt::format("the only replica of {}-{}", entry.first, index));
+    }
+  }
+
+  // Where brokers differ in min.insync.replicas, the risk shows only while a strict one leads.
+  void add_needed_followers() {
+    for (const auto& entry : layout_.topics) {
+      const Layout::Topic& topic = entry.second;
+      const auto hits = [&](const Failure& one) {
+        return topic.is_unavailable_without(one.without_power);
+      };
+      if (topic.lower_min_isr.empty() || std::ranges::any_of(out_, hits)) continue;
+      for (const auto& [id, broker] : layout_.brokers) {
+        if (!topic.is_unavailable_without({id})) continue;
+        add_lost_broker(id, fmt::format("a replica that a leader of {} needs", entry.first));
+        break;
+      }
     }
   }
 
@@ -295,7 +364,7 @@ class FailureList {
   const Layout& layout_;
   const FailureOptions& options_;
   std::vector<std::string>& notes_;
-  Duration at_ = kWarmUp;
+  Duration at_;
   std::vector<Failure> out_;
 };
 

@@ -26,7 +26,8 @@ struct Failure {
   Duration chaos;                                // from ready until the heal
   std::vector<std::int64_t> without_power = {};  // brokers
   bool loses_quorum = false;
-  Duration lasts = {};  // 0 unless FailureOptions::lasts applies to it
+  Duration lasts = {};    // 0 unless FailureOptions::lasts applies to it
+  Duration warm_up = {};  // from ready until the first fault; the same for all failures
 };
 
 struct FailureOptions {

@@ -13,6 +13,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/plan.hpp"
+#include "sim/scenario/servers.hpp"
 
 namespace logarium::drill {
 namespace {
@@ -25,13 +26,12 @@ std::int64_t real_id_in(const std::string& story, std::int64_t broker) {
   return broker;
 }
 
-// The greatest value that a broker has.
-std::int64_t default_min_isr(const scenario::Cluster& cluster) {
-  const std::int64_t shared = scenario::config_number(cluster.config, "min.insync.replicas", 1);
-  std::int64_t most = shared;
-  for (const scenario::BrokerOverride& broker : cluster.per_broker)
-    most = std::max(most, scenario::config_number(broker.config, "min.insync.replicas", shared));
-  return most;
+void inherit_min_isr(const std::map<std::int64_t, std::int64_t>& brokers, Layout::Topic& topic) {
+  for (const auto& [id, value] : brokers)
+    topic.min_insync_replicas = std::max(topic.min_insync_replicas, value);
+  for (const auto& [id, value] : brokers) {
+    if (value < topic.min_insync_replicas) topic.lower_min_isr[id] = value;
+  }
 }
 
 void add_traffic(const scenario::Model& model, Layout& layout) {
@@ -68,8 +68,12 @@ bool Layout::Topic::depends_on(const std::vector<std::int64_t>& some) const {
 bool Layout::Topic::is_unavailable_without(const std::vector<std::int64_t>& some) const {
   const auto is_left = [&some](std::int64_t id) { return std::ranges::count(some, id) == 0; };
   return std::ranges::any_of(in_use, [&](std::size_t index) {
+    const auto leader = std::ranges::find_if(assignment[index], is_left);
+    if (leader == assignment[index].end()) return true;
+    const std::int64_t needed =
+        lower_min_isr.contains(*leader) ? lower_min_isr.at(*leader) : min_insync_replicas;
     return std::ranges::count_if(assignment[index], is_left) <
-           std::min(min_insync_replicas, std::ssize(assignment[index]));
+           std::min(needed, std::ssize(assignment[index]));
   });
 }
 
@@ -98,6 +102,19 @@ std::map<std::string, std::vector<std::int64_t>> Layout::racks() const {
   return out;
 }
 
+std::map<std::int64_t, std::int64_t> broker_values(const scenario::Cluster& cluster,
+                                                   const std::string& name,
+                                                   std::int64_t otherwise) {
+  std::map<std::int64_t, std::int64_t> out;
+  for (const std::int64_t id : scenario::broker_ids(cluster))
+    out[id] = scenario::config_number(cluster.config, name, otherwise);
+  for (const scenario::BrokerOverride& one : cluster.per_broker) {
+    if (const auto own = out.find(one.broker); own != out.end())
+      own->second = scenario::config_number(one.config, name, own->second);
+  }
+  return out;
+}
+
 Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed) {
   run::Run run(std::make_shared<const scenario::Plan>(scenario::resolve(model, seed)));
   const scenario::Driver& driver = std::as_const(run).driver();
@@ -119,10 +136,11 @@ Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed) {
   }
   for (const world::NodeIndex node : roster.quorum())
     out.quorum_racks.push_back(roster.racks.contains(node) ? roster.racks.at(node) : "");
+  const auto min_isr = broker_values(model.cluster, "min.insync.replicas", 1);
   for (const scenario::Topic& topic : model.topics) {
     Layout::Topic& placed = out.topics[topic.name];
-    placed.min_insync_replicas = scenario::config_number(topic.config, "min.insync.replicas",
-                                                         default_min_isr(model.cluster));
+    placed.min_insync_replicas = scenario::config_number(topic.config, "min.insync.replicas", 1);
+    if (!topic.config.contains("min.insync.replicas")) inherit_min_isr(min_isr, placed);
     for (std::int32_t index = 0; index < topic.partitions.value(); ++index) {
       const auto* partition = driver.watch().find(topic.name, index);
       if (partition == nullptr) return Error{fmt::format("topic {} was not created", topic.name)};

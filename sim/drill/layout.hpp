@@ -24,6 +24,7 @@ struct Layout {
   struct Topic {
     Assignment assignment;
     std::int64_t min_insync_replicas = 1;  // as configured; Kafka caps it at the replication factor
+    std::map<std::int64_t, std::int64_t> lower_min_isr;  // by broker that has less when it leads
     double bytes_per_hour = 0;
     bool written = false;
     // All partitions if it is written; of an internal topic, those of the clients' coordinators.
@@ -47,6 +48,11 @@ struct Layout {
   // The brokers of each rack.
   [[nodiscard]] std::map<std::string, std::vector<std::int64_t>> racks() const;
 };
+
+// A config of the brokers or a default of topics, by broker.
+[[nodiscard]] std::map<std::int64_t, std::int64_t> broker_values(const scenario::Cluster& cluster,
+                                                                 const std::string& name,
+                                                                 std::int64_t otherwise);
 
 // REQUIRES: a resolved model. Error: the cluster does not become ready.
 [[nodiscard]] Result<Layout> layout_of(const scenario::Model& model, std::uint64_t seed);

@@ -20,7 +20,7 @@
 namespace logarium::drill {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ClientImpact, writes_ms, reads_ms, commits_ms, partitions,
-                                   partition_ms, lost, not_stored, cause)
+                                   partition_ms, lost, not_stored, explained_losses, cause)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trial, setting, from, to, set, wait, before_ms, after_ms, helps,
                                    problem, harmful, side_effects)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measured, verdict, reason, digest, all, topics, failed,
@@ -186,14 +186,16 @@ std::vector<Trial> trials_of(const scenario::Model& model, run::Outcome outcome,
   return out;
 }
 
-run::Outcome outcome_of(const scenario::Model& model, std::uint64_t seed, const Wanted& wanted,
-                        Measured& out) {
+run::Outcome outcome_of(const scenario::Model& model, std::uint64_t seed, Duration warm_up,
+                        const Wanted& wanted, Measured& out) {
   std::optional<plots::Collector> collector;
   run::Run run(std::make_shared<const scenario::Plan>(scenario::resolve(model, seed)));
   if (wanted.plots) collector.emplace(run);
   run.to_end();
   if (collector) out.plots = plots::encode(collector->series());
-  return run::judge(run);
+  run::Evidence evidence;
+  evidence.warm_up = warm_up;
+  return run::judge(run, evidence);
 }
 
 }  // namespace
@@ -203,9 +205,9 @@ std::int64_t ClientImpact::longest_ms() const {
 }
 
 Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout& layout,
-                 const Wanted& wanted) {
+                 Duration warm_up, const Wanted& wanted) {
   Measured out;
-  run::Outcome outcome = outcome_of(model, seed, wanted, out);
+  run::Outcome outcome = outcome_of(model, seed, warm_up, wanted, out);
   out.verdict = outcome.verdict;
   if (outcome.verdict != run::Verdict::kPass) out.reason = run::reason_of(outcome).text();
   out.digest = outcome.digest;
@@ -230,6 +232,11 @@ Measured measure(const scenario::Model& model, std::uint64_t seed, const Layout&
     if (one.stored.unstored == 0) continue;
     for (ClientImpact* sum : {&out.all, &out.topics[one.sent.topic]})
       sum->not_stored += one.stored.unstored;
+  }
+  out.all.explained_losses = outcome.counts["explained losses"];
+  for (const checkers::ExplainedLoss& loss : outcome.explained) {
+    const auto topic = out.topics.find(outcome.topic_names[loss.partition.topic]);
+    if (topic != out.topics.end()) topic->second.explained_losses += loss.next - loss.base;
   }
   if (!wanted.trials.empty()) out.trials = trials_of(model, std::move(outcome), wanted.trials);
   return out;

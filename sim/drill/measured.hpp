@@ -19,11 +19,12 @@ namespace logarium::drill {
 struct ClientImpact {
   // The total wait of the partition, or of the member, that waited longest.
   std::int64_t writes_ms = 0, reads_ms = 0, commits_ms = 0;
-  std::int64_t partitions = 0;    // whose writes or reads waited
-  std::int64_t partition_ms = 0;  // the longer of both waits, summed over those partitions
-  std::int64_t lost = 0;          // acknowledged records
-  std::int64_t not_stored = 0;    // records with acks=0
-  std::string cause;              // the main one of the longest wait
+  std::int64_t partitions = 0;        // whose writes or reads waited
+  std::int64_t partition_ms = 0;      // the longer of both waits, summed over those partitions
+  std::int64_t lost = 0;              // acknowledged records
+  std::int64_t not_stored = 0;        // records with acks=0
+  std::int64_t explained_losses = 0;  // committed records, acknowledged or not
+  std::string cause;                  // the main one of the longest wait
 
   [[nodiscard]] std::int64_t missing() const { return lost + not_stored; }
   [[nodiscard]] std::int64_t longest_ms() const;
@@ -79,7 +80,7 @@ struct Wanted {
 };
 
 [[nodiscard]] Measured measure(const scenario::Model& model, std::uint64_t seed,
-                               const Layout& layout, const Wanted& wanted);
+                               const Layout& layout, Duration warm_up, const Wanted& wanted);
 
 // How it travels from a worker of sim/explore. A worker that crashed gives a failed run.
 [[nodiscard]] explore::SeedResult to_result(const Measured& measured, std::uint64_t number);

@@ -26,18 +26,20 @@ class RiskFinder {
   }
 
   [[nodiscard]] std::vector<std::string> kinds(const Layout::Topic& topic) const {
-    bool single = false, tight = false, one_rack = false, few = false;
+    bool single = false, tight = false, above = false, one_rack = false, few = false;
     for (const ReplicaIds& replicas : topic.assignment) {
       single = single || replicas.size() == 1;
       if (replicas.size() == 1) continue;
       const bool needs_all = topic.min_insync_replicas >= std::ssize(replicas);
-      tight = tight || needs_all;
+      tight = tight || topic.min_insync_replicas == std::ssize(replicas);
+      above = above || topic.min_insync_replicas > std::ssize(replicas);
       one_rack = one_rack || survivors(replicas) == 0;
       few = few || (!needs_all && survivors(replicas) < topic.min_insync_replicas);
     }
     std::vector<std::string> out;
     if (single) out.emplace_back("replication factor 1");
     if (tight) out.emplace_back("min.insync.replicas equals the replication factor");
+    if (above) out.emplace_back("min.insync.replicas exceeds the replication factor");
     if (one_rack) out.emplace_back("all replicas in one rack");
     if (few && !one_rack) out.emplace_back("too few replicas outside one rack");
     return out;

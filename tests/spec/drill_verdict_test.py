@@ -10,6 +10,8 @@ from verdict_test import Case, call, member, producer
 
 KEYED = producer(rate='10/s', keys={'uniform': [0, 999]})
 TWO = {'name': 't', 'partitions': 2, 'config': {'min.insync.replicas': 2}}
+KIP_848 = {'group.protocol': 'consumer'}
+LATEST = {'from': 'latest'}
 
 
 def report(only, *options, **scenario):
@@ -184,6 +186,53 @@ class Drill(Case):
     def test_a_poll_at_the_end_does_not_hide_the_session_timeout(self):
         clients = [KEYED, member(count=2, processing={'per poll': '2s'})]
         self.assertIn('  session.timeout.ms=', report('consumer', clients=clients))
+
+    def test_a_failure_hits_a_group_that_has_assembled_and_committed(self):
+        for config, own in (({}, {'auto.commit.interval.ms': 10000}),
+                            ({'group.initial.rebalance.delay.ms': 10000}, {}),
+                            ({'group.consumer.heartbeat.interval.ms': 15000}, KIP_848)):
+            clients = [KEYED, member(count=2, config=own, **LATEST)]
+            worst = self.worst({'cluster': {'config': config}, 'topics': [TWO], 'clients': clients},
+                               '--only', 'consumer')
+            self.assertNotIn('skipped', worst['records'])
+            # With KIP-848 the member that returns waits for a heartbeat to get the other partition.
+            self.assertEqual(worst['partitions'], 2 if own is KIP_848 else 1)
+
+    def test_the_only_replica_of_a_groups_offsets_has_an_older_commit_on_disk(self):
+        topics = [{'name': 't', 'assignment': [[1, 2, 3]]},
+                  {'name': '__consumer_offsets', 'assignment': [[1]]}]
+        for seed in '123':
+            text = report('broker', '--no-advice', '--seed', seed, topics=topics,
+                          clients=[KEYED, member(count=2, **LATEST)])
+            self.assertIn('broker 1 lost', text)
+            self.assertNotIn('skipped', text)
+
+    def test_the_start_of_a_group_is_no_impact_of_a_failure(self):
+        clients = [KEYED, member(count=5, config=KIP_848, **LATEST)]
+        result = json.loads(report('disk', '--json', clients=clients))
+        self.assertEqual([one['reads_s'] for one in result['failures']], [0, 0])
+        self.assertEqual(result['settings'], [])
+
+    def test_the_offsets_topics_own_min_isr_is_tested(self):
+        topics = [{'name': 't', 'assignment': [[1, 2, 3]]},
+                  {**TWO, 'name': '__consumer_offsets', 'assignment': [[2, 1], [2, 1]]}]
+        self.assertRegex(report('broker', topics=topics, clients=[KEYED, member()]),
+                         r'set on topic __consumer_offsets\n +tested')
+
+    def test_the_min_isr_of_one_broker_is_tested_while_it_leads(self):
+        cluster = {'per broker': [{'broker': 1, 'config': {'min.insync.replicas': 3}}]}
+        text = report('broker', cluster=cluster, topics=[{'name': 't', 'assignment': [[1, 2, 3]]}])
+        self.assertRegex(text, r'advice +min.insync.replicas=2\n +tested \(broker 2 lost')
+
+    def test_a_fix_that_keeps_committed_records_with_acks_0_helps(self):
+        text = report('broker', topics=[{'name': 't', 'replication.factor': 1}],
+                      clients=[producer(rate='5/s', config={'acks': 0})])
+        self.assertRegex(text, r' tested .*; 0 committed records are lost instead of [1-9]')
+
+    def test_a_min_isr_above_the_replication_factor_is_not_called_equal(self):
+        topic = {'name': 't', 'replication.factor': 2, 'config': {'min.insync.replicas': 3}}
+        self.assertIn('t: min.insync.replicas exceeds the replication factor\n',
+                      report('disk', '--no-advice', topics=[topic]))
 
 
 if __name__ == '__main__':
