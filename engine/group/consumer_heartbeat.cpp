@@ -312,12 +312,17 @@ void ConsumerGroup::remove_from(const Scene& scene, Write& write,
 }
 
 void ConsumerGroup::on_timer(const Scene& scene, GroupTimer timer, Number number) {
-  const ConsumerMember* member = find(number);
+  constexpr Duration kRetryAfter = milliseconds(500);
+  ConsumerMember* member = find(number);
   ENSURE(member != nullptr);
   const bool silent = timer == GroupTimer::kSession;
   if (silent && !scene.config.rules.on(Rule::kExpireSilentMembers)) return;
   MARK_IF(silent, "group: a KIP-848 session expires");
   MARK_IF(timer == GroupTimer::kRevocation, "group: a member does not revoke in time");
+  // The removal cancels this timer. If its records are refused, no heartbeat may excuse a missed
+  // task.
+  scene.step.rearm(silent ? member->session : member->task, kRetryAfter,
+                   scene.cookie(timer, number_, number));
   const std::string id = numbers_.at(number);
   Write write{{}, RemovalFollows{number_, number}};
   const RebalanceReason reason = silent                       ? RebalanceReason::kSessionExpired
@@ -327,12 +332,8 @@ void ConsumerGroup::on_timer(const Scene& scene, GroupTimer timer, Number number
   scene.out.writes.push_back(std::move(write));
 }
 
-void ConsumerGroup::not_removed(const Scene& scene, Number number) {
-  constexpr Duration kPause = milliseconds(500);
-  ConsumerMember* member = find(number);
-  if (member == nullptr) return;
-  MARK("group: a member's removal is not stored");
-  scene.step.rearm(member->session, kPause, scene.cookie(GroupTimer::kSession, number_, number));
+void ConsumerGroup::not_removed(const Scene&, Number number) {
+  MARK_IF(find(number) != nullptr, "group: a member's removal is not stored");
 }
 
 }  // namespace logarium::group
