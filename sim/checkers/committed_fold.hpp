@@ -18,14 +18,15 @@ class CommittedFold {
     // Compaction may have removed a tombstone that has not been read.
     if (next_ < replica.high_watermark() && next_ < step.state.find(replica.ref())->compacted_below)
       *this = {};
+    // A coordinator remembers what retention has deleted.
+    if (next_ < replica.log_start()) return nullptr;
     const auto add = [this](const protocol::Batch& batch) {
       content_.add(batch);
       next_ = batch.next_offset();
       return true;
     };
-    const bool whole =
-        read_log(step.world.files(step.at.node), replica.log(),
-                 std::max(next_, replica.log_start()), replica.high_watermark(), add);
+    const bool whole = read_log(step.world.files(step.at.node), replica.log(), next_,
+                                replica.high_watermark(), add);
     return whole ? &content_ : nullptr;
   }
 

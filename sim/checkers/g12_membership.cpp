@@ -57,6 +57,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     for (const auto& [index, shard] : step.server.groups()->shards()) {
       if (shard.loading()) continue;
       for (const auto& [id, group] : shard.consumers()) {
+        // It keeps both numbers if it becomes a classic group.
         known.sizes[{group.number(), group.epoch()}] = group.members().size();
         check_reconciled(step, group, findings);
       }

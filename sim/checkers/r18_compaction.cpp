@@ -206,7 +206,8 @@ class Compaction final : public CheckerOf<Compaction> {
   }
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
             Findings& findings) override {
-    if (const server::ServerNode* server = server_at(world, at.node)) follow_configs(*server, at);
+    if (const server::ServerNode* server = server_at(world, at.node))
+      follow_configs(*server, state.node(at.node).id, at);
     for (const note::SegmentCompacted& one : std::exchange(compacted_, {})) {
       const log::Log* log = log_of(world, at.node, one.partition);
       if (log != nullptr) compare(state, world, *log, one, at, findings);
@@ -247,16 +248,18 @@ class Compaction final : public CheckerOf<Compaction> {
 
   // A broker's metadata, and the images with earlier configs, by when they were replaced.
   struct Configs {
+    NodeId broker;
     metadata::ImageRef current;
     std::vector<std::pair<Instant, metadata::ImageRef>> replaced;
   };
 
-  void follow_configs(const server::ServerNode& server, const ClusterState::At& at) {
+  void follow_configs(const server::ServerNode& server, NodeId broker, const ClusterState::At& at) {
     const metadata::ImageRef image = server.image();
     if (image == nullptr) return;
     Configs& configs = configs_[at.node];
     if (configs.current != nullptr && !configs.current->configs().same_object(image->configs()))
       configs.replaced.emplace_back(at.time, configs.current);
+    configs.broker = broker;
     configs.current = image;
   }
   // The least value that the config had before its current one, from `since` on.
@@ -265,7 +268,13 @@ class Compaction final : public CheckerOf<Compaction> {
     std::int64_t least = INT64_MAX;
     for (const auto& [until, image] : configs_[node].replaced) {
       if (until < since || image->topic(topic) == nullptr) continue;
-      const TopicConfig config = image->topic_config(server.setup()->config.topic_defaults, topic);
+      constexpr auto kBroker = metadata::ResourceType::kBroker;
+      const ServerConfig& own = server.setup()->config;
+      const TopicConfig defaults =
+          effective_topic_config(own.topic_defaults, image->config(kBroker, ""), {});
+      const TopicConfig config = effective_topic_config(
+          defaults, image->config(kBroker, std::to_string(configs_[node].broker.value())),
+          image->config(metadata::ResourceType::kTopic, topic));
       least = std::min(least, config.*which);
     }
     return least;
@@ -284,17 +293,21 @@ class Compaction final : public CheckerOf<Compaction> {
     const server::ServerNode& server = *server_at(world, at.node);
     const metadata::Topic* topic = server.image()->topic(one.partition.topic);
     if (topic == nullptr || log.identity().config->min_compaction_lag_ms == 0) return;
+    const auto removed_within = [&](std::int64_t lag_ms) {
+      return std::ranges::find_if(cleaned.before, [&](const auto& record) {
+        return lag_ms > 0 && record.second.timestamp_ms > now_ms - lag_ms &&
+               !cleaned.after.contains(record.first);
+      });
+    };
+    std::int64_t lag_ms = log.identity().config->min_compaction_lag_ms;
+    if (removed_within(lag_ms) == cleaned.before.end()) return;
     // A longer lag does not protect what was compacted once before.
-    const std::int64_t lag_ms = std::min(log.identity().config->min_compaction_lag_ms,
-                                         least_former(&TopicConfig::min_compaction_lag_ms, server,
-                                                      topic->name, at.node, Instant{0}));
-    for (const auto& [offset, record] : cleaned.before) {
-      if (lag_ms == 0 || cleaned.after.contains(offset) || record.timestamp_ms <= now_ms - lag_ms)
-        continue;
-      return tell(one, at, findings,
-                  fmt::format("records that stay for min.compaction.lag.ms = {}", lag_ms),
-                  fmt::format("the record at offset {} was removed before that", offset.value()));
-    }
+    lag_ms = std::min(lag_ms, least_former(&TopicConfig::min_compaction_lag_ms, server, topic->name,
+                                           at.node, Instant{0}));
+    if (removed_within(lag_ms) == cleaned.before.end()) return;
+    tell(one, at, findings, fmt::format("records that stay for min.compaction.lag.ms = {}", lag_ms),
+         fmt::format("the record at offset {} was removed before that",
+                     removed_within(lag_ms)->first.value()));
   }
   void remember_versions(const PartitionState& partition, const note::SegmentCompacted& one,
                          Offset log_start, const KeptRecords& records) {

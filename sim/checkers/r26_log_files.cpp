@@ -137,8 +137,15 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     Offset next = segment.base;
     std::size_t entry = 0;  // of the offset index
     for (std::int64_t position = 0; position < segment.size && next < end;) {
-      const auto batch =
-          position < kReadBytesMax ? batch_at(files.file(inode), position) : std::nullopt;
+      // Only the start and the end of a large segment are read.
+      if (position >= kReadBytesMax && entry + 2 < segment.index.size()) {
+        entry = segment.index.size() - 2;
+        position = segment.index[entry].position;
+        if (segment.base + segment.index[entry].relative >= end) return std::nullopt;
+      }
+      if (position >= kReadBytesMax && segment.size - position > 16 * kReadBytesMax)
+        return std::nullopt;
+      const auto batch = batch_at(files.file(inode), position);
       if (!batch) return std::nullopt;
       next = batch->next_offset();
       if (auto wrong = next > start ? compare(log, segment, *batch, position) : std::nullopt)

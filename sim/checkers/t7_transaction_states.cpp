@@ -131,7 +131,8 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
       for (const std::string& name : shard.open()) {
         const replica::Partition* home =
             shard.find(name)->pending ? step.home(txn::kStateTopic, name) : nullptr;
-        if (home != nullptr && home->high_watermark() == home->log().pending_end())
+        if (home != nullptr && home->index() == index &&
+            home->high_watermark() == home->log().pending_end())
           wrong(step, name, findings,
                 {"waits for a record that is not on its way", "no pending state",
                  transaction_text(shard.find(name)->pending)});
@@ -236,7 +237,10 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
       return wrong(e, name, findings,
                    {"answered InitProducerId from another state than its log",
                     transaction_text(id->last), producer_text(given)});
-    if (!id->before) return;
+    // Any producer may take an unknown id, and repeat that request.
+    if (!id->before || (id->before->producer == given && asked.producer_id >= 0 &&
+                        asked.producer_id != told.producer_id))
+      return;
     const txn::Producer former = asked.producer_id < 0 ? id->before->producer : producer_in(asked);
     if (!succeeds(former, given))
       wrong(e, name, findings,
