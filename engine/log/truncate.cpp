@@ -58,7 +58,15 @@ void Log::truncate_to(StepContext& ctx, Offset offset, note::TruncateCause cause
     flusher_.touch_directory();
   }
   lower_end(ctx, end, cause);
-  if (!cut || !restore_producers(end)) return cut_by_reading(ctx, end);
+  // The greatest timestamp that remains may be in any batch after the last index entry. Nothing
+  // uses that of the metadata log.
+  const Segment& active = segments_.active();
+  const bool knows_timestamps =
+      identity_.slot == kMetadataLogSlot || active.max_timestamp_offset < end ||
+      tail_.start() <= active.base ||
+      (!tail_.entries().empty() &&
+       tail_.entries().front().position <= active.position_before(Offset(end.value() - 1)));
+  if (!cut || !knows_timestamps || !restore_producers(end)) return cut_by_reading(ctx, end);
   cut_active(ctx, *cut);
   end_truncation(ctx);
 }

@@ -6,7 +6,7 @@ import json
 import subprocess
 import unittest
 
-from verdict_test import PROGRAM, SCENARIOS
+from verdict_test import PROGRAM, SCENARIOS, run
 
 
 def result(name, seed):
@@ -28,13 +28,24 @@ class Seeds(unittest.TestCase):
     def test_a_coordinator_loads_a_generation_that_was_never_announced(self):
         self.assertEqual(result('expiry', 3145)['verdict'], 'pass')
 
+    def test_a_truncation_keeps_the_greatest_timestamp_that_remains(self):
+        for name, seed in ('zookeeper', 215), ('combined', 212):
+            self.assertEqual(result(name, seed)['verdict'], 'pass')
+
     def test_a_paused_member_outlives_its_group(self):
         found = result('group-limits', 3268)
         self.assertEqual(found['verdict'], 'pass')
         self.assertIn('expelled-member', found['properties']['G1']['excuses'])
 
     def test_a_group_that_is_served_a_corrupt_batch_does_not_converge(self):
-        found = result('damaged-logs', 3027)
+        found = run(
+            duration='130s', cluster={'config': {'logarium.log.tail.bytes': 0}},
+            topics=[{'name': 'prices'}],
+            clients=[{'producer': {'topic': 'prices', 'rate': '20/s', 'value size': '1KiB'}},
+                     {'consumer': {'group': 'billing', 'topics': 'prices', 'start': '5s'}}],
+            faults=[{'at': '3s', 'bit rot': {
+                'target': 'leader(prices-0)', 'path': 'logs/prices-0/00000000000000000000.log'}}],
+            phases=[{'chaos': '10s'}, {'heal': 'all'}, {'quiesce': '120s'}])
         self.assertEqual(found['verdict'], 'inconclusive')
         self.assertIn('bits flipped', str(found['reasons']))
 
