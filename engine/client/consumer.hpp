@@ -88,6 +88,7 @@ class Consumer {
     std::optional<NodeId> session;       // whose fetch session has the partition
     std::optional<Offset> asked_offset;  // in the last fetch request
     std::uint64_t asked_generation = 0;
+    NodeId asked_replica;
     bool asking = false;  // a request for its position is in flight
     bool paused = false;  // by the application
     // Before the records that the last poll gave, which the application may still work on.

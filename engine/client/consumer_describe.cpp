@@ -23,6 +23,7 @@ void Consumer::Partition::describe(StateVisitor& v) const {
   visit(v, "session", session);
   visit(v, "asked offset", asked_offset);
   visit(v, "asked generation", asked_generation);
+  visit(v, "asked replica", asked_replica);
   visit(v, "asking", asking);
   if (paused) visit(v, "paused", paused);
   if (owned_since) visit(v, "owned since", owned_since);

@@ -122,6 +122,7 @@ void Consumer::add_to_fetch(FetchRequest& request, Partition& p) const {
   topic->partitions.push_back(partition);
   p.asked_offset = p.position;
   p.asked_generation = p.generation;
+  p.asked_replica = *p.session;
   p.in_changed = false;
 }
 
@@ -214,9 +215,9 @@ void Consumer::fetch_answered(Context& c, const rpc::Reply& reply) {
 void Consumer::partition_answered(Context& c, FetchSession& session,
                                   const FetchResponse::PartitionData& data, std::uint32_t slot) {
   Partition& p = partitions_[slot];
-  // The answer is to an older position, or the partition is read elsewhere by now.
-  const bool elsewhere = p.session != session.node || p.asked_generation != p.generation ||
-                         p.asked_offset != p.position;
+  // The answer is to an older position, or the partition has been fetched elsewhere since.
+  const bool elsewhere = p.session != session.node || p.asked_replica != session.node ||
+                         p.asked_generation != p.generation || p.asked_offset != p.position;
   if (p.state != State::kFetching) return;
   if (elsewhere) {
     if (rules_.on(Rule::kMatchFetchPosition) || !data.records || data.records->empty()) return;

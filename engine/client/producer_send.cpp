@@ -255,7 +255,7 @@ void Producer::send_request(Context& c, NodeId node, std::vector<SentBatch> batc
       if (known.name == queue.topic) data = &known;
     }
     if (data == nullptr) {
-      request->topic_data.push_back({queue.topic, topic->id, {}});
+      request->topic_data.push_back({queue.topic, is_stand_in(topic->id) ? Uuid() : topic->id, {}});
       data = &request->topic_data.back();
     }
     data->partition_data.push_back({queue.partition.value(), protocol::Records{*batch.built}});

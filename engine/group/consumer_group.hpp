@@ -109,7 +109,7 @@ class ConsumerGroup {
   [[nodiscard]] bool written() const { return written_; }
   // Whether both come from the same records.
   [[nodiscard]] bool same_as(const ConsumerGroup& other) const;
-  // A member could not be expelled, since the records were refused: tries again soon.
+  // A member could not be expelled, since the records were refused. Its timer fires again.
   void not_removed(const Scene& scene, Number member);
 
   // ---- loading and unloading -------------------------------------------------------------------

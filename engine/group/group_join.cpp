@@ -295,6 +295,9 @@ bool Group::awaits(const RejoinFollows& written) const {
 void Group::rejoined(const Scene& scene, const RejoinFollows& written) {
   if (!awaits(written)) return;
   const auto join = members_.take_join(written.member);
+  // The write may have taken longer than the session.
+  if (!scene.step.timers().armed(members_.at(written.member).session))
+    renew_session(scene, written.member);
   JoinGroupResponse response = joined(written.member);
   response.members.clear();
   const bool leads = members_.leader() == written.member;

@@ -129,10 +129,11 @@ void write_indexes(StepContext& ctx, const Identity& identity, Segment& segment)
                        segment.aborted.encode(), step, step});
     segment.has_aborted_file = true;
   }
-  write_whole(ctx, step, file_path(identity.directory, segment.base, kIndexSuffix),
-              segment.encode_index());
   write_whole(ctx, step, file_path(identity.directory, segment.base, kTimeIndexSuffix),
               segment.encode_times());
+  // Recovery trusts the others if this one exists. It is the only one that may be short.
+  write_whole(ctx, step, file_path(identity.directory, segment.base, kIndexSuffix),
+              segment.encode_index());
 }
 
 std::span<const std::string_view> suffixes_of(const Segment& segment) {

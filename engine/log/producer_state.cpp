@@ -224,6 +224,8 @@ Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
     return Error{"the producer snapshot's length does not fit its number of entries"};
   }
   ProducerState state;
+  // A producer that has expired is not in the snapshot, but its last marker may be in the log.
+  state.transactions_end_ = end;
   std::map<ProducerId, ProducerEntry> entries;  // Kafka writes them in any order
   for (std::size_t at = kEntriesAt + 4; at < bytes.size(); at += kEntryBytes) {
     ProducerEntry entry;
@@ -242,7 +244,6 @@ Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
     const auto first = get_big_endian<std::int64_t>(bytes, at + 38);
     const ProducerId producer(get_big_endian<std::int64_t>(bytes, at));
     if (first >= 0) state.begin_transaction(entry, {Offset(first), producer});
-    if (first >= 0 || entry.coordinator_epoch >= 0) state.transactions_end_ = end;
     if (!entries.emplace(producer, entry).second) {
       return Error{"the producer snapshot names a producer twice"};
     }

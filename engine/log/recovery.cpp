@@ -441,6 +441,12 @@ void Recovery::end_segment(StepContext& ctx, const Identity& identity) {
   const bool rolled = segment_ + 1 < log_.segments.size();
   if (rebuilding() && rolled) {
     log_.segments[segment_].finish_times();
+    // The next recovery will not scan this segment unless it lacks an index.
+    if (log_.segments[segment_ + 1].base <= options_.recovery_point) {
+      remove_path(ctx, cookie_of(identity.slot, What::kTolerant),
+                  file_path(identity.directory, log_.segments[segment_].base, kIndexSuffix));
+      sync_directory(ctx, cookie_of(identity.slot, What::kStep), identity.directory);
+    }
     write_indexes(ctx, identity, log_.segments[segment_]);
   }
   if (!rolled) return finish(ctx, identity);

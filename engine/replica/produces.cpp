@@ -31,13 +31,16 @@ void Produces::handle(Env& env, const rpc::Request& request) {
     const auto topic_at = static_cast<std::uint32_t>(operation.response.responses.size());
     auto& answered = operation.response.responses.emplace_back();
     answered.name = topic.name;
-    // A request that was not serialised may have an id although its version lacks the field.
     if (request.api_version >= kTopicIdProduceVersion) answered.topic_id = topic.topic_id;
     answered.partition_responses.resize(topic.partition_data.size());
     for (std::uint32_t i = 0; i < topic.partition_data.size(); ++i) {
       const auto& data = topic.partition_data[i];
       answered.partition_responses[i].index = data.index;
-      const Located place = locate(env, topic.name, answered.topic_id, PartitionIndex(data.index));
+      Located place = locate(env, topic.name, answered.topic_id, PartitionIndex(data.index));
+      // A simulated producer's request has the id in any version. Its history is kept by id, so it
+      // must learn of a re-created topic before it writes there.
+      if (!topic.topic_id.is_zero() && place.slot && place.topic != topic.topic_id)
+        place = {topic.topic_id, std::nullopt, ErrorCode::kUnknownTopicOrPartition};
       Part part{.topic_at = topic_at,
                 .partition_at = i,
                 .slot = place.slot,

@@ -3,7 +3,7 @@
 // when a check needs it, and shares no state with the coordinator.
 
 #include "engine/replica/partition.hpp"
-#include "sim/checkers/exchanges.hpp"
+#include "sim/checkers/checker.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/world/world.hpp"
 
@@ -14,12 +14,16 @@ template <class Content>
 class CommittedFold {
  public:
   // Null when the log cannot be read now. REQUIRES: the replica has led since the first call.
-  Content* read(const ServerStep& step, const replica::Partition& replica) {
+  Content* read(const ServerStep& step, const replica::Partition& replica, const Property& property,
+                Findings& findings) {
     // Compaction may have removed a tombstone that has not been read.
     if (next_ < replica.high_watermark() && next_ < step.state.find(replica.ref())->compacted_below)
       *this = {};
     // A coordinator remembers what retention has deleted.
-    if (next_ < replica.log_start()) return nullptr;
+    if (next_ < replica.log_start()) {
+      findings.excuse(property, Excuse::kRemoved, {step.at.event, replica.ref(), next_});
+      return nullptr;
+    }
     const auto add = [this](const protocol::Batch& batch) {
       content_.add(batch);
       next_ = batch.next_offset();

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::array kExcuses = {
     ExcuseRow{Excuse::kLostRecords, "lost-records",
-              "R5 R9 R13 R14 R15 R16 R18 R19 G5 G6 T1 T2 T3 T4 T5 L8 K1 K3 K4 K7 K9",
+              "R5 R9 R13 R14 R15 R16 R18 R19 G5 G6 T1 T2 T3 T4 T5 L7 L8 K1 K3 K4 K7 K9",
               "A new leader lacks records that its predecessor wrote. R3 and R4 judge that loss.",
               "The offsets that the old leader wrote, and the transactions and compacted keys with "
               "records there.",
@@ -19,9 +19,10 @@ constexpr std::array kExcuses = {
               "A record that was acknowledged with acks=1 was never committed. R3 reports it.",
               "That record.", "scenarios/loss/acks-one.json"},
     ExcuseRow{Excuse::kRemoved, "removed-records",
-              "R3 R9 R13 R14 R15 R19 G6 T1 T2 T3 T4 T5 L8 K1 K2 K4 K7",
+              "R3 R9 R13 R14 R15 R19 G6 G11 T1 T2 T3 T4 T5 T7 L8 K1 K2 K4 K7",
               "Retention or DeleteRecords removed the record. R17 judges the removal.",
-              "Offsets below the log start; for G6 and T5, at the time of the commit.",
+              "Offsets below the log start; for G6 and T5, at the time of the commit. For G11 and "
+              "T7, a coordinator whose log lacks its start.",
               "scenarios/excuses/removed-records.json"},
     ExcuseRow{Excuse::kCompacted, "compacted-records", "R13 R18 G6 T5 K1 K2 K7",
               "Compaction may have removed the record. R18 checks the remaining records.",
@@ -44,10 +45,10 @@ constexpr std::array kExcuses = {
               "again in a new epoch (KIP-360).",
               "That producer's batches in flight to the partition.",
               "scenarios/excuses/sent-in-new-epoch.json"},
-    ExcuseRow{Excuse::kExpiredProducer, "expired-producer-id", "R14 R15 K4 K9",
+    ExcuseRow{Excuse::kExpiredProducer, "expired-producer-id", "R14 R15 T6 K4 K9",
               "The producer's last batch was older than producer.id.expiration.ms, so the leader "
-              "could not recognise a retry.",
-              "That retry.", "scenarios/excuses/expired-producer-id.json"},
+              "could not recognise a retry, or the marker of a former coordinator.",
+              "That batch.", "scenarios/excuses/expired-producer-id.json"},
     ExcuseRow{Excuse::kExpelledMember, "expelled-member", "G1 G4",
               "A member does not know yet that its group has removed it.",
               "That member, until it rejoins.", "scenarios/excuses/expelled-member.json"},
@@ -67,7 +68,7 @@ constexpr std::array kExcuses = {
               "The process that enforces a timeout was paused or slowed, or its clock was wrong.",
               "That process, until the timeout has passed again after the fault.",
               "scenarios/excuses/paused-process.json"},
-    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 R25 R26 G11 T7 L3 L7 K3",
+    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 R25 R26 G3 G8 G11 T7 L3 L7 K3",
               "A bit flipped in a file of the replica.",
               "That replica. R9 and R19 excuse one difference for each bit. For K3 in a lab, its "
               "partition.",
@@ -90,7 +91,7 @@ constexpr std::array kExcuses = {
               "That partition, until the replica is wiped and in sync again. It does not end if "
               "the replica led or served a consumer before.",
               "scenarios/excuses/corrupt-header.json", true},
-    ExcuseRow{Excuse::kLostTransactionState, "lost-transaction-state", "T1 T2 T3 T4 T5 T6 L8",
+    ExcuseRow{Excuse::kLostTransactionState, "lost-transaction-state", "T1 T2 T3 T4 T5 T6 L7 L8",
               "A partition of __transaction_state lost records. R4 judges that loss.",
               "Its transactional ids, from the loss on. It does not end.",
               "scenarios/excuses/lost-transaction-state.json", true},

@@ -16,6 +16,7 @@
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
+#include "engine/protocol/topic_lists.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/committed_fold.hpp"
@@ -76,10 +77,14 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
  public:
   [[nodiscard]] Property property() const override { return kGroupAnswersCommitted; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::GroupCoordinatorLoaded>();
+    return NoteSet::of<note::GroupCoordinatorLoaded, note::GroupCoordinatorUnloaded>();
   }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
                Findings&) override {
+    if (const auto* unloaded = note.get_if<note::GroupCoordinatorUnloaded>()) {
+      logs_.erase({at.node, unloaded->partition});
+      return;
+    }
     loaded_.push_back(note.get<note::GroupCoordinatorLoaded>().partition);
     logs_.erase({at.node, loaded_.back()});
   }
@@ -155,7 +160,8 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     const auto& shards = step.server.groups()->shards();
     const auto shard = shards.find(home.index());
     if (shard == shards.end() || shard->second.loading()) return;
-    const LoggedOffsets* log = logs_[{step.at.node, home.ref()}].read(step, home);
+    const LoggedOffsets* log =
+        logs_[{step.at.node, home.ref()}].read(step, home, property(), findings);
     if (log == nullptr) return;
     for (const auto& [group, offsets] : shard->second.offsets().all()) {
       for (const auto& [partition, entry] : offsets) {
@@ -177,13 +183,12 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     const replica::Partition* home =
         topics.empty() ? nullptr : e.home(coordinator::kOffsetsTopic, group);
     if (home == nullptr || shard_of(e, group) == nullptr) return;
-    const LoggedOffsets* log = logs_[{e.at.node, home->ref()}].read(e, *home);
+    const LoggedOffsets* log = logs_[{e.at.node, home->ref()}].read(e, *home, property(), findings);
     if (log == nullptr) return;
     constexpr const char* kUnstable = "UNSTABLE_OFFSET_COMMIT";
     const bool stable_only = e.asked<protocol::OffsetFetchRequest>().require_stable;
     for (const auto& topic : topics) {
-      Uuid id;
-      if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
+      const Uuid id = protocol::id_in(topic);
       const metadata::Topic* known = id.is_zero() ? nullptr : e.server.image()->topic(id);
       for (const auto& told : topic.partitions) {
         // An uncommitted record may make it unstable, too.

@@ -11,6 +11,7 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
+#include "engine/protocol/topic_lists.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
@@ -170,9 +171,8 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
                        std::int32_t since) {
     for (const auto& topic : topics) {
       const metadata::Topic* named = e.server.image()->topic(topic.name);
-      Uuid id = named == nullptr ? Uuid() : named->id;
-      if constexpr (requires { topic.topic_id; })
-        id = topic.topic_id.is_zero() ? id : topic.topic_id;
+      Uuid id = protocol::id_in(topic);
+      if (id.is_zero() && named != nullptr) id = named->id;
       for (const auto& one : topic.partitions) {
         if (reading.assignment_epoch({id, PartitionIndex(one.partition_index)})
                 .value_or(INT32_MAX) <= since)

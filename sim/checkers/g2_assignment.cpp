@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/client/client_node.hpp"
 #include "engine/group/shard.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
@@ -97,6 +98,8 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
     const metadata::Image& image;
     ClusterState::At at;
     bool settled = false;
+    const world::World& world;
+    const GroupState& told;
   };
 
   void check_group(const ClusterState& state, const world::World& world, const Moment& moment,
@@ -112,7 +115,8 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
     const bool any_runs = std::ranges::any_of(
         told->members, [&](const GroupMember& one) { return state.node(one.node).up; });
     const bool settled = (moment.quiescent && any_runs) || overdue(moment, since, bound);
-    check({readers, *image, moment_of(moment, node), settled}, readers.members, findings);
+    check({readers, *image, moment_of(moment, node), settled, world, *told}, readers.members,
+          findings);
   }
 
   // When the newest partition came to a topic that the group reads.
@@ -160,6 +164,18 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
     check_balance(c, members, findings);
   }
 
+  static std::string_view why_overlooked(const Case& c, PartitionRef partition) {
+    const bool skipped = std::ranges::any_of(c.told.members, [&](const GroupMember& member) {
+      const auto* client = dynamic_cast<const client::ClientNode*>(c.world.node(member.node));
+      return client != nullptr &&
+             client->read_blocker(partition, c.world.clock(member.node).monotonic)
+                 .skipped_assignment;
+    });
+    return skipped ? "; as in Kafka, the return of the static group leader started no rebalance "
+                     "(KIP-814)"
+                   : "";
+  }
+
   void check_all_owned(const Case& c, const std::vector<Member>& members,
                        const std::map<TopicPartition, std::string>& owners,
                        Findings& findings) const {
@@ -172,7 +188,8 @@ class GroupAssignment final : public CheckerOf<GroupAssignment> {
           if (owners.contains(partition)) continue;
           tell_group(c, findings, fmt::format("no member owns {}", to_string(partition)),
                      "an owner for each partition of the subscribed topics",
-                     fmt::format("{} members without it", members.size()));
+                     fmt::format("{} members without it{}", members.size(),
+                                 why_overlooked(c, {topic->id, partition.partition})));
           return;
         }
       }

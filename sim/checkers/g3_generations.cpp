@@ -59,9 +59,13 @@ class GroupGenerations final : public CheckerOf<GroupGenerations> {
   void check(const ClusterState& state, const ClusterState::At& at, GroupRef ref, const Entry& last,
              Generation now, Findings& findings) const {
     const GroupState& group = *state.groups().find(ref);
-    if (findings.excuse(property(), forgotten(state, group, last.second.event),
-                        scope_of(state, group, at.event)))
-      return;
+    std::optional<Excuse> excuse = forgotten(state, group, last.second.event);
+    // As in Kafka, a coordinator loads its log without checking CRCs.
+    const PartitionState* home = home_of(state, group);
+    if (!excuse && home != nullptr && group.coordinator &&
+        state.node(*group.coordinator).rot_in(*home))
+      excuse = Excuse::kBitRot;
+    if (findings.excuse(property(), excuse, scope_of(state, group, at.event))) return;
     report(findings, at,
            {fmt::format("the generation of {} did not increase", group.text()),
             fmt::format("a generation after {}", last.second.generation.value()),

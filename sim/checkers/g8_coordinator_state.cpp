@@ -11,6 +11,7 @@
 #include "engine/replica/partition.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/world/world.hpp"
@@ -48,6 +49,10 @@ class CoordinatorState final : public CheckerOf<CoordinatorState> {
       // Otherwise the coordinator knows what is still on its way to the disk.
       if (!one.replica.settled()) continue;
       findings.checked(kCoordinatorState);
+      if (serves_rot(world, one.replica.ref(), one.node) &&
+          findings.excuse(kCoordinatorState, Excuse::kBitRot,
+                          {moment.event, one.replica.ref(), {}, name_of(state.node(one.node).id)}))
+        continue;
       const group::Shard successor = read_again(world, one);
       check_offsets(one, successor, moment, findings);
       check_groups(state, one, successor, moment, findings);

@@ -238,12 +238,17 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     auto found = step.broker.open.extract({sent.connection, sent.frame.correlation_id});
     if (found.empty()) return;
     Open& open = found.mapped();
+    // Another request may have taken the instance id while this one waited for its write.
+    const bool last_claim =
+        open.request.claims_instance() &&
+        step.broker.claims[{group_ref(open.request.group), *open.request.instance}].last_ended <=
+            open.claims_ended;
     close(step, open);
     const MemberResponse response = member_response(open.request.kind, *sent.frame.body);
     const bool accepted =
         response.error == ErrorCode::kNone || (open.request.kind == Kind::kHeartbeat &&
                                                response.error == ErrorCode::kRebalanceInProgress);
-    if (accepted && open.request.claims_instance()) open.claims_ended = step.broker.claims_ended;
+    if (accepted && last_claim) open.claims_ended = step.broker.claims_ended;
     if (accepted && open.request.member.empty()) {
       open.request.member = response.member;
       learn_terms(step, open.request);

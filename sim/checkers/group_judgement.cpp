@@ -8,18 +8,20 @@
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
+#include "sim/fuzz/names.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 
 const PartitionState* home_of(const ClusterState& state, const GroupState& group) {
   const std::optional<Uuid>& topic = state.groups().offsets_topic();
-  if (!topic || group.name.empty()) return nullptr;
+  if (!topic || (group.name.empty() && !state.is_fuzzed(group.ref))) return nullptr;
+  const std::string name = group.name.empty() ? *fuzz::own_group(group.ref) : group.name;
   const auto partitions = static_cast<std::int32_t>(
       std::count_if(state.partitions().begin(), state.partitions().end(),
                     [&topic](const PartitionState& one) { return one.ref.topic == *topic; }));
   if (partitions == 0) return nullptr;
-  return state.find({*topic, group::partition_for(group.name, partitions)});
+  return state.find({*topic, group::partition_for(name, partitions)});
 }
 
 std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& group,

@@ -45,7 +45,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     if (partition != nullptr && reset.to < from && reset.to <= partition->ghost_start) {
       for (const GhostCut& cut : partition->cuts) from = std::min(from, cut.anew);
     }
-    if (from < reset.to) leaps_[{at.node, reset.partition}].push_back({from, reset.to});
+    if (from < reset.to) leaps_[reset.partition].push_back({at.node, from, reset.to});
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
@@ -186,12 +186,13 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     if (group != nullptr &&
         std::ranges::any_of(moved_.of(c.state, c.world, group->ref, c.reads.ref), covers))
       return true;
-    return std::any_of(c.reads.readers.begin(), c.reads.readers.end(),
-                       [&](const ReaderSpan& reader) {
-                         const auto leaps = leaps_.find({reader.node, c.reads.ref});
-                         return reader.reads_for(consumer) && leaps != leaps_.end() &&
-                                std::any_of(leaps->second.begin(), leaps->second.end(), covers);
-                       });
+    // That member may never have got a record of the partition.
+    const auto leaps = leaps_.find(c.reads.ref);
+    return leaps != leaps_.end() && std::ranges::any_of(leaps->second, [&](const Leap& leap) {
+             return covers(leap) &&
+                    (leap.node == consumer.node ||
+                     (group != nullptr && c.state.groups().group_of(leap.node) == group));
+           });
   }
   bool all_leapt(const Case& c, Offset offset) const {
     const auto& readers = c.reads.readers;
@@ -322,9 +323,10 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
   }
 
   struct Leap {
+    NodeIndex node;
     Offset from, to;
   };
-  std::map<std::pair<NodeIndex, PartitionRef>, std::vector<Leap>> leaps_;
+  std::map<PartitionRef, std::vector<Leap>> leaps_;
   OperatorCommits moved_;
 };
 

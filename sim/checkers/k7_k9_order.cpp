@@ -23,14 +23,22 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
  public:
   [[nodiscard]] Property property() const override { return kNoPollSkip; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::PositionReset, note::SegmentCompacted>();
+    return NoteSet::of<note::PositionReset, note::SegmentCompacted, note::Delivered>();
   }
-  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
+  void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
+    if (const auto* read = note.get_if<note::Delivered>()) {
+      const auto reset = unread_resets_.extract({at.node, read->partition});
+      if (reset && reset.mapped() != read->base)
+        first_reads_.push_back({at, read->partition, reset.mapped(), read->base,
+                                state.find(read->partition)->compacted_below});
+      return;
+    }
     if (const auto* compacted = note.get_if<note::SegmentCompacted>())
       return compacted_.push_back(compacted->partition);
     const auto& reset = note.get<note::PositionReset>();
     jumps_[{at.node, reset.partition}].push_back(reset.to);
+    unread_resets_[{at.node, reset.partition}] = reset.to;
   }
   void look(const ClusterState& state, const world::World& world, const ClusterState::At&,
             Findings&) override {
@@ -47,6 +55,7 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
+    for (const FirstRead& read : first_reads_) check_first_read(state, read, findings);
     for (std::uint32_t i = 0; i < world.size(); ++i) {
       const NodeIndex node(i);
       const workload::Application* application = world.application(node);
@@ -73,6 +82,24 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     std::uint64_t event;
     Findings& findings;
   };
+  // A consumer's first batch after a reset, if it begins at another offset.
+  struct FirstRead {
+    EventAt at;
+    PartitionRef ref;
+    Offset position, base, compacted_below;
+  };
+
+  // The history alone does not show a seek that the consumer has ignored.
+  static void check_first_read(const ClusterState& state, const FirstRead& read,
+                               Findings& findings) {
+    const Reading reading{state, read.at.node, read.ref, 0, read.at.event, findings};
+    if (nothing_between(reading, read.position, read.base, read.compacted_below)) return;
+    tell(read.base < read.position ? kMonotonicPoll : kNoPollSkip, read.at, findings,
+         {fmt::format("a consumer of {} did not continue at the position of its last seek or reset",
+                      name_of(read.ref)),
+          fmt::format("offset {}", read.position.value()),
+          fmt::format("offset {}", read.base.value()), records_of(*state.find(read.ref))});
+  }
 
   void check_polls(const ClusterState& state, const workload::History& history, NodeIndex node,
                    const Moment& moment, Findings& findings) const {
@@ -102,11 +129,14 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
   // Whether nothing between was for this consumer: it is markers and aborted records, or excused.
   [[nodiscard]] bool nothing_between(const Reading& r, Offset from, Offset to) const {
     const PartitionState* partition = r.state.find(r.ref);
-    if (partition == nullptr || to <= from) return false;
+    return partition != nullptr && nothing_between(r, from, to, compacted_then(r, *partition));
+  }
+  static bool nothing_between(const Reading& r, Offset from, Offset to, Offset compacted_below) {
+    const PartitionState* partition = r.state.find(r.ref);
+    if (to <= from) return false;
     const TransactionLedger& ledger = r.state.transactions();
     if (to <= ledger.next_visible(*partition, from, r.node)) return true;
-    const Offset skipped =
-        ledger.next_visible(*partition, std::max(from, compacted_then(r, *partition)), r.node);
+    const Offset skipped = ledger.next_visible(*partition, std::max(from, compacted_below), r.node);
     if (to <= skipped)
       return r.findings.excuse(kNoPollSkip, Excuse::kCompacted, {r.event, r.ref, from});
     return ledger.active() && r.findings.excuse(kNoPollSkip, ledger.damage(*partition, skipped),
@@ -205,6 +235,8 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
   }
 
   std::map<std::pair<NodeIndex, PartitionRef>, Jumps> jumps_;
+  std::map<std::pair<NodeIndex, PartitionRef>, Offset> unread_resets_;
+  ChunkedVector<FirstRead, 32> first_reads_;
   std::vector<PartitionRef> compacted_;  // in this event
   std::map<PartitionRef, Offset> compacted_below_;
   // How far a partition was compacted while a consumer's history had up to so many polls.

@@ -9,6 +9,7 @@
 #include "engine/base/note_client.hpp"
 #include "engine/client/client_node.hpp"
 #include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/group_bounds.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/liveness.hpp"
@@ -163,7 +164,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const Instant since = std::max({last_progress(c.group, partition), records->changed,
                                       last_written(*records), c.coordinated_since});
       if (!overdue(c.moment, since, c.bounds.progress)) continue;
-      std::optional<Excuse> excuse;
+      std::optional<Excuse> excuse = why_offsets_hang(c);
       const ReplicaState* leader = records->leader ? records->replica(*records->leader) : nullptr;
       if (next >= Offset(0) && leader != nullptr &&
           serves_rot(c.world, partition.ref, leader->node))
@@ -181,6 +182,18 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
             causes_in(c.group, partition)});
       return;
     }
+  }
+  // Members wait for the offsets of an open transaction, which a loss may have left without an end.
+  static std::optional<Excuse> why_offsets_hang(const Case& c) {
+    const PartitionState* home = home_of(c.state, c.group);
+    if (home == nullptr) return std::nullopt;
+    const TransactionLedger& ledger = c.state.transactions();
+    for (const auto& [producer, open] : ledger.of(*home).open) {
+      if (ledger.damage(*home, open.first) == Excuse::kLostRecords) return Excuse::kLostRecords;
+      if (const auto lost = forgotten(c.state, coordinator_log(c.state), producer, c.moment.event))
+        return lost;
+    }
+    return std::nullopt;
   }
   // A consumer returns all that it has fetched from one partition before it turns to the next. With
   // a slow application, that can take any time.

@@ -87,7 +87,13 @@ class TransactionsEnd final : public CheckerOf<TransactionsEnd> {
                                  {scene.moment.event, holder->ref, first, id.first});
   }
   static Duration bound_of(const Scene& scene, const StoredTransaction& last) {
-    return milliseconds(last.transaction.timeout_ms) + scene.bounds.transaction;
+    // The timeout runs on the coordinator's wall clock, which may be behind the stored start.
+    const ReplicaState* leader = last.home->last_leader();
+    const WallTime now = scene.world.clock(leader == nullptr ? last.at.node : leader->node).wall;
+    const std::int64_t stored_ms = now.unix_ms() - (scene.moment.time - last.at.time).whole_ms();
+    const std::int64_t ahead_ms =
+        std::max<std::int64_t>(last.transaction.started_ms.value_or(0) - stored_ms, 0);
+    return milliseconds(last.transaction.timeout_ms + ahead_ms) + scene.bounds.transaction;
   }
 
   void check(const Scene& scene, const PartitionState& partition, const Bracket& bracket,

@@ -24,6 +24,7 @@ struct ExpiryCase {
   const ReplicaState& leader;
   const ProducerExpiry& expiry;
   const EventAt& now;
+  std::int64_t earliest_ms;  // of any record
 
   // Empty unless an idempotent producer sent it.
   [[nodiscard]] std::optional<SentBatch> sent(std::size_t at) const {
@@ -36,7 +37,9 @@ struct ExpiryCase {
   // An open transaction keeps its producer id, and its marker renews it.
   [[nodiscard]] bool old_enough(std::size_t at) const {
     const auto batch = remains_of_batch(world, partition, leader.entries[at]);
-    return batch && !batch->is_transactional() && expires(batch->max_timestamp);
+    // Compaction keeps a producer's last batch until its id has expired.
+    if (!batch) return leader.entries[at].base < partition.compacted_below && expires(earliest_ms);
+    return !batch->is_transactional() && expires(batch->max_timestamp);
   }
   // The batch before the log's last one from the same producer.
   [[nodiscard]] std::optional<std::size_t> before_last() const {
@@ -76,7 +79,7 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
                           const EventAt& at, const Note& note) {
   earliest_ = std::min(earliest_, WallTime{at.clocks.wall.ns - at.time.ns});
   const auto case_of = [&](const PartitionState& partition, const ReplicaState& leader) {
-    return ExpiryCase{sends, world, partition, leader, *this, at};
+    return ExpiryCase{sends, world, partition, leader, *this, at, earliest_.unix_ms()};
   };
   if (const auto* appended = note.get_if<note::Appended>()) {
     if (appended->role != note::Role::kLeader) return;

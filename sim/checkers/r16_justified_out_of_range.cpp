@@ -1,5 +1,8 @@
 #include <fmt/format.h>
 
+#include <map>
+#include <utility>
+
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
@@ -31,15 +34,22 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
       return;
     }
     const auto& reset = note.get<note::PositionReset>();
-    if (reset.cause != note::ResetCause::kOutOfRange) return;
     const PartitionState* partition = state.find(reset.partition);
     if (partition == nullptr) return;
+    // The log may have grown between the broker's answer and the reset.
+    const auto was_beyond = beyond_.extract({at.node, reset.partition});
+    if (reset.to > partition->ghost_end) beyond_[{at.node, reset.partition}] = reset.to;
+    if (reset.cause != note::ResetCause::kOutOfRange) return;
     findings.checked(kJustifiedOutOfRange);
     if (reset.from < partition->ghost_start || reset.from > partition->ghost_end) return;
+    if (was_beyond && was_beyond.mapped() == reset.from) return;
     const Scope scope{at.event, reset.partition, reset.from};
     if (partition->deleted && findings.excuse(property(), Excuse::kDeletedTopic, scope)) return;
-    // A cut took the last record that the consumer had read, and new ones have come since.
-    const bool lost = partition->rewritten(Offset(reset.from.value() - 1));
+    // A cut took the last record that the consumer had read, and new ones have come since. Or a
+    // deposed leader had removed the next one.
+    const bool lost =
+        partition->rewritten(Offset(reset.from.value() - 1)) ||
+        (partition->rewritten(reset.from) && partition->whole_from(at.event) > reset.from);
     if (lost && findings.excuse(property(), Excuse::kLostRecords, scope)) return;
     report(findings, at,
            {fmt::format("a consumer of {} was reset although its position was within the log",
@@ -48,6 +58,10 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
             fmt::format("reset to {}; records from {} to {} were committed", reset.to.value(),
                         partition->ghost_start.value(), partition->ghost_end.value())});
   }
+
+ private:
+  // Positions that were above the committed end when they were set.
+  std::map<std::pair<NodeIndex, PartitionRef>, Offset> beyond_;
 };
 
 }  // namespace

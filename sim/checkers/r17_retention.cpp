@@ -67,8 +67,12 @@ class Retention final : public CheckerOf<Retention> {
   }
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
             Findings& findings) override {
+    std::map<PartitionRef, std::int64_t> later_bytes;  // of the segments deleted after this one
+    for (const note::SegmentDeleted& deleted : deleted_)
+      later_bytes[deleted.partition] += size_of(world, at.node, deleted);
     for (const note::SegmentDeleted& deleted : deleted_) {
-      const std::string kept = why_kept(world, at, deleted);
+      later_bytes[deleted.partition] -= size_of(world, at.node, deleted);
+      const std::string kept = why_kept(world, at, deleted, later_bytes[deleted.partition]);
       if (kept.empty()) continue;
       report(findings, at,
              {fmt::format("retention deleted records of {} that the topic's configs retain",
@@ -118,9 +122,19 @@ class Retention final : public CheckerOf<Retention> {
     }
     return newest;
   }
+  static std::int64_t size_of(const world::World& world, NodeIndex node,
+                              const note::SegmentDeleted& deleted) {
+    const log::Log* log = log_of(world, node, deleted.partition);
+    if (log == nullptr) return 0;
+    const world::FileSystem& files = world.files(node);
+    const auto inode =
+        files.find(log::file_path(log->identity().directory, deleted.base, log::kLogSuffix));
+    return inode == world::FileSystem::kNone ? 0 : files.file(inode).size();
+  }
   // What should have kept the segment; empty when it may go.
   [[nodiscard]] std::string why_kept(const world::World& world, const ClusterState::At& at,
-                                     const note::SegmentDeleted& deleted) const {
+                                     const note::SegmentDeleted& deleted,
+                                     std::int64_t later_bytes) const {
     const log::Log* log = log_of(world, at.node, deleted.partition);
     if (log == nullptr) return {};  // the process or the replica ended in this event
     const metadata::Topic* topic = topic_at(world, at.node, deleted.partition.topic);
@@ -133,8 +147,8 @@ class Retention final : public CheckerOf<Retention> {
     }
     const std::int64_t weight =
         metadata::is_internal(topic->name) ? 1 : world.options().record_weight;
-    if (config.retention_bytes >= 0 && log->size_bytes() >= config.retention_bytes / weight)
-      return {};
+    const std::int64_t following = log->size_bytes() + later_bytes;
+    if (config.retention_bytes >= 0 && following >= config.retention_bytes / weight) return {};
     const std::int64_t age_ms =
         at.clocks.wall.unix_ms() - newest_ms(world.files(at.node), *log, deleted);
     const std::int64_t early_ms = early_.first == at.event ? early_.second.whole_ms() + 1 : 0;
@@ -142,7 +156,7 @@ class Retention final : public CheckerOf<Retention> {
     return fmt::format(
         "retention.ms={} and retention.bytes={} keep records that are {} ms old when {} bytes "
         "follow",
-        config.retention_ms, config.retention_bytes, age_ms, log->size_bytes() * weight);
+        config.retention_ms, config.retention_bytes, age_ms, following * weight);
   }
   bool has_cause(const ClusterState& state, const world::World& world, const ClusterState::At& at,
                  const note::LogStartMoved& moved) {

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
 #include <vector>
 
 #include "engine/base/note_replica.hpp"
@@ -20,7 +22,7 @@ class LogStarts final : public CheckerOf<LogStarts> {
     return NoteSet::of<note::LogStartMoved, note::BecameLeader, note::HighWatermarkMoved>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
-               Findings&) override {
+               Findings& findings) override {
     if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
       if (moved->role == note::Role::kFollower) follower_told(state, *moved);
       return;
@@ -32,7 +34,11 @@ class LogStarts final : public CheckerOf<LogStarts> {
     if (ref == kMetadataPartition) return;
     const PartitionState& partition = *state.find(ref);
     const ReplicaState* leader = partition.replica(state.node(at.node).id);
-    if (leader == nullptr || !leader->leading) return;
+    if (leader == nullptr) return;
+    const bool follows =
+        office == nullptr && note.get<note::LogStartMoved>().cause == note::StartCause::kLeader;
+    check_not_ahead(partition, *leader, follows, at, findings);
+    if (!leader->leading) return;
     Start& start = start_of(partition);
     if (leader->leader_epoch < start.leader_epoch) return;  // deposed, and has not heard of it
     start = {leader->leader_epoch, leader->log_start, leader->high_watermark, leader->id};
@@ -65,6 +71,19 @@ class LogStarts final : public CheckerOf<LogStarts> {
     NodeId leader;
   };
 
+  // A follower that starts too high lacks committed records, which R1 takes for removed ones.
+  void check_not_ahead(const PartitionState& partition, const ReplicaState& replica, bool follows,
+                       const ClusterState::At& at, Findings& findings) {
+    Offset& highest = highest_[partition.ref];
+    if (follows && replica.log_start > highest) {
+      report(findings, at,
+             {fmt::format("{} lacks records of {} that no leader has removed", name_of(replica.id),
+                          name_of(partition.ref)),
+              fmt::format("a log that starts at {} or below", highest.value()),
+              fmt::format("log start {}", replica.log_start.value()), causes_in(partition)});
+    }
+    highest = std::max(highest, replica.log_start);
+  }
   void follower_told(const ClusterState& state, const note::HighWatermarkMoved& moved) {
     if (moved.partition == kMetadataPartition) return;
     const Start& start = start_of(*state.find(moved.partition));
@@ -77,8 +96,9 @@ class LogStarts final : public CheckerOf<LogStarts> {
     return starts_[partition.index];
   }
 
-  std::vector<Start> starts_;       // by PartitionState::index
-  std::vector<PartitionRef> told_;  // in this event, of a start
+  std::map<PartitionRef, Offset> highest_;  // log start of any replica so far
+  std::vector<Start> starts_;               // by PartitionState::index
+  std::vector<PartitionRef> told_;          // in this event, of a start
 };
 
 }  // namespace

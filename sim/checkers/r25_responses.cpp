@@ -16,6 +16,7 @@
 #include "engine/protocol/messages/produce.hpp"
 #include "engine/protocol/messages/write_txn_markers.hpp"
 #include "engine/protocol/records.hpp"
+#include "engine/protocol/topic_lists.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
@@ -118,9 +119,10 @@ void check_answer(const AnsweredPartition& p,
   for (const NodeId id : p.exchange.replica(partition.ref)->committed_isr()) {
     const metadata::Broker* broker = p.exchange.server.image()->broker(id);
     const ReplicaState* replica = partition.replica(id);
-    // A follower that has restarted may have had another log start when it last fetched.
+    // A follower that has restarted, or was wiped, may have had another log start when it last
+    // fetched.
     if (broker == nullptr || !broker->active() || replica == nullptr || !replica->open ||
-        replica->leader_epoch != p.then.epoch ||
+        replica->leader_epoch != p.then.epoch || replica->entries.empty() ||
         std::max(replica->log_start, replica->dropped_below) >= wanted)
       continue;
     return p.wrong("DeleteRecords",
@@ -175,45 +177,24 @@ void check_answer(const AnsweredPartition& p, const protocol::FetchRequest::Fetc
   });
 }
 
-// The APIs give these fields different names.
-const auto& partitions_in_message(const auto& topic) {
-  if constexpr (requires { topic.partition_data; }) {
-    return topic.partition_data;
-  } else if constexpr (requires { topic.partition_responses; }) {
-    return topic.partition_responses;
-  } else {
-    return topic.partitions;
-  }
-}
-
 const replica::Partition* replica_in_message(const Exchange& e, const auto& topic,
                                              const auto& part) {
-  const std::string* name = nullptr;
-  Uuid id;
-  std::int32_t index = 0;
-  if constexpr (requires { topic.name; }) name = &topic.name;
-  if constexpr (requires { topic.topic; }) name = &topic.topic;
-  if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
-  if constexpr (requires { part.index; }) index = part.index;
-  if constexpr (requires { part.partition; }) index = part.partition;
-  if constexpr (requires { part.partition_index; }) index = part.partition_index;
-  return e.replica(*name, id, index);
+  return e.replica(protocol::name_in(topic), protocol::id_in(topic), protocol::index_in(part));
 }
 
-template <class Request, class Response, class AskedTopics, class ToldTopics>
-void check_answers(const Exchange& e, AskedTopics Request::*asked_topics,
-                   ToldTopics Response::*told_topics, Findings& findings) {
-  const AskedTopics& topics = e.asked<Request>().*asked_topics;
-  std::multimap<PartitionRef, decltype(partitions_in_message(topics[0]).data())> asked;
+template <class Request, class Response>
+void check_answers(const Exchange& e, Findings& findings) {
+  const auto& topics = protocol::topics_in(e.asked<Request>());
+  std::multimap<PartitionRef, decltype(protocol::partitions_in(topics[0]).data())> asked;
   for (const auto& topic : topics) {
-    for (const auto& part : partitions_in_message(topic)) {
+    for (const auto& part : protocol::partitions_in(topic)) {
       const replica::Partition* replica = replica_in_message(e, topic, part);
       if (e.position_on_arrival(replica) != nullptr) asked.emplace(replica->ref(), &part);
     }
   }
   if (asked.empty()) return;
-  for (const auto& topic : protocol::as<Response>(*e.response).*told_topics) {
-    for (const auto& told : partitions_in_message(topic)) {
+  for (const auto& topic : protocol::topics_in(protocol::as<Response>(*e.response))) {
+    for (const auto& told : protocol::partitions_in(topic)) {
       const replica::Partition* replica = replica_in_message(e, topic, told);
       if (told.error_code != protocol::ErrorCode::kNone || replica == nullptr ||
           asked.count(replica->ref()) != 1)
@@ -269,18 +250,17 @@ class ResponsesMatchLog final : public CheckerOf<ResponsesMatchLog> {
     using namespace protocol;
     const ApiKey api = e.request.api();
     if (api == ApiKey::kListOffsets) {
-      check_answers(e, &ListOffsetsRequest::topics, &ListOffsetsResponse::topics, findings);
+      check_answers<ListOffsetsRequest, ListOffsetsResponse>(e, findings);
     } else if (api == ApiKey::kOffsetForLeaderEpoch) {
-      check_answers(e, &OffsetForLeaderEpochRequest::topics, &OffsetForLeaderEpochResponse::topics,
-                    findings);
+      check_answers<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(e, findings);
     } else if (api == ApiKey::kDeleteRecords) {
-      check_answers(e, &DeleteRecordsRequest::topics, &DeleteRecordsResponse::topics, findings);
+      check_answers<DeleteRecordsRequest, DeleteRecordsResponse>(e, findings);
     } else if (api == ApiKey::kWriteTxnMarkers) {
       check_marker_answers(e, findings);
     } else if (api == ApiKey::kProduce) {
-      check_answers(e, &ProduceRequest::topic_data, &ProduceResponse::responses, findings);
+      check_answers<ProduceRequest, ProduceResponse>(e, findings);
     } else if (api == ApiKey::kFetch) {
-      check_answers(e, &FetchRequest::topics, &FetchResponse::responses, findings);
+      check_answers<FetchRequest, FetchResponse>(e, findings);
     }
   }
 };

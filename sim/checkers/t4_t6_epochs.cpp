@@ -13,6 +13,7 @@
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -43,10 +44,10 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
           fmt::format("ids below {}", image->next_producer_id().value()),
           fmt::format("ids up to {}", end - 1)});
   }
-  void at_end(const ClusterState& state, const world::World&, const Moment&,
+  void at_end(const ClusterState& state, const world::World& world, const Moment&,
               Findings& findings) override {
     if (!state.transactions().active()) return;
-    const Case c{state, findings};
+    const Case c{state, world, findings};
     const Holders holders = check_holders(c);
     check_stored(c);
     for (const PartitionState& partition : state.partitions()) {
@@ -58,6 +59,7 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
  private:
   struct Case {
     const ClusterState& state;
+    const world::World& world;
     Findings& findings;
     mutable std::optional<CoordinatorLog> log = {};  // read when an excuse is needed
 
@@ -150,17 +152,31 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
     }
   }
 
+  // A leader forgets the epochs of a producer whose id expires, as in Kafka.
+  static bool expired_between(const Case& c, const PartitionState& partition,
+                              const LedgerBatch& earlier, const LedgerBatch& later) {
+    const std::optional<LogEntry> entry = entry_from(partition.ghost, earlier.base, 0);
+    const auto batch = entry ? stored_batch(c.world, partition, *entry) : std::nullopt;
+    return c.state.producer_expiry().may_have_expired(
+        c.world, later.committed,
+        batch ? batch->max_timestamp : earlier.committed.clocks.wall.unix_ms());
+  }
+
   static void check_markers(const Case& c, const PartitionState& partition,
                             const PartitionLedger& ledger) {
-    std::map<ProducerId, std::int32_t> newest;
+    std::map<ProducerId, LedgerBatch> newest;
     for (const LedgerBatch& stored : ledger.batches) {
       if (!stored.is_marker()) continue;
-      const std::int32_t before = std::exchange(newest[stored.producer], stored.coordinator_epoch);
-      if (before <= stored.coordinator_epoch) continue;
+      const LedgerBatch before = std::exchange(newest[stored.producer], stored);
+      if (before.coordinator_epoch <= stored.coordinator_epoch) continue;
+      if (before.is_marker() && expired_between(c, partition, before, stored) &&
+          c.findings.excuse(kRisingEpochs, Excuse::kExpiredProducer,
+                            {stored.committed.event, partition.ref, stored.base}))
+        continue;
       tell(kRisingEpochs, stored.committed, c.findings,
            {fmt::format("a fenced coordinator wrote the marker at offset {} of {}",
                         stored.base.value(), name_of(partition.ref)),
-            fmt::format("coordinator epoch {} or a later one", before),
+            fmt::format("coordinator epoch {} or a later one", before.coordinator_epoch),
             fmt::format("{}", stored.coordinator_epoch)});
     }
   }

@@ -91,7 +91,8 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
  public:
   [[nodiscard]] Property property() const override { return kTransactionStates; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::TransactionCoordinatorLoaded, note::TransactionChanged>();
+    return NoteSet::of<note::TransactionCoordinatorLoaded, note::TransactionCoordinatorUnloaded,
+                       note::TransactionChanged>();
   }
   void on_request(const ClusterState::At&, const Input& input) override {
     const auto* command = std::get_if<CommandInput>(&input);
@@ -100,7 +101,12 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
     if (expire != nullptr && expire->what == server::Expire::What::kTransaction)
       expired_by_fault_.insert(transaction_ref(expire->name));
   }
-  void on_note(const ClusterState&, const ClusterState::At&, const Note& note, Findings&) override {
+  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    if (const auto* unloaded = note.get_if<note::TransactionCoordinatorUnloaded>()) {
+      logs_.erase({at.node, unloaded->partition});
+      return;
+    }
     notes_.push_back(note);
   }
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
@@ -149,13 +155,14 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
     return shards.contains(home.index()) && !shards.at(home.index()).loading();
   }
   // Null unless the server is the partition's loaded coordinator, and its log can be read.
-  const LoggedTransactions* log_at(const ServerStep& step, const replica::Partition* home) {
+  const LoggedTransactions* log_at(const ServerStep& step, const replica::Partition* home,
+                                   Findings& findings) {
     if (home == nullptr || !is_loaded(step, *home)) return nullptr;
-    return logs_[{step.at.node, home->ref()}].read(step, *home);
+    return logs_[{step.at.node, home->ref()}].read(step, *home, property(), findings);
   }
   const Id* logged(const ServerStep& step, const std::string& name, Findings& findings) {
     static const Id kUnknown;
-    const LoggedTransactions* log = log_at(step, step.home(txn::kStateTopic, name));
+    const LoggedTransactions* log = log_at(step, step.home(txn::kStateTopic, name), findings);
     if (log == nullptr) return nullptr;
     findings.checked(kTransactionStates);
     const auto found = log->ids.find(transaction_ref(name));
@@ -183,7 +190,7 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
     return nullptr;
   }
   void check_loaded(const ServerStep& step, PartitionRef home, Findings& findings) {
-    const LoggedTransactions* log = log_at(step, step.replica(home));
+    const LoggedTransactions* log = log_at(step, step.replica(home), findings);
     if (log == nullptr) return;
     std::set<std::string> names;
     for (const auto& [ref, id] : log->ids) names.insert(id.name);

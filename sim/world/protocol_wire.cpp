@@ -7,6 +7,7 @@
 #include "engine/protocol/framing.hpp"
 #include "engine/protocol/message_base.hpp"
 #include "engine/protocol/messages/envelope.hpp"
+#include "engine/protocol/messages/produce.hpp"
 #include "engine/protocol/zookeeper_api.hpp"
 #include "engine/zookeeper/stream.hpp"
 
@@ -61,6 +62,12 @@ Result<Frame> ProtocolWire::round_trip(const Frame& frame, std::vector<std::byte
   if (protocol::is<protocol::EnvelopeResponse>(*body)) {
     static_cast<protocol::EnvelopeResponse*>(body)->answers =
         protocol::as<protocol::EnvelopeResponse>(frame.body).answers;
+  }
+  if (protocol::is<protocol::ProduceRequest>(*body)) {
+    // Also in versions that lack them: see replica::Produces.
+    const auto& sent = protocol::as<protocol::ProduceRequest>(frame.body).topic_data;
+    for (std::size_t i = 0; i < sent.size(); ++i)
+      static_cast<protocol::ProduceRequest*>(body)->topic_data[i].topic_id = sent[i].topic_id;
   }
   if (!dropped_) return decoded;
   if (dropped_->api != key || dropped_->direction != frame.body->direction()) return decoded;
