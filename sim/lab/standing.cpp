@@ -25,7 +25,7 @@ bool has_only_greeted(const Client& client) {
   });
 }
 
-std::optional<std::int64_t> summed_lag(const run::Run& run, const run::GroupCosts& costs,
+std::optional<std::int64_t> summed_lag(const run::Run& run, const run::GroupCosts* costs,
                                        const std::string& group,
                                        const std::vector<std::string>& topics) {
   const checkers::GroupState* known = run.suite().state().groups().find(group_ref(group));
@@ -44,7 +44,7 @@ void add_groups(const run::Run& run, const std::vector<std::string>& topics,
   const std::size_t enough = out.size() + kToldMax;
   for (const auto& [name, members] : run.driver().roster().foreign_members) {
     const note::GroupStateChanged* group = run.driver().watch().group(group_ref(name));
-    const std::optional<std::int64_t> lag = summed_lag(run, run.group_costs(), name, topics);
+    const std::optional<std::int64_t> lag = summed_lag(run, &run.group_costs(), name, topics);
     const bool unsettled = group != nullptr && group->members > 0 && topics.empty() &&
                            group->state != note::GroupState::kStable;
     if (out.size() >= enough || (lag.value_or(0) == 0 && !unsettled)) continue;
@@ -87,10 +87,8 @@ void add_open_transactions(const run::Run& run, const std::vector<std::string>& 
 
 }  // namespace
 
-std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group,
-                                   const std::vector<std::string>& topics) {
-  // A test may delete a group to read everything again, so deleted offsets end no wait.
-  return summed_lag(run, run::GroupCosts{}, group, topics);
+std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group) {
+  return summed_lag(run, nullptr, group, {});
 }
 
 void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence& evidence) {

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "sim/lab/fates.hpp"
 #include "sim/run/run.hpp"
@@ -14,9 +13,9 @@ namespace logarium::lab {
 
 class Lab;
 
-// Records of these topics beyond what the group has committed. Empty while it has no partition.
-[[nodiscard]] std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group,
-                                                 const std::vector<std::string>& topics = {});
+// Records beyond what the group has committed. Empty while it has no partition. The offsets of a
+// deleted group do not count, because a test may delete it to read everything again.
+[[nodiscard]] std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group);
 
 // Clients that never got a record acknowledged, or never got past their first request.
 void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence& evidence);

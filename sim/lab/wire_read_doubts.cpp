@@ -58,7 +58,7 @@ void ReadDoubts::leaves(Ledger::Line line, NodeIndex client, history::ReaderId g
   Polling& own = polling_[{client, group}];
   if (own.may_hang.empty()) return;
   if (own.may_hang.back().from > run_.world().now()) return own.may_hang.pop_back();
-  if (lag_of(run_, run_.history().readers()[group].group, {}).value_or(0) == 0) return;
+  if (lag_of(run_, run_.history().readers()[group].group).value_or(0) == 0) return;
   if (leaves_.try_emplace(line, Member{client, group}, run_.world().now()).second) ++own.hangs;
 }
 

@@ -29,11 +29,12 @@ std::int64_t lag_from(const checkers::ClusterState& state, PartitionRef ref, Off
 }
 
 Offset last_offset_of(const checkers::GroupState& group, const checkers::GroupPartition& one,
-                      const GroupCosts& costs) {
+                      const GroupCosts* costs) {
   if (one.last_written) return one.last_written->offset;
-  if (group.state != note::GroupState::kDead || !costs.groups().contains(group.ref))
+  if (group.state != note::GroupState::kDead || costs == nullptr ||
+      !costs->groups().contains(group.ref))
     return Offset(0);
-  const auto& known = costs.groups().at(group.ref).partitions;
+  const auto& known = costs->groups().at(group.ref).partitions;
   return known.contains(one.ref) ? known.at(one.ref).deleted.value_or(Offset(0)) : Offset(0);
 }
 
@@ -106,7 +107,7 @@ std::int64_t lag_in(const checkers::ClusterState& state,
 
 std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,
                                              const history::History& history,
-                                             const GroupCosts& costs, const std::string& group) {
+                                             const GroupCosts* costs, const std::string& group) {
   std::map<PartitionRef, std::int64_t> out;
   const GroupRef named = group_ref(group);
   for (const checkers::GroupState& known : state.groups().all()) {

@@ -26,10 +26,10 @@ using SplitBatch = std::function<bool(const checkers::PartitionState&, const che
                                   const checkers::GroupPartition& committed);
 // The same by partition, for one group or, without a name, summed over all. A group also lags where
 // its readers never got as far as an assignment or a commit. A deleted group keeps its last
-// offsets.
+// offsets, unless `costs` is null.
 [[nodiscard]] std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state,
                                                            const history::History& history,
-                                                           const GroupCosts& costs,
+                                                           const GroupCosts* costs,
                                                            const std::string& group);
 
 // Without a leader nothing says which log counts. What no replica holds is lost in any case.
