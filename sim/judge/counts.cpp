@@ -107,7 +107,18 @@ std::string Counter::topic_of(Uuid id) const {
                                           : "";
 }
 
+Evidence::DoubtfulRetries Counter::doubtful_retries(const Filter& filter) const {
+  Evidence::DoubtfulRetries sum;
+  for (const auto& [of, one] : evidence_.doubtful_retries) {
+    if (!has_client(filter, of.first) || !has_topic(filter, of.second)) continue;
+    sum.failed += one.failed;
+    sum.unknown += one.unknown;
+  }
+  return sum;
+}
+
 void Counter::add_writes(const Filter& filter, Counts& out) const {
+  out["possibly failed"] = doubtful_retries(filter).failed;
   for (const Records::Producer& one : outcome_.records.producers) {
     if (!has_topic(filter, one.sent.topic) || !has_client(filter, one.sent.client)) continue;
     out["acked"] += one.sent.acked;
@@ -524,6 +535,7 @@ std::int64_t Counter::margin_of(const scenario::CountName& name) const {
     const bool summed = name.count->name != "seconds without reads";
     return whole_seconds(longest) * (summed ? std::ssize(run_.history().partitions()) : 1);
   }
+  if (name.count->name == "unknown") return doubtful_retries(name).unknown;
   if (name.count->name == "lag") return unclaimed_records(name);
   if (name.count->name == "undelivered")
     return unclaimed_records(name) + hidden_misses(name).undelivered;

@@ -47,6 +47,7 @@ class Counter {
   [[nodiscard]] bool concerns(const Filter& filter, const Evidence::Duplicate& duplicate) const;
   [[nodiscard]] std::string topic_of(Uuid id) const;
   [[nodiscard]] Duration doubt_of_writes(const scenario::CountName& name) const;
+  [[nodiscard]] Evidence::DoubtfulRetries doubtful_retries(const Filter& filter) const;
   [[nodiscard]] Duration doubt_of_reads(const scenario::CountName& name) const;
   // Whether it is a simulated client that commits offsets of the filter's readers in transactions.
   [[nodiscard]] bool is_copier_of(const Filter& filter, history::ClientId client) const;

@@ -49,6 +49,12 @@ struct Evidence {
   std::uint64_t offsets_compared = 0;
   // By topic in which no record has what "unique" names: its records.
   std::map<std::string, std::int64_t> uncompared;
+  // By client and topic: sends that count as retried, although what followed may be a new record
+  // with the same content. They would then have these outcomes.
+  struct DoubtfulRetries {
+    std::int64_t failed = 0, unknown = 0;
+  };
+  std::map<std::pair<history::ClientId, std::string>, DoubtfulRetries> doubtful_retries;
   struct Transactions {
     std::int64_t committed = 0, aborted = 0;
   };

@@ -62,6 +62,10 @@ void Clients::hear(Client& client, NodeIndex broker, const Frame& request) {
     const auto& hello = protocol::as<protocol::ApiVersionsRequest>(body);
     if (hello.client_software_name.empty()) return;
     client.software = hello.client_software_name + ' ' + hello.client_software_version;
+    client.kafka_python = hello.client_software_name == "kafka-python";
+  } else if (key == ApiKey::kMetadata && request.api_version == 0) {
+    // Its versions that send no name probe the broker with this request.
+    client.kafka_python = true;
   } else if (key == ApiKey::kJoinGroup) {
     const auto& join = protocol::as<protocol::JoinGroupRequest>(body);
     Client::Membership& member = membership(client, join.group_id);

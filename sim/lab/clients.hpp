@@ -22,6 +22,7 @@ struct Client {
   std::string software;  // "librdkafka 2.0.2", where it told (KIP-511)
   std::int64_t connections = 0, requests = 0;
   bool authenticated = false;  // by SASL, at least once
+  bool kafka_python = false;   // by its requests
   bool mirrors = false;        // its records have the timestamps of their originals
   // The groups that it joined or committed for.
   struct Membership {

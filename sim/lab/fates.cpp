@@ -178,7 +178,14 @@ Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string>
     if (fate.stored < fate.copies && fate.acked < fate.copies)
       with_lost_copy_.insert(fate.identity);
   }
-  if (with_lost_copy_.empty()) return;
+  // kafka-python keeps the timestamp when it retries. A second copy stays a duplicate, though.
+  for (const Sending& sending : restamped_) {
+    const Fate& fate = *find(sending.identity);
+    if (attempt_of(sending).client->kafka_python && fate.stored <= fate.sent())
+      with_new_records_.insert(fate.identity);
+  }
+  if (with_lost_copy_.empty() && with_new_records_.empty()) return;
+  restamped_.clear();
   fates_.clear();
   records_.clear();
   gather_sent();
@@ -207,9 +214,25 @@ Instant Fates::repeatable_from(const Sending& sending, bool alone) const {
   return alone && is_own_copy(attempt) ? std::min(from, ledger_.closed_right_after(attempt)) : from;
 }
 
+// Those of one identity that failed, and whose timestamp their client did not send again.
+std::set<Fates::Sending> Fates::possibly_given_up(std::span<const Sending> sendings) const {
+  if (sendings.size() == 1) return {};
+  std::map<std::pair<NodeIndex, std::uint64_t>, std::uint32_t> last_attempts;
+  std::set<Sending> out;
+  for (auto one = sendings.rbegin(); one != sendings.rend(); ++one) {
+    const Attempt& attempt = attempt_of(*one);
+    const auto last = last_attempts.try_emplace({attempt.client->node, one->stamped}, one->attempt);
+    const bool failed = attempt.outcome == Attempt::Outcome::kRefused ||
+                        attempt.outcome == Attempt::Outcome::kUnknown;
+    if (failed && last.first->second == one->attempt) out.insert(*one);
+  }
+  return out;
+}
+
 // Of the sendings of one identity, in their order. A record's outcome is that of its last attempt.
 void Fates::add_records(std::span<const Sending> sendings) {
   const std::size_t first = records_.size();
+  const std::set<Sending> given_up = possibly_given_up(sendings);
   // A record that is yet to come again with its sequence has no other repetition.
   std::map<Sequence, int> to_come;
   for (const Sending& sending : sendings.subspan(1)) {
@@ -233,6 +256,7 @@ void Fates::add_records(std::span<const Sending> sendings) {
                earlier->first.second <= attempt.sent &&
                records_[earlier->second].last.attempt != sending.attempt) {
       index = repeatable.extract(earlier).mapped();
+      if (given_up.contains(records_[index].last)) restamped_.push_back(records_[index].last);
     }
     if (index < records_.size()) {
       Record& record = records_[index];
@@ -248,7 +272,8 @@ void Fates::add_records(std::span<const Sending> sendings) {
     if (is_final(attempt)) continue;
     if (later != to_come.end() && later->second > 0) {
       sequenced[sequence] = index;
-    } else {
+    } else if (!attempt.client->kafka_python || !given_up.contains(sending) ||
+               !with_new_records_.contains(sending.identity)) {
       repeatable.emplace(std::pair(client, repeatable_from(sending, sendings.size() == 2)), index);
     }
   }
@@ -267,7 +292,7 @@ void Fates::gather_sent() {
     std::uint32_t index = 0;
     each_record(attempt.batch, *attempt.topic, attempt.partition.partition,
                 [&](const RecordView&, std::uint64_t stamped, std::uint64_t plain) {
-                  all.push_back({attempt.restamped ? plain : stamped, i, index++, plain});
+                  all.push_back({attempt.restamped ? plain : stamped, i, index++, plain, stamped});
                 });
   }
   std::sort(all.begin(), all.end());
@@ -319,6 +344,22 @@ void Fates::add_writes_to(history::History& history) const {
     }
   }
   add_resent(history);
+}
+
+// Content that is sent only until it succeeds is one record, whoever has retried it.
+void Fates::add_doubtful_retries_to(run::Evidence& evidence) const {
+  for (const Sending& sending : restamped_) {
+    if (find(sending.identity)->sent() == 1) continue;
+    const Attempt& attempt = attempt_of(sending);
+    auto& doubts = evidence.doubtful_retries[{attempt.client->node.value(), *attempt.topic}];
+    ++(attempt.outcome == Attempt::Outcome::kRefused ? doubts.failed : doubts.unknown);
+  }
+  for (const auto& [of, doubts] : evidence.doubtful_retries) {
+    evidence.remarks.push_back(printable(fmt::format(
+        "{} sends equal records to {}, so a retry looks like a new record after a failed send; "
+        "give each record an id",
+        run::client_name(run_, of.first), of.second)));
+  }
 }
 
 // The same content with a new timestamp, after a record that was stored although its client was not

@@ -87,6 +87,7 @@ class Fates {
 
   // One Write for each record.
   void add_writes_to(history::History& history) const;
+  void add_doubtful_retries_to(run::Evidence& evidence) const;
   // See run::SplitBatch.
   bool split(const checkers::PartitionState& partition, const checkers::LogEntry& entry,
              const history::Stored& whole, std::vector<history::Stored>& out) const;
@@ -97,6 +98,7 @@ class Fates {
     std::uint64_t identity = 0;
     std::uint32_t attempt = 0, index = 0;
     std::uint64_t content = 0;  // its identity without the timestamp
+    std::uint64_t stamped = 0;  // and with it
     auto operator<=>(const Sending&) const = default;
   };
   struct Record {
@@ -106,6 +108,7 @@ class Fates {
 
   void gather_sent();
   [[nodiscard]] Instant repeatable_from(const Sending& sending, bool alone) const;
+  [[nodiscard]] std::set<Sending> possibly_given_up(std::span<const Sending> sendings) const;
   void add_records(std::span<const Sending> sendings);
   void count_stored();
   void add_writers(const std::optional<Unique>& unique, const std::vector<std::uint64_t>& kinds,
@@ -119,8 +122,10 @@ class Fates {
   const Ledger& ledger_;
   std::vector<std::string> topics_;
   std::vector<Fate> fates_;
-  std::vector<Record> records_;             // by identity
-  std::set<std::uint64_t> with_lost_copy_;  // identities
+  std::vector<Record> records_;               // by identity
+  std::set<std::uint64_t> with_lost_copy_;    // identities
+  std::set<std::uint64_t> with_new_records_;  // identities in which a new timestamp is no retry
+  std::vector<Sending> restamped_;  // they failed, and count as retried with a new timestamp
 };
 
 }  // namespace logarium::lab

@@ -158,6 +158,7 @@ run::Evidence evidence_of(const Lab& lab, const Judging& judging, const Fates& f
   lab.feed().reads().doubts().add_to(evidence);
   add_timestamps(lab, evidence);
   add_duplicates(fates, judging, evidence);
+  fates.add_doubtful_retries_to(evidence);
   add_offset_conflicts(lab.run(), lab.ledger(), evidence);
   add_faults(lab.faults(), judging, evidence);
   std::vector<std::string> topics;

@@ -54,6 +54,7 @@ std::string producers_line(const Outcome& outcome) {
       .always(count("acked"), "acknowledged")
       .if_any(count("sent with acks=0"), "sent with acks=0")
       .always(count("failed"), failed)
+      .if_any(count("possibly failed"), "possibly failed")
       .if_any(std::max<std::int64_t>(unknown - uncertain, 0), "with an unknown outcome")
       .if_any(pending, "pending")
       .always(count("lost"), internal <= 0

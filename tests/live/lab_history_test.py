@@ -131,7 +131,7 @@ def test_groups_with_one_client_id_cannot_be_told_apart():
 
 # ---- retries ------------------------------------------------------------------------------------
 
-@with_each('sarama', 'kafka-python', None)
+@with_each('sarama', None)
 def test_retry_with_a_new_timestamp_is_the_same_record(software):
     with Lab() as lab:
         shop = lab.client()
