@@ -481,7 +481,9 @@ Duration Counter::doubt_of_reads(const scenario::CountName& name) const {
   }
   // One consumer's doubts about one topic add up.
   std::map<std::pair<history::ClientId, std::string>, Duration> sums;
-  for (const auto* list : {&evidence_.unseen_reads, &outcome_.impact.unfetched}) {
+  for (const auto* list :
+       {&evidence_.unseen_reads, &evidence_.memberless_reads, &outcome_.impact.unfetched}) {
+    if (list == &evidence_.memberless_reads && name.count->name == "longest unread") continue;
     for (const Impact::UnseenRead& one : *list) {
       const bool in_group = name.group.empty() || one.group.empty() || name.group == one.group;
       if (!in_group || !has_topic(name, one.topic) || !has_client(name, one.client)) continue;

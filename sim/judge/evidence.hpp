@@ -68,6 +68,8 @@ struct Evidence {
   // By group: for how long a client that may be one of its consumers had no coordinator.
   std::map<std::string, Duration> doubtful_reads;
   std::vector<Impact::UnseenRead> unseen_reads;
+  // The same while a group had no member. `longest unread` has counted these times.
+  std::vector<Impact::UnseenRead> memberless_reads;
   // Records of one partition that a reader may have missed, although they were sent to one of the
   // consumers with its client.id.
   struct HiddenMisses {

@@ -91,17 +91,19 @@ Duration ReadDoubts::unread_in(history::ReaderId group, PartitionRef ref,
 void ReadDoubts::add_hang(const Member& member, const Polling& polling,
                           run::Evidence& evidence) const {
   const auto& [client, reader] = member;
-  ByTopic times;
+  ByTopic times, as_member;
   for (const auto& [ref, partition] : run_.history().partitions()) {
     if (!partition.readings.contains(reader) || !evidence.covers(partition.topic)) continue;
     const Duration unread = unread_in(reader, ref, polling.may_hang);
     // A static member sends no request when it leaves.
     const std::int64_t hangs = std::max<std::int64_t>(polling.hangs, unread.ns > 0 ? 1 : 0);
     raise(times, {client, ref}, unread + polling.interval * hangs);
+    raise(as_member, {client, ref}, polling.interval * hangs);
   }
   const std::string& group = run_.history().readers()[reader].group;
   for (const auto& [of, time] : times) {
-    evidence.unseen_reads.push_back({client.value(), group, of.second, time});
+    evidence.unseen_reads.push_back({client.value(), group, of.second, as_member[of]});
+    evidence.memberless_reads.push_back({client.value(), group, of.second, time - as_member[of]});
     evidence.remarks.push_back(printable(fmt::format(
         "{} left group {} and stayed connected, and records of {} waited for up to {} s; it may "
         "have exceeded max.poll.interval.ms",
@@ -128,7 +130,7 @@ void ReadDoubts::add_death(history::ReaderId group, run::Evidence& evidence) con
   }
   for (const auto& [of, time] : times) {
     for (const history::ClientId client : reader.clients)
-      evidence.unseen_reads.push_back({client, reader.group, of.second, time});
+      evidence.memberless_reads.push_back({client, reader.group, of.second, time});
     evidence.remarks.push_back(
         printable(fmt::format("the last member of group {} did not ask to leave, and records of {} "
                               "waited for another {} s; it may have crashed",

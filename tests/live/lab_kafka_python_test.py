@@ -1,10 +1,12 @@
 """kafka-python: the lab's counts are those that its application sees."""
 
+import signal
+import subprocess
 import sys
 import time
 
 import labs
-from labs import Lab, has, refusing, same, with_each
+from labs import Lab, has, records, refusing, same, with_each
 from serving import PATIENCE_S
 
 try:
@@ -14,6 +16,10 @@ except ImportError:
     sys.exit(labs.SKIPPED)
 
 NONE_FAILED = {'at most': {'failed': 0, 'unknown': 0}}
+WORKER = '''import kafka, sys
+for _ in kafka.KafkaConsumer('orders', bootstrap_servers=sys.argv[1], group_id='billing',
+                             client_id='worker', auto_offset_reset='earliest',
+                             auto_commit_interval_ms=100, heartbeat_interval_ms=500): pass'''
 
 
 def failures(lab, clicks, **config):
@@ -59,6 +65,28 @@ def test_equal_records_of_an_unrecognised_client_are_in_doubt(case):
             has(verdict, verdict='inconclusive' if failed and name == count else 'pass')
         has(verdict['counts'], possibly_failed=failed if count == 'failed' else 0)
         lab.verdict({'at most': {count: 1}})
+
+
+def test_longest_unread_is_decided_for_a_suspended_member():
+    with Lab() as lab:
+        shop = lab.client()
+        worker = lab.at_end.enter_context(
+            subprocess.Popen([sys.executable, '-c', WORKER, lab.bootstrap]))
+        lab.at_end.callback(worker.kill)
+        shop.produce(records(1))
+        lab.wait({'group': 'billing', 'lag': 0})
+        worker.send_signal(signal.SIGSTOP)
+        lab.fault({'expire': 'client(worker)'})
+        time.sleep(1)  # its last fetch ends
+        shop.produce(records(1, 1))
+        time.sleep(3)
+        worker.send_signal(signal.SIGCONT)
+        lab.wait({'group': 'billing', 'lag': 0})
+        counts = lab.judge()['counts']
+        lab.verdict({'at most': {'longest unread': f"{counts['longest unread'] + 500}ms"}})
+        has(lab.judge(expect={'at most': {'longest unread': '2s'}}), as_expected=False)
+        reads = 'seconds without reads'
+        has(lab.judge(expect={'at most': {reads: counts[reads]}}), verdict='inconclusive')
 
 
 if __name__ == '__main__':
