@@ -1,0 +1,42 @@
+"""Lag and skips follow the offsets that a group has stored."""
+
+import sys
+
+import labs
+from lab_doubts_test import assigned, at
+from lab_history_test import config, confluent_kafka, place, read
+from lab_unread_test import by_hand
+from labs import Lab, has, with_each
+from serving import PATIENCE_S, eventually
+
+
+def transactional(lab):
+    producer = confluent_kafka.Producer(config(lab, 'worker', transactional_id='worker'))
+    producer.list_topics('orders', PATIENCE_S)
+    producer.init_transactions(PATIENCE_S)
+    return producer
+
+
+def read_and_close(lab, billing):
+    """The group commits two records."""
+    place(lab, range(2))
+    read(billing, 2)
+    billing.commit(asynchronous=False)
+    billing.close()
+
+
+def test_markers_and_aborted_records_are_lag_only_after_an_unread_record():
+    with Lab() as lab:
+        read_and_close(lab, by_hand(lab))
+        worker = transactional(lab)
+        for end, commits, lag in (4, False, 0), (6, True, 2), (8, False, 4):
+            worker.begin_transaction()
+            worker.produce('orders', 'goods')
+            worker.flush(PATIENCE_S)
+            (worker.commit_transaction if commits else worker.abort_transaction)()
+            lab.wait({'high watermark': 'orders-0', 'at least': end})
+            has(lab.judge()['counts'], lag=lag, undelivered=min(lag, 1))
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals()))
