@@ -135,10 +135,15 @@ std::map<PartitionRef, std::int64_t> lags_of(const checkers::ClusterState& state
     };
     const checkers::GroupState* known = state.groups().find(group_ref(of.first));
     for (const PartitionRef ref : history.partitions_of(of.second)) {
-      if ((known != nullptr && known->find(ref) != nullptr) ||
-          std::ranges::none_of(history.partitions().at(ref).readings, reads))
-        continue;
-      out[ref] += lag_from(state, ref, Offset(0));
+      if (known != nullptr && known->find(ref) != nullptr) continue;
+      // An assignment names its partition, so it outlasts the topic's re-creation.
+      std::optional<PartitionRef> had = ref;
+      const auto has = [&](const auto& one) {
+        return reads(one) && (had == ref || !history.readers()[one.first].joins);
+      };
+      while (had && std::ranges::none_of(history.partitions().at(*had).readings, has))
+        had = history.partitions().at(*had).predecessor;
+      if (had) out[ref] += lag_from(state, ref, Offset(0));
     }
   }
   return out;

@@ -38,5 +38,21 @@ def test_markers_and_aborted_records_are_lag_only_after_an_unread_record():
             has(lab.judge()['counts'], lag=lag, undelivered=min(lag, 1))
 
 
+def test_a_group_that_uses_assign_lags_in_its_re_created_partition():
+    with Lab() as lab:
+        read_and_close(lab, assigned(lab))
+        lab.fault({'delete topic': 'orders'})
+        eventually(lambda: not lab.partition(), 'the deletion')
+        lab.fault({'create topic': {'name': 'orders', 'partitions': 2}})
+        lab.leader('orders', 1)
+        place(lab, range(6), partitions=2)
+        has(lab.judge()['counts'], lag=3)
+        reader = assigned(lab)
+        read(reader, 3)
+        reader.commit(asynchronous=False)
+        reader.close()
+        has(lab.judge()['counts'], lag=0)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))
