@@ -94,6 +94,15 @@ class WireReads {
     }
   };
 
+  struct Commit {
+    NodeIndex client;
+    history::ReaderId reader = 0;
+    std::string group;
+    PartitionRef partition;
+    Offset offset;
+    bool maybe_tool = false;
+  };
+
   // Older versions of a message have no topic id.
   template <class Topic>
   static Uuid id_in(const Topic& topic) {
@@ -138,6 +147,7 @@ class WireReads {
   void hear_progress(const Client& client, const Request& request);
   [[nodiscard]] std::optional<Offset> start_of_group(history::ReaderId reader, PartitionRef ref);
   void continue_group(history::ReaderId reader, PartitionRef ref, Offset offset);
+  void store(const Commit& commit);
   template <class Request, class Response>
   void hear_commit(const Client& client, const Request& request, const Response& response);
   template <class Request>
@@ -154,6 +164,8 @@ class WireReads {
   std::map<std::pair<NodeIndex, PartitionRef>, Hint> hints_;
   std::map<std::pair<NodeIndex, PartitionRef>, Fetching> interrupted_;  // on a line that has closed
   std::map<std::pair<std::string, PartitionRef>, Offset> commits_;      // the last of each group
+  // By producer id and epoch, until the producer ends its transaction.
+  std::map<std::pair<std::int64_t, std::int16_t>, std::vector<Commit>> in_transactions_;
   struct EarlyCommit {
     history::ClientId client = 0;
     history::ReaderId reader = 0;

@@ -6,6 +6,7 @@
 #include <type_traits>
 
 #include "engine/base/printable.hpp"
+#include "engine/protocol/messages/end_txn.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
@@ -125,6 +126,20 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
     history().owed(reader, ref, {from, offset, start->second});
 }
 
+void WireReads::store(const Commit& commit) {
+  const auto& [client, reader, group, ref, asked, maybe_tool] = commit;
+  const Offset offset = std::min(asked, history().partitions().at(ref).end);
+  continue_group(reader, ref, offset);
+  beyond_end_.erase({group, ref});
+  if (asked > offset) beyond_end_[{group, ref}] = {client.value(), reader, offset, asked};
+  namesakes_.committed(group, ref, offset);
+  const history::Reading* reading = history().reading(reader, ref);
+  const auto own = alone_.find(client);
+  const bool ahead = reading != nullptr && offset > reading->next;
+  const bool reads = ahead && reading->wanted && own != alone_.end() && own->second == reader;
+  history().committed(reader, ref, offset, maybe_tool && ahead && !reads);
+}
+
 template <class Request, class Response>
 void WireReads::hear_commit(const Client& client, const Request& request,
                             const Response& response) {
@@ -145,19 +160,13 @@ void WireReads::hear_commit(const Client& client, const Request& request,
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (!ref || !accepted.contains(*ref) || one.committed_offset < 0) continue;
-      const Offset offset =
-          std::min(Offset(one.committed_offset), history().partitions().at(*ref).end);
-      const history::ReaderId reader = committer(client, request, *ref);
-      continue_group(reader, *ref, offset);
-      beyond_end_.erase({request.group_id, *ref});
-      if (const Offset asked(one.committed_offset); asked > offset)
-        beyond_end_[{request.group_id, *ref}] = {client.node.value(), reader, offset, asked};
-      namesakes_.committed(request.group_id, *ref, offset);
-      const history::Reading* reading = history().reading(reader, *ref);
-      const auto own = alone_.find(client.node);
-      const bool ahead = reading != nullptr && offset > reading->next;
-      const bool reads = ahead && reading->wanted && own != alone_.end() && own->second == reader;
-      history().committed(reader, *ref, offset, may_be_tool(request) && ahead && !reads);
+      const Commit commit{client.node, committer(client, request, *ref), request.group_id,
+                          *ref,        Offset(one.committed_offset),     may_be_tool(request)};
+      if constexpr (std::is_same_v<Request, protocol::TxnOffsetCommitRequest>) {
+        in_transactions_[{request.producer_id, request.producer_epoch}].push_back(commit);
+      } else {
+        store(commit);
+      }
     }
   }
 }
@@ -185,6 +194,12 @@ void WireReads::offsets_requested(const Client& client, const Message& request) 
     return hear_progress(client, as<protocol::OffsetCommitRequest>(request));
   if (is<protocol::TxnOffsetCommitRequest>(request))
     return hear_progress(client, as<protocol::TxnOffsetCommitRequest>(request));
+  if (!is<protocol::EndTxnRequest>(request)) return;
+  // The transaction may commit even if the response is lost.
+  const auto& end = as<protocol::EndTxnRequest>(request);
+  const auto offsets = in_transactions_.extract({end.producer_id, end.producer_epoch});
+  if (!offsets || !end.committed) return;
+  for (const Commit& commit : offsets.mapped()) store(commit);
 }
 
 void WireReads::offsets_answered(const Client& client, const Message& request,

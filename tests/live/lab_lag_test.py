@@ -1,6 +1,7 @@
 """Lag and skips follow the offsets that a group has stored."""
 
 import sys
+import time
 
 import labs
 from lab_doubts_test import assigned, at
@@ -52,6 +53,35 @@ def test_a_group_that_uses_assign_lags_in_its_re_created_partition():
         reader.commit(asynchronous=False)
         reader.close()
         has(lab.judge()['counts'], lag=0)
+
+
+def paused_before_three_records(lab):
+    billing = by_hand(lab, fetch_wait_max_ms=10)
+    lab.at_end.callback(billing.close)
+    place(lab, range(2))
+    read(billing, 2)
+    billing.commit(asynchronous=False)
+    billing.pause(billing.assignment())
+    time.sleep(1)  # its last fetch ends
+    place(lab, range(3))
+    return billing
+
+
+@with_each('commits', 'aborts', 'is fenced')
+def test_offsets_of_a_transaction_skip_records_only_if_it_commits(how):
+    with Lab() as lab:
+        billing, worker = paused_before_three_records(lab), transactional(lab)
+        worker.begin_transaction()
+        worker.send_offsets_to_transaction(at(5), billing.consumer_group_metadata())
+        has(lab.judge()['counts'], skipped=0, lag=3)
+        if how == 'is fenced':
+            worker = transactional(lab)
+        else:
+            (worker.commit_transaction if how == 'commits' else worker.abort_transaction)()
+        worker.begin_transaction()
+        worker.produce('orders', 'goods')
+        worker.commit_transaction()
+        has(lab.judge()['counts'], skipped=3 if how == 'commits' else 0)
 
 
 if __name__ == '__main__':
