@@ -210,6 +210,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   run::Run copy = lab.run();
   const Fates fates(lab.run(), lab.ledger(), judging.topics);
   fates.add_writes_to(copy.clients().history());
+  lab.feed().reads().add_unconfirmed_commits_to(copy.clients().history());
   run::Evidence evidence = evidence_of(lab, judging, fates);
   if (testimony) testimony(copy.clients().history(), evidence);
   scenario::Expect expect = judging.expect.value_or(copy.plan().model.expect);

@@ -51,6 +51,8 @@ class WireReads {
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
   [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
+  // Commits that a coordinator has stored, although their client got an error or no response.
+  void add_unconfirmed_commits_to(history::History& history) const;
   // Records that came later than a commit beyond them, and that the group has not got.
   void add_commits_beyond_end(run::Evidence& evidence) const;
   // Client ids whose fetches fit more than one group.
@@ -166,6 +168,8 @@ class WireReads {
   std::map<std::pair<std::string, PartitionRef>, Offset> commits_;      // the last of each group
   // By producer id and epoch, until the producer ends its transaction.
   std::map<std::pair<std::int64_t, std::int16_t>, std::vector<Commit>> in_transactions_;
+  // By group and partition: offsets that were sent and not acknowledged, with their readers.
+  std::map<std::pair<std::string, PartitionRef>, std::map<Offset, history::ReaderId>> unconfirmed_;
   struct EarlyCommit {
     history::ClientId client = 0;
     history::ReaderId reader = 0;

@@ -91,6 +91,8 @@ void WireReads::hear_progress(const Client& client, const Request& request) {
       if (may_be_tool(request) && reader != alone_.at(client.node)) continue;
       history().reader(reader).commit_topics.emplace(request.group_id,
                                                      history().partitions().at(*ref).topic);
+      if (Offset(one.committed_offset) <= history().partitions().at(*ref).end)
+        unconfirmed_[{request.group_id, *ref}][Offset(one.committed_offset)] = reader;
       namesakes_.commits(reader, *ref, request.group_id);
       doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
     }
@@ -130,6 +132,8 @@ void WireReads::store(const Commit& commit) {
   const auto& [client, reader, group, ref, asked, maybe_tool] = commit;
   const Offset offset = std::min(asked, history().partitions().at(ref).end);
   continue_group(reader, ref, offset);
+  auto& unconfirmed = unconfirmed_[{group, ref}];
+  unconfirmed.erase(unconfirmed.begin(), unconfirmed.upper_bound(asked));
   beyond_end_.erase({group, ref});
   if (asked > offset) beyond_end_[{group, ref}] = {client.value(), reader, offset, asked};
   namesakes_.committed(group, ref, offset);
@@ -168,6 +172,16 @@ void WireReads::hear_commit(const Client& client, const Request& request,
         store(commit);
       }
     }
+  }
+}
+
+void WireReads::add_unconfirmed_commits_to(history::History& history) const {
+  for (const auto& [key, readers] : unconfirmed_) {
+    const checkers::GroupState* group = run_.suite().state().groups().find(group_ref(key.first));
+    const checkers::GroupPartition* stored = group == nullptr ? nullptr : group->find(key.second);
+    if (stored == nullptr || !stored->last_written) continue;
+    if (const auto sent = readers.find(stored->last_written->offset); sent != readers.end())
+      history.committed(sent->second, key.second, sent->first);
   }
 }
 

@@ -1,5 +1,6 @@
 """Lag and skips follow the offsets that a group has stored."""
 
+import contextlib
 import sys
 import time
 
@@ -82,6 +83,17 @@ def test_offsets_of_a_transaction_skip_records_only_if_it_commits(how):
         worker.produce('orders', 'goods')
         worker.commit_transaction()
         has(lab.judge()['counts'], skipped=3 if how == 'commits' else 0)
+
+
+@with_each(True, False)
+def test_a_commit_that_ends_with_an_error_skips_records_if_it_is_stored(stored):
+    with Lab() as lab:
+        billing = paused_before_three_records(lab)
+        lab.fault({'error code': {'api': 'OffsetCommit', 'error': 'REQUEST_TIMED_OUT',
+                                  'handled': stored}})
+        with contextlib.suppress(confluent_kafka.KafkaException):
+            billing.commit(offsets=at(5), asynchronous=False)
+        has(lab.judge()['counts'], skipped=3 if stored else 0, lag=0 if stored else 3)
 
 
 if __name__ == '__main__':
