@@ -54,10 +54,9 @@ Outcome cancel(const View& view, const Topic& topic, PartitionRef ref, const Par
   if (change.replicas.empty()) {
     return {ErrorCode::kInvalidReplicaAssignment, "addingReplicas contains all replicas.", {}};
   }
-  // An ISR emptied by the fencing of its last member (ELR) loses nothing by the cancellation.
-  const bool loses_isr = change.isr.empty() && !partition.isr.empty();
   MARK("controller: a reassignment is cancelled");
-  if (loses_isr) {
+  // Also if it was empty before: the only eligible replica may be one that is being added.
+  if (change.isr.empty()) {
     MARK("controller: a cancellation would empty the ISR");
     if (!policy.unclean) {
       return {ErrorCode::kInvalidReplicaAssignment,

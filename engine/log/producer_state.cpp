@@ -134,7 +134,7 @@ TransactionStep ProducerState::append(const protocol::Batch& batch) {
     entry.epoch = batch.producer_epoch;
     entry.count = 0;
   }
-  if (batch.is_transactional()) transactions_end_ = batch.next_offset();
+  end_ = batch.next_offset();
   if (batch.is_control()) return end_transaction(entry, batch);
   entry.add(
       {batch.last_sequence(), batch.last_offset_delta, batch.last_offset(), batch.max_timestamp});
@@ -172,12 +172,7 @@ TransactionStep ProducerState::end_transaction(ProducerEntry& entry, const proto
   return {first, AbortedTransaction{batch.producer_id, *first, batch.base_offset, stable}};
 }
 
-bool ProducerState::reaches(Offset end) const {
-  if (transactions_end_ > end) return true;
-  return std::any_of(producers_.begin(), producers_.end(), [end](const auto& p) {
-    return p.second.count > 0 && p.second.last().last_offset >= end;
-  });
-}
+bool ProducerState::reaches(Offset end) const { return end_ > end; }
 
 void ProducerState::expire(std::int64_t now_ms, std::int64_t expiration_ms) {
   const std::size_t expired = producers_.erase_if([&](const auto& p) {
@@ -224,8 +219,8 @@ Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
     return Error{"the producer snapshot's length does not fit its number of entries"};
   }
   ProducerState state;
-  // A producer that has expired is not in the snapshot, but its last marker may be in the log.
-  state.transactions_end_ = end;
+  // A producer that has expired is not in the snapshot, but its batches may be in the log.
+  state.end_ = end;
   std::map<ProducerId, ProducerEntry> entries;  // Kafka writes them in any order
   for (std::size_t at = kEntriesAt + 4; at < bytes.size(); at += kEntryBytes) {
     ProducerEntry entry;
@@ -255,7 +250,7 @@ Result<ProducerState> ProducerState::decode(ByteView bytes, Offset end) {
 void ProducerState::describe(StateVisitor& v) const {
   visit(v, "producers", producers_);
   visit(v, "unstable", unstable());
-  visit(v, "transactions end", transactions_end_);
+  visit(v, "end", end_);
 }
 
 }  // namespace logarium::log

@@ -115,8 +115,8 @@ class ProducerState {
   TransactionStep end_transaction(ProducerEntry& entry, const protocol::Batch& batch);
 
   SortedMap<ProducerId, ProducerEntry> producers_;
-  Box<Unstable> unstable_;   // from the first transaction on
-  Offset transactions_end_;  // no batch or marker of a transaction ends above
+  Box<Unstable> unstable_;  // from the first transaction on
+  Offset end_;              // no batch of a producer ends above, not even of one that has expired
 };
 
 }  // namespace logarium::log

@@ -59,9 +59,9 @@ struct ClusterState::Folder {
     if (returned.back().next <= start) return;
     const LogEntries known = std::exchange(replica.entries, {});
     for (const LogEntry& entry : returned) {
-      if (entry.next > start) append_history(partition, replica, entry, start);
+      if (entry.next > start) partition.append_history(replica, entry, start);
     }
-    for (const LogEntry& entry : known) append_history(partition, replica, entry, start);
+    for (const LogEntry& entry : known) partition.append_history(replica, entry, start);
   }
   // A write that was under way when the process ended may be on the disk although nobody was told.
   void operator()(const note::BatchRecovered& n) const {
@@ -89,27 +89,7 @@ struct ClusterState::Folder {
     } else if (!replica.entries.empty() && n.base > replica.entries.back().next) {
       misread(n.partition, {{}, replica.id, n.base, n.next});
     }
-    append_history(partition, replica, found, replica.log_start);
-  }
-  // What compaction has left of a log stands for all that was committed there, as long as it fits:
-  // whether it says the same is R18's business. Then the replica counts as holding that. `start` is
-  // where its first entry is to begin.
-  static void append_history(const PartitionState& partition, ReplicaState& replica,
-                             const LogEntry& left, Offset start) {
-    const std::size_t last = left.next <= partition.compacted_below
-                                 ? entry_at(partition.ghost, left.base)
-                                 : partition.ghost.size();
-    if (last == partition.ghost.size()) return append(partition, replica, left);
-    const LogEntry known = partition.ghost[last];
-    const bool fits = known.base == left.base && known.next == left.next &&
-                      known.leader_epoch == left.leader_epoch;
-    if (!fits) return append(partition, replica, left);
-    const Offset from = replica.entries.empty() ? start : replica.entries.back().next;
-    for (std::size_t i = std::min(entries_below(partition.ghost, from), last); i <= last; ++i) {
-      LogEntry entry = partition.ghost[i];
-      entry.event = left.event;
-      append(partition, replica, entry);
-    }
+    partition.append_history(replica, found, replica.log_start);
   }
   void misread(PartitionRef ref, Misread found) const {
     PartitionState& partition = self.partition(ref);
@@ -121,11 +101,6 @@ struct ClusterState::Folder {
     found.cause = cause(found.what());
     partition.losses.push_back({LossEvent::Kind::kMisread, found.cause, found.replica, found.base});
     partition.misread = std::move(found);
-  }
-  static void append(const PartitionState& partition, ReplicaState& replica, LogEntry entry) {
-    if (replica.entries.empty()) replica.first_chain = partition.chain_below(entry);
-    entry.chain = chain_after(replica.entries, replica.first_chain, entry);
-    replica.entries.push_back(entry);
   }
   void operator()(const note::ReplicaDeleted& n) const {
     PartitionState& partition = self.partition(n.partition);
@@ -167,7 +142,7 @@ struct ClusterState::Folder {
     ReplicaState& replica = self.replica(at, partition);
     const LogEntry entry{n.base, n.next, n.leader_epoch, sent, n.content, 0, at.event};
     if (leads) {
-      append(partition, replica, entry);
+      partition.append(replica, entry);
       // A leader that an outsider has replaced writes on alone, and may serve what it writes.
       const bool alone = partition.replaced_from_outside(n.leader_epoch);
       for (GhostCut& cut : partition.cuts) {
@@ -176,7 +151,7 @@ struct ClusterState::Folder {
     } else {
       if (n.base > replica.log_end && n.base <= partition.compacted_below)
         self.sends_.reloaded(at.node, n.partition, n.base);
-      append_history(partition, replica, entry, replica.log_end);
+      partition.append_history(replica, entry, replica.log_end);
     }
     replica.log_end = n.next;
     // The first batch of a log that was started anew may begin below its start.
@@ -477,7 +452,7 @@ struct ClusterState::Folder {
   // ---- clients ----------------------------------------------------------------------------------
   void operator()(const note::BatchSent& n) const {
     node().idempotent = n.sequence.value() >= 0;
-    self.sends_.sent(at.node, at.event, n);
+    self.sends_.sent(at.node, node().incarnation, at.event, n);
   }
   void operator()(const note::BatchAcked& n) const {
     self.sends_.acked(at.event, node().acked, n);

@@ -291,6 +291,11 @@ struct PartitionState : cluster::Partition {
   // The chain of a log that begins with `entry`: what lies below is taken to agree with whoever has
   // the same batch there, or else with the ghost.
   [[nodiscard]] std::uint64_t chain_below(const LogEntry& entry) const;
+  void append(ReplicaState& replica, LogEntry entry) const;
+  // What compaction has left of a log stands for all that was there, as long as it fits: whether it
+  // says the same is R18's business. Then the replica counts as holding that. `start` is where its
+  // first entry is to begin.
+  void append_history(ReplicaState& replica, const LogEntry& left, Offset start) const;
   // A set of replicas by their places in the assignment of that partition epoch, by their places in
   // today's; who left the assignment is left out. Empty when no note told of that epoch: what the
   // places mean is not known then. That is so for an epoch that is newer than what was told, and

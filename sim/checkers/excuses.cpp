@@ -60,7 +60,7 @@ constexpr std::array kExcuses = {
               "Another process has taken over a group.instance.id (KIP-345).",
               "The two processes, until the cluster has converged.",
               "scenarios/excuses/replaced-static-member.json"},
-    ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G3 G4 G5 G7 T5",
+    ExcuseRow{Excuse::kLostGroupState, "lost-group-state", "G1 G3 G4 G5 G7 T5 L6",
               "The group's partition of __consumer_offsets lost records. R4 judges that loss.",
               "Assignments and commits of that group from before the loss.",
               "scenarios/excuses/lost-group-state.json"},
@@ -68,7 +68,8 @@ constexpr std::array kExcuses = {
               "The process that enforces a timeout was paused or slowed, or its clock was wrong.",
               "That process, until the timeout has passed again after the fault.",
               "scenarios/excuses/paused-process.json"},
-    ExcuseRow{Excuse::kBitRot, "bit-rot", "R9 R18 R19 R20 R24 R25 R26 G3 G8 G11 T7 L3 L7 K3",
+    ExcuseRow{Excuse::kBitRot, "bit-rot",
+              "R9 R16 R18 R19 R20 R24 R25 R26 G3 G8 G11 T7 L3 L7 L10 K3",
               "A bit flipped in a file of the replica.",
               "That replica. R9 and R19 excuse one difference for each bit. For K3 in a lab, its "
               "partition.",
@@ -77,7 +78,7 @@ constexpr std::array kExcuses = {
               "A partition has no leader at the end. L2 and the verdict report that.",
               "That partition, and the groups and transactions that wait for it.",
               "scenarios/excuses/no-leader.json"},
-    ExcuseRow{Excuse::kUnreportedChange, "unreported-change", "R2 R12 C3",
+    ExcuseRow{Excuse::kUnreportedChange, "unreported-change", "R1 R2 R12 C3",
               "The controller has not reported a change of the partition yet, or reports several "
               "as one.",
               "That partition, for one event.", "scenarios/excuses/unreported-change.json"},
@@ -85,7 +86,7 @@ constexpr std::array kExcuses = {
               "The network itself loses messages, or is too slow for a broker's session.",
               "These two liveness properties.", "scenarios/excuses/unreliable-network.json"},
     ExcuseRow{Excuse::kCorruptHeader, "corrupt-header",
-              "R1 R5 R7 R9 R13 R14 R15 R16 R19 R23 R24 R25 R26 G1 G3 G4 G5 G6 G7 G11 T1 T2 T3 "
+              "R1 R5 R7 R8 R9 R13 R14 R15 R16 R19 R23 R24 R25 R26 G1 G3 G4 G5 G6 G7 G11 T1 T2 T3 "
               "T4 T5 T7 L7 L8 K1 K2 K3 K4 K7 K9",
               "A bit flipped where no checksum covers it, and log recovery accepted the batch.",
               "That partition, until the replica is wiped and in sync again. It does not end if "

@@ -40,9 +40,14 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     const auto& reset = note.get<note::PositionReset>();
     if (reads_on_for_group(state, at.node, reset)) return;
     Offset from = reset.from.value() < 0 ? read_before(state, at.node, reset) : reset.from;
-    // It goes back after a loss, but the first records that replaced the lost ones are deleted.
+    // It goes back after a loss, but the first records that replaced the lost ones are deleted. Or
+    // it has read nothing since its last reset, so it cannot find where the logs diverge (KIP-320).
     const PartitionState* partition = state.find(reset.partition);
-    if (partition != nullptr && reset.to < from && reset.to <= partition->ghost_start) {
+    if (partition != nullptr && reset.to < from &&
+        (reset.to <= partition->ghost_start ||
+         (reset.cause == note::ResetCause::kOutOfRange &&
+          std::ranges::find(partition->readers, at.node, &Reader::node)->delivered !=
+              reset.from))) {
       for (const GhostCut& cut : partition->cuts) from = std::min(from, cut.anew);
     }
     if (from < reset.to) leaps_[reset.partition].push_back({at.node, from, reset.to});

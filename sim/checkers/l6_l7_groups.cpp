@@ -141,6 +141,12 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       const bool current = member != nullptr && member->generation >= c.group.completed.generation;
       const Instant from = std::max({since, c.group.completed.time, c.state.node(node).started});
       if (current || !overdue(c.moment, from, bound)) continue;
+      // The coordinator has loaded an older generation.
+      if (member != nullptr && member->generation == c.group.generation &&
+          forgotten(c.state, c.group, c.group.completed.event) == Excuse::kLostGroupState &&
+          c.findings.excuse(kGroupsSettle, Excuse::kLostGroupState,
+                            scope_of(c.state, c.group, c.moment.event)))
+        continue;
       tell(kGroupsSettle, moment_of(c.moment, node), c.findings,
            {fmt::format("a running member of {} is not part of its newest generation",
                         c.group.text()),

@@ -86,7 +86,7 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
       if (partition.deleted) {
         check_deleted(state, partition, moment, bounds.leadership, findings);
       } else if (image != nullptr) {
-        check_reassigned(state, partition, *image, moment, bounds.replication, findings);
+        check_reassigned(state, world, partition, *image, moment, bounds.replication, findings);
       }
     }
     for (std::uint32_t i = 0; i < state.nodes().size(); ++i) {
@@ -117,9 +117,9 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
               "no replica of a deleted topic", lasted_text(moment, since, bound)});
     }
   }
-  void check_reassigned(const ClusterState& state, const PartitionState& partition,
-                        const metadata::Image& image, const Moment& moment, Duration bound,
-                        Findings& findings) const {
+  void check_reassigned(const ClusterState& state, const world::World& world,
+                        const PartitionState& partition, const metadata::Image& image,
+                        const Moment& moment, Duration bound, Findings& findings) const {
     const metadata::Partition* placed = image.partition(partition.ref);
     if (placed == nullptr || !placed->reassigning() || !placed->leader) return;
     Instant since = std::max(partition.placed, partition.changed);
@@ -130,6 +130,14 @@ class AdminWorkEnds final : public CheckerOf<AdminWorkEnds> {
       since = std::max({since, node->started, node->registration_changed});
     }
     if (!overdue(moment, since, bound)) return;
+    const ReplicaState* leader = partition.replica(*placed->leader);
+    for (const ReplicaState& replica : partition.states) {
+      if (leader != nullptr && !partition.in(partition.isr, replica.id) &&
+          kept_out_by_rot(world, partition, *leader, replica) &&
+          findings.excuse(kAdminWorkEnds, Excuse::kBitRot,
+                          {moment.event, partition.ref, {}, name_of(replica.id)}))
+        return;
+    }
     report(findings, moment_of(moment, {}),
            {fmt::format("the reassignment of {} does not complete", name_of(partition.ref)),
             "all target replicas in sync and the others removed", lasted_text(moment, since, bound),

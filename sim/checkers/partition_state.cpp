@@ -180,6 +180,32 @@ std::uint64_t PartitionState::chain_below(const LogEntry& entry) const {
   return below == 0 ? ghost_first_chain : ghost[below - 1].chain;
 }
 
+void PartitionState::append(ReplicaState& replica, LogEntry entry) const {
+  if (replica.entries.empty()) replica.first_chain = chain_below(entry);
+  entry.chain = chain_after(replica.entries, replica.first_chain, entry);
+  replica.entries.push_back(entry);
+}
+
+void PartitionState::append_history(ReplicaState& replica, const LogEntry& left,
+                                    Offset start) const {
+  if (left.next > compacted_below) return append(replica, left);
+  // After a loss, a leader may bring back compacted records that are not committed again yet.
+  const ReplicaState* source = left.next > ghost_end ? last_leader() : nullptr;
+  const LogEntries& whole = source == nullptr || source == &replica ? ghost : source->entries;
+  const std::size_t last = entry_at(whole, left.base);
+  if (last == whole.size()) return append(replica, left);
+  const LogEntry known = whole[last];
+  const bool fits =
+      known.base == left.base && known.next == left.next && known.leader_epoch == left.leader_epoch;
+  if (!fits) return append(replica, left);
+  const Offset from = replica.entries.empty() ? start : replica.entries.back().next;
+  for (std::size_t i = std::min(entries_below(whole, from), last); i <= last; ++i) {
+    LogEntry entry = whole[i];
+    entry.event = left.event;
+    append(replica, entry);
+  }
+}
+
 bool PartitionState::rewritten(Offset offset) const {
   return std::any_of(cuts.begin(), cuts.end(),
                      [offset](const GhostCut& cut) { return cut.covers(offset); });

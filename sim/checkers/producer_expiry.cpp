@@ -91,7 +91,11 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
     // Most runs are too short for any id to expire, and need not read the log to know it.
     if (!batch.idempotent || !(batch.written_again || write.expires(earliest_.unix_ms()))) return;
     const std::optional<std::size_t> before = write.before_last();
-    if (!before || !write.old_enough(*before)) return;
+    if (!before) return;
+    // After one such retry, those of the next batches are in sequence.
+    const LogEntry previous = leader.entries[*before];
+    const bool follows = previous.content != batch.content && explains(partition.ref, previous);
+    if (!follows && !write.old_enough(*before)) return;
     if (batch.written_again)
       retries_.emplace(partition.ref, appended->leader_epoch, appended->base);
     const std::int64_t first = batch.written_as.value();
@@ -108,7 +112,8 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
     for (const NodeIndex producer : refusal.overtaken_after_expiry()) {
       sends.refused_after_expiry(at.event, partition->ref, producer);
     }
-  } else if (note.is<note::ClockChanged>() || note.is<note::BecameLeader>()) {
+  } else if (note.is<note::ClockChanged>() || note.is<note::BecameLeader>() ||
+             note.is<note::ReplicaOpened>()) {
     const Duration ahead{at.clocks.wall.ns - at.time.ns};
     Duration& most = most_ahead_.try_emplace(at.node, ahead).first->second;
     most = std::max(most, ahead);

@@ -54,6 +54,11 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
       return;
     findings.checked(kCommittedPrefix);
     if (partition.agrees(replica, partition.ghost_end)) return;
+    // A process with both roles acts on a smaller ISR before its controller reports it.
+    const ReplicaState* leader = partition.last_leader();
+    if (leader != nullptr && leader->partition_epoch > partition.partition_epoch &&
+        findings.excuse(property(), Excuse::kUnreportedChange, {at.event, partition.ref}))
+      return;
     report(findings, at,
            {fmt::format("{} holds records in {} that differ from the committed ones",
                         name_of(replica.id), name_of(partition.ref)),

@@ -20,31 +20,35 @@ class LogShape final : public CheckerOf<LogShape> {
     if (replica == nullptr) return;
     findings.checked(kLogShape);
     const std::size_t count = replica->entries.size();
-    if (appended.base >= appended.next) tell(findings, at, appended, "an empty or negative batch");
+    if (appended.base >= appended.next)
+      tell(findings, at, partition, appended, "an empty or negative batch");
     if (count >= 2) {
       const LogEntry& before = replica->entries[count - 2];
-      if (before.next > appended.base) tell(findings, at, appended, "offsets that overlap");
+      if (before.next > appended.base)
+        tell(findings, at, partition, appended, "offsets that overlap");
       if (before.next < replica->entries.back().base) {
-        tell(findings, at, appended, "a gap that compaction did not cause");
+        tell(findings, at, partition, appended, "a gap that compaction did not cause");
       }
       if (before.leader_epoch > appended.leader_epoch) {
-        tell(findings, at, appended, "a leader epoch below that of the previous batch");
+        tell(findings, at, partition, appended, "a leader epoch below that of the previous batch");
       }
     }
     if (appended.partition == kMetadataPartition) return;
     if (replica->leader_epoch.value() >= 0 && appended.leader_epoch > replica->leader_epoch) {
-      tell(findings, at, appended, "a batch of a leader epoch that the replica does not know");
+      tell(findings, at, partition, appended,
+           "a batch of a leader epoch that the replica does not know");
     }
   }
 
  private:
-  void tell(Findings& findings, const ClusterState::At& at, const note::Appended& appended,
-            const char* seen) const {
+  void tell(Findings& findings, const ClusterState::At& at, const PartitionState& partition,
+            const note::Appended& appended, const char* seen) const {
     report(findings, at,
            {fmt::format("the batch [{}, {}) of leader epoch {} does not fit the log of {}",
                         appended.base.value(), appended.next.value(), appended.leader_epoch.value(),
                         name_of(appended.partition)),
-            "offsets that increase and leader epochs that never decrease", seen});
+            "offsets that increase and leader epochs that never decrease", seen,
+            records_of(partition)});
   }
 };
 

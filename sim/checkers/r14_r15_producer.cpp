@@ -93,6 +93,9 @@ class ProducerOrder final : public ProducerChecker<ProducerOrder> {
   [[nodiscard]] Property property() const override { return kProducerOrder; }
   void judge(const Case& c) {
     Last& last = last_of(c.partition, c.batch.producer);
+    // A request of a process that has ended may still be on its way. Its successor is another
+    // producer.
+    if (c.batch.life < last.life) return;
     if (c.batch.order < last.order && !c.excused(kProducerOrder, last.base) &&
         !(concerned_by_cut(c) && c.excused(kProducerOrder, Excuse::kLostRecords))) {
       report(c.findings, c.at,
@@ -103,7 +106,8 @@ class ProducerOrder final : public ProducerChecker<ProducerOrder> {
                           c.entry.base.value(), last.order),
               records_of(c.partition)});
     }
-    if (c.batch.order >= last.order) last = {last.producer, c.batch.order, c.entry.base};
+    if (c.batch.order >= last.order)
+      last = {last.producer, c.batch.order, c.entry.base, c.batch.life};
   }
 
  private:
@@ -123,6 +127,7 @@ class ProducerOrder final : public ProducerChecker<ProducerOrder> {
     NodeIndex producer;
     std::uint64_t order = 0;
     Offset base;
+    Incarnation life{};
   };
   Last& last_of(const PartitionState& partition, NodeIndex producer) {
     if (last_.size() <= partition.index) last_.resize(partition.index + 1);

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -25,6 +26,14 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
       if (answer->asked < answer->log_start || answer->asked > answer->log_end) return;
       // By the epoch of its last record, too, a follower may be out of range; that may have rotted.
       const PartitionState* partition = state.find(answer->partition);
+      const auto rotten = [&](const ReplicaState& one) {
+        return one.node != at.node && one.log_end == answer->asked &&
+               state.node(one.node).rot_in(*partition);
+      };
+      if (partition != nullptr && !partition->misled() &&
+          std::ranges::any_of(partition->states, rotten) &&
+          findings.excuse(property(), Excuse::kBitRot, {at.event, partition->ref, answer->asked}))
+        return;
       report(findings, at,
              {fmt::format("a fetch of {} returned OFFSET_OUT_OF_RANGE without cause",
                           name_of(answer->partition)),

@@ -48,16 +48,22 @@ SentBatch whole_of(const SentBatches& batches, const ContentNumber number) {
         one.producer == part.producer && !one.ended() && one.sequence <= part.sequence;
     if (fits && one.order > whole.order) whole = one;
   }
+  // A new epoch has numbered the parts anew. The one before this is a part of the same batch.
+  for (ContentNumber back = 1; back <= number && whole.order == 0; ++back) {
+    if (batches.at(number - back).producer == part.producer) whole = batches.at(number - back);
+  }
   return whole;
 }
 
 }  // namespace
 
 // Each record has a uid, so the content of a first attempt is that of no old batch.
-void Sends::sent(NodeIndex node, std::uint64_t event, const note::BatchSent& note) {
+void Sends::sent(NodeIndex node, Incarnation life, std::uint64_t event,
+                 const note::BatchSent& note) {
   SentBatches& here = batches_of(note.partition);
   SentBatch batch{.content = note.content,
                   .producer = node,
+                  .life = life,
                   .sequence = note.sequence,
                   .event = event,
                   .idempotent = note.sequence.value() >= 0};
@@ -136,7 +142,9 @@ void Sends::read_on(Scan& scan, const PartitionState& partition, const ReplicaSt
     if (number == kNoContent) continue;
     const SentBatch batch = at(partition.ref, number);
     if (!batch.idempotent) continue;
-    scan.firsts.try_emplace(batch.producer, Scan::First{number, batch.written_as});
+    Scan::First& first = scan.firsts[batch.producer];
+    if (first.number == kNoContent || first.life < batch.life)
+      first = {number, batch.written_as, batch.life};
     scan.lasts[batch.producer] = entry.base;
     if (!batch.ended()) scan.waiting.emplace_back(entry.base, number);
   }

@@ -25,7 +25,7 @@ struct ReplicaState;
 
 class Sends {
  public:
-  void sent(NodeIndex node, std::uint64_t event, const note::BatchSent& note);
+  void sent(NodeIndex node, Incarnation life, std::uint64_t event, const note::BatchSent& note);
   // `before`: how many records of the producer were acknowledged already.
   void acked(std::uint64_t event, std::uint32_t before, const note::BatchAcked& note);
   // The batch's number; kNoContent when no producer told of it. REQUIRES: as a leader.
@@ -76,6 +76,7 @@ class Sends {
     struct First {
       ContentNumber number = kNoContent;
       Sequence written_as;
+      Incarnation life;
     };
     std::size_t entries = 0;
     std::uint64_t chain = 0;                                // of the last of them

@@ -23,6 +23,7 @@ inline constexpr ContentNumber kNoContent = ~ContentNumber{0};
 struct SentBatch {
   std::uint64_t content = 0;
   NodeIndex producer;
+  Incarnation life{};   // of its process; each has a producer id of its own
   Sequence sequence{};  // of the last sending: a new producer epoch numbers anew
   // Of the first sending among all of the producer's, from 1. It stays when the batch goes to the
   // next topic of the same name: the producer keeps its order there.
@@ -45,8 +46,8 @@ struct SentBatch {
   }
   [[nodiscard]] bool ended() const { return acked != 0 || failed != 0; }
   static auto columns(auto& self) {
-    auto& [a, b, c, d, e, f, g, h, i, j, k, l, m] = self;
-    return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m);
+    auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n] = self;
+    return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n);
   }
 };
 

@@ -56,6 +56,17 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
       if (c.partition != nullptr &&
           excused(c, Offset(position.offset.value() - 1), position.offset, at.event))
         continue;
+      // Transactions commit offsets by name, also those of a topic that was re-created since.
+      const auto committed_there = [&, offset = position.offset](const auto& one) {
+        const PartitionState* former = state.find(one.first.second);
+        return one.first.first == c.group && former != nullptr && former->deleted &&
+               c.partition != nullptr && former->promise.name == c.partition->promise.name &&
+               one.second.ends.contains(offset) && one.second.ends.at(offset) == nullptr;
+      };
+      if (std::ranges::any_of(groups, committed_there) &&
+          findings.excuse(kExactlyOnce, Excuse::kDeletedTopic,
+                          {at.event, position.partition, position.offset}))
+        continue;
       report(findings, at,
              {fmt::format("a member received an offset of {} that {} stored but did not commit",
                           name_of(position.partition), end->second->text()),

@@ -71,7 +71,7 @@ def problems(scenario, result):
     for violation in result['violations'][:1]:
         yield f'{violation["id"]}: {violation["explanation"]}'
     if result['verdict'] == 'inconclusive':
-        yield from (one for one in result['reasons'] if one.startswith('not '))
+        yield from (one for one in result['reasons'] if one.startswith(('not ', 'the cluster')))
     for name, needed in COUNTS.items():
         if counts[name] > 0 and not any(word in text for word in needed):
             yield f'nothing explains "{name}"'

@@ -20,12 +20,14 @@ def addition(function):
 class Mix:
     """A scenario, and the parts of it that additions change."""
 
-    def __init__(self, number, names=None):
+    def __init__(self, number):
         draw = random.Random(number)
         base = BASES[number % len(BASES)]
-        self.names = names if names is not None else draw.sample(sorted(ADDITIONS), 4)
-        self.scenario = json.loads(base.read_text()) | {'seed': number, 'expect': {
-            'verdict': 'pass or explained loss', 'topics may be refused': True}}
+        self.names = draw.sample(sorted(ADDITIONS), 4)
+        self.scenario = json.loads(base.read_text()) | {'seed': number}
+        self.scenario['expect'] = {'verdict': 'pass', 'topics may be refused': True}
+        if self.scenario.get('budget') != 'keep':
+            self.beyond_budget()
         self.cluster = self.scenario['cluster']
         self.config = self.cluster.setdefault('config', {})
         self.topics = self.scenario['topics']
@@ -66,8 +68,12 @@ class Mix:
             if kind == 'producer':
                 one.setdefault('keys', {'uniform': [0, 20]})
 
+    def has_zookeeper(self):
+        return 'zookeeper' in self.names or self.cluster.get('metadata') == 'zookeeper'
+
     def beyond_budget(self):
         self.scenario.pop('budget', None)
+        self.scenario['expect']['verdict'] = 'pass or explained loss'
 
 
 @addition
@@ -270,7 +276,8 @@ def no_elr(mix):
 
 @addition
 def zookeeper(mix):
-    if 'security' in mix.cluster:
+    # Without KIP-890 a late EndTxn tears a transaction, as in Kafka 3.9.
+    if 'security' in mix.cluster or any(kind in ('transfers', 'copier') for kind, _ in mix.clients):
         return
     mix.remove_faults('"controllers"', '(controller', 'controller(')
     mix.scenario.get('network', {}).pop('links', None)
@@ -284,7 +291,7 @@ def zookeeper(mix):
 
 @addition
 def combined_roles(mix):
-    if 'zookeeper' not in mix.names and 'metadata' not in mix.cluster:
+    if not mix.has_zookeeper():
         mix.remove_faults('controller(')
         mix.cluster |= {'roles': 'combined',
                         'controllers': 1 if mix.cluster.get('brokers') in (1, 2) else 3}
@@ -294,11 +301,12 @@ def combined_roles(mix):
 def exactly_once(mix):
     """A pipeline that reads one of the topics, and the auditor of its output."""
     written = [one['topic'] for kind, one in mix.clients if kind == 'producer']
-    if not written or mix.cluster.get('brokers') in (1, 2):
+    if not written or mix.has_zookeeper() or mix.cluster.get('brokers') in (1, 2):
         return
     for name in ('offsets.topic', 'transaction.state.log'):
         mix.config.setdefault(f'{name}.num.partitions', 1)
-    mix.topics.append({'name': 'mixed-output', 'config': {'min.insync.replicas': 2}})
+    mix.topics.append({'name': 'mixed-output',
+                       'config': {'min.insync.replicas': 2, 'cleanup.policy': 'delete'}})
     mix.plain.append(mix.topics[-1])
     quick = {'request.timeout.ms': 2000}
     added = [
@@ -367,3 +375,45 @@ def wiped_disks(mix):
 @addition
 def serialised(mix):
     mix.scenario['wire'] = True
+
+
+@addition
+def security(mix):
+    if 'security' in mix.cluster or mix.has_zookeeper():
+        return
+    mix.cluster['security'] = mix.draw.choice([
+        {'protocol': 'mtls'}, {'protocol': 'sasl-ssl', 'reauthenticate': '3s'},
+        {'protocol': 'sasl-ssl', 'mechanism': 'OAUTHBEARER'}])
+    mix.fault('expire certificate', 'random(server)', '10s', '3s')
+
+
+@addition
+def new_addresses(mix):
+    mix.fault('new address', 'broker(1)', '8s')
+
+
+@addition
+def more_partitions(mix):
+    if 'static_members' in mix.names or 'static' in json.dumps(mix.clients):
+        return
+    for kind, one in mix.clients:
+        key = 'config' if kind in ('producer', 'consumer') else 'consumer config'
+        one.setdefault(key, {})['metadata.max.age.ms'] = 2000
+    for one in mix.plain:
+        mix.fault('add partitions', {'topic': one['name'], 'partitions': 7})
+
+
+@addition
+def impatient_producers(mix):
+    for kind, one in mix.clients:
+        if kind == 'producer':
+            one.setdefault('config', {}).update(
+                {'request.timeout.ms': 400, 'delivery.timeout.ms': 1500, 'linger.ms': 5})
+
+
+@addition
+def small_fetches(mix):
+    mix.config |= {'replica.fetch.max.bytes': 200, 'max.incremental.fetch.session.cache.slots': 2}
+    for kind, one in mix.clients:
+        if kind == 'consumer':
+            one.setdefault('config', {})['max.partition.fetch.bytes'] = 200

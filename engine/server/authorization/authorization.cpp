@@ -48,9 +48,11 @@ bool Authorization::admit(rpc::Port& port, const HandlerContext& context, protoc
   Permissions permissions(config, context.image, request.caller);
   if (permissions.is_super_user() && !resolves_regexes(*request.body)) return true;
   // Kafka opens a broker's listener only when the ACLs are loaded. One that the controller shares
-  // is open earlier, and a denial there would be fatal for a client that is allowed.
+  // is open earlier, and a denial there would be fatal for a client that is allowed. ApiVersions
+  // comes before SASL, so the quorum's voters are still anonymous then.
   if (context.image == nullptr && context.serves.broker && context.serves.controller &&
-      !permissions.is_super_user()) {
+      !permissions.is_super_user() &&
+      static_cast<protocol::ApiKey>(request.body->api_key()) != protocol::ApiKey::kApiVersions) {
     port.inbound.close(port.step, request.id);
     return false;
   }
