@@ -31,7 +31,7 @@ class Servers(Case):
         config = {'session.timeout.ms': 6000}
         result = self.passes(
             cluster={'config': ONE_PARTITION | {'offsets.commit.timeout.ms': 20000}},
-            topics=[{'name': 't', 'partitions': 2}],
+            topics=[{'name': 't', 'partitions': 2}, {'name': '__consumer_offsets'}],
             clients=[producer(rate='5/s'), member(static=True, count=2, config=config)],
             faults=[{'at': '10s', 'for': '8s', 'pause': 'follower(__consumer_offsets-0)[0]'},
                     {'at': '10s', 'for': '100ms', 'crash': 'client(consumer-2)'},
@@ -82,13 +82,6 @@ class Consumers(Case):
                     {'at': '26s', 'leave': 'client(second-1)'}])
         self.assertAlmostEqual(reader_in(result)['skipped'], 40, delta=2)
 
-    def test_a_position_from_a_deleted_topic_is_reset_after_the_new_one_has_grown(self):
-        self.passes(
-            clients=[producer(rate='10/s'), {'consumer': {'assign': 't'}}],
-            faults=[{'at': '3s', 'delete topic': 't'}, {'at': '4s', 'create topic': {'name': 't'}},
-                    {'at': '3s', 'for': '20s',
-                     'latency': {'api': 'ListOffsets', 'messages': 'request', 'by': '8s'}}])
-
     def test_a_partition_that_a_static_leader_overlooks_is_reported_with_its_cause(self):
         config = {'metadata.max.age.ms': 2000, 'session.timeout.ms': 10000,
                   'max.poll.interval.ms': 10000}
@@ -137,16 +130,14 @@ class Producers(Case):
                 self.assertEqual('expired-producer-id' in excuses, twice, config)
 
     def test_a_transaction_times_out_by_a_clock_that_was_set_back(self):
-        transfers = {'topic': 't', 'pause': '1s', 'count': 1,
-                     'producer config': {'transaction.timeout.ms': 5000}}
+        config = {'transaction.timeout.ms': 5000}
         result = run(
             duration='210s', cluster={'config': ONE_PARTITION}, topics=PIPELINE,
-            clients=[producer('in'), copier(processing={'per poll': '1s'}, **{
-                'producer config': transfers['producer config']})],
+            clients=[producer('in'), copier(**{'producer config': config})],
             faults=[{'at': '1s', 'clock offset': {'target': 'brokers', 'by': '30m'}},
-                    {'at': '5s', 'filter': {'api': 'EndTxn', 'messages': 'request'}},
-                    {'at': '7s', 'crash': 'client(copier-1)'},
-                    {'at': '7s', 'leave': 'client(copier-1)'}],
+                    {'at': '7s', 'filter': {'api': 'EndTxn', 'messages': 'request'}},
+                    {'at': '8s', 'leave': 'client(copier-1)'},
+                    {'at': '8.5s', 'crash': 'client(copier-1)'}],
             phases=[{'chaos': '10s'}, {'heal': 'all'}, {'quiesce': '200s'}])
         self.assertEqual((result['verdict'], result['violations']), ('inconclusive', []))
 

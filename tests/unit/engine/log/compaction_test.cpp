@@ -215,6 +215,23 @@ TEST_CASE("a crash at any moment of a compaction loses nothing") {
   }
 }
 
+TEST_CASE("a crash at any moment of a compaction keeps the greatest timestamps") {
+  for (int stop = 0, done = 0; done + 1 >= stop; ++stop) {
+    LogHost host(compacted());
+    host.create();
+    for (int i = 0; i < 12; ++i) put(host, {{std::to_string(i / 2), std::string(60, '.')}});
+    host.step([&](StepContext& ctx) { host->sync(ctx); });
+    host.settle();
+    const Offset end = host->log_end();
+    REQUIRE(begin(host));
+    for (done = 0; done < stop && host.perform_one();) ++done;
+    host.disk().kill();
+    host.restart({.recovery_point = end, .high_watermark = end});
+    for (std::size_t i = 0; i < host->segments().size(); ++i)
+      CHECK(host->segments()[i].max_timestamp_ms == kWrittenMs);
+  }
+}
+
 TEST_CASE("many keys take several passes") {
   LogHost host(compacted());
   host.create();

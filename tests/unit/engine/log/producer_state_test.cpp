@@ -98,3 +98,14 @@ TEST_CASE("idle producers are forgotten") {
   state.expire(2000, 1000);
   CHECK(state.producers().empty());
 }
+
+TEST_CASE("a truncation rebuilds the state of a producer that has expired") {
+  ProducerState state;
+  state.append(batch_of(0, 1, 0, 7));
+  state.expire(2000, 1000);
+  REQUIRE(state.producers().empty());
+  SECTION("in the same process") {}
+  SECTION("from a snapshot") { state = ProducerState::decode(state.encode().view(), Offset(8)).value(); }
+  CHECK(state.reaches(Offset(7)));
+  CHECK_FALSE(state.reaches(Offset(8)));
+}
