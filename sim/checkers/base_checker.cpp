@@ -6,6 +6,8 @@
 #include <iterator>
 #include <utility>
 
+#include "sim/checkers/coordinator_log.hpp"
+
 namespace logarium::checkers {
 
 std::vector<Cause> recent_causes(const PartitionState& partition) {
@@ -77,6 +79,7 @@ void tell(const Property& property, const ClusterState::At& at, Findings& findin
 std::optional<Excuse> out_of_sequence(const ClusterState& state, const PartitionState& partition,
                                       Offset offset) {
   if (partition.rewritten(offset)) return Excuse::kLostRecords;
+  if (const auto lost = taken_for_retry(state, partition, offset)) return lost;
   const std::size_t at = entry_at(partition.ghost, offset);
   const ContentNumber sent = at == partition.ghost.size() ? kNoContent : partition.ghost[at].sent;
   if (sent != kNoContent && state.producer_expiry().explains(partition.ref, partition.ghost[at])) {

@@ -63,4 +63,11 @@ std::optional<Excuse> forgotten(const ClusterState& state, const CoordinatorLog&
   return forgotten(state, id == log.ids.end() ? "" : id->second, event);
 }
 
+std::optional<Excuse> taken_for_retry(const ClusterState& state, const PartitionState& partition,
+                                      Offset offset) {
+  const std::optional<LedgerBatch> stored = state.transactions().of(partition).at(offset);
+  const auto event = stored ? state.sends().acked_unwritten(partition.ref, offset) : std::nullopt;
+  return event ? forgotten(state, coordinator_log(state), stored->producer, *event) : std::nullopt;
+}
+
 }  // namespace logarium::checkers

@@ -39,5 +39,9 @@ struct CoordinatorLog {
 // The same by a producer id. When the log lacks it, any coordinator may have had it.
 [[nodiscard]] std::optional<Excuse> forgotten(const ClusterState& state, const CoordinatorLog& log,
                                               ProducerId producer, std::uint64_t event);
+// A coordinator that lost its state gives out a producer epoch again. A leader then takes a new
+// batch for the retry of an old one, and acknowledges it at that offset without writing it.
+[[nodiscard]] std::optional<Excuse> taken_for_retry(const ClusterState& state,
+                                                    const PartitionState& partition, Offset offset);
 
 }  // namespace logarium::checkers

@@ -92,7 +92,8 @@ constexpr std::array kExcuses = {
               "That partition, until the replica is wiped and in sync again. It does not end if "
               "the replica led or served a consumer before.",
               "scenarios/excuses/corrupt-header.json", true},
-    ExcuseRow{Excuse::kLostTransactionState, "lost-transaction-state", "T1 T2 T3 T4 T5 T6 L7 L8",
+    ExcuseRow{Excuse::kLostTransactionState, "lost-transaction-state",
+              "T1 T2 T3 T4 T5 T6 L7 L8 K1 K4 K9",
               "A partition of __transaction_state lost records. R4 judges that loss.",
               "Its transactional ids, from the loss on. It does not end.",
               "scenarios/excuses/lost-transaction-state.json", true},

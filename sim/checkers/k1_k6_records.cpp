@@ -9,6 +9,7 @@
 #include "engine/base/note_client.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/client_view.hpp"
+#include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/operator_commits.hpp"
 #include "sim/checkers/properties.hpp"
@@ -140,7 +141,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
       // that, and is judged like any other.
       const bool rewritten = c.partition.rewritten(record.offset);
       if (!committed(c, record)) {
-        std::optional<Excuse> excuse;
+        std::optional<Excuse> excuse = taken_for_retry(c.state, c.partition, record.offset);
         if (c.partition.deleted) excuse = Excuse::kDeletedTopic;
         if (rewritten) excuse = Excuse::kLostRecords;
         if (c.state.node(record.producer).acks != std::int16_t{-1}) excuse = Excuse::kAcksOne;

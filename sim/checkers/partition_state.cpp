@@ -189,21 +189,24 @@ void PartitionState::append(ReplicaState& replica, LogEntry entry) const {
 void PartitionState::append_history(ReplicaState& replica, const LogEntry& left,
                                     Offset start) const {
   if (left.next > compacted_below) return append(replica, left);
-  // After a loss, a leader may bring back compacted records that are not committed again yet.
-  const ReplicaState* source = left.next > ghost_end ? last_leader() : nullptr;
-  const LogEntries& whole = source == nullptr || source == &replica ? ghost : source->entries;
-  const std::size_t last = entry_at(whole, left.base);
-  if (last == whole.size()) return append(replica, left);
-  const LogEntry known = whole[last];
-  const bool fits =
-      known.base == left.base && known.next == left.next && known.leader_epoch == left.leader_epoch;
-  if (!fits) return append(replica, left);
-  const Offset from = replica.entries.empty() ? start : replica.entries.back().next;
-  for (std::size_t i = std::min(entries_below(whole, from), last); i <= last; ++i) {
-    LogEntry entry = whole[i];
-    entry.event = left.event;
-    append(replica, entry);
-  }
+  const auto copy_from = [&](const LogEntries& whole) {
+    const std::size_t last = entry_at(whole, left.base);
+    if (last == whole.size()) return false;
+    const LogEntry known = whole[last];
+    if (known.base != left.base || known.next != left.next ||
+        known.leader_epoch != left.leader_epoch)
+      return false;
+    const Offset from = replica.entries.empty() ? start : replica.entries.back().next;
+    for (std::size_t i = std::min(entries_below(whole, from), last); i <= last; ++i) {
+      LogEntry entry = whole[i];
+      entry.event = left.event;
+      append(replica, entry);
+    }
+    return true;
+  };
+  // Lost records may return, with a replica that has kept them or whose truncation was not durable.
+  const auto returns = [&](const GhostCut& cut) { return copy_from(cut.lost); };
+  if (!copy_from(ghost) && std::ranges::none_of(cuts, returns)) append(replica, left);
 }
 
 bool PartitionState::rewritten(Offset offset) const {

@@ -82,7 +82,8 @@ inline constexpr Property kTrueEnds{
     "when it became leader. The earliest offset is its log start."};
 inline constexpr Property kLogStarts{
     "R22", "followers begin where their leader does",
-    "A follower's log start is not below its leader's, once the leader has reported it."};
+    "A follower's log start is not below its leader's, once the leader has reported it. It is "
+    "above only by the follower's own retention, or that of an earlier leader."};
 inline constexpr Property kFollowerHighWatermark{
     "R23", "a follower's high watermark covers only committed records",
     "Every record below a follower's high watermark has been committed by a leader."};
@@ -277,8 +278,8 @@ inline constexpr Property kNoFailedRead{
     "K6", "a failed record is not read",
     "A record whose send failed with a definite error is never read (Jepsen: G1a)."};
 inline constexpr Property kNoPollSkip{"K7", "consumers skip nothing",
-                                      "A consumer continues where its last poll ended, unless its "
-                                      "position was reset (Jepsen: poll-skip)."};
+                                      "A consumer continues where its last poll ended, or at the "
+                                      "position of its last seek or reset (Jepsen: poll-skip)."};
 inline constexpr Property kMonotonicPoll{
     "K8", "consumers do not go back",
     "A consumer's position decreases only when it is reset (Jepsen: nonmonotonic-poll)."};

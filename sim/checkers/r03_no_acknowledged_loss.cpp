@@ -7,6 +7,7 @@
 
 #include "engine/base/note_client.hpp"
 #include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
 
@@ -185,6 +186,12 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
           true,
           "an election from outside the ISR had replaced the leader that acknowledged the records",
           recent_causes(partition)};
+    }
+    if (!judgement.explained && taken_for_retry(state, partition, batch.base)) {
+      judgement = {true,
+                   "__transaction_state lost records, so a producer epoch was used twice, and the "
+                   "leader took the new batch for a retry",
+                   {}};
     }
     if (judgement.explained) {
       loss.explanation = judgement.reason;

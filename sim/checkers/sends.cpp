@@ -98,6 +98,15 @@ void Sends::acked(std::uint64_t event, std::uint32_t before, const note::BatchAc
   if (batch == nullptr || batch->acked != 0) return;
   batch->acked = event;
   batch->acked_before = before;
+  if (batch->idempotent && batch->base < Offset(0)) unwritten_.emplace_back(note, event);
+}
+
+std::optional<std::uint64_t> Sends::acked_unwritten(PartitionRef partition, Offset offset) const {
+  for (const auto& [ack, event] : unwritten_) {
+    if (ack.partition == partition && ack.base <= offset && offset < ack.base + ack.records)
+      return event;
+  }
+  return std::nullopt;
 }
 
 ContentNumber Sends::appended(std::uint64_t event, const note::Appended& note) {

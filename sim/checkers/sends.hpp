@@ -66,6 +66,10 @@ class Sends {
   //    it was refused).
   [[nodiscard]] bool sent_anew(PartitionRef partition, const SentBatch& batch) const;
 
+  // The event in which a batch that no leader had written was acknowledged at this offset.
+  [[nodiscard]] std::optional<std::uint64_t> acked_unwritten(PartitionRef partition,
+                                                             Offset offset) const;
+
  private:
   struct Refusal {
     std::uint64_t event = 0;
@@ -97,6 +101,7 @@ class Sends {
   std::vector<std::uint64_t> counts_;                            // by producer: how many it sent
   std::map<std::pair<NodeIndex, PartitionRef>, Offset> loaded_;  // see reloaded()
   std::map<PartitionRef, std::vector<Refusal>> refused_;         // in order of their events
+  std::vector<std::pair<note::BatchAcked, std::uint64_t>> unwritten_;  // with their events
   // Who has written since a leader without any records refused a batch.
   std::map<PartitionRef, std::set<NodeIndex>> begun_;
 };

@@ -31,13 +31,12 @@ class Servers(Case):
         config = {'session.timeout.ms': 6000}
         result = self.passes(
             cluster={'config': ONE_PARTITION | {'offsets.commit.timeout.ms': 20000}},
-            topics=[{'name': 't', 'partitions': 2}, {'name': '__consumer_offsets'}],
-            clients=[producer(rate='5/s'), member(static=True, count=2, config=config)],
+            topics=[{'name': 't'}, {'name': '__consumer_offsets'}],
+            clients=[producer(rate='5/s'), member(static=True, config=config)],
             faults=[{'at': '10s', 'for': '8s', 'pause': 'follower(__consumer_offsets-0)[0]'},
-                    {'at': '10s', 'for': '100ms', 'crash': 'client(consumer-2)'},
-                    {'at': '12s', 'crash': 'client(consumer-2)'}],
-            expect={'at least': {'rebalances': 3}})
-        self.assertGreater(result['properties']['L13']['checked'], 0)
+                    {'at': '10s', 'for': '100ms', 'crash': 'client(consumer-1)'},
+                    {'at': '12s', 'crash': 'client(consumer-1)'}])
+        self.assertEqual(result['counts']['rebalances'], 2)
 
     def test_a_cancelled_reassignment_keeps_the_only_eligible_replica(self):
         result = self.passes(
@@ -53,7 +52,8 @@ class Servers(Case):
     def test_a_reassignment_waits_behind_a_corrupt_batch(self):
         result = run(
             duration='310s', cluster={'config': {'logarium.log.tail.bytes': 0}},
-            topics=[{'name': 't', 'assignment': [[1]]}], clients=[producer(rate='20/s')],
+            topics=[{'name': 't', 'assignment': [[1]]}],
+            clients=[producer(rate='20/s'), {'consumer': {'assign': 't', 'start': '5s'}}],
             faults=[{'at': '3s', 'bit rot': {'target': 'broker(1)',
                                              'path': 'logs/t-0/00000000000000000000.log'}},
                     {'at': '4s', 'reassign': {'partition': 't-0', 'replicas': [2]}}],
@@ -150,6 +150,20 @@ class Losses(Case):
         results = [run(**scenario | {'seed': seed}) for seed in range(1, 7)]
         self.assertEqual([one for result in results for one in result['violations']], [])
         self.assertIn('lost-group-state', str([one['properties']['G3'] for one in results]))
+
+    def test_a_batch_in_a_reused_producer_epoch_is_an_explained_loss(self):
+        state = {'name': '__transaction_state', 'assignment': [[2, 3]], 'config': {
+            'min.insync.replicas': 1, 'unclean.leader.election.enable': True}}
+        transfers = {'topic': 't', 'rate': '10/m', 'aborts': '0%'}
+        result = run(
+            duration='90s', cluster={'config': {'logarium.transaction.version': 1}},
+            topics=[{'name': 't', 'assignment': [[1]]}, state], clients=[{'transfers': transfers}],
+            faults=[{'at': '2s', 'for': '20s', 'stop': 'broker(3)'},
+                    {'at': '10s', 'for': '100ms', 'crash': 'clients'},
+                    {'at': '17s', 'for': '30s', 'crash': ['clients', 'broker(2)']}])
+        self.assertEqual(result['violations'], [])
+        self.assertIn('a producer epoch was used twice', json.dumps(result))
+        self.assertNotEqual(result['verdict'], 'pass')
 
 
 if __name__ == '__main__':

@@ -379,7 +379,9 @@ def serialised(mix):
 
 @addition
 def security(mix):
-    if 'security' in mix.cluster or mix.has_zookeeper():
+    # Handshakes on slow links cost brokers their sessions, and tokens need clocks that agree.
+    if 'security' in mix.cluster or mix.has_zookeeper() or 'clocks' in mix.scenario \
+            or 'links' in mix.scenario.get('network', {}):
         return
     mix.cluster['security'] = mix.draw.choice([
         {'protocol': 'mtls'}, {'protocol': 'sasl-ssl', 'reauthenticate': '3s'},

@@ -105,7 +105,9 @@ TEST_CASE("a truncation rebuilds the state of a producer that has expired") {
   state.expire(2000, 1000);
   REQUIRE(state.producers().empty());
   SECTION("in the same process") {}
-  SECTION("from a snapshot") { state = ProducerState::decode(state.encode().view(), Offset(8)).value(); }
+  SECTION("from a snapshot") {
+    state = ProducerState::decode(state.encode().view(), Offset(8)).value();
+  }
   CHECK(state.reaches(Offset(7)));
   CHECK_FALSE(state.reaches(Offset(8)));
 }

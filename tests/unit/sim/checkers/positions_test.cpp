@@ -24,7 +24,8 @@ TEST_CASE("a consumer continues at the offset of its seek") {
   GrowingPartition s;
   s.grow_to(5);
   s.reset(3, 2, note::ResetCause::kSeek);
-  s.tell(Stream::kConsumer, note::Delivered{kOrders, Offset(read), Offset(read + 1), LeaderEpoch(0), static_cast<std::uint64_t>(read) + 1});
+  s.tell(Stream::kConsumer, note::Delivered{kOrders, Offset(read), Offset(read + 1), LeaderEpoch(0),
+                                            static_cast<std::uint64_t>(read) + 1});
   s.end();
   CHECK((s.count("K7") == 1) == (read > 2));
   CHECK((s.count("K8") == 1) == (read < 2));
