@@ -44,12 +44,15 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     // It goes back after a loss, but the first records that replaced the lost ones are deleted. Or
     // it has read nothing since its last reset, so it cannot find where the logs diverge (KIP-320).
     const PartitionState* partition = state.find(reset.partition);
-    if (partition != nullptr && reset.to < from &&
-        (reset.to <= partition->ghost_start ||
-         (reset.cause == note::ResetCause::kOutOfRange &&
-          std::ranges::find(partition->readers, at.node, &Reader::node)->delivered !=
-              reset.from))) {
-      for (const GhostCut& cut : partition->cuts) from = std::min(from, cut.anew);
+    if (partition != nullptr && reset.to < from) {
+      const bool blind =
+          reset.cause == note::ResetCause::kOutOfRange &&
+          std::ranges::find(partition->readers, at.node, &Reader::node)->delivered != reset.from;
+      for (const GhostCut& cut : partition->cuts) {
+        if (reset.to <= partition->ghost_start ||
+            (blind && cut.covers(Offset(reset.from.value() - 1))))
+          from = std::min(from, cut.anew);
+      }
     }
     if (from < reset.to) leaps_[reset.partition].push_back({at.node, from, reset.to});
   }

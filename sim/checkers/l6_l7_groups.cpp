@@ -8,6 +8,7 @@
 #include "engine/base/flat_map.hpp"
 #include "engine/base/note_client.hpp"
 #include "engine/client/client_node.hpp"
+#include "engine/group/changes.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/group_bounds.hpp"
@@ -195,6 +196,10 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     if (home == nullptr) return std::nullopt;
     const TransactionLedger& ledger = c.state.transactions();
     for (const auto& [producer, open] : ledger.of(*home).open) {
+      const std::optional<LedgerBatch> first = ledger.of(*home).at(open.first);
+      if (!first) continue;
+      const auto offsets = group::changes_of(ledger.of(*home).records_of(*first));
+      if (offsets.empty() || group::group_of(offsets.front().second) != c.group.name) continue;
       if (ledger.damage(*home, open.first) == Excuse::kLostRecords) return Excuse::kLostRecords;
       if (const auto lost = forgotten(c.state, coordinator_log(c.state), producer, c.moment.event))
         return lost;

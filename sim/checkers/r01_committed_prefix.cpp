@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <bit>
+
 #include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/fork.hpp"
@@ -56,7 +58,9 @@ class CommittedPrefix final : public CheckerOf<CommittedPrefix> {
     if (partition.agrees(replica, partition.ghost_end)) return;
     // A process with both roles acts on a smaller ISR before its controller reports it.
     const ReplicaState* leader = partition.last_leader();
-    if (leader != nullptr && leader->partition_epoch > partition.partition_epoch &&
+    if (leader != nullptr && leader != &replica &&
+        std::popcount(leader->isr.value()) < std::popcount(partition.isr.value()) &&
+        leader->partition_epoch > partition.partition_epoch &&
         findings.excuse(property(), Excuse::kUnreportedChange, {at.event, partition.ref}))
       return;
     report(findings, at,

@@ -92,10 +92,7 @@ class ProducerOrder final : public ProducerChecker<ProducerOrder> {
  public:
   [[nodiscard]] Property property() const override { return kProducerOrder; }
   void judge(const Case& c) {
-    Last& last = last_of(c.partition, c.batch.producer);
-    // A request of a process that has ended may still be on its way. Its successor is another
-    // producer.
-    if (c.batch.life < last.life) return;
+    Last& last = last_of(c.partition, c.batch.producer, c.batch.life);
     if (c.batch.order < last.order && !c.excused(kProducerOrder, last.base) &&
         !(concerned_by_cut(c) && c.excused(kProducerOrder, Excuse::kLostRecords))) {
       report(c.findings, c.at,
@@ -129,13 +126,14 @@ class ProducerOrder final : public ProducerChecker<ProducerOrder> {
     Offset base;
     Incarnation life{};
   };
-  Last& last_of(const PartitionState& partition, NodeIndex producer) {
+  // A restarted process is another producer. Requests of the former one may still be on their way.
+  Last& last_of(const PartitionState& partition, NodeIndex producer, Incarnation life) {
     if (last_.size() <= partition.index) last_.resize(partition.index + 1);
     std::vector<Last>& all = last_[partition.index];
     for (Last& one : all) {
-      if (one.producer == producer) return one;
+      if (one.producer == producer && one.life == life) return one;
     }
-    return all.emplace_back(Last{producer, 0, {}});
+    return all.emplace_back(Last{producer, 0, {}, life});
   }
 
   std::vector<std::vector<Last>> last_;  // by PartitionState::index

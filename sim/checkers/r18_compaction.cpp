@@ -407,7 +407,7 @@ class Compaction final : public CheckerOf<Compaction> {
       if (!record.key || record.value) continue;
       Met& met = met_.try_emplace({one.partition, offset}, Met{began, retention_ms}).first->second;
       met = {std::min(met.at, began), std::min(met.retention_ms, retention_ms),
-             met.wrong_clock || state.node(at.node).disturbances > 0};
+             std::min(met.wall, at.clocks.wall + (began - at.time))};
     }
     for (const auto& [offset, record] : before) {
       if (!cleaned.removed_newest(offset, record)) continue;
@@ -425,7 +425,7 @@ class Compaction final : public CheckerOf<Compaction> {
       // Clocks go a little wrong.
       const bool old_enough = age.ns / 1'000'000 >= kept_ms - kept_ms / 50;
       if (old_enough) continue;
-      if ((met != met_.end() && met->second.wrong_clock) ||
+      if ((met != met_.end() && (at.clocks.wall - met->second.wall).whole_ms() >= kept_ms) ||
           disturbed(state.node(at.node), at.time, retention_ms)) {
         findings.excuse(kCompaction, Excuse::kPausedProcess, {at.event, one.partition, offset});
         continue;
@@ -530,7 +530,7 @@ class Compaction final : public CheckerOf<Compaction> {
   struct Met {
     Instant at;
     std::int64_t retention_ms = 0;
-    bool wrong_clock = false;  // may have set its delete horizon, which followers copy
+    WallTime wall{INT64_MAX};  // followers copy a delete horizon that a wrong clock has set
   };
   std::map<std::pair<PartitionRef, Offset>, Met> met_;
   std::map<NodeIndex, Configs> configs_;

@@ -74,7 +74,9 @@ class LogStarts final : public CheckerOf<LogStarts> {
   // A follower that starts too high lacks committed records, which R1 takes for removed ones.
   void check_not_ahead(const PartitionState& partition, const ReplicaState& replica, bool follows,
                        const ClusterState::At& at, Findings& findings) {
-    Offset& highest = highest_[partition.ref];
+    Highest& known = highest_[partition.ref];
+    Offset& own = replica.leading ? known.of_leaders : known.of_followers[replica.id];
+    const Offset highest = std::max(known.of_leaders, own);
     if (follows && replica.log_start > highest) {
       report(findings, at,
              {fmt::format("{} lacks records of {} that no leader has removed", name_of(replica.id),
@@ -82,7 +84,7 @@ class LogStarts final : public CheckerOf<LogStarts> {
               fmt::format("a log that starts at {} or below", highest.value()),
               fmt::format("log start {}", replica.log_start.value()), causes_in(partition)});
     }
-    highest = std::max(highest, replica.log_start);
+    own = std::max(own, replica.log_start);
   }
   void follower_told(const ClusterState& state, const note::HighWatermarkMoved& moved) {
     if (moved.partition == kMetadataPartition) return;
@@ -96,9 +98,13 @@ class LogStarts final : public CheckerOf<LogStarts> {
     return starts_[partition.index];
   }
 
-  std::map<PartitionRef, Offset> highest_;  // log start of any replica so far
-  std::vector<Start> starts_;               // by PartitionState::index
-  std::vector<PartitionRef> told_;          // in this event, of a start
+  struct Highest {
+    Offset of_leaders;
+    std::map<NodeId, Offset> of_followers;
+  };
+  std::map<PartitionRef, Highest> highest_;  // log starts so far
+  std::vector<Start> starts_;                // by PartitionState::index
+  std::vector<PartitionRef> told_;           // in this event, of a start
 };
 
 }  // namespace

@@ -122,7 +122,9 @@ void check_answer(const AnsweredPartition& p,
     // A follower that has restarted, or was wiped, may have had another log start when it last
     // fetched.
     if (broker == nullptr || !broker->active() || replica == nullptr || !replica->open ||
-        replica->leader_epoch != p.then.epoch || replica->entries.empty() ||
+        replica->leader_epoch != p.then.epoch ||
+        (replica->entries.empty() &&
+         p.exchange.state.node(replica->node).incarnation > Incarnation(1)) ||
         std::max(replica->log_start, replica->dropped_below) >= wanted)
       continue;
     return p.wrong("DeleteRecords",

@@ -49,6 +49,19 @@ class Servers(Case):
                     {'at': '40s', 'cancel reassignment': 't-0'}])
         self.assertIn('unclean leader election', json.dumps(result))
 
+    def test_a_cancellation_without_an_isr_makes_no_stale_replica_eligible(self):
+        topic = {'name': 't', 'assignment': [[1, 2]],
+                 'config': {'unclean.leader.election.enable': True}}
+        result = run(
+            duration='100s', topics=[topic], clients=[producer(rate='5/s')],
+            cluster={'brokers': 4},
+            faults=[{'at': '1s', 'stop': 'broker(3)'},
+                    {'at': '3s', 'reassign': {'partition': 't-0', 'replicas': [1, 2, 3]}},
+                    {'at': '8s', 'stop': 'broker(1)', 'for': '42s'},
+                    {'at': '16s', 'stop': 'broker(2)'},
+                    {'at': '40s', 'cancel reassignment': 't-0'}])
+        self.assertEqual((result['violations'], result['counts']['unclean elections']), ([], 1))
+
     def test_a_reassignment_waits_behind_a_corrupt_batch(self):
         result = run(
             duration='310s', cluster={'config': {'logarium.log.tail.bytes': 0}},
