@@ -230,9 +230,11 @@ void Recovery::use(const Identity& identity, const Part& part, const Bytes& data
   switch (part.kind) {
     case PartKind::kHead: {
       const auto head = protocol::parse_batch_header(data.view());
-      if (head.ok()) {
-        log_.segments[part.segment].first_timestamp_ms = head.value().header.max_timestamp;
-      }
+      if (!head.ok()) break;
+      Segment& segment = log_.segments[part.segment];
+      segment.first_timestamp_ms = head.value().header.max_timestamp;
+      if (part.segment + 1 < log_.segments.size() && head.value().header.record_count > 0)
+        segment.max_timestamp_ms = std::max(segment.max_timestamp_ms, *segment.first_timestamp_ms);
       break;
     }
     case PartKind::kIndex:
@@ -272,6 +274,10 @@ void Recovery::all_loaded(StepContext& ctx, const Identity& identity) {
   const bool recovers = identity.rules.on(Rule::kRecoverUncleanLog);
   if (!options_.clean && recovers) {
     rebuild_from_ = std::min(rebuild_from_, log_.segments.find(options_.recovery_point));
+  }
+  // A failed write has left an empty time index beside records with timestamps.
+  for (std::size_t i = 0; recovers && i < std::min(rebuild_from_, log_.segments.size()); ++i) {
+    if (log_.segments[i].times.empty() && log_.segments[i].max_timestamp_ms >= 0) rebuild_from_ = i;
   }
   // Without a sound epoch checkpoint the epochs can be had from all batches only.
   if (epochs_damaged_ && recovers) {

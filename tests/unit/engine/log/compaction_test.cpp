@@ -4,7 +4,9 @@
 
 #include "engine/base/note_replica.hpp"
 #include "engine/config/rules.hpp"
+#include "engine/log/io.hpp"
 #include "engine/log/log.hpp"
+#include "engine/log/paths.hpp"
 #include "tests/support/disk/log_host.hpp"
 
 using namespace logarium;
@@ -229,6 +231,20 @@ TEST_CASE("a crash at any moment of a compaction keeps the greatest timestamps")
     for (std::size_t i = 0; i < host->segments().size(); ++i)
       CHECK(host->segments()[i].max_timestamp_ms == kWrittenMs);
   }
+}
+
+TEST_CASE("recovery rebuilds an empty time index below the recovery point") {
+  LogHost host(compacted());
+  host.create();
+  for (int i = 0; i < 12; ++i) put(host, {{"k", std::string(60, '.')}});
+  host.step([&](StepContext& ctx) {
+    log::write_whole(ctx, log::cookie_of(0, log::What::kStep),
+                     log::file_path("t-0", Offset(0), log::kTimeIndexSuffix), {});
+  });
+  host.settle();
+  host.close_and_restart();
+  REQUIRE_FALSE(host->segments()[0].times.empty());
+  CHECK(host->segments()[0].times.back().timestamp_ms == kWrittenMs);
 }
 
 TEST_CASE("many keys take several passes") {
