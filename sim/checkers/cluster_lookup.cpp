@@ -21,7 +21,7 @@ bool ClusterState::is_fuzzed(std::string_view topic) const {
 }
 
 bool ClusterState::is_fuzzed(GroupRef group) const {
-  return has_fuzzers_ && fuzz::own_group(group);
+  return has_fuzzers_ && fuzz::is_own_group(group);
 }
 
 const PartitionState* ClusterState::search(PartitionRef ref) const {

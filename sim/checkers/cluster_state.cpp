@@ -560,7 +560,7 @@ struct ClusterState::Folder {
     if constexpr (std::is_same_v<std::decay_t<decltype(n)>, note::GroupStateChanged>) {
       // One that was deposed, and has not heard of it, says nothing of the group.
       const GroupState* known = self.groups_.find(n.group);
-      if (known != nullptr && !coordinates(self, *known, at.node)) return;
+      if (known != nullptr && has_successor(self, *known, at.node)) return;
     }
     if constexpr (requires { self.groups_.apply(GroupStates::At{}, n); }) {
       self.groups_.apply(at, n);

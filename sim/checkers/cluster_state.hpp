@@ -484,6 +484,7 @@ class ClusterState {
   void follow_producers(const world::World& world, const At& at, const Note& note) {
     producer_expiry_.hear(*this, sends_, world, at, note);
   }
+  void mention_group(const std::string& id) { groups_.mention(id); }
   void introduce_member(NodeIndex node, const std::string& group, const std::string& instance,
                         bool newer) {
     groups_.introduce(node, group, instance, newer);

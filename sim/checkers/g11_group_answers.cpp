@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "engine/base/note_group.hpp"
@@ -13,6 +14,7 @@
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/control.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
+#include "engine/protocol/messages/delete_groups.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 #include "engine/protocol/messages/txn_offset_commit.hpp"
@@ -101,6 +103,9 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
     const ApiKey api = e.request.api();
     if (api == ApiKey::kOffsetCommit) {
       check_write<OffsetCommitRequest, OffsetCommitResponse>(e, "OffsetCommit", findings);
+      if (e.response != nullptr) check_errors(e, findings);
+    } else if (api == ApiKey::kDeleteGroups) {
+      check_deletion(e, findings);
     } else if (api == ApiKey::kTxnOffsetCommit) {
       check_write<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(e, "TxnOffsetCommit", findings);
     } else if (api == ApiKey::kConsumerGroupHeartbeat) {
@@ -146,6 +151,59 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
             fmt::format("a high watermark of at least {} in {}", then->pending_end.value(),
                         name_of(home->ref())),
             fmt::format("high watermark {}", home->high_watermark().value())});
+  }
+
+  // Clients do not retry a commit after these errors, so a failed write has to become another one.
+  void check_errors(const Exchange& e, Findings& findings) const {
+    using enum protocol::ErrorCode;
+    for (const auto& topic : protocol::as<protocol::OffsetCommitResponse>(*e.response).topics) {
+      for (const auto& told : topic.partitions) {
+        const protocol::ErrorCode error = told.error_code;
+        if (error == kNotEnoughReplicas || error == kNotEnoughReplicasAfterAppend ||
+            error == kNotLeaderOrFollower || error == kKafkaStorageError ||
+            (error == kUnknownServerError && fits_into_log(e)))
+          return report(
+              findings, e.at,
+              {fmt::format("a commit of group {} failed with an error that clients do not retry",
+                           e.asked<protocol::OffsetCommitRequest>().group_id),
+               "COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR",
+               std::string(protocol::name_of(error))});
+      }
+    }
+  }
+  static bool fits_into_log(const Exchange& e) {
+    constexpr std::int64_t kOverheadMax = 400;  // of a record, with a topic name
+    const auto& request = e.asked<protocol::OffsetCommitRequest>();
+    const replica::Partition* home = e.home(coordinator::kOffsetsTopic, request.group_id);
+    if (home == nullptr) return false;
+    std::int64_t bytes = kOverheadMax;
+    for (const auto& topic : request.topics) {
+      for (const auto& one : topic.partitions)
+        bytes += kOverheadMax + std::ssize(request.group_id) +
+                 std::ssize(one.committed_metadata.value_or(""));
+    }
+    const log::Config& config = *home->log().identity().config;
+    return bytes <= config.max_message_bytes && bytes <= config.segment_bytes;
+  }
+
+  void check_deletion(const Exchange& e, Findings& findings) {
+    if (e.response == nullptr) {
+      for (const std::string& group : e.asked<protocol::DeleteGroupsRequest>().groups_names) {
+        const group::Shard* shard = shard_of(e, group);
+        const auto* offsets = shard == nullptr ? nullptr : shard->offsets().of(group);
+        if (offsets != nullptr && std::ranges::any_of(*offsets, [](const auto& one) {
+              return one.second.latest != nullptr;
+            }))
+          not_deleted_.emplace(e.request.arrived, group);
+      }
+      return;
+    }
+    for (const auto& told : protocol::as<protocol::DeleteGroupsResponse>(*e.response).results) {
+      if (not_deleted_.erase({e.request.arrived, told.group_id}) > 0 && acknowledges(told))
+        report(findings, e.at,
+               {fmt::format("group {} was deleted without all of its offsets", told.group_id),
+                "a tombstone for each offset", "an offset that remains"});
+    }
   }
 
   static std::string text_of(std::int64_t offset, std::int32_t epoch, std::string_view metadata) {
@@ -221,6 +279,8 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
 
   std::map<std::pair<NodeIndex, PartitionRef>, CommittedFold<LoggedOffsets>> logs_;
   std::vector<PartitionRef> loaded_;  // in this event
+  // Groups that still had offsets after the event in which a DeleteGroups arrived.
+  std::set<std::pair<std::uint64_t, std::string>> not_deleted_;
 };
 
 }  // namespace

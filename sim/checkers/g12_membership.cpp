@@ -15,8 +15,11 @@
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/group_judgement.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/checkers/member_exchange.hpp"
+#include "sim/checkers/member_steps.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -28,16 +31,34 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     return NoteSet::of<note::GroupCoordinatorLoaded>();
   }
   void on_note(const ClusterState&, const ClusterState::At& at, const Note&, Findings&) override {
-    coordinators_.erase(at.node);
+    Known& known = coordinators_[at.node];
+    known = {.steps = std::move(known.steps)};
+  }
+  [[nodiscard]] bool watches_group_steps() const override { return true; }
+  void on_group_step(const ClusterState&, const world::World& world, const world::EventView& event,
+                     Findings&) override {
+    if (std::get_if<Started>(event.input) != nullptr) coordinators_.erase(event.node);
+    const auto* received = std::get_if<Received>(event.input);
+    if (received == nullptr) return;
+    const auto api = static_cast<protocol::ApiKey>(received->frame.body->api_key());
+    if (api != protocol::ApiKey::kJoinGroup && api != protocol::ApiKey::kConsumerGroupHeartbeat)
+      return;
+    const server::ServerNode* server = server_at(world, event.node);
+    if (server != nullptr && server->has_queued_requests(received->connection))
+      coordinators_[event.node].steps.request_queued(received->connection);
   }
   void on_exchange(const Exchange& e, Findings& findings) override {
     using namespace protocol;
     const ApiKey api = e.request.api();
     const bool answered_at_once = e.is_immediate() && e.response != nullptr;
-    if (api == ApiKey::kJoinGroup && answered_at_once) {
-      if (acknowledges(as<JoinGroupResponse>(*e.response))) check_join(e, findings);
-    } else if (api == ApiKey::kConsumerGroupHeartbeat && answered_at_once) {
-      if (acknowledges(as<ConsumerGroupHeartbeatResponse>(*e.response))) check_target(e, findings);
+    if (api == ApiKey::kJoinGroup) {
+      coordinators_[e.at.node].steps.classic_member_joins(e.asked<JoinGroupRequest>().group_id);
+      if (answered_at_once && acknowledges(as<JoinGroupResponse>(*e.response)))
+        check_join(e, findings);
+    } else if (api == ApiKey::kConsumerGroupHeartbeat) {
+      check_step(e, findings);
+      if (answered_at_once && acknowledges(as<ConsumerGroupHeartbeatResponse>(*e.response)))
+        check_target(e, findings);
     } else if (api == ApiKey::kHeartbeat) {
       check_sender<HeartbeatResponse>(e, &HeartbeatRequest::generation_id, findings);
     } else if (api == ApiKey::kSyncGroup) {
@@ -82,9 +103,10 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   using Sizes =
       std::map<std::pair<group::GroupNumber, std::int32_t>, std::size_t>;  // by generation
   struct Known {
-    Sizes sizes;                             // at the coordinator's last audit
-    std::set<GroupRef> targets_checked;      // since then
-    std::set<std::uint64_t> from_outsiders;  // requests, by the events in which they arrived
+    Sizes sizes = {};                             // at the coordinator's last audit
+    std::set<GroupRef> targets_checked = {};      // since then
+    std::set<std::uint64_t> from_outsiders = {};  // requests, by the events of their arrival
+    MemberSteps steps;
   };
 
   void check_reconciled(const ServerStep& step, const group::ConsumerGroup& group,
@@ -107,6 +129,14 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     if (shard == nullptr || !shard->consumers().contains(request.group_id)) return nullptr;
     const group::ConsumerGroup& group = shard->consumers().at(request.group_id);
     return group.members().contains(request.member_id) ? &group : nullptr;
+  }
+
+  void check_step(const Exchange& e, Findings& findings) {
+    const auto* group = group_with_member(e, e.asked<protocol::ConsumerGroupHeartbeatRequest>());
+    if (group == nullptr) return;
+    MemberSteps& steps = coordinators_[e.at.node].steps;
+    if (auto wrong = e.response == nullptr ? steps.arrived(e, *group) : steps.answered(e, *group))
+      report(findings, e.at, *std::move(wrong));
   }
 
   void check_join(const Exchange& e, Findings& findings) const {

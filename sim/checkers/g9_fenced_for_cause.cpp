@@ -59,6 +59,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     std::optional<std::string> instance;
     std::string group;
     bool newer = false;
+    bool accepted = false;  // by JoinGroup; a new member waits for five minutes at most
   };
   // What one coordinator has told a member.
   struct Told {
@@ -162,7 +163,8 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     if (request.kind == Kind::kJoin) owe_sync(step, key, step.now);
     Open open{std::move(request), step.now, step.broker.claims_ended};
     open.clear = standing.open++ == 0 || open.request.member.empty();
-    open.waits = waits_for_group(step, open.request, received.connection);
+    open.waits = terms_.contains(key) && terms_.at(key).accepted &&
+                 waits_for_group(step, open.request, received.connection);
     // The network may deliver a request twice. Its member then stays in doubt.
     step.broker.open.try_emplace({received.connection, received.frame.correlation_id},
                                  std::move(open));
@@ -196,8 +198,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     return milliseconds(config.consumer_session_timeout_ms);
   }
 
-  // Whether the coordinator has parked the request that has just arrived. A new member waits for
-  // five minutes at most.
+  // Whether the coordinator has parked the request that has just arrived.
   static bool waits_for_group(const Step& step, const MemberRequest& request,
                               ConnectionId connection) {
     if (request.kind != Kind::kJoin && request.kind != Kind::kSync) return false;
@@ -209,7 +210,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
       const auto number = group->second.members().find(request.member);
       if (!number) return false;
       const group::Member& member = group->second.members().all().at(*number);
-      return !member.is_new && (request.kind == Kind::kJoin ? member.join : member.sync);
+      return static_cast<bool>(request.kind == Kind::kJoin ? member.join : member.sync);
     }
     return false;
   }
@@ -257,6 +258,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     Standing& standing = step.broker.members[key];
     // A member may be refused for another protocol, or for an instance id that it does not hold.
     if (const auto terms = terms_.find(key); accepted && terms != terms_.end()) {
+      terms->second.accepted |= open.request.kind == Kind::kJoin;
       terms->second.newer = open.request.kind == Kind::kConsumerHeartbeat;
       if (open.request.instance) terms->second.instance = open.request.instance;
     }

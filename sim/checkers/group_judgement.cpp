@@ -8,20 +8,18 @@
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
-#include "sim/fuzz/names.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 
 const PartitionState* home_of(const ClusterState& state, const GroupState& group) {
   const std::optional<Uuid>& topic = state.groups().offsets_topic();
-  if (!topic || (group.name.empty() && !state.is_fuzzed(group.ref))) return nullptr;
-  const std::string name = group.name.empty() ? *fuzz::own_group(group.ref) : group.name;
+  if (!topic || (group.name.empty() && group.ref != group_ref(""))) return nullptr;
   const auto partitions = static_cast<std::int32_t>(
       std::count_if(state.partitions().begin(), state.partitions().end(),
                     [&topic](const PartitionState& one) { return one.ref.topic == *topic; }));
   if (partitions == 0) return nullptr;
-  return state.find({*topic, group::partition_for(name, partitions)});
+  return state.find({*topic, group::partition_for(group.name, partitions)});
 }
 
 std::optional<Excuse> forgotten(const ClusterState& state, const GroupState& group,
@@ -51,6 +49,13 @@ bool coordinates(const ClusterState& state, const GroupState& group, NodeIndex n
   if (home == nullptr) return true;
   const ReplicaState* replica = home->replica(state.node(node).id);
   return replica != nullptr && home->legitimate(*replica);
+}
+
+bool has_successor(const ClusterState& state, const GroupState& group, NodeIndex node) {
+  const PartitionState* home = home_of(state, group);
+  if (home == nullptr) return false;
+  const ReplicaState* replica = home->replica(state.node(node).id);
+  return replica == nullptr || !(home->legitimate(*replica) || home->commits(*replica));
 }
 
 bool reads_on_for_group(const ClusterState& state, NodeIndex node,

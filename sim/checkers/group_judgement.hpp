@@ -37,6 +37,9 @@ namespace logarium::checkers {
 // Whether the broker leads the group's partition: another one that believes it does may write what
 // will never be committed. True when that is not known.
 [[nodiscard]] bool coordinates(const ClusterState& state, const GroupState& group, NodeIndex node);
+// Whether a later leader of that partition has started. Until then a deposed one's writes may last.
+[[nodiscard]] bool has_successor(const ClusterState& state, const GroupState& group,
+                                 NodeIndex node);
 
 // Whether a member begins where its group had committed: it skips nothing by that.
 [[nodiscard]] bool reads_on_for_group(const ClusterState& state, NodeIndex node,

@@ -112,6 +112,7 @@ GroupState& GroupStates::group(GroupRef ref) {
   if (at != groups_.end()) return *at;
   GroupState& fresh = groups_.emplace_back();
   fresh.ref = ref;
+  if (const auto name = mentioned_.find(ref); name != mentioned_.end()) fresh.name = name->second;
   return fresh;
 }
 

@@ -7,6 +7,7 @@
 // So several processes may own a partition here; whether they may is for the checkers to say.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -85,7 +86,7 @@ struct GroupMember {
 
 struct GroupState {
   GroupRef ref;
-  std::string name;  // empty until a member's configuration was seen
+  std::string name;  // empty until a member or a request has named it
   // As its coordinator told last.
   note::GroupState state = note::GroupState::kEmpty;
   Generation generation{-1};
@@ -141,6 +142,8 @@ class GroupStates {
   // What a member is configured as, which notes do not tell. `instance`: empty unless it is static.
   // `newer`: it speaks the protocol of KIP-848.
   void introduce(NodeIndex node, const std::string& group, const std::string& instance, bool newer);
+  // A request names this group, which need not exist.
+  void mention(const std::string& id) { mentioned_.try_emplace(group_ref(id), id); }
 
   [[nodiscard]] const std::vector<GroupState>& all() const { return groups_; }
   [[nodiscard]] const GroupState* find(GroupRef group) const;
@@ -167,6 +170,7 @@ class GroupStates {
   };
   [[nodiscard]] const Belongs* belongs(NodeIndex node) const;
   std::vector<Belongs> belongs_;
+  std::map<GroupRef, std::string> mentioned_;
   std::optional<Uuid> offsets_topic_;
   std::pair<std::uint64_t, PartitionRef> last_lost_;  // by a member, and in which event
 };

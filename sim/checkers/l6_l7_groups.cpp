@@ -39,13 +39,9 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
-    for (const GroupState& known : state.groups().all()) {
-      const std::vector<NodeIndex> members = running(state, world, known);
+    for (const GroupState& group : state.groups().all()) {
+      const std::vector<NodeIndex> members = running(state, world, group);
       if (members.empty()) continue;
-      GroupState group = known;
-      // Nobody has said it yet when nobody ever became a member.
-      const ConsumerConfig* config = config_of(world, members.front());
-      if (group.name.empty() && config != nullptr) group.name = config->group_id;
       const PartitionState* home = home_of(state, group);
       if (!moment.healed()) continue;
       findings.checked(kGroupsSettle);

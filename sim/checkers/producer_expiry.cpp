@@ -24,7 +24,6 @@ struct ExpiryCase {
   const ReplicaState& leader;
   const ProducerExpiry& expiry;
   const EventAt& now;
-  std::int64_t earliest_ms;  // of any record
 
   // Empty unless an idempotent producer sent it.
   [[nodiscard]] std::optional<SentBatch> sent(std::size_t at) const {
@@ -34,12 +33,8 @@ struct ExpiryCase {
   [[nodiscard]] bool expires(std::int64_t timestamp_ms) const {
     return expiry.may_have_expired(world, now, timestamp_ms);
   }
-  // An open transaction keeps its producer id, and its marker renews it.
   [[nodiscard]] bool old_enough(std::size_t at) const {
-    const auto batch = remains_of_batch(world, partition, leader.entries[at]);
-    // Compaction keeps a producer's last batch until its id has expired.
-    if (!batch) return leader.entries[at].base < partition.compacted_below && expires(earliest_ms);
-    return !batch->is_transactional() && expires(batch->max_timestamp);
+    return sent(at)->idle_from_ms != 0 && expires(sent(at)->idle_from_ms);
   }
   // The batch before the log's last one from the same producer.
   [[nodiscard]] std::optional<std::size_t> before_last() const {
@@ -79,7 +74,7 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
                           const EventAt& at, const Note& note) {
   earliest_ = std::min(earliest_, WallTime{at.clocks.wall.ns - at.time.ns});
   const auto case_of = [&](const PartitionState& partition, const ReplicaState& leader) {
-    return ExpiryCase{sends, world, partition, leader, *this, at, earliest_.unix_ms()};
+    return ExpiryCase{sends, world, partition, leader, *this, at};
   };
   if (const auto* appended = note.get_if<note::Appended>()) {
     if (appended->role != note::Role::kLeader) return;
@@ -87,9 +82,16 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
     const ReplicaState& leader = *partition.replica(state.node(at.node).id);
     if (leader.entries.empty() || leader.entries.back().sent == kNoContent) return;
     const SentBatch batch = sends.at(partition.ref, leader.entries.back().sent);
+    if (!batch.idempotent) return;
+    // Compaction may remove the batch before its time is needed.
+    const auto stored = batch.idle_from_ms == 0
+                            ? stored_batch(world, partition, leader, leader.entries.back())
+                            : std::nullopt;
+    if (stored && !stored->is_transactional())
+      sends.set_idle_from(partition.ref, leader.entries.back().sent, stored->max_timestamp);
     const ExpiryCase write = case_of(partition, leader);
-    // Most runs are too short for any id to expire, and need not read the log to know it.
-    if (!batch.idempotent || !(batch.written_again || write.expires(earliest_.unix_ms()))) return;
+    // Most runs are too short for any id to expire, and need not search the log to know it.
+    if (!batch.written_again && !write.expires(earliest_.unix_ms())) return;
     const std::optional<std::size_t> before = write.before_last();
     if (!before) return;
     // After one such retry, those of the next batches are in sequence.

@@ -98,7 +98,8 @@ inline constexpr Property kResponsesMatchLog{
 inline constexpr Property kLogMatchesFiles{
     "R26", "a log's indexes and configs are current",
     "A log has no gap between its segments, its indexes and leader epochs agree with their "
-    "batches, and it uses its topic's current configs."};
+    "batches, and it uses its topic's current configs. Its files end with its last batch, which "
+    "has the same CRC on all replicas."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
     "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases."};
@@ -182,11 +183,13 @@ inline constexpr Property kGroupAnswersCommitted{
     "G11", "a group coordinator answers from its committed log",
     "A coordinator acknowledges a commit or a KIP-848 heartbeat only when its records are "
     "committed. OffsetFetch returns the offsets of the committed log, and no unstable one where "
-    "that is asked for."};
+    "that is asked for. A commit whose write fails can be retried, and a deleted group has no "
+    "offsets."};
 inline constexpr Property kMembershipFollowed{
     "G12", "a group follows its members and topics",
     "A group rebalances when its members, their subscriptions or its partitions change. It accepts "
-    "no heartbeat or commit from a former member or generation."};
+    "no heartbeat or commit from a former member or generation. A KIP-848 member is sent each "
+    "change of its assignment, and keeps its instance id and assignment epochs."};
 inline constexpr Property kOneOutcome{
     "T1", "a transaction has one outcome",
     "All records of a transaction are committed or none is, and the outcome matches the producer's "

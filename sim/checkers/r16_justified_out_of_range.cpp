@@ -23,9 +23,11 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
                Findings& findings) override {
     if (const auto* answer = note.get_if<note::OutOfRange>()) {
       findings.checked(kJustifiedOutOfRange);
+      const PartitionState* partition = state.find(answer->partition);
+      if (partition != nullptr && answer->asked > partition->ghost_end)
+        refused_[{answer->partition, answer->asked}] = at.event;
       if (answer->asked < answer->log_start || answer->asked > answer->log_end) return;
       // By the epoch of its last record, too, a follower may be out of range; that may have rotted.
-      const PartitionState* partition = state.find(answer->partition);
       const auto rotten = [&](const ReplicaState& one) {
         return one.node != at.node && one.log_end == answer->asked &&
                state.node(one.node).rot_in(*partition);
@@ -45,13 +47,13 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
     const auto& reset = note.get<note::PositionReset>();
     const PartitionState* partition = state.find(reset.partition);
     if (partition == nullptr) return;
-    // The log may have grown between the broker's answer and the reset.
-    const auto was_beyond = beyond_.extract({at.node, reset.partition});
-    if (reset.to > partition->ghost_end) beyond_[{at.node, reset.partition}] = reset.to;
+    const std::uint64_t since = std::exchange(last_resets_[{at.node, reset.partition}], at.event);
     if (reset.cause != note::ResetCause::kOutOfRange) return;
     findings.checked(kJustifiedOutOfRange);
     if (reset.from < partition->ghost_start || reset.from > partition->ghost_end) return;
-    if (was_beyond && was_beyond.mapped() == reset.from) return;
+    // The log may have grown between the broker's answer and the reset.
+    const auto refused = refused_.find({reset.partition, reset.from});
+    if (refused != refused_.end() && refused->second > since) return;
     const Scope scope{at.event, reset.partition, reset.from};
     if (partition->deleted && findings.excuse(property(), Excuse::kDeletedTopic, scope)) return;
     // A cut took the last record that the consumer had read, and new ones have come since. Or a
@@ -69,8 +71,9 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
   }
 
  private:
-  // Positions that were above the committed end when they were set.
-  std::map<std::pair<NodeIndex, PartitionRef>, Offset> beyond_;
+  // The last event in which a broker refused an offset above the committed end.
+  std::map<std::pair<PartitionRef, Offset>, std::uint64_t> refused_;
+  std::map<std::pair<NodeIndex, PartitionRef>, std::uint64_t> last_resets_;  // events
 };
 
 }  // namespace

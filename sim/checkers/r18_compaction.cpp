@@ -505,7 +505,8 @@ class Compaction final : public CheckerOf<Compaction> {
       findings.checked(kCompaction);
       const Scope scope{moment.event, partition.ref, {}, name_of(replica.id)};
       if (own == of_leader) continue;
-      const bool rot = state.node(replica.node).rot_in(partition);
+      const bool rot =
+          state.node(replica.node).rot_in(partition) || state.node(leader->node).rot_in(partition);
       if (rot && findings.excuse(kCompaction, Excuse::kBitRot, scope)) continue;
       const bool missed =
           without_deleted(own, partition.ref) == without_deleted(of_leader, partition.ref);

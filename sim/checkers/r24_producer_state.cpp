@@ -151,6 +151,7 @@ class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
     const auto* truncated = note.get_if<note::Truncated>();
     if (opened == nullptr && truncated == nullptr) return;
     const PartitionRef ref = opened ? opened->partition : truncated->partition;
+    if (truncated != nullptr && truncated->to > truncated->from) started_over_.insert(ref);
     const bool is_new = opened && state.find(ref)->ghost.empty() && opened->log_end == Offset(0);
     if (ref != kMetadataPartition && !is_new) rebuilt_[at.node].insert(ref);
   }
@@ -163,6 +164,7 @@ class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
       check(state, world, at, *log, findings);
       return true;
     });
+    started_over_.clear();
   }
 
  private:
@@ -175,6 +177,8 @@ class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
     std::optional<StateMismatch> wrong = compare_aborts(implied, log);
     const auto& known = log.producers().producers();
     for (const auto& [id, entry] : known) {
+      if (started_over_.contains(partition.ref))
+        wrong = {id, "no producer in a log that starts over", "the state of the former log"};
       if (!wrong) wrong = compare_producer(implied, id, entry);
     }
     for (const auto& [id, producer] : implied.producers) {
@@ -201,6 +205,7 @@ class RebuiltProducers final : public CheckerOf<RebuiltProducers> {
   }
 
   std::map<NodeIndex, std::set<PartitionRef>> rebuilt_;  // and not compared yet
+  std::set<PartitionRef> started_over_;                  // in this event
 };
 
 }  // namespace

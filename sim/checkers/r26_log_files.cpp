@@ -56,6 +56,28 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
         check_segments(step, replica->log(), findings);
     }
   }
+  // The hash by which other properties know a batch leaves out what a leader may change in it.
+  void check_fully(const ClusterState& state, const world::World& world, const Moment& moment,
+                   Findings& findings) override {
+    for (const PartitionState& partition : state.partitions()) {
+      if (partition.ghost.empty() || partition.ghost.back().base < partition.compacted_below)
+        continue;
+      const LogEntry last = partition.ghost.back();
+      std::map<std::uint32_t, NodeId> crcs;
+      for (const ReplicaState& replica : partition.states) {
+        if (const auto batch = stored_batch(world, partition, replica, last))
+          crcs.emplace(batch->crc, replica.id);
+      }
+      const auto text = [](const auto& one) {
+        return fmt::format("CRC {:08x} on {}", one.first, name_of(one.second));
+      };
+      if (crcs.size() > 1)
+        report(findings, moment_of(moment, partition.replica(crcs.rbegin()->second)->node),
+               {fmt::format("the replicas of {} differ in the batch at offset {}",
+                            name_of(partition.ref), last.base.value()),
+                text(*crcs.begin()), text(*crcs.rbegin()), records_of(partition)});
+    }
+  }
 
  private:
   struct Broker {
@@ -116,12 +138,32 @@ class LogMatchesFiles final : public CheckerOf<LogMatchesFiles> {
     findings.checked(kLogMatchesFiles);
     for (const std::size_t at : chosen) {
       std::optional<Difference> wrong = compare(step, log, at);
+      if (!wrong) wrong = compare_end(step, log, segments[at]);
       if (!wrong) continue;
       return tell(kLogMatchesFiles, step, partition.ref, findings,
                   {fmt::format("segment {} of {} differs from what its broker knows of it",
                                segments[at].base.value(), name_of(partition.ref)),
                    std::move(wrong->expected), std::move(wrong->seen)});
     }
+  }
+
+  static std::optional<Difference> compare_end(const ServerStep& step, const log::Log& log,
+                                               const log::Segment& segment) {
+    const auto beyond = [&segment](std::string_view what, std::int64_t position) {
+      return Difference{fmt::format("a segment of {} bytes", segment.size),
+                        fmt::format("{} at position {}", what, position)};
+    };
+    if (!segment.index.empty() && segment.index.back().position >= segment.size)
+      return beyond("an index entry", segment.index.back().position);
+    // The disk may not have truncated the file yet.
+    if (!step.world.disk_idle(step.at.node)) return std::nullopt;
+    const world::FileSystem& files = step.world.files(step.at.node);
+    const auto inode =
+        files.find(log::file_path(log.identity().directory, segment.base, log::kLogSuffix));
+    if (&segment != &log.segments().active() || inode == world::FileSystem::kNone ||
+        files.file(inode).size() <= segment.size)
+      return std::nullopt;
+    return beyond("the end of its file", files.file(inode).size());
   }
 
   static std::optional<Difference> compare(const ServerStep& step, const log::Log& log,

@@ -39,6 +39,9 @@ class Sends {
   // been removed, a producer's first ones may have been among them.
   void answered(NodeIndex node, std::uint64_t event, const note::ProduceAnswered& note,
                 const PartitionState* partition, const ReplicaState* leader);
+  void set_idle_from(PartitionRef partition, ContentNumber number, std::int64_t ms) {
+    batches_of(partition).edit(number).idle_from_ms = ms;
+  }
   // A leader refused a sequence of a producer whose id may have expired there.
   void refused_after_expiry(std::uint64_t event, PartitionRef partition, NodeIndex producer) {
     refused_[partition].push_back({event, producer});

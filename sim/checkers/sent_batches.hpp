@@ -39,6 +39,9 @@ struct SentBatch {
   bool written_again = false;  // leaders wrote it more than once
   // How many records its producer had acknowledged before; says which are its own.
   std::uint32_t acked_before = 0;
+  // Its greatest timestamp when a leader first wrote it, from which its producer id expires; 0:
+  // none. An open transaction keeps its producer id, and its marker renews it.
+  std::int64_t idle_from_ms = 0;
   // Whether it was on its way at that event: neither order nor uniqueness is promised of it when
   // the leader's memory of the producer was lost then.
   [[nodiscard]] bool in_flight(std::uint64_t at) const {
@@ -46,8 +49,8 @@ struct SentBatch {
   }
   [[nodiscard]] bool ended() const { return acked != 0 || failed != 0; }
   static auto columns(auto& self) {
-    auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n] = self;
-    return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n);
+    auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o] = self;
+    return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o);
   }
 };
 

@@ -32,27 +32,6 @@ std::optional<protocol::Batch> batch_from(const world::FileSystem& files, const 
   return std::nullopt;
 }
 
-std::optional<protocol::Batch> find_stored(const world::World& world,
-                                           const PartitionState& partition, const LogEntry& entry,
-                                           std::optional<std::uint64_t> content) {
-  for (const ReplicaState& replica : partition.states) {
-    if (!replica.open || replica.log_end < entry.next) continue;
-    std::optional<protocol::Batch> batch;
-    const log::Log* log = log_of(world, replica.node, partition.ref);
-    if (log != nullptr && log->ready()) {
-      batch = batch_from(world.files(replica.node), *log, entry.base);
-    } else if (const ForeignServer* foreign = foreign_server_at(world, replica.node)) {
-      batch = foreign->batch(partition.ref, entry.base);
-    }
-    if (batch && batch->base_offset == entry.base &&
-        batch->partition_leader_epoch == entry.leader_epoch &&
-        (!content || batch->content() == content)) {
-      return batch;
-    }
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 const log::Log* log_of(const world::World& world, NodeIndex node, PartitionRef ref) {
@@ -65,14 +44,28 @@ const log::Log* log_of(const world::World& world, NodeIndex node, PartitionRef r
 std::optional<protocol::Batch> stored_batch(const world::World& world,
                                             const PartitionState& partition,
                                             const LogEntry& entry) {
-  return find_stored(world, partition, entry, entry.content);
+  for (const ReplicaState& replica : partition.states) {
+    if (auto batch = stored_batch(world, partition, replica, entry)) return batch;
+  }
+  return std::nullopt;
 }
 
-std::optional<protocol::Batch> remains_of_batch(const world::World& world,
-                                                const PartitionState& partition,
-                                                const LogEntry& entry) {
-  if (entry.base >= partition.compacted_below) return stored_batch(world, partition, entry);
-  return find_stored(world, partition, entry, std::nullopt);
+std::optional<protocol::Batch> stored_batch(const world::World& world,
+                                            const PartitionState& partition,
+                                            const ReplicaState& replica, const LogEntry& entry) {
+  if (!replica.open || replica.log_end < entry.next) return std::nullopt;
+  std::optional<protocol::Batch> batch;
+  const log::Log* log = log_of(world, replica.node, partition.ref);
+  if (log != nullptr && log->ready()) {
+    batch = batch_from(world.files(replica.node), *log, entry.base);
+  } else if (const ForeignServer* foreign = foreign_server_at(world, replica.node)) {
+    batch = foreign->batch(partition.ref, entry.base);
+  }
+  if (batch &&
+      (batch->base_offset != entry.base || batch->partition_leader_epoch != entry.leader_epoch ||
+       batch->content() != entry.content))
+    batch.reset();
+  return batch;
 }
 
 bool compaction_removed(const world::World& world, const PartitionState& partition, Offset offset,

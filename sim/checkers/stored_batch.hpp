@@ -23,10 +23,11 @@ namespace logarium::checkers {
 [[nodiscard]] std::optional<protocol::Batch> stored_batch(const world::World& world,
                                                           const PartitionState& partition,
                                                           const LogEntry& entry);
-// The same, also when compaction has removed some or all of its records.
-[[nodiscard]] std::optional<protocol::Batch> remains_of_batch(const world::World& world,
-                                                              const PartitionState& partition,
-                                                              const LogEntry& entry);
+// The same from one replica.
+[[nodiscard]] std::optional<protocol::Batch> stored_batch(const world::World& world,
+                                                          const PartitionState& partition,
+                                                          const ReplicaState& replica,
+                                                          const LogEntry& entry);
 
 // Whether compaction has removed this record of the committed batch at `offset` from a replica.
 // Also true in a compacted part of the log that no replica can show.

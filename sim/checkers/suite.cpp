@@ -9,7 +9,11 @@
 #include "engine/base/note_host.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/client/command.hpp"
+#include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "engine/protocol/messages/elect_leaders.hpp"
+#include "engine/protocol/messages/join_group.hpp"
+#include "engine/protocol/messages/offset_commit.hpp"
+#include "engine/protocol/messages/txn_offset_commit.hpp"
 #include "engine/protocol/messages/unregister_broker.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/catalogue.hpp"
@@ -18,6 +22,15 @@
 #include "sim/fuzz/fuzzer.hpp"
 
 namespace logarium::checkers {
+namespace {
+
+// Notes have only a hash of it.
+template <class Request>
+void learn_group_id(ClusterState& state, const Message& message) {
+  if (protocol::is<Request>(message)) state.mention_group(protocol::as<Request>(message).group_id);
+}
+
+}  // namespace
 
 Suite::Suite() : Suite(all_checkers()) {}
 
@@ -186,8 +199,16 @@ void Suite::hear_of_input(const world::World& world, const world::EventView& eve
                          "{} was unregistered, which counts as an unclean stop");
         }
         return;
-      case protocol::ApiKey::kDeleteRecords:
+      case protocol::ApiKey::kJoinGroup:
+        return learn_group_id<protocol::JoinGroupRequest>(state_, message);
+      case protocol::ApiKey::kConsumerGroupHeartbeat:
+        return learn_group_id<protocol::ConsumerGroupHeartbeatRequest>(state_, message);
+      case protocol::ApiKey::kTxnOffsetCommit:
+        return learn_group_id<protocol::TxnOffsetCommitRequest>(state_, message);
       case protocol::ApiKey::kOffsetCommit:
+        learn_group_id<protocol::OffsetCommitRequest>(state_, message);
+        break;
+      case protocol::ApiKey::kDeleteRecords:
         break;
       default:
         return;

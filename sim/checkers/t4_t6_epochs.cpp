@@ -165,11 +165,15 @@ class ProducerEpochs final : public CheckerOf<ProducerEpochs> {
   static void check_markers(const Case& c, const PartitionState& partition,
                             const PartitionLedger& ledger) {
     std::map<ProducerId, LedgerBatch> newest;
+    // The producer's first batch since that marker. An id does not expire during a transaction.
+    std::map<ProducerId, LedgerBatch> following;
     for (const LedgerBatch& stored : ledger.batches) {
+      following.try_emplace(stored.producer, stored);
       if (!stored.is_marker()) continue;
+      const LedgerBatch next = following.extract(stored.producer).mapped();
       const LedgerBatch before = std::exchange(newest[stored.producer], stored);
       if (before.coordinator_epoch <= stored.coordinator_epoch) continue;
-      if (before.is_marker() && expired_between(c, partition, before, stored) &&
+      if (before.is_marker() && expired_between(c, partition, before, next) &&
           c.findings.excuse(kRisingEpochs, Excuse::kExpiredProducer,
                             {stored.committed.event, partition.ref, stored.base}))
         continue;

@@ -61,6 +61,7 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
         const PartitionState* former = state.find(one.first.second);
         return one.first.first == c.group && former != nullptr && former->deleted &&
                c.partition != nullptr && former->promise.name == c.partition->promise.name &&
+               former->ref.partition == c.partition->ref.partition &&
                one.second.ends.contains(offset) && one.second.ends.at(offset) == nullptr;
       };
       if (std::ranges::any_of(groups, committed_there) &&

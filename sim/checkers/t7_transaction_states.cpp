@@ -244,6 +244,11 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
       return wrong(e, name, findings,
                    {"answered InitProducerId from another state than its log",
                     transaction_text(id->last), producer_text(given)});
+    const txn::Transaction* held = e.server.transactions()->find(name);
+    if (asked.producer_id < 0 && held != nullptr && held->previous)
+      return wrong(e, name, findings,
+                   {"lets a fenced producer initialise again", "no former producer",
+                    transaction_text(*held)});
     // Any producer may take an unknown id, and repeat that request.
     if (!id->before || (id->before->producer == given && asked.producer_id >= 0 &&
                         asked.producer_id != told.producer_id))

@@ -1,5 +1,6 @@
 #include "sim/fuzz/names.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include "sim/fuzz/values.hpp"
@@ -16,14 +17,10 @@ std::string own_name(Random& random) {
   return std::string(kSharedNames[place]);
 }
 
-std::optional<std::string> own_group(GroupRef group) {
-  for (const std::string_view name : kSharedNames) {
-    if (group_ref(name) == group) return std::string(name);
-  }
-  for (const std::string_view name : entries_of(kOddGroups)) {
-    if (group_ref(name) == group) return std::string(name);
-  }
-  return std::nullopt;
+bool is_own_group(GroupRef group) {
+  const auto is_it = [group](std::string_view name) { return group_ref(name) == group; };
+  return std::ranges::any_of(kSharedNames, is_it) ||
+         std::ranges::any_of(entries_of(kOddGroups), is_it);
 }
 
 }  // namespace logarium::fuzz

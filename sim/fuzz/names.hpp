@@ -1,7 +1,6 @@
 #pragma once
 // The names of the topics, groups and transactional ids that belong to fuzzers.
 
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -17,7 +16,7 @@ inline constexpr std::string_view kOddGroups = "|fuzz-none|$any name";
 
 // One of the few names that all fuzzers share, so that they meet.
 [[nodiscard]] std::string own_name(Random& random);
-// The group's name, if it belongs to fuzzers.
-[[nodiscard]] std::optional<std::string> own_group(GroupRef group);
+// Whether the group belongs to fuzzers.
+[[nodiscard]] bool is_own_group(GroupRef group);
 
 }  // namespace logarium::fuzz

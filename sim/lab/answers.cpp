@@ -121,7 +121,7 @@ Json groups_json(const run::Run& run) {
   const scenario::Watch& watch = run.driver().watch();
   Json list = Json::array();
   for (const checkers::GroupState& group : run.suite().state().groups().all()) {
-    if (group.name.empty()) continue;
+    if (group.name.empty() || run.suite().state().is_fuzzed(group.ref)) continue;
     const note::GroupStateChanged* known = watch.group(group.ref);
     const note::GroupStateChanged told = known == nullptr ? note::GroupStateChanged{} : *known;
     const auto home = scenario::home_of(group::kOffsetsTopic, group.name, watch);

@@ -143,6 +143,7 @@ class World {
   [[nodiscard]] Duration disk_busy_for(NodeIndex node) const {
     return at(node).disk.busy_for(now_);
   }
+  [[nodiscard]] bool disk_idle(NodeIndex node) const { return at(node).disk.idle(); }
   [[nodiscard]] bool disk_slowed(NodeIndex node) const { return at(node).disk.slowed(); }
   [[nodiscard]] Duration disk_backlog(NodeIndex node) const { return at(node).disk.backlog(); }
   [[nodiscard]] bool slowed(NodeIndex node) const { return at(node).slow_factor > 1; }

@@ -31,14 +31,19 @@ TEST_CASE("a consumer continues at the offset of its seek") {
   CHECK((s.count("K8") == 1) == (read < 2));
 }
 
-TEST_CASE("a position may be out of range if the log was shorter when it was set") {
-  const std::int64_t position = GENERATE(2, 3);
+TEST_CASE("a position may be out of range if the log was shorter when a broker refused it") {
+  const bool refused = GENERATE(false, true);
   GrowingPartition s;
   s.grow_to(2);
-  s.reset(-1, position, note::ResetCause::kSeek);
+  s.reset(-1, 3, note::ResetCause::kSeek);
+  if (refused)
+    s.tell(0, note::OutOfRange{kOrders, Offset(3), Offset(0), Offset(2), LeaderEpoch(0)});
   s.grow_to(5);
-  s.reset(position, 5, note::ResetCause::kOutOfRange);
-  CHECK((s.count("R16") == 1) == (position == 2));
+  s.reset(3, 5, note::ResetCause::kOutOfRange);
+  CHECK((s.count("R16") == 0) == refused);
+  s.reset(5, 3, note::ResetCause::kSeek);
+  s.reset(3, 5, note::ResetCause::kOutOfRange);
+  CHECK(s.count("R16") > 0);
 }
 
 TEST_CASE("a follower starts its log no higher than its leader") {

@@ -1,0 +1,78 @@
+#include "sim/checkers/member_steps.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/member_exchange.hpp"
+
+namespace logarium::checkers {
+
+// Removing a member starts a new group epoch, unless a static member replaces it.
+std::optional<Words> MemberSteps::check_instance(Group& known, const group::ConsumerGroup& group,
+                                                 const std::string& id) {
+  const group::ConsumerMember& member = group.members().at(id);
+  if (!member.about.instance_id) return std::nullopt;
+  const auto [holder, epoch] =
+      std::exchange(known.holders[*member.about.instance_id], {id, group.epoch()});
+  const auto former = known.members.find(holder);
+  if (epoch != group.epoch() || group.members().contains(holder) || former == known.members.end() ||
+      former->second.reading.epoch == group::kLeavesForAWhile)
+    return std::nullopt;
+  return Words{fmt::format("group {} replaced a static member that had not left", group.id()),
+               "UNRELEASED_INSTANCE_ID", "a new member with its instance id"};
+}
+
+std::optional<Words> MemberSteps::arrived(const Exchange& e, const group::ConsumerGroup& group) {
+  if (!queued_.empty()) groups_.clear();
+  std::erase_if(queued_, [&e](ConnectionId one) { return !e.server.has_queued_requests(one); });
+  const auto& request = e.asked<protocol::ConsumerGroupHeartbeatRequest>();
+  const group::ConsumerMember& member = group.members().at(request.member_id);
+  if (member.is_classic()) return std::nullopt;
+  Group& known = groups_[request.group_id];
+  if (known.number != group.number() || known.members.size() > 2 * group.members().size())
+    known = {group.number(), {}, {}};
+  Member& last = known.members[request.member_id];
+  last.event = e.at.event;
+  last.changed = false;
+  const group::Reading& now = member.reading;
+  if (last.reading == now) return check_instance(known, group, request.member_id);
+  const group::Reading before = std::exchange(last.reading, now);
+  if (request.member_epoch > 0 && before.epoch > 0) {
+    last.changed = before.assigned != now.assigned;
+    for (const PartitionRef partition : before.assigned) {
+      const auto since = before.assignment_epoch(partition), seen = now.assignment_epoch(partition);
+      if (!since || !seen || since == seen) continue;
+      return Words{fmt::format("group {} forgot since when a member owns {}", group.id(),
+                               name_of(partition)),
+                   fmt::format("assignment epoch {}", *since), fmt::format("{}", *seen)};
+    }
+  }
+  return check_instance(known, group, request.member_id);
+}
+
+std::optional<Words> MemberSteps::answered(const Exchange& e, const group::ConsumerGroup& group) {
+  const auto& request = e.asked<protocol::ConsumerGroupHeartbeatRequest>();
+  const auto& members = groups_[request.group_id].members;
+  const auto last = members.find(request.member_id);
+  if (request.member_epoch < 0 || last == members.end() || last->second.event != e.request.arrived)
+    return std::nullopt;
+  const MemberResponse told = member_response(MemberRequest::Kind::kConsumerHeartbeat, *e.response);
+  const group::Reading& stored = last->second.reading;
+  const bool informed = told.assigned ? std::ranges::equal(*told.assigned, stored.assigned)
+                                      : !last->second.changed && request.member_epoch > 0;
+  if (told.error != protocol::ErrorCode::kNone || (informed && told.epoch == stored.epoch))
+    return std::nullopt;
+  const auto text = [](std::int32_t epoch, const auto& partitions) {
+    std::string out = fmt::format("epoch {} with {} partitions", epoch, partitions.size());
+    for (const PartitionRef partition : partitions) out += ", " + name_of(partition);
+    return out;
+  };
+  return Words{fmt::format("group {} did not send a member its current assignment", group.id()),
+               text(stored.epoch, stored.assigned),
+               told.assigned ? text(told.epoch, *told.assigned)
+                             : fmt::format("epoch {} and no assignment", told.epoch)};
+}
+
+}  // namespace logarium::checkers
