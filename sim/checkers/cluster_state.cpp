@@ -469,6 +469,9 @@ struct ClusterState::Folder {
     self.counts_.consumed += static_cast<std::uint64_t>(n.next - n.base);
     reads_on(n.partition, n.next) = {at.node, n.next, n.next, n.leader_epoch};
     PartitionState& partition = self.partition(n.partition);
+    for (GhostCut& cut : partition.cuts) {
+      if (n.leader_epoch < cut.leader_epoch && n.next > cut.anew) cut.deposed_until = at.event;
+    }
     if (!partition.misled()) return;
     const std::size_t i = entry_at(partition.ghost, n.base);
     partition.misread->spread |=
@@ -494,6 +497,7 @@ struct ClusterState::Folder {
     state.up = true;
     state.incarnation = n.incarnation;
     state.started = at.time;
+    if (state.first_started == 0) state.first_started = at.event;
     state.metadata_applied = Offset(0);
     state.image_hash = 0;
   }

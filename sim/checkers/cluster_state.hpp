@@ -174,8 +174,8 @@ struct GhostCut {
   // From where on the leader's log is the reference. Below `from` when it also lacks offsets whose
   // records had been removed (by retention, say), or holds others there: it gives those once more.
   Offset anew;
-  // The last event in which a leader from before the cut stepped down; it may have written till
-  // then.
+  // The last event in which a leader from before the cut stepped down, or a lost record was
+  // delivered.
   std::uint64_t deposed_until = 0;
   // When the leader before took office, and its log end then.
   std::uint64_t previous_since = 0;
@@ -346,6 +346,8 @@ struct PartitionState : cluster::Partition {
   // Whether a cut took, or may have taken, what stood at the offset: clients may have seen two
   // records there.
   [[nodiscard]] bool rewritten(Offset offset) const;
+  // Whether a client that first started in this event may have seen the log from before the cut.
+  [[nodiscard]] bool was_visible(const GhostCut& cut, std::uint64_t started) const;
   // Whether a later leader has replaced the last record that the consumer read (KIP-320).
   [[nodiscard]] bool has_diverged(NodeIndex consumer) const;
   [[nodiscard]] bool misled() const { return misread && misread->ended == 0; }
@@ -367,6 +369,7 @@ struct NodeState : cluster::Broker {
   bool up = false;
   Incarnation incarnation;
   Instant started;                         // the present or last incarnation
+  std::uint64_t first_started = 0;         // event
   bool orderly = false;                    // the last one that ended had been asked to
   std::int32_t disturbances = 0;           // that go on: it is paused, slowed, or has a wrong clock
   std::optional<Instant> disturbed_until;  // when the last one ended

@@ -129,8 +129,9 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
     const Spans present = found == present_.end() ? Spans{} : found->second;
     // Its offset has expired, or went with the topic.
     if (!c.partition.last_written && !present.empty()) committed = present.back().to;
+    const std::uint64_t started = records->cuts.empty() ? 0 : first_started(state, c.group.ref);
     const auto missed = [&](const Span& span) {
-      return any_missed(state, *records, span, present,
+      return any_missed(state, *records, span, present, started,
                         {moment.event, records->ref, {}, c.group.text()}, findings);
     };
     for (const Span& span : dealt_with) {
@@ -147,7 +148,8 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
   }
   // Whether committed records stand there that nothing excuses.
   static bool any_missed(const ClusterState& state, const PartitionState& records, const Span& span,
-                         const Spans& present, Scope scope, Findings& findings) {
+                         const Spans& present, std::uint64_t started, Scope scope,
+                         Findings& findings) {
     for (Offset at = span.from; at < std::min(span.to, records.ghost_end); at += 1) {
       at = state.transactions().next_visible(records, at);
       if (at >= span.to || entry_at(records.ghost, at) == records.ghost.size()) continue;
@@ -155,7 +157,7 @@ class AtLeastOnce final : public CheckerOf<AtLeastOnce> {
       const auto around = std::ranges::upper_bound(present, at, {}, &Span::to);
       const bool was_there = around != present.end() && around->from <= at;
       if (!was_there && findings.excuse(kAtLeastOnce, records.gone(at), scope)) continue;
-      if (!findings.excuse(kAtLeastOnce, state.transactions().damage(records, at), scope))
+      if (!findings.excuse(kAtLeastOnce, state.transactions().damage(records, at, started), scope))
         return true;
     }
     return false;

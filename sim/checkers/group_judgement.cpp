@@ -58,6 +58,16 @@ bool has_successor(const ClusterState& state, const GroupState& group, NodeIndex
   return replica == nullptr || !(home->legitimate(*replica) || home->commits(*replica));
 }
 
+std::uint64_t first_started(const ClusterState& state, GroupRef group) {
+  std::optional<std::uint64_t> first;
+  for (NodeIndex node(0); node.value() < state.nodes().size(); node = node.next()) {
+    const GroupState* own = state.groups().group_of(node);
+    if (own != nullptr && own->ref == group)
+      first = std::min(first.value_or(UINT64_MAX), state.node(node).first_started);
+  }
+  return first.value_or(0);
+}
+
 bool reads_on_for_group(const ClusterState& state, NodeIndex node,
                         const note::PositionReset& reset) {
   if (reset.cause != note::ResetCause::kNoPosition) return false;

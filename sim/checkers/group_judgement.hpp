@@ -41,6 +41,9 @@ namespace logarium::checkers {
 [[nodiscard]] bool has_successor(const ClusterState& state, const GroupState& group,
                                  NodeIndex node);
 
+// The event in which the first of its members first started; 0 when that is not known.
+[[nodiscard]] std::uint64_t first_started(const ClusterState& state, GroupRef group);
+
 // Whether a member begins where its group had committed: it skips nothing by that.
 [[nodiscard]] bool reads_on_for_group(const ClusterState& state, NodeIndex node,
                                       const note::PositionReset& reset);

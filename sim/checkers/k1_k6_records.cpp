@@ -182,7 +182,7 @@ class ClientRecords final : public CheckerOf<ClientRecords> {
     const TransactionLedger& ledger = c.state.transactions();
     if (!ledger.of(c.partition).at(offset) && ledger.of(c.partition).holes.empty())
       return std::nullopt;
-    return ledger.damage(c.partition, offset);
+    return ledger.damage(c.partition, offset, 0);
   }
   // Whether the consumer's position was reset beyond the offset: by its policy, when what it was to
   // read next had been removed (R16 judges whether that was so). Or that of another member of its

@@ -139,8 +139,10 @@ class ClientOrder final : public CheckerOf<ClientOrder> {
     const Offset skipped = ledger.next_visible(*partition, std::max(from, compacted_below), r.node);
     if (to <= skipped)
       return r.findings.excuse(kNoPollSkip, Excuse::kCompacted, {r.event, r.ref, from});
-    return ledger.active() && r.findings.excuse(kNoPollSkip, ledger.damage(*partition, skipped),
-                                                {r.event, r.ref, skipped});
+    return ledger.active() &&
+           r.findings.excuse(kNoPollSkip,
+                             ledger.damage(*partition, skipped, r.state.node(r.node).first_started),
+                             {r.event, r.ref, skipped});
   }
   // Uses up the consumer's jumps in order until one leads there.
   [[nodiscard]] bool jumped(const Reading& reading, Offset to, Place& place) const {

@@ -214,6 +214,13 @@ bool PartitionState::rewritten(Offset offset) const {
                      [offset](const GhostCut& cut) { return cut.covers(offset); });
 }
 
+bool PartitionState::was_visible(const GhostCut& cut, std::uint64_t started) const {
+  return started <= std::max(cut.event, cut.deposed_until) ||
+         std::ranges::any_of(states, [&cut](const ReplicaState& one) {
+           return one.leading && one.leader_epoch < cut.leader_epoch;
+         });
+}
+
 bool PartitionState::has_diverged(NodeIndex consumer) const {
   if (cuts.empty()) return false;
   const auto reader = std::ranges::find(readers, consumer, &Reader::node);

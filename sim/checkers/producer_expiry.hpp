@@ -36,6 +36,10 @@ class ProducerExpiry {
                                       std::int64_t timestamp_ms) const;
   // The latest time that the wall clock of the event's node can have shown.
   [[nodiscard]] WallTime latest_shown(const EventAt& at) const;
+  // The most by which that clock can have been ahead of any other.
+  [[nodiscard]] Duration greatest_lead(const EventAt& at) const {
+    return Duration{latest_shown(at).ns - at.time.ns - earliest_.ns};
+  }
 
  private:
   // producer.id.expiration.ms of one process under these dynamic configs.

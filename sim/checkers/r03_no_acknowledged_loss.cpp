@@ -136,9 +136,6 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     return cut.judgement.explained && cut.from <= batch.base && batch.base < cut.to &&
            (holds(cut.lost, batch) || (batch.acks != 1 && batch.event < cut.event));
   }
-  static bool never_committed(const PartitionState& partition, const Acked& batch) {
-    return batch.acks == 1 && !committed(partition, batch);
-  }
   // Retention has removed what stood at its offset, but that was another batch.
   static bool replaced_before_commit(const PartitionState& partition, const Acked& batch) {
     return (batch.acks == 1 || partition.cuts.empty()) && !committed(partition, batch) &&
@@ -147,7 +144,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
   // R4 has reported the loss of committed records when it happened.
   static bool lost_before_deletion(const PartitionState& partition, const Acked& batch) {
     const ReplicaState* last = partition.deleted ? partition.last_leader() : nullptr;
-    return last != nullptr && never_committed(partition, batch) && !holds(last->entries, batch);
+    return last != nullptr && !committed(partition, batch) && !holds(last->entries, batch);
   }
   // The leader's log does not hold the batch where it was acknowledged.
   void judge_missing(const ClusterState& state, const PartitionState& partition,

@@ -69,7 +69,7 @@ std::optional<protocol::Batch> stored_batch(const world::World& world,
 }
 
 bool compaction_removed(const world::World& world, const PartitionState& partition, Offset offset,
-                        workload::Uid uid) {
+                        std::optional<workload::Uid> uid) {
   if (offset >= partition.compacted_below) return false;
   const std::size_t at = entry_at(partition.ghost, offset);
   if (at == partition.ghost.size()) return true;
@@ -85,7 +85,7 @@ bool compaction_removed(const world::World& world, const PartitionState& partiti
     protocol::RecordReader reader(*batch);
     kept = false;
     for (protocol::RecordView record; !kept && reader.next(record);)
-      kept = workload::uid_of(record) == uid;
+      kept = uid ? workload::uid_of(record) == uid : record.offset == offset;
     if (!kept) return true;
   }
   return !kept;

@@ -30,9 +30,10 @@ namespace logarium::checkers {
                                                           const LogEntry& entry);
 
 // Whether compaction has removed this record of the committed batch at `offset` from a replica.
-// Also true in a compacted part of the log that no replica can show.
+// Without a uid it is the record at `offset`. Also true in a compacted part of the log that no
+// replica can show.
 [[nodiscard]] bool compaction_removed(const world::World& world, const PartitionState& partition,
-                                      Offset offset, workload::Uid uid);
+                                      Offset offset, std::optional<workload::Uid> uid = {});
 
 // The highest start that the server's log has had. As in Kafka, a crash may bring back records
 // below it, whose leader epochs are forgotten.

@@ -106,6 +106,16 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     }
   };
 
+  // The ledger says nothing of a batch that was lost.
+  static std::optional<Excuse> damage_for(const Read& read, const TransactionLedger& ledger,
+                                          const PartitionState& partition, Offset offset) {
+    const std::size_t at = entry_at(partition.ghost, read.note.base);
+    if (partition.rewritten(read.note.base) &&
+        (at == partition.ghost.size() ||
+         partition.ghost[at].leader_epoch != read.note.leader_epoch))
+      return Excuse::kLostRecords;
+    return ledger.damage(partition, offset);
+  }
   // A marker in any log shows that the coordinator has stored its decision.
   void check_decided(const TransactionLedger& all, const PartitionState& partition,
                      const Read& read, Findings& findings) const {
@@ -114,7 +124,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
       const Offset first = open.first;
       const auto marker = markers_.find({read.note.partition, producer});
       if (first >= read.note.next || (marker != markers_.end() && marker->second > first)) continue;
-      if (findings.excuse(kReadConsistency, all.damage(partition, first),
+      if (findings.excuse(kReadConsistency, damage_for(read, all, partition, first),
                           {read.at.event, partition.ref, first}))
         continue;
       tell(kReadConsistency, read.at, findings,
@@ -131,7 +141,8 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     const PartitionState& partition = *state.find(read.note.partition);
     const TransactionOutcome outcome = state.transactions().outcome_at(partition, read.note.base);
     if (outcome == TransactionOutcome::kAborted &&
-        !findings.excuse(kReadCommitted, state.transactions().damage(partition, read.note.base),
+        !findings.excuse(kReadCommitted,
+                         damage_for(read, state.transactions(), partition, read.note.base),
                          {read.at.event, partition.ref, read.note.base})) {
       report(
           findings, read.at,

@@ -114,8 +114,10 @@ class ExactlyOnce final : public CheckerOf<ExactlyOnce> {
 
   // Whether the logs may not show what became of the inputs [from, next) by `event`.
   static bool excused(const Case& c, Offset from, Offset next, std::uint64_t event) {
-    std::optional<Excuse> excuse = c.state.transactions().damage(*c.partition, from);
-    if (!excuse) excuse = c.state.transactions().damage(*c.partition, Offset(next.value() - 1));
+    const std::uint64_t started = first_started(c.state, c.group);
+    std::optional<Excuse> excuse = c.state.transactions().damage(*c.partition, from, started);
+    if (!excuse)
+      excuse = c.state.transactions().damage(*c.partition, Offset(next.value() - 1), started);
     std::uint64_t since = event;
     for (const auto& [range, one] : c.inputs.all) {
       if (excuse || range.next < from || range.from >= next) continue;

@@ -73,6 +73,19 @@ void enter_new(PartitionLedger& ledger, const protocol::Batch& batch, const Even
   ledger.bytes.pack();
 }
 
+// Whether the bracket's producer has had a whole transaction between the cut and it. The first one
+// after a cut may lack records, or follow a lost marker.
+bool has_begun_anew(const PartitionState& partition, const PartitionLedger& ledger,
+                    std::size_t bracket, const GhostCut& cut) {
+  const ProducerId producer = ledger.brackets[bracket].producer;
+  while (bracket-- > 0 && ledger.brackets[bracket].first >= cut.anew) {
+    if (ledger.brackets[bracket].producer != producer) continue;
+    const auto entry = entry_from(partition.ghost, ledger.brackets[bracket].first, 0);
+    return entry && entry->leader_epoch >= cut.leader_epoch;
+  }
+  return false;
+}
+
 }  // namespace
 
 // ---- following the ghosts -----------------------------------------------------------------------
@@ -179,16 +192,19 @@ const PartitionLedger& TransactionLedger::of(const PartitionState& partition) co
   return partition.index < partitions_.size() ? partitions_[partition.index] : kNothing;
 }
 
-std::optional<Excuse> TransactionLedger::damage(const PartitionState& partition,
-                                                Offset offset) const {
+std::optional<Excuse> TransactionLedger::damage(const PartitionState& partition, Offset offset,
+                                                std::optional<std::uint64_t> reader_started) const {
   if (partition.misled()) return Excuse::kCorruptHeader;
   const PartitionLedger& ledger = of(partition);
   const std::optional<Bracket> found = ledger.bracket_at(offset);
-  if (!found && partition.rewritten(offset)) return Excuse::kLostRecords;
   const Offset first = found ? found->first : offset;
   const Offset last = found ? found->marker.value_or(kNoEnd) : offset;
   for (const GhostCut& cut : partition.cuts) {
-    if (found && !cut.took_nothing() && first <= cut.reach && last >= cut.anew)
+    const bool there =
+        found ? !cut.took_nothing() && first <= cut.reach && last >= cut.anew : cut.covers(offset);
+    if (!there) continue;
+    if ((reader_started ? partition.was_visible(cut, *reader_started) : !found) ||
+        (found && !has_begun_anew(partition, ledger, ledger.at(offset)->bracket, cut)))
       return Excuse::kLostRecords;
   }
   for (const PartitionLedger::Hole& hole : ledger.holes) {

@@ -112,8 +112,12 @@ class TransactionLedger {
     return state_topic_ == partition.topic;
   }
   // Why the ledger may not have what clients saw at the offset, or of the transaction with a record
-  // there. Whether committed records may be gone, R3 and R4 judge.
-  [[nodiscard]] std::optional<Excuse> damage(const PartitionState& partition, Offset offset) const;
+  // there. Whether committed records may be gone, R3 and R4 judge. New records in the place of lost
+  // ones mislead only a reader that has seen those: `reader_started` is the event of its first
+  // start.
+  [[nodiscard]] std::optional<Excuse> damage(
+      const PartitionState& partition, Offset offset,
+      std::optional<std::uint64_t> reader_started = {}) const;
   // The same of any offset, when the damage reaches back to `event`.
   [[nodiscard]] std::optional<Excuse> damage_by(const PartitionState& partition,
                                                 std::uint64_t event) const;

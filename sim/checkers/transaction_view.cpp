@@ -55,7 +55,11 @@ std::optional<Excuse> SeenTransaction::damage(const ClusterState& state, const w
     if (send.uid < op->first_uid || send.uid >= op->first_uid + op->records) continue;
     if (!send.offset || send.partition == workload::SendOp::kNoPartition) continue;
     const PartitionState* partition = state.find(sent.partitions()[send.partition]);
-    if (partition == nullptr) continue;
+    const auto holds_it = [&](const Piece& one) {
+      return one.partition == partition && one.base <= *send.offset &&
+             *send.offset < one.base + one.records;
+    };
+    if (partition == nullptr || std::ranges::any_of(pieces, holds_it)) continue;
     if (partition->rewritten(*send.offset)) return Excuse::kLostRecords;
     if (const auto excuse = ledger.damage(*partition, *send.offset)) return excuse;
   }

@@ -179,8 +179,9 @@ void add_fixed_run(const Drill& drill, const Risk& risk, const Measured& measure
 }
 
 // However well a topic is replicated, clients wait for a lost broker until its session and their
-// requests time out. A fix can show its gain only in a failure that lasts much longer.
-Duration length_to_show_gain(const scenario::Model& model) {
+// requests time out. A fix can show its gain only in a failure that lasts much longer. A client may
+// try several lost brokers in turn.
+Duration length_to_show_gain(const scenario::Model& model, std::int64_t lost_brokers = 1) {
   const auto value = [](const scenario::ConfigMap& config, const char* name) {
     return milliseconds(scenario::config_number(config, name, 0));
   };
@@ -190,7 +191,8 @@ Duration length_to_show_gain(const scenario::Model& model) {
     timeout = std::max({timeout, value(client.config, "request.timeout.ms"),
                         value(client.producer_config, "request.timeout.ms")});
   }
-  return std::max(timeout, milliseconds(ClientConfig{}.request_timeout_ms)) * 2;
+  return std::max(timeout, milliseconds(ClientConfig{}.request_timeout_ms)) *
+         (lost_brokers > 1 ? 4 : 2);
 }
 
 bool is_shorter(const Failure& failure, Duration length) {
@@ -199,16 +201,19 @@ bool is_shorter(const Failure& failure, Duration length) {
 
 // Repeats the tests of fixes that showed no gain in a shorter failure, and keeps those that help.
 void extend_fix_tests(const Drill& drill, const DrillOptions& options, Findings& findings) {
-  const Duration length = length_to_show_gain(drill.steady);
+  const auto length = [&drill](std::size_t failure) {
+    return length_to_show_gain(drill.steady, std::ssize(drill.failures[failure].without_power));
+  };
   std::vector<DrillJob> jobs;
   std::map<std::size_t, std::size_t> job_before;  // by failure; the run with the fixes follows it
   const auto too_short = [&](const Findings::FixTest& test) {
-    return is_shorter(drill.failures[test.failure], length) && !test.helps() &&
+    return is_shorter(drill.failures[test.failure], length(test.failure)) && !test.helps() &&
            test.problem.empty() && test.after.lost <= test.before.lost;
   };
   for (const auto& [topic, test] : findings.fixes) {
     if (!too_short(test) || !job_before.emplace(test.failure, jobs.size()).second) continue;
-    for (const bool fixed : {false, true}) jobs.push_back({test.failure, fixed, {}, length});
+    for (const bool fixed : {false, true})
+      jobs.push_back({test.failure, fixed, {}, length(test.failure)});
   }
   if (jobs.empty()) return;
   const auto results = run_round(drill, jobs, "extended tests", options);
@@ -218,7 +223,7 @@ void extend_fix_tests(const Drill& drill, const DrillOptions& options, Findings&
     if (!findings.complete || found == findings.fixes.end() || !too_short(found->second)) continue;
     const std::size_t job = job_before.at(found->second.failure);
     Findings::FixTest test{
-        jobs[job].failure, impact_on(results.at(job), risk.topic), {}, {}, length};
+        jobs[job].failure, impact_on(results.at(job), risk.topic), {}, {}, jobs[job].extended_to};
     add_fixed_run(drill, risk, results.at(job + 1), test);
     if (test.helps()) found->second = std::move(test);
   }
@@ -291,13 +296,16 @@ void note_unused_internal_topics(Drill& drill) {
   const scenario::ConfigMap& config = drill.steady.cluster.config;
   const auto add = [&](std::string_view topic, const char* name, std::int64_t min_isr,
                        std::string_view users) {
-    const std::int64_t factor = scenario::config_number(config, name, 3);
-    if (!config.contains(name) || factor > min_isr ||
-        drill.layout.topics.contains(std::string(topic)))
-      return;
-    drill.notes.push_back(fmt::format(
-        "with {}={} the loss of one broker can stop {}; this scenario has none to show it", name,
-        factor, users));
+    std::int64_t factor = INT32_MAX;
+    for (const auto& [id, own] : broker_values(drill.steady.cluster, name, INT32_MAX))
+      factor = std::min(factor, own);
+    if (factor == INT32_MAX || drill.layout.topics.contains(std::string(topic))) return;
+    const std::int64_t racks = std::ssize(drill.layout.racks());
+    const std::int64_t in_one_rack = racks > 1 ? (factor + racks - 1) / racks : 1;
+    if (factor - in_one_rack >= min_isr) return;
+    drill.notes.push_back(
+        fmt::format("with {}={} the loss of one {} can stop {}; this scenario has none to show it",
+                    name, factor, factor > min_isr ? "rack" : "broker", users));
   };
   add(txn::kStateTopic, "transaction.state.log.replication.factor",
       scenario::config_number(config, "transaction.state.log.min.isr", 2), "transactions");

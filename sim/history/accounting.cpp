@@ -133,6 +133,7 @@ class Matcher {
 
   void count_copies(const std::vector<std::size_t>& entries) {
     const Stored& first = log_.stored[entries.front()];
+    copies_.insert(entries.begin() + 1, entries.end());
     std::vector<std::size_t> owned;
     std::copy_if(entries.begin(), entries.end(), std::back_inserter(owned),
                  [this](std::size_t entry) { return owners_[entry] != nullptr; });
@@ -157,9 +158,23 @@ class Matcher {
       Offset offset;
     };
     std::map<std::pair<WriterId, std::uint32_t>, Newest> streams;
+    // The log tells the order of batches that have no Write, since their process died.
+    std::map<std::pair<WriterId, std::uint32_t>, std::size_t> last_sent;
+    const bool all_owned = std::ranges::count(owners_, nullptr) == 0;
     for (std::size_t i = 0; i < owners_.size(); ++i) {
       const Write* write = owners_[i];
-      if (write == nullptr || !counts(i)) continue;
+      if (!counts(i)) continue;
+      if (const Stored& one = log_.stored[i];
+          !all_owned && one.writer && one.order > 0 && !copies_.contains(i)) {
+        std::size_t& last = last_sent.try_emplace({*one.writer, one.process}, i).first->second;
+        if (one.order >= log_.stored[last].order) {
+          last = i;
+        } else if (write == nullptr || owners_[last] == nullptr) {
+          out_.writers[*one.writer].reordered += size_of(one);
+          continue;
+        }
+      }
+      if (write == nullptr) continue;
       Newest& newest = streams[{write->writer, write->stream}];
       if (write->order >= newest.order) {
         newest = {write->order, log_.stored[i].range.from};
@@ -191,6 +206,7 @@ class Matcher {
   Accounts& out_;
   std::vector<Write> writes_;
   std::vector<const Write*> owners_;  // by entry of the log
+  std::set<std::size_t> copies_;      // entries that repeat an earlier one
   std::size_t guess_ = 0;
   std::set<std::tuple<Anomaly::Kind, WriterId, Promise>> noted_;
 };
@@ -275,13 +291,12 @@ class FateFinder {
 
   // The column of the record at `offset`; `end` is lowered to where another may apply.
   std::int64_t& undelivered(Offset offset, Offset& end) {
-    const Offset first =
-        reading_.wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
+    const bool wanted = reading_.wanted || reading_.awaits_successor;
+    const Offset first = wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
     if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
     if (!below(offset, reading_.reached, end)) {
-      if (partition_.deleted) return out_.deleted;
-      const bool overtaken = reading_.wanted && below(offset, log_.start, end);
-      return overtaken ? skipped(Skip::kOutOfRange, offset) : out_.pending;
+      if (wanted && below(offset, log_.start, end)) return skipped(Skip::kOutOfRange, offset);
+      return partition_.deleted ? out_.deleted : out_.pending;
     }
     // The newest jump counts: a reader may have gone back since an older one.
     for (auto jump = reading_.jumps.rbegin(); jump != reading_.jumps.rend(); ++jump) {

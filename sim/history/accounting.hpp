@@ -27,6 +27,9 @@ struct Stored {
   std::uint64_t identity = 0;
   Kind kind = Kind::kVisible;
   std::optional<WriterId> writer = {};  // where it is known without a Write
+  // Then also its writer's process, and the order in which that sent it first.
+  std::uint32_t process = 0;
+  std::uint64_t order = 0;
 };
 
 struct Log {

@@ -146,7 +146,8 @@ void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
   Partition& partition = partition_at(ref);
   if (end == partition.end) return;
   if (end > partition.end) log_grew(ref, now);
-  partition.truncated = partition.truncated || end < partition.end;
+  const bool shrinks = end < partition.end;
+  partition.truncated = partition.truncated || shrinks;
   partition.end = end;
   settle_uncommitted(partition, now);
   end_unreplicated(partition, now);
@@ -155,7 +156,8 @@ void History::committed_up_to(PartitionRef ref, Offset end, Instant now) {
     reading.appended = true;
     // After a loss the log ends before the reader's position, and what comes next is new to it.
     reading.next = std::min(reading.next, end);
-    if (reading.next == end) reading.waiting.reset();
+    if (shrinks && reading.waiting) measure_oldest(reading, now);
+    if (reading.next == end) end_wait(reading, now);
     begin_wait(ref, partition, reading, now);
   }
 }
@@ -299,6 +301,7 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
   const bool first = !std::exchange(reading.positioned, true);
   if (first) {
     reading.first_position = to;
+    reading.compacted_at_first = partition.compacted_below;
     reading.positioned_at = now;
   }
   if (why == Skip::kRecreated && to > reading.next && reading.passed.empty()) {

@@ -141,6 +141,7 @@ struct Reading {
   bool appended = false;          // since it was wanted
   std::optional<Offset> start;    // records below are not the reader's
   Offset first_position;
+  Offset compacted_at_first;       // Partition::compacted_below at that time
   Instant positioned_at = kNever;  // first
   Offset end_when_wanted;          // while it has no start
   Offset reached;                  // its position or committed offset

@@ -112,17 +112,20 @@ std::string rack_of_voter(const Facts& facts, BrokerId id) {
 void set_controller_racks(Facts& facts, const std::map<std::string, std::string>& names,
                           scenario::Cluster& cluster) {
   if (cluster.roles == scenario::RolesKind::kCombined) return;
+  const bool any_known = std::ranges::any_of(
+      facts.voters, [&facts](BrokerId id) { return !rack_of_voter(facts, id).empty(); });
   for (const BrokerId id : facts.voters) {
     const std::string rack = rack_of_voter(facts, id);
-    if (rack.empty()) {
-      facts.notes.add(Notes::Kind::kAssumed,
-                      "controllers are in no rack, until --rack names the rack of each of these",
-                      std::to_string(id));
-    } else {
-      cluster.controller_racks.push_back(names.at(rack));
-    }
+    if (any_known)
+      cluster.controller_racks.push_back(rack.empty() ? fmt::format("of-controller-{}", id)
+                                                      : names.at(rack));
+    if (!rack.empty()) continue;
+    facts.notes.add(
+        Notes::Kind::kAssumed,
+        any_known ? "each of these controllers is in a rack of its own, until --rack names another"
+                  : "controllers are in no rack, until --rack names the rack of each of these",
+        std::to_string(id));
   }
-  if (cluster.controller_racks.size() < facts.voters.size()) cluster.controller_racks.clear();
 }
 
 void note_unknown_of_brokers(Facts& facts) {
@@ -139,6 +142,12 @@ void note_unknown_of_brokers(Facts& facts) {
   for (const auto& [id, broker] : facts.brokers) {
     if (racks && broker.rack.empty())
       notes.add(Notes::Kind::kAssumed, "these brokers are in no rack", std::to_string(id));
+    if (!broker.config && facts.voters.contains(id) && !facts.controllers_with_file.empty()) {
+      notes.add(Notes::Kind::kAssumed,
+                "these voters are brokers too; give the server.properties of any that is only a "
+                "controller",
+                std::to_string(id));
+    }
     if (configs && !broker.config) {
       notes.add(Notes::Kind::kAssumed, "these brokers have the configs that the others share",
                 std::to_string(id));

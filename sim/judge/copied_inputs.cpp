@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "sim/checkers/stored_batch.hpp"
-#include "sim/judge/values_read.hpp"
+#include "sim/observers/read_back.hpp"
 #include "sim/workload/copy_history.hpp"
 #include "sim/workload/group_history.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -27,7 +27,7 @@ class CopiedInputs {
   void count(const UidSet& outputs, Copied& out) {
     for (const NodeIndex node : copiers_) add_outputs(*run_.world().application(node), outputs);
     for (const NodeIndex node : copiers_) add_given(node);
-    add_acknowledged(run_.world().application(copiers_.front())->copy_history()->from, out);
+    add_not_given(run_.world().application(copiers_.front())->copy_history()->from, out);
     for (const auto& [uid, input] : inputs_) {
       const bool passed = input.passed || (input.behind && !input.in_hand);
       if (input.outputs == 0 && !input.superseded) ++(passed ? out.lost : out.pending);
@@ -68,17 +68,13 @@ class CopiedInputs {
     return least.value_or(Offset(0));
   }
 
-  // Whether the group's fetches went across the offset, so that it got what was there.
-  [[nodiscard]] bool was_fetched(PartitionRef ref, Offset offset, const std::string& group) const {
-    for (const auto& [id, reading] : run_.history().partitions().at(ref).readings) {
-      if (run_.history().readers()[id].group != group) continue;
-      const auto leaps = [offset](const auto& jump) {
-        return jump.from <= offset && offset < jump.to;
-      };
-      return reading.start <= offset && offset < reading.reached &&
-             std::ranges::none_of(reading.jumps, leaps);
+  [[nodiscard]] const history::Reading& reading_of(const history::Partition& partition,
+                                                   const std::string& group) const {
+    static const history::Reading kNone;
+    for (const auto& [id, reading] : partition.readings) {
+      if (run_.history().readers()[id].group == group) return reading;
     }
-    return false;
+    return kNone;
   }
 
   void add_outputs(const workload::Application& copier, const UidSet& seen) {
@@ -132,26 +128,68 @@ class CopiedInputs {
     }
   }
 
+  // What became of an input that no copier was given. Of a record's copies the greatest counts.
+  enum class Fate : std::uint8_t { kNotCounted, kPossiblyLost, kLost, kPending };
+
+  Fate fate_of(const checkers::PartitionState& partition, const history::Reading& reading,
+               Offset offset) {
+    const bool removed = offset < partition.ghost_start;
+    const bool passed =
+        removed || offset < std::max(reached_[partition.ref], position_in(partition));
+    if (!passed && partition.deleted) return Fate::kNotCounted;
+    const bool before_start = offset < reading.first_position;
+    const auto whole =
+        std::ranges::upper_bound(reading.passed_whole, offset, {}, &history::Range::next);
+    const bool was_there = before_start
+                               ? offset >= reading.compacted_at_first
+                               : whole != reading.passed_whole.end() && whole->from <= offset;
+    if (was_there || !checkers::compaction_removed(run_.world(), partition, offset))
+      return passed ? Fate::kLost : Fate::kPending;
+    const auto leaps = [offset](const auto& jump) {
+      return jump.from <= offset && offset < jump.to;
+    };
+    const bool fetched = reading.start <= offset && offset < reading.reached &&
+                         std::ranges::none_of(reading.jumps, leaps);
+    return (removed || before_start) && !fetched ? Fate::kPossiblyLost : Fate::kNotCounted;
+  }
+
   // The copiers may never have been given some, as after a reset to the latest offset.
-  void add_acknowledged(const std::string& topic, Copied& out) {
-    for (const history::Writer& writer : run_.history().writers()) {
-      const workload::History* own = history_of(run_, NodeIndex(writer.client));
-      if (own == nullptr || writer.topic != topic) continue;
-      for (const workload::SendOp& send : own->sends()) {
-        if (send.outcome != workload::SendOutcome::kAcked || !send.offset) continue;
-        if (inputs_.contains(send.uid)) continue;
-        const checkers::PartitionState& partition = *state_.find(own->partitions()[send.partition]);
-        const Offset offset = *send.offset;
-        const bool removed = offset < partition.ghost_start;
-        const bool passed =
-            removed || offset < std::max(reached_[partition.ref], position_in(partition));
-        if ((!passed && partition.deleted) || !is_committed(partition, offset)) continue;
-        if (!checkers::compaction_removed(run_.world(), partition, offset, send.uid)) {
-          inputs_.emplace(send.uid, Input{passed});
-        } else if (removed && !was_fetched(partition.ref, offset, out.group)) {
-          ++out.possibly_lost;
+  void add_not_given(const std::string& topic, Copied& out) {
+    using Record = std::pair<std::uint64_t, std::int64_t>;  // a batch, and the place in it
+    std::map<Record, Fate> fates;
+    std::vector<std::pair<Record, Record>> given;  // ranges
+    for (const auto& [ref, known] : run_.history().partitions()) {
+      if (known.topic != topic) continue;
+      const history::Reading& reading = reading_of(known, out.group);
+      const history::Log log = read_back(state_, run_.clients(), ref, {});
+      for (const auto* batches : {&log.stored, &log.dropped}) {
+        for (const history::Stored& batch : *batches) {
+          const auto record = [&batch](Offset at) {
+            return Record{batch.identity, at - batch.range.from};
+          };
+          for (history::Range rest = batch.range; batch.writer && rest.from < rest.next;) {
+            const auto [state, end] = reading.deliveries.at(rest);
+            if (state != history::Deliveries::State::kUndelivered) {
+              given.emplace_back(record(rest.from), record(end));
+            } else if (batch.kind == history::Stored::Kind::kVisible) {
+              for (Offset at = rest.from; at < end; at += 1)
+                fates[record(at)] =
+                    std::max(fates[record(at)], batches == &log.dropped
+                                                    ? Fate::kLost
+                                                    : fate_of(*state_.find(ref), reading, at));
+            }
+            rest.from = end;
+          }
         }
       }
+    }
+    for (const auto& [from, to] : given)
+      fates.erase(fates.lower_bound(from), fates.lower_bound(to));
+    for (const auto& [record, fate] : fates) {
+      if (fate != Fate::kNotCounted)
+        ++(fate == Fate::kLost      ? out.lost
+           : fate == Fate::kPending ? out.pending
+                                    : out.possibly_lost);
     }
   }
 

@@ -52,8 +52,9 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   // Coordinators look for transactions that have timed out every ten seconds.
   const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
   // A crash loop can cost two sessions, and a slow follower may catch up once before it leaves the
-  // ISR.
-  const bool twice = why == Why::kMemberDied || why == Why::kSlowDisk || why == Why::kSlowProcess;
+  // ISR. A client may retry once at a leader that does not know of its successor.
+  const bool twice = why == Why::kFormerLeader || why == Why::kMemberDied ||
+                     why == Why::kSlowDisk || why == Why::kSlowProcess;
   return reason.lasted >= std::min(least, timeout * 3 / 4) &&
          reason.lasted <= timeout * (twice ? 6 : 3) / 2 + late;
 }

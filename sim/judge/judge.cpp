@@ -155,8 +155,12 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
   std::vector<Reason> out;
   const scenario::Expect& expect = run.plan().model.expect;
   for (const auto& [name, least] : expect.at_least) {
-    if (!outcome.unavailable.empty() && is_traffic(name)) continue;
-    if (auto doubt = doubt_of(outcome, run, counter, name, Bound::kAtLeast, least)) {
+    if (!outcome.unavailable.empty() && is_traffic(name)) {
+      if (outcome.counts.at(name) < least)
+        outcome.remarks.push_back(fmt::format(
+            "\"at least {}\" is not met, and not required while a partition can have no leader",
+            scenario::count_text(name, least)));
+    } else if (auto doubt = doubt_of(outcome, run, counter, name, Bound::kAtLeast, least)) {
       out.push_back(*std::move(doubt));
     } else if (const std::int64_t seen = outcome.counts.at(name); seen < least) {
       out.push_back({fmt::format("expected at least {}, saw {}", scenario::count_text(name, least),
@@ -293,6 +297,19 @@ std::vector<Reason> not_judged(const Outcome& outcome) {
   return lines;
 }
 
+// An expected loss does not excuse a consumer that is stuck elsewhere.
+void add_unrest_after_loss(Outcome& outcome, const Run& run, std::vector<Reason>& unmet) {
+  if (run.unrest().empty()) return;
+  const bool known = !outcome.lab && !run.suite().quorum_lost();
+  const std::string unread =
+      known ? unread_without_loss(run.world(), run.driver(), run.suite().state()) : "";
+  if (!unread.empty()) {
+    unmet.push_back({"not converged, which the loss does not explain", unread});
+  } else if (outcome.unavailable.empty()) {
+    outcome.remarks.push_back("not converged: " + run.unrest());
+  }
+}
+
 // REQUIRES: `outcome.reasons` has the doubts of a lab.
 void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
                   const Counter& counter) {
@@ -313,8 +330,7 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
       outcome.loss_unexpected = lost && outcome.expected == to_string(Verdict::kPass);
     }
     if (unread && outcome.violation_count == 0) little.push_back(*unread);
-    if (outcome.violation_count == 0 && outcome.unavailable.empty() && !run.unrest().empty())
-      outcome.remarks.push_back("not converged: " + run.unrest());
+    if (outcome.violation_count == 0) add_unrest_after_loss(outcome, run, little);
   } else if (!run.unrest().empty()) {
     outcome.verdict = Verdict::kInconclusive;
     outcome.reasons.push_back(why_not_converged(run));

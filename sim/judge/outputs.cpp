@@ -12,14 +12,18 @@
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/judge/evidence.hpp"
 #include "sim/run/run.hpp"
+#include "sim/workload/copy_history.hpp"
+#include "sim/workload/record_value.hpp"
 
 namespace logarium::run {
 namespace {
 
 constexpr std::size_t kKeysShown = 3, kKeyBytesShown = 60;
 
+using RecordCounts = std::map<workload::Uid, std::int64_t>;  // real clients' records have uid 0
+
 struct KeyCounts {
-  std::map<std::string, std::int64_t, std::less<>> keys;
+  std::map<std::string, RecordCounts, std::less<>> keys;
   std::set<std::string> aborted;
   std::int64_t keyless = 0;
   std::string undecided;
@@ -53,7 +57,9 @@ void count_keys(const Run& run, const Evidence& evidence, const checkers::Partit
     for (protocol::RecordView record; reader.next(record);) {
       if (aborted && record.key) out.aborted.emplace(logarium::text_of(*record.key));
       if (aborted) continue;
-      ++(record.key ? out.keys[std::string(logarium::text_of(*record.key))] : out.keyless);
+      ++(record.key ? out.keys[std::string(logarium::text_of(*record.key))]
+                              [workload::uid_of(record).value_or(0)]
+                    : out.keyless);
     }
   }
 }
@@ -73,6 +79,57 @@ KeyCounts keys_in(const Run& run, const Evidence& evidence,
     }
   }
   return out;
+}
+
+std::int64_t total_of(const RecordCounts& records) {
+  std::int64_t sum = 0;
+  for (const auto& [uid, times] : records) sum += times;
+  return sum;
+}
+
+// By the number of their application.
+using Copiers = std::map<std::uint16_t, const workload::CopyHistory*>;
+
+Copiers copiers_of(const Run& run) {
+  Copiers out;
+  for (const NodeIndex node : run.driver().roster().clients) {
+    const workload::Application* application = run.world().application(node);
+    if (application == nullptr || application->copy_history() == nullptr) continue;
+    const workload::History& own = *application->history();
+    if (own.begun() == 0) continue;
+    const workload::Uid any = own.sends().empty() ? own.open().front().uid : own.sends().back().uid;
+    out[workload::application_of(any)] = application->copy_history();
+  }
+  return out;
+}
+
+struct KeyBalance {
+  std::int64_t missing = 0, repeated = 0;
+  bool by_totals = false;
+};
+
+// A simulated copier knows the input of each output. Any other output stands for any input.
+KeyBalance balance_of(RecordCounts inputs, const RecordCounts& outputs, const Copiers& copiers) {
+  const bool repeats = total_of(inputs) > 1;
+  KeyBalance out;
+  std::int64_t untraced = 0;
+  for (const auto& [output, times] : outputs) {
+    workload::Uid input = output;
+    while (input == output || !inputs.contains(input)) {
+      const auto copier = copiers.find(workload::application_of(input));
+      if (copier == copiers.end() || workload::counter_of(input) >= copier->second->inputs.size())
+        break;
+      input = copier->second->input_of(input);
+    }
+    if (input == output) {
+      untraced += times;
+    } else {
+      inputs[input] -= times;
+    }
+  }
+  for (const auto& [uid, left] : inputs) (left > 0 ? out.missing : out.repeated) += std::abs(left);
+  const std::int64_t matched = std::min(untraced, out.missing);
+  return {out.missing - matched, out.repeated + untraced - matched, repeats && untraced > 1};
 }
 
 std::string keys_text(const std::vector<std::string>& keys) {
@@ -121,20 +178,26 @@ PipelineResult judge_pipeline(const Run& run, const Evidence& evidence,
   const KeyCounts inputs = keys_in(run, evidence, expected.from);
   const KeyCounts outputs = keys_in(run, evidence, expected.to);
   std::int64_t superseded = 0;  // missing, of keys that have an output
-  for (const auto& [key, times] : inputs.keys) {
+  const Copiers copiers = copiers_of(run);
+  for (const auto& [key, records] : inputs.keys) {
     const auto found = outputs.keys.find(key);
-    const std::int64_t more = (found == outputs.keys.end() ? 0 : found->second) - times;
-    out.inputs += times;
-    if (more == 0) continue;
-    if (more < 0 && found != outputs.keys.end()) superseded -= more;
-    (more < 0 ? out.missing : out.repeated) += more < 0 ? -more : more;
-    auto& examples = more < 0 ? out.missing_keys : out.repeated_keys;
-    if (examples.size() < kKeysShown) examples.push_back(key);
+    const bool has_output = found != outputs.keys.end();
+    const KeyBalance balance =
+        has_output ? balance_of(records, found->second, copiers) : KeyBalance{total_of(records)};
+    out.inputs += total_of(records);
+    out.missing += balance.missing;
+    out.repeated += balance.repeated;
+    out.by_totals |= balance.by_totals;
+    if (has_output) superseded += balance.missing;
+    if (balance.missing > 0 && out.missing_keys.size() < kKeysShown)
+      out.missing_keys.push_back(key);
+    if (balance.repeated > 0 && out.repeated_keys.size() < kKeysShown)
+      out.repeated_keys.push_back(key);
   }
-  for (const auto& [key, times] : outputs.keys) {
+  for (const auto& [key, records] : outputs.keys) {
     if (inputs.keys.contains(key)) continue;
     const bool aborted = inputs.aborted.contains(key);
-    (aborted ? out.of_aborted : out.unmatched) += times;
+    (aborted ? out.of_aborted : out.unmatched) += total_of(records);
     if (aborted && out.aborted_keys.size() < kKeysShown) out.aborted_keys.push_back(key);
   }
   out.undecided = inputs.undecided.empty() ? outputs.undecided : inputs.undecided;

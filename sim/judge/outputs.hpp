@@ -23,6 +23,7 @@ struct PipelineResult {
   // Outputs whose key only aborted inputs have, and those whose key no input has.
   std::int64_t of_aborted = 0, unmatched = 0;
   std::vector<std::string> aborted_keys = {};
+  bool by_totals = false;  // keys repeat, and outputs do not show which input they are of
 
   // What is not as expected, in a sentence; empty when all is, or when it is undecided.
   [[nodiscard]] std::string problem() const;

@@ -172,6 +172,11 @@ std::string failed_sends(const Outcome& outcome) {
         "; {} of them {} stored and read anyway, so sending them again creates duplicates",
         read->second, read->second == 1 ? "was" : "were");
   }
+  std::int64_t retriable = -blocked;
+  for (const auto& [error, records] : failed)
+    retriable += protocol::is_retriable(static_cast<protocol::ErrorCode>(error)) ? records : 0;
+  if (retriable > 0)
+    remark += "; delivery.timeout.ms and retries limit how long a producer retries";
   const bool timed_out =
       failed.contains(static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut));
   if (const std::string where = out_of_sequence(outcome); timed_out && !where.empty()) {
@@ -194,6 +199,12 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   if (std::string failed = failed_sends(outcome); !failed.empty())
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
+  for (const PipelineResult& one : outcome.pipelines) {
+    if (one.by_totals)
+      outcome.remarks.push_back(one.name() +
+                                ": input keys repeat, so a repeated output can hide a missing one; "
+                                "give each input its own key");
+  }
   for (std::string& remark : sampling_remarks(outcome, run.plan().model))
     outcome.remarks.push_back(std::move(remark));
   if (evidence.real_clients && evidence.clients.empty())

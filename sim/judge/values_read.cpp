@@ -15,13 +15,17 @@ namespace {
 
 using workload::UidSet;
 
-// What the consumers read for which `wanted` holds; empty when there is no such consumer.
+bool only_reads(const scenario::Client& client) {
+  return client.kind == scenario::ClientKind::kConsumer;
+}
+
+// What the clients read for which `wanted` holds; empty when there is no such client.
 template <class Wanted>
 std::optional<UidSet> read_by(const Run& run, const Wanted& wanted) {
   std::optional<UidSet> read;
   for (const auto& [node, index] : run.driver().roster().client_of) {
     const scenario::Client& client = run.plan().model.clients[index];
-    if (client.kind != scenario::ClientKind::kConsumer || !wanted(client)) continue;
+    if (!wanted(client)) continue;
     if (!read) read.emplace();
     for (const workload::Uid uid : history_of(run, node)->uids()) read->insert(uid);
   }
@@ -110,7 +114,7 @@ ValuesRead values_read(const Run& run) {
   for (history::ReaderId id = 0; id < run.history().readers().size(); ++id)
     add_repeated(run, id, out);
   const auto late = [&run](const scenario::Client& client) {
-    return client.start.duration() >= run.plan().chaos;
+    return only_reads(client) && client.start.duration() >= run.plan().chaos;
   };
   const std::optional<UidSet> late_readers = read_by(run, late);
   const UidSet read_late = late_readers.value_or(UidSet());
@@ -120,7 +124,9 @@ ValuesRead values_read(const Run& run) {
     const workload::History* own = history_of(run, client);
     if (own == nullptr || (writer.errors.empty() && !late_readers)) continue;
     if (!writer.errors.empty() && !read_ever) {
-      read_ever = read_by(run, [](const scenario::Client&) { return true; }).value_or(UidSet());
+      read_ever = read_by(run, [](const scenario::Client& one) {
+                    return only_reads(one) || !one.group.empty();
+                  }).value_or(UidSet());
     }
     ValuesRead::Sent& sent = out.sent.emplace_back(ValuesRead::Sent{writer.client, writer.topic});
     for (const workload::SendOp& send : own->sends()) {
@@ -145,7 +151,7 @@ std::vector<Copied> copied_in(const Run& run) {
     const workload::CopyHistory* copies = run.world().application(members.front())->copy_history();
     if (copies == nullptr) continue;
     const auto audits = [&](const scenario::Client& client) {
-      return scenario::audits(run.plan().model, client, copies->to);
+      return only_reads(client) && scenario::audits(run.plan().model, client, copies->to);
     };
     const auto outputs = read_by(run, audits);
     if (!outputs) continue;

@@ -164,6 +164,10 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
       return partition.promise.unclean_leader_election && !loses_session(*node) &&
              (leader || is_active(id));
     });
+    if (leader && successor && scene_.state.node(*leader).orderly &&
+        !scene_.world.paused(*leader) && !brokers().controlled_shutdown_enable)
+      return Cause{
+          Why::kLeaderDown, leader, {"controlled.shutdown.enable", Advice::Scope::kBroker, 0, 1}};
     if (leader) {
       return Cause{scene_.world.paused(*leader) ? Why::kLeaderPaused : Why::kLeaderDown, leader,
                    successor ? session_timeout() : Advice{}};
@@ -353,6 +357,13 @@ std::optional<Cause> Blame::unanswered_metadata(const Request& request,
   if (cause) {
     cause->advice = shorter("request.timeout.ms", Advice::Scope::kClient,
                             request.config->request_timeout_ms, 2000);
+  }
+  if (cause || !asked || !request.replicated || library(request.client) == nullptr) return cause;
+  // It queues behind a Produce request on the same connection.
+  for (const auto& [ref, uid] : library(request.client)->oldest_records()) {
+    const PartitionState* other = scene_.state.find(ref);
+    if (!cause && other != nullptr && other != request.partition && leader_of(*other) == asked)
+      cause = unwritable(other);
   }
   return cause;
 }

@@ -14,6 +14,7 @@
 #include "engine/metadata/partition.hpp"
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/workload/copy_history.hpp"
 #include "sim/workload/group_consumer_application.hpp"
 
 namespace logarium::run {
@@ -119,10 +120,7 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
     const workload::GroupHistory* member = application->group_history();
     if (member != nullptr && member->abandoned().size() > client.abandoned) {
       client.abandoned = member->abandoned().size();
-      // What a copier leaves out is counted by its outputs.
-      for (const auto& [ref, range] : std::exchange(client.last_poll, {})) {
-        if (!client.writer) history_.abandoned(*client.reader, ref, range);
-      }
+      abandon_poll(*application, client);
     }
     for (const Note& note : event.effects->notes) on_reader_note(scene, event.node, note, client);
     if (member != nullptr) follow_commits(scene, event, client);
@@ -362,6 +360,20 @@ void ClientFeed::on_command(const Scene& scene, const Command& command, history:
   history_.subscribed(reader, topics, now);
 }
 
+// A copier has processed the records whose outputs it has sent, and commits no others unless it
+// commits first.
+void ClientFeed::abandon_poll(const workload::Application& member, Client& client) {
+  const workload::CopyHistory* copier = member.copy_history();
+  if (copier != nullptr && copier->guarantee != workload::Guarantee::kAtMostOnce) return;
+  auto processed = static_cast<std::int64_t>(client.begun - client.begun_before_poll);
+  for (auto& [ref, range] : std::exchange(client.last_poll, {})) {
+    const std::int64_t done = std::min(processed, range.next - range.from);
+    processed -= done;
+    range.from += done;
+    if (range.from < range.next) history_.abandoned(*client.reader, ref, range);
+  }
+}
+
 void ClientFeed::on_poll(const Scene& scene, NodeIndex node, Client& client) {
   const std::optional<Instant> since = std::exchange(client.processes_since, std::nullopt);
   history::Reader& reader = history_.reader(*client.reader);
@@ -452,6 +464,7 @@ void ClientFeed::follow_commits(const Scene& scene, const world::EventView& even
 void ClientFeed::polled(const Scene& scene, NodeIndex node, const client::PollResult& result,
                         Client& client) {
   client.last_poll.clear();
+  client.begun_before_poll = client.begun;
   if (!result.batches.empty()) client.processes_since = scene.world.now();
   const history::History::Delivery delivery{*client.reader, node.value(), node.value(),
                                             history::Deliveries::Identity::kMember};

@@ -51,6 +51,7 @@ class ClientFeed {
     std::uint64_t begun = 0;  // records that the history knows of
     std::size_t polls = 0, abandoned = 0;
     std::vector<std::pair<PartitionRef, history::Range>> last_poll;
+    std::uint64_t begun_before_poll = 0;
     std::set<PartitionRef> without_offset;    // its coordinator had none to tell
     std::optional<history::Period> refusing;  // all of its records, as too large
     std::optional<Instant> commits_since;
@@ -71,6 +72,7 @@ class ClientFeed {
   void name_partitions(const checkers::ClusterState& state, Instant now);
 
   void count_sent(const workload::History& own, Client& client, Instant now);
+  void abandon_poll(const workload::Application& member, Client& client);
   void on_answers(const Scene& scene, const world::EventView& event, Client& client);
   void produced(const client::ProduceResult& result, std::uint64_t content, Client& client,
                 Instant now);

@@ -23,7 +23,8 @@ constexpr NoteSet kOfGroups =
     NoteSet::of<note::GroupStateChanged, note::RebalanceStarted, note::RebalanceCompleted,
                 note::OffsetCommitted, note::OffsetForgotten, note::MemberJoined,
                 note::PartitionAssigned, note::PartitionRevoked, note::PositionReset,
-                note::TopicDeleted, note::ReplicaPlaced, note::ProcessEnded>();
+                note::TopicDeleted, note::ReplicaPlaced, note::ProcessEnded, note::BecameLeader,
+                note::PartitionCommitted>();
 
 // Adds up what has passed since the number of partitions without an owner changed last.
 void add_up(Costs::Group& group, Instant now) {
@@ -153,14 +154,27 @@ struct GroupCosts::Folder {
   void move_offset(Group& of, PartitionRef ref, std::optional<Offset> to) const {
     if (self.deleted_.contains(ref.topic)) return;
     const std::optional<Offset> from = std::exchange(of.partitions[ref].committed, to);
-    if (Partition& own = of.partitions[ref];
-        to && !std::exchange(own.ever_committed, true) && !from) {
-      own.first_commit = event.time;
+    if (Partition& own = of.partitions[ref]; to && !std::exchange(own.ever_committed, true)) {
+      if (!from) own.first_commit = event.time;
       own.end_at_first_commit = records_from(state, ref, Offset(0));
     }
     of.partitions[ref].expired = false;
     const std::int64_t lag = from ? records_from(state, ref, *from) : 0;
     if (lag > of.lag.records) of.lag = {lag, ref};
+  }
+  void operator()(const note::BecameLeader& n) const { measure_before_loss(n.partition); }
+  void operator()(const note::PartitionCommitted& n) const { measure_before_loss(n.partition); }
+  void measure_before_loss(PartitionRef ref) const {
+    const checkers::PartitionState* partition = state.find(ref);
+    if (partition == nullptr || partition->cuts.empty() ||
+        partition->cuts.back().event != event.number)
+      return;
+    for (auto& [id, of] : self.groups_) {
+      const auto own = of.partitions.find(ref);
+      if (own == of.partitions.end() || !own->second.committed || own->second.expired) continue;
+      const std::int64_t lag = partition->cuts.back().to - *own->second.committed;
+      if (lag > of.lag.records) of.lag = {lag, ref};
+    }
   }
   // Where a member begins when nothing is committed yet.
   void operator()(const note::PositionReset& n) const {
@@ -308,11 +322,22 @@ std::map<GroupRef, GroupCosts::Lag> GroupCosts::greatest_lags(
       const Partition* own = known != nullptr && known->contains(ref) ? &known->at(ref) : nullptr;
       if (own != nullptr && own->expired && own->committed && reading.wanted)
         add(of, ref, *own->committed);
+      // Records were removed while it waited for its first position.
+      if (!reading.jumps.empty() && reading.jumps.front().why == history::Skip::kOutOfRange &&
+          reading.jumps.front().to == reading.first_position) {
+        const std::int64_t end = own != nullptr && own->ever_committed ? own->end_at_first_commit
+                                                                       : partition.end.value();
+        const std::int64_t lag = (partition.deleted ? reading.first_position.value() : end) -
+                                 reading.jumps.front().from.value();
+        if (lag > greatest[of].records) greatest[of] = {lag, ref};
+      }
+      const bool wanted =
+          reading.wanted || (reading.awaits_successor && !reading.positioned && !reading.committed);
       if (own != nullptr && own->first_commit != kNever) {
         const std::int64_t lag = own->end_at_first_commit - reading.first_position.value();
         if (reading.positioned_at <= own->first_commit && lag > greatest[of].records)
           greatest[of] = {lag, ref};
-      } else if ((own == nullptr || !own->committed) && (reading.wanted || !reader.joins)) {
+      } else if ((own == nullptr || !own->committed) && (wanted || !reader.joins)) {
         // A real consumer's only commit may have been in a transaction that was aborted.
         if (reading.committed && reader.commit_topics.empty()) continue;
         add(of, ref, reading.start.value_or(state.find(ref)->ghost_start));

@@ -65,7 +65,10 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
                                              ? state.sends().number_of(ref, entry.content)
                                              : entry.sent;
     if (sent == checkers::kNoContent) return;  // a marker
-    whole.writer = feed.writer_of(state.sends().at(ref, sent).producer);
+    const checkers::SentBatch batch = state.sends().at(ref, sent);
+    whole.writer = feed.writer_of(batch.producer);
+    whole.process = static_cast<std::uint32_t>(batch.life.value());
+    whole.order = batch.order;
     to.push_back(whole);
   };
   const checkers::TransactionLedger& ledger = state.transactions();

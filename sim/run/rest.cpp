@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "engine/base/note_values.hpp"
 #include "engine/client/client_node.hpp"
@@ -236,7 +237,7 @@ const PartitionState* find_partition(const ClusterState& state, const scenario::
 // A partition with records that the consumer is to read and in which it has not found its place,
 // so that it is not among the partition's readers yet.
 std::string places_missing(const world::World& world, const scenario::Driver& driver,
-                           const ClusterState& state) {
+                           const ClusterState& state, const Excused& excused) {
   for (const world::NodeIndex client : driver.roster().clients) {
     if (world.state(client) != world::ProcessState::kUp) continue;
     const auto* consumer =
@@ -245,7 +246,7 @@ std::string places_missing(const world::World& world, const scenario::Driver& dr
     for (const TopicPartition& wanted : consumer->partitions()) {
       const PartitionState* partition = find_partition(state, driver, wanted);
       if (partition == nullptr || partition->deleted || partition->ghost_end.value() == 0) continue;
-      if (unavailable(world, driver, state, *partition)) continue;
+      if (excused(*partition)) continue;
       const std::vector<checkers::Reader>& readers = partition->readers;
       if (std::any_of(readers.begin(), readers.end(),
                       [&](const checkers::Reader& reader) { return reader.node == client; })) {
@@ -261,12 +262,10 @@ std::string places_missing(const world::World& world, const scenario::Driver& dr
 // Who reads a partition has read all of it. (A quorum that alone was healed may leave consumers
 // without the leader.)
 std::string reads_missing(const world::World& world, const scenario::Driver& driver,
-                          const ClusterState& state) {
+                          const ClusterState& state, const Excused& excused) {
   if (driver.plan().heal == scenario::HealKind::kQuorum) return {};
   for (const PartitionState& partition : state.partitions()) {
-    if (partition.deleted || partition.replicas.empty() ||
-        unavailable(world, driver, state, partition))
-      continue;
+    if (partition.deleted || partition.replicas.empty() || excused(partition)) continue;
     for (const checkers::Reader& reader : partition.readers) {
       const bool diverged = partition.has_diverged(reader.node);
       if ((reader.next == partition.ghost_end && !diverged) || is_member(world, reader.node))
@@ -285,15 +284,13 @@ std::string reads_missing(const world::World& world, const scenario::Driver& dri
                          name_of(partition, driver.watch()), rot_text(world, partition), lost);
     }
   }
-  return places_missing(world, driver, state);
+  return places_missing(world, driver, state, excused);
 }
 
 std::string lag_of_groups(const world::World& world, const scenario::Driver& driver,
-                          const ClusterState& state) {
+                          const ClusterState& state, const Excused& excused) {
   if (driver.plan().heal == scenario::HealKind::kQuorum) return {};
-  return groups_missing(world, driver, state, [&](const PartitionState& partition) {
-    return unavailable(world, driver, state, partition);
-  });
+  return groups_missing(world, driver, state, excused);
 }
 
 // A limit on lag is about committed offsets, so the next automatic commit is awaited if it comes
@@ -334,6 +331,32 @@ std::string commits_missing(const world::World& world, const scenario::Driver& d
 
 }  // namespace
 
+std::string unread_without_loss(const world::World& world, const scenario::Driver& driver,
+                                const ClusterState& state) {
+  std::set<std::string> damaged;  // topics
+  for (const PartitionState& one : state.partitions()) {
+    if (std::ranges::all_of(one.cuts, &checkers::GhostCut::took_nothing) && !one.misled() &&
+        !unavailable(world, driver, state, one))
+      continue;
+    if (one.ref == kMetadataPartition || metadata::is_internal(one.promise.name)) return {};
+    damaged.insert(one.promise.name);
+  }
+  // A client that is stuck in one of its topics may hold up the others.
+  for (std::size_t known = 0; std::exchange(known, damaged.size()) < damaged.size();) {
+    for (const scenario::Client& client : driver.plan().model.clients) {
+      std::vector<std::string> topics = client.topics;
+      if (!client.topic.empty()) topics.push_back(client.topic);
+      if (std::ranges::any_of(topics, [&](const auto& one) { return damaged.contains(one); }))
+        damaged.insert(topics.begin(), topics.end());
+    }
+  }
+  const Excused excused = [&](const PartitionState& one) {
+    return damaged.contains(one.promise.name);
+  };
+  const std::string unread = reads_missing(world, driver, state, excused);
+  return unread.empty() ? lag_of_groups(world, driver, state, excused) : unread;
+}
+
 bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
                      const ClusterState& state, const history::History& history) {
   // A look visits every partition, so large clusters get fewer.
@@ -352,13 +375,16 @@ bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
   idle = idle && changes == changes_;
   if (changes_ && changes != changes_) unsettled_until_ = world.now() + kSettled;
   changes_ = changes;
-  const std::string lag = lag_of_groups(world, driver, state);
+  const Excused excused = [&](const PartitionState& one) {
+    return unavailable(world, driver, state, one);
+  };
+  const std::string lag = lag_of_groups(world, driver, state, excused);
   missing_ = servers_missing(world, driver, state);
   if (missing_.empty()) missing_ = quorum_missing(driver, state);
   if (missing_.empty()) missing_ = partitions_missing(world, driver, state, !lag.empty());
   if (missing_.empty()) missing_ = deletions_missing(driver, state);
   if (missing_.empty()) missing_ = transactions_missing(world, driver, state);
-  if (missing_.empty()) missing_ = reads_missing(world, driver, state);
+  if (missing_.empty()) missing_ = reads_missing(world, driver, state, excused);
   if (!lag.empty()) lagging_until_ = world.now();
   if (missing_.empty()) missing_ = lag;
   const bool all_healed = driver.plan().heal == scenario::HealKind::kAll;

@@ -20,6 +20,11 @@
 
 namespace logarium::run {
 
+// What a consumer has still not read although no loss of records can be the cause; else empty.
+[[nodiscard]] std::string unread_without_loss(const world::World& world,
+                                              const scenario::Driver& driver,
+                                              const checkers::ClusterState& state);
+
 class RestWatch {
  public:
   // How often to look, and how long all must have been quiet.

@@ -22,9 +22,23 @@ void set_unless_given(Topic& topic, std::string_view name, std::string text) {
   topic.config.try_emplace(std::string(name), ConfigValue{std::move(text), {}, {}});
 }
 
+// The first broker that a client asks creates the topic by its own configs. Here that is the one
+// with the lowest replication factor.
+ConfigMap config_of_creator(const Cluster& cluster, const InternalTopic& usual) {
+  std::vector<ConfigMap> all;
+  if (std::ssize(cluster.per_broker) < cluster.brokers.value()) all.push_back(cluster.config);
+  for (const BrokerOverride& one : cluster.per_broker)
+    all.emplace_back(one.config).insert(cluster.config.begin(), cluster.config.end());
+  if (all.empty()) return cluster.config;
+  return *std::ranges::min_element(all, {}, [&usual](const ConfigMap& config) {
+    return config_number(config, usual.configs + "replication.factor", usual.replicas);
+  });
+}
+
 Topic& internal_topic(Model& model, const InternalTopic& usual) {
+  const ConfigMap config = config_of_creator(model.cluster, usual);
   const auto number = [&](const char* name, std::int64_t otherwise) {
-    return config_number(model.cluster.config, usual.configs + name, otherwise);
+    return config_number(config, usual.configs + name, otherwise);
   };
   auto topic = std::find_if(model.topics.begin(), model.topics.end(),
                             [&usual](const Topic& one) { return one.name == usual.name; });
@@ -71,12 +85,12 @@ void add_offsets_topic(Model& model) {
 
 void add_transaction_topic(Model& model) {
   const BrokerConfig usual;
-  Topic& topic = internal_topic(
-      model,
-      {txn::kStateTopic, "transaction.state.log.", usual.transaction_state_log_num_partitions,
-       usual.transaction_state_log_replication_factor, usual.transaction_state_log_segment_bytes});
+  const InternalTopic state{
+      txn::kStateTopic, "transaction.state.log.", usual.transaction_state_log_num_partitions,
+      usual.transaction_state_log_replication_factor, usual.transaction_state_log_segment_bytes};
+  Topic& topic = internal_topic(model, state);
   const std::int64_t min_isr = config_number(
-      model.cluster.config, "transaction.state.log.min.isr",
+      config_of_creator(model.cluster, state), "transaction.state.log.min.isr",
       std::min(usual.transaction_state_log_min_isr, topic.replication_factor.value()));
   set_unless_given(topic, kMinInsyncReplicas, std::to_string(min_isr));
   set_unless_given(topic, "unclean.leader.election.enable", "false");

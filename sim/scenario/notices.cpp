@@ -105,6 +105,18 @@ void add_capped_offsets_topic(const Model& model, std::vector<std::string>& out)
                   name, usual));
 }
 
+void add_creator_of_internal_topics(const Cluster& cluster, std::vector<std::string>& out) {
+  for (const BrokerOverride& one : cluster.per_broker) {
+    for (const auto& [name, value] : one.config) {
+      if (name.starts_with("offsets.topic.") || name.starts_with("transaction.state.log."))
+        return out.push_back(
+            fmt::format("\"per broker\" has {}; an internal topic that is not listed gets the "
+                        "configs of the broker with its lowest replication factor",
+                        printable(name)));
+    }
+  }
+}
+
 void add_configs_of_controllers(const Cluster& cluster, std::vector<std::string>& out) {
   if (cluster.has_zookeeper() || cluster.roles != RolesKind::kSeparate) return;
   for (const BrokerOverride& one : cluster.per_broker) {
@@ -344,6 +356,7 @@ std::vector<std::string> notices(const Model& model) {
   add_session_timeout(model.cluster, out);
   add_fetch_wait(model.cluster, out);
   add_capped_offsets_topic(model, out);
+  add_creator_of_internal_topics(model.cluster, out);
   add_configs_of_controllers(model.cluster, out);
   add_cuts(model, out);
   add_late_faults(model, out);

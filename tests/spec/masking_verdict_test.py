@@ -1,0 +1,188 @@
+#!/usr/bin/env python3
+"""A second event must not hide harm that it neither causes nor undoes. Finds the program in
+$LOGARIUM."""
+
+import json
+import unittest
+
+from verdict_test import COMMITTED, SCENARIOS, copier, member, producer, run
+
+CONFIG = {'group.initial.rebalance.delay.ms': 500, 'log.cleaner.backoff.ms': 500}
+AUDITOR = {'consumer': {'name': 'auditor', 'assign': 'out', 'config': COMMITTED}}
+LATEST = {'consumer config': {'auto.offset.reset': 'latest'}}
+LOSS = {'verdict': 'pass or explained loss'}
+UNCLEAN = {'assignment': [[4, 5]], 'config': {'unclean.leader.election.enable': True}}
+
+
+def case(topic=None, **scenario):
+    """30 s of chaos. Only `in` can have replicas on brokers 4 and 5."""
+    safe = [{'name': name, 'assignment': [[1, 2, 3]]}
+            for name in ('t', 'out', '__consumer_offsets', '__transaction_state')]
+    return run(**{'cluster': {'brokers': 5, 'config': CONFIG}, 'duration': '70s',
+                  'topics': [{'name': 'in'} | (topic or {}), *safe],
+                  'phases': [{'chaos': '30s'}, {'heal': 'all'}, {'quiesce': '40s'}]} | scenario)
+
+
+def source(topic='in', **more):
+    return producer(topic, **{'rate': '20/s', 'keys': {'uniform': [0, 2]}} | more)
+
+
+def loss(since, until):
+    """`in` loses what was written between these seconds."""
+    return [{'at': f'{since}s', 'for': f'{until - since + 1}s', 'stop': 'broker(5)'},
+            {'at': f'{until}s', 'for': '5s', 'stop': 'broker(4)'}]
+
+
+def violated(result):
+    return {one['id'] for one in result['violations']}
+
+
+class Pipelines(unittest.TestCase):
+    def test_a_repeated_output_does_not_replace_a_missing_one_of_its_key(self):
+        slow = copier(guarantee='at least once', static=True, processing={'per poll': '3s'},
+                      **LATEST)
+        result = case(
+            clients=[source(), slow, AUDITOR],
+            faults=[{'at': '7s', 'for': '7s',
+                     'filter': {'api': 'OffsetCommit', 'messages': 'request'}},
+                    {'at': '11s', 'for': '2s', 'crash': 'client(copier-1)'}],
+            expect={'outputs': [{'from': 'in', 'to': 'out', 'times': 'at least once'}]})
+        counts = result['counts']
+        self.assertGreater(counts['inputs doubled'], counts['inputs lost'])
+        self.assertIn(f'{counts["inputs lost"]} of 599 inputs have no output', result['reasons'][0])
+
+    def test_outputs_are_traced_through_two_copiers(self):
+        second = copier(name='second', group='second', **{'from': 't'})
+        result = case(clients=[source(), copier(to='t'), second, AUDITOR],
+                      expect={'outputs': [{'from': 'in', 'to': 'out'}]})
+        self.assertTrue(result['as_expected'], result['reasons'])
+
+    def test_skipped_inputs_count_whatever_their_acks_or_a_later_compaction(self):
+        compacted = {'cleanup.policy': 'compact', 'segment.ms': 2000,
+                     'min.cleanable.dirty.ratio': 0.01, 'min.compaction.lag.ms': 15000}
+        for topic, acks in ({}, 'all'), ({}, '0'), (compacted, 'all'):
+            result = case({'config': topic}, clients=[
+                source(config={'acks': acks}), copier(start='5s', **LATEST), AUDITOR])
+            self.assertAlmostEqual(result['counts']['inputs lost'], 5.5 * 20, delta=4)
+
+    def test_a_copier_reads_failed_records(self):
+        impatient = {'request.timeout.ms': 1000, 'delivery.timeout.ms': 2000}
+        result = case(clients=[source(config=impatient), copier(), AUDITOR], faults=[
+            {'at': '3s', 'for': '4s',
+             'filter': {'from': 'client(producer-1)', 'api': 'Produce', 'messages': 'response'}}])
+        sent = result['records']['producers'][0]
+        read = next(one for one in result['records']['consumers'] if one['reader'] == 'app')
+        self.assertGreater(result['counts']['failed and read'], 0)
+        self.assertEqual(result['counts']['failed and read'],
+                         read['delivered'] - sent['acknowledged'])
+
+    def test_a_copier_that_commits_first_never_processes_its_last_poll(self):
+        for guarantee, lost in ('at most once', 20), ('at least once', 0):
+            slow = copier(guarantee=guarantee, static=True, processing={'per poll': '1s'})
+            counts = case(clients=[source(), slow, AUDITOR],
+                          faults=[{'at': '7s', 'for': '2s', 'crash': 'client(copier-1)'}])['counts']
+            self.assertAlmostEqual(counts['never processed'], lost, delta=lost // 20)
+            self.assertEqual(counts['never processed'], counts['inputs lost'])
+
+
+class AfterALoss(unittest.TestCase):
+    def after(self, *clients, faults=(), off=()):
+        """Offsets 0 to 999 of `in` are lost at 6 s, and used again."""
+        old = producer('in', name='old', rate='500/s', records=1000, start='2s')
+        return case(UNCLEAN, clients=[old, *clients], faults=[*loss(1, 5), *faults], expect=LOSS,
+                    **{'rules': {'off': off}} if off else {})
+
+    def test_only_a_consumer_of_the_damaged_topic_may_be_stuck(self):
+        for topic, expected in ('in', True), ('t', False):
+            result = self.after(source(topic),
+                                member(topics=topic, config={'auto.offset.reset': 'none'}))
+            self.assertEqual(result['as_expected'], expected, result['reasons'])
+
+    def test_a_copier_is_judged_on_the_new_records(self):
+        for rewind in True, False:
+            result = self.after(source(start='16s'), AUDITOR, copier(
+                start='15s', aborts='20%', rewind=rewind, processing={'per poll': '200ms'}))
+            self.assertEqual(violated(result), set() if rewind else {'T5'})
+            self.assertEqual(result['counts']['inputs lost'] == 0, rewind)
+
+    def test_later_transactions_of_an_old_producer_are_judged(self):
+        for off in [], ['tell-aborted-transactions']:
+            result = self.after({'transfers': {'topic': 'in', 'rate': '5/s', 'aborts': '30%'}},
+                                {'consumer': {'assign': 'in', 'config': COMMITTED, 'start': '15s'}},
+                                off=off)
+            offsets = [int(one['explanation'].split()[5]) for one in result['violations']
+                       if one['id'] == 'T2']
+            self.assertEqual(any(offset > 50 for offset in offsets), bool(off), offsets)
+
+    def test_a_new_group_must_process_the_new_records(self):
+        for off in [], ['auto-commit-in-polls']:
+            slow = member(topics='in', start='15s', static=True, processing={'per poll': '3s'},
+                          config={'auto.commit.interval.ms': 1000})
+            result = self.after(source(start='15s'), slow, off=off,
+                                faults=[{'at': '24s', 'for': '1s', 'crash': 'client(consumer-1)'}])
+            self.assertEqual(violated(result), {'G6'} if off else set())
+
+
+class Counts(unittest.TestCase):
+    def test_a_loss_keeps_the_read_stall_before_it(self):
+        cut = {'at': '5s', 'for': '25s', 'cut': {'from': 'client(consumer-1)', 'to': 'broker(4)'}}
+        counts = case(UNCLEAN, clients=[source(), {'consumer': {'assign': 'in'}}],
+                      faults=[*loss(3, 22), cut])['counts']
+        self.assertGreaterEqual(counts['seconds without reads'], 17)
+        self.assertGreaterEqual(counts['longest unread'], 17000)
+
+    def test_a_loss_keeps_the_lag_before_it(self):
+        counts = case(
+            UNCLEAN, clients=[source(), member(topics='in', commit='after processing')],
+            faults=[*loss(3, 22), {'at': '5s', 'crash': 'client(consumer-1)'}])['counts']
+        self.assertAlmostEqual(counts['greatest lag'], 17 * 20, delta=25)
+
+    def test_a_deletion_keeps_the_lag_of_a_group_that_could_not_join(self):
+        refused = {'at': '0s', 'for': '20s',
+                   'error code': {'api': 'JoinGroup', 'error': 'COORDINATOR_LOAD_IN_PROGRESS'}}
+        for deletion in {'delete records': 't-0'}, {'delete topic': 't'}:
+            result = case(clients=[source('t'), member()],
+                          faults=[refused, {'at': '19s'} | deletion])
+            self.assertGreater(result['counts']['greatest lag'], 18 * 20)
+
+    def test_deleting_a_topic_keeps_earlier_skips(self):
+        result = case(clients=[source('t', records=300), member(commit='after processing')],
+                      faults=[{'at': '5s', 'crash': 'client(consumer-1)'},
+                              {'at': '12s', 'delete records': 't-0'},
+                              {'at': '20s', 'delete topic': 't'}])
+        self.assertAlmostEqual(result['counts']['skipped'], 7 * 20, delta=2)
+
+    def test_a_retry_is_reordered_even_if_its_producer_dies_before_the_response(self):
+        for crash in '3.8s', '5s':
+            result = run(
+                duration='30s', clients=[source('t', config={'enable.idempotence': False,
+                                                             'retry.backoff.ms': 500})],
+                faults=[{'at': '3s', 'for': '1s', 'error code': {
+                            'api': 'Produce', 'error': 'NOT_ENOUGH_REPLICAS', 'count': 1}},
+                        {'at': '2s', 'for': '5s',
+                         'latency': {'from': 'clients', 'to': 'brokers', 'by': '100ms'}},
+                        {'at': crash, 'for': '1s', 'crash': 'client(producer-1)'}])
+            self.assertEqual(result['counts']['reordered'], 1)
+
+
+class Properties(unittest.TestCase):
+    def test_a_small_clock_error_excuses_no_early_removal_of_a_tombstone(self):
+        proof = SCENARIOS / 'properties/r18-tombstone-goes-too-soon.json'
+        result = run(**json.loads(proof.read_text()) | {
+            'faults': [{'at': '0.1s', 'clock offset': {'target': 'brokers', 'by': '1ms'}}]})
+        self.assertIn('R18', violated(result))
+
+    def test_two_deletions_in_a_row_hide_no_loss(self):
+        result = run(
+            seed=7, rules={'off': ['answer-after-high-watermark']},
+            topics=[{'name': 't', 'assignment': [[1, 2, 3]]}, {'name': 'other'}],
+            clients=[producer(rate='200/s', records=750), producer('other', records=3)],
+            faults=[{'at': '3s', 'for': '3s',
+                     'cut': {'from': 'broker(1)', 'to': ['broker(2)', 'broker(3)']}},
+                    {'at': '4s', 'for': '20s', 'crash': 'broker(1)'},
+                    {'at': '12.5s', 'delete topic': 'other'}, {'at': '13.3s', 'delete topic': 't'}])
+        self.assertIn('R3', violated(result))
+
+
+if __name__ == '__main__':
+    unittest.main()
