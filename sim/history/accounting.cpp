@@ -240,12 +240,31 @@ class Handovers {
   std::map<ReaderId, Deliveries::Repeats> repeats;   // of what another reader got too
 };
 
+// Whether a consumer that commits without joining has come furthest in its group. The group still
+// wants the records after its offset when that consumer has stopped.
+bool is_furthest_of_group(const History& history, const Partition& partition, ReaderId id) {
+  const Reader& reader = history.readers()[id];
+  const Reading& own = partition.readings.at(id);
+  if (reader.joins || !own.committed || !reader.reads_for_group(partition.topic)) return false;
+  return std::ranges::none_of(partition.readings, [&](const auto& one) {
+    const Reader& other = history.readers()[one.first];
+    return one.first != id && (other.group == reader.group || other.resumed == reader.group) &&
+           (one.second.wanted ||
+            std::pair(one.second.reached, one.first) > std::pair(own.reached, id));
+  });
+}
+
 // Finds the fate of each record of one partition for one reader.
 class FateFinder {
  public:
   FateFinder(PartitionRef ref, const Partition& partition, const Log& log, const Reading& reading,
-             ReaderAccount& out)
-      : ref_(ref), partition_(partition), log_(log), reading_(reading), out_(out) {}
+             bool furthest_of_group, ReaderAccount& out)
+      : ref_(ref),
+        partition_(partition),
+        log_(log),
+        reading_(reading),
+        furthest_of_group_(furthest_of_group),
+        out_(out) {}
 
   void add(const Stored& run, const Reader& reader, const Deliveries& of_group) {
     const bool aborted = run.kind == Stored::Kind::kAborted;
@@ -289,13 +308,25 @@ class FateFinder {
     return out_.skipped_by[static_cast<std::size_t>(why)];
   }
 
+  // A commit stands although its reader fetches from an earlier position again.
+  bool is_committed_past(Offset offset, Offset& end) const {
+    if (partition_.truncated || !below(offset, reading_.last_commit, end) || compacted(offset, end))
+      return false;
+    return std::ranges::any_of(reading_.jumps, [&](const Reading::Jump& jump) {
+      return jump.why == Skip::kCommittedEarly && !below(offset, jump.from, end) &&
+             below(offset, jump.to, end);
+    });
+  }
+
   // The column of the record at `offset`; `end` is lowered to where another may apply.
   std::int64_t& undelivered(Offset offset, Offset& end) {
     const bool wanted = reading_.wanted || reading_.awaits_successor;
     const Offset first = wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
     if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
     if (!below(offset, reading_.reached, end)) {
-      if (wanted && below(offset, log_.start, end)) return skipped(Skip::kOutOfRange, offset);
+      if (is_committed_past(offset, end)) return skipped(Skip::kCommittedEarly, offset);
+      if ((wanted || furthest_of_group_) && below(offset, log_.start, end))
+        return skipped(Skip::kOutOfRange, offset);
       return partition_.deleted ? out_.deleted : out_.pending;
     }
     // The newest jump counts: a reader may have gone back since an older one.
@@ -319,6 +350,7 @@ class FateFinder {
   const Partition& partition_;
   const Log& log_;
   const Reading& reading_;
+  bool furthest_of_group_;
   ReaderAccount& out_;
 };
 
@@ -357,7 +389,8 @@ Accounts account(const History& history, const ReadBack& read_back) {
         one.repeats.without_change += repeats.without_change;
         one.repeats.doubtful += repeats.doubtful;
       }
-      FateFinder finder(ref, partition, log, reading, one);
+      FateFinder finder(ref, partition, log, reading,
+                        is_furthest_of_group(history, partition, reader), one);
       const Reader& who = history.readers()[reader];
       const Deliveries& of_group = handovers.delivered[who.group];
       for (const Stored& run : matched.runs) finder.add(run, who, of_group);

@@ -373,6 +373,7 @@ void History::nothing_to_read(ReaderId reader, PartitionRef ref, Offset next) {
 void History::committed(ReaderId reader, PartitionRef ref, Offset offset, bool by_tool) {
   Reading& reading = partition_at(ref).readings[reader];
   reading.committed = true;
+  reading.last_commit = offset;
   if (!reading.start || offset > reading.reached)
     move_to(reading, offset, by_tool ? Skip::kOffsetsReset : why_committed(reader, ref, offset));
 }

@@ -145,6 +145,7 @@ struct Reading {
   Instant positioned_at = kNever;  // first
   Offset end_when_wanted;          // while it has no start
   Offset reached;                  // its position or committed offset
+  Offset last_commit;
   std::vector<Jump> jumps;
   std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;

@@ -17,6 +17,7 @@
 #include "sim/checkers/group_judgement.hpp"
 #include "sim/fuzz/fuzzer.hpp"
 #include "sim/judge/values_read.hpp"
+#include "sim/judge/wait_sums.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/workload/transaction_history.hpp"
@@ -27,12 +28,6 @@ namespace {
 using scenario::Count;
 
 std::int64_t signed_count(std::uint64_t n) { return static_cast<std::int64_t>(n); }
-
-// Rounded up: 0 means that there was none.
-std::int64_t whole_seconds(Duration time) {
-  constexpr std::int64_t kSecond = seconds(1).ns;
-  return time.ns / kSecond + (time.ns % kSecond > 0 ? 1 : 0);
-}
 
 // A run does not wait for a topic without running subscribers. Its records wait until the deadline.
 Duration lag_drain_time(const Run& run) {
@@ -53,11 +48,6 @@ Duration lag_drain_time(const Run& run) {
   }
   return std::max(*healed, run.rest().lagging_until()) - *healed;
 }
-
-struct WaitSum {
-  Duration worst, all;
-  void add(Duration one) { worst = std::max(worst, one), all = all + one; }
-};
 
 }  // namespace
 
@@ -195,24 +185,35 @@ void Counter::add_values(const Filter& filter, Counts& out) const {
 
 std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const {
   const Impact& impact = outcome_.impact;
-  WaitSum writes, acks, reads, commits, offsets, replication;
+  WaitSum writes, reads, commits, offsets, replication;
   for (const Impact::Wait& wait : impact.unwritable) {
     if (filter.client.empty() && has_topic(filter, wait.topic)) writes.add(wait.total);
   }
+  using Partition = std::pair<std::string_view, std::int32_t>;
+  JoinedWaits<Partition> unwritten, unread;
+  JoinedWaits<history::ClientId> producers;
   for (const Impact::Wait& wait : impact.unacknowledged) {
     if (!has_topic(filter, wait.topic) || !has_client(filter, wait.id)) continue;
-    acks.add(wait.total);
-    if (!filter.client.empty()) writes.add(wait.total);
+    producers.add(wait.id, wait);
+    if (filter.client.empty()) continue;
+    writes.add(wait.total);
+    unwritten.add({wait.topic, wait.partition}, wait);
   }
   for (const Impact::Wait& wait : impact.unreadable) {
-    if (has_topic(filter, wait.topic) && has_reader(filter, run_.history().readers()[wait.id]))
-      reads.add(wait.total);
+    if (!has_topic(filter, wait.topic) || !has_reader(filter, run_.history().readers()[wait.id]))
+      continue;
+    reads.add(wait.total);
+    unread.add({wait.topic, wait.partition}, wait);
   }
   for (const Impact::Wait& wait : impact.unreplicated) {
     if (has_topic(filter, wait.topic)) replication.add(wait.total);
   }
   for (const Impact::Wait& wait : impact.uncommitted) {
-    if (has_client(filter, wait.id)) commits.add(wait.total);
+    Duration own;
+    for (const Impact::Stretch& one : wait.stretches) {
+      if (has_client(filter, one.client.value_or(wait.id))) own = own + (one.to - one.from);
+    }
+    commits.add(filter.client.empty() ? wait.total : own);
   }
   for (const Impact::Wait& wait : impact.offset_commits) {
     const bool in_group = filter.group.empty() || wait.group == filter.group;
@@ -220,14 +221,15 @@ std::map<std::string_view, Duration> Counter::waits(const Filter& filter) const 
   }
   Duration ownerless;
   for (const auto& [ref, group] : run_.group_costs().groups()) {
-    if (filter.group.empty() || group_ref(filter.group) == ref)
+    if (filter.group.empty() ? covers(ref) : group_ref(filter.group) == ref)
       ownerless = ownerless + group.partition_time_at(run_.world().now());
   }
   return {{"seconds without writes", writes.worst},
-          {"partition-seconds without writes", writes.all},
-          {"seconds without acks", acks.worst},
+          {"partition-seconds without writes",
+           filter.client.empty() ? writes.all : unwritten.sum().all},
+          {"seconds without acks", producers.sum().worst},
           {"seconds without reads", reads.worst},
-          {"partition-seconds without reads", reads.all},
+          {"partition-seconds without reads", unread.sum().all},
           {"seconds without replication", replication.worst},
           {"seconds without commits", commits.worst},
           {"seconds without offset commits", offsets.worst},
@@ -264,16 +266,32 @@ void Counter::add_partitions(const Filter& filter, Counts& out) const {
     const std::string& topic = partition.promise.name;
     if (filter.topic.empty() ? metadata::is_internal(topic) : filter.topic != topic) continue;
     if (run_.suite().state().is_fuzzed(topic)) continue;
+    if (filter.topic.empty() && !evidence_.covers(topic)) continue;
     out["leader changes"] += partition.leader_changes;
     out["isr changes"] += run_.isr_changes(partition);
   }
+}
+
+// A verdict on some topics leaves out the groups that read only others.
+bool Counter::covers(GroupRef group) const {
+  if (evidence_.topics.empty()) return true;
+  bool reads_others = false;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    for (const auto& [id, reading] : partition.readings) {
+      if (group_ref(run_.history().readers()[id].group) != group) continue;
+      if (evidence_.covers(partition.topic)) return true;
+      reads_others = true;
+    }
+  }
+  return !reads_others;
 }
 
 void Counter::add_groups(const Filter& filter, Counts& out) const {
   const checkers::ClusterState& state = run_.suite().state();
   const Instant now = run_.world().now();
   const auto wanted = [&](GroupRef ref) {
-    return filter.group.empty() ? !state.is_fuzzed(ref) : group_ref(filter.group) == ref;
+    return filter.group.empty() ? !state.is_fuzzed(ref) && covers(ref)
+                                : group_ref(filter.group) == ref;
   };
   Duration any_time, longest;
   for (const auto& [ref, group] : run_.group_costs().groups()) {
@@ -338,7 +356,7 @@ void Counter::add_cluster(Counts& out) const {
   // These include applications that read only to restore their state, and coordinators that were
   // replaced without knowing it.
   if (!evidence_.lab) out["consumed"] = records_polled(run_);
-  if (driver.roster().fuzzers.empty())
+  if (driver.roster().fuzzers.empty() && evidence_.topics.empty())
     out["rebalances"] = signed_count(driver.notes_seen(note_index<note::RebalanceCompleted>()));
   out["lag drain time"] = lag_drain_time(run_).whole_ms();
   out["faults"] = signed_count(driver.faults_applied());
@@ -424,138 +442,6 @@ Counter::Counts Counter::all() const {
     out["message bytes"] = signed_count(run_.world().counters().message_bytes);
   }
   return out;
-}
-
-// A group whose clients never found their coordinator may have wanted any record.
-std::int64_t Counter::unclaimed_records(const Filter& filter) const {
-  const std::vector<history::Reader>& readers = run_.history().readers();
-  const bool any = std::any_of(evidence_.doubtful_reads.begin(), evidence_.doubtful_reads.end(),
-                               [&](const auto& search) {
-                                 const auto is_it = [&search](const history::Reader& one) {
-                                   return one.group == search.first;
-                                 };
-                                 return (filter.group.empty() || filter.group == search.first) &&
-                                        std::none_of(readers.begin(), readers.end(), is_it);
-                               });
-  std::int64_t records = 0;
-  for (const auto& [ref, partition] : run_.history().partitions()) {
-    if (any && !partition.deleted && has_topic(filter, partition.topic))
-      records += partition.end.value();
-  }
-  return records;
-}
-
-// A producer with acks=0 does not wait, even if nothing that it sends is stored.
-Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
-  WaitSum in_vain;
-  for (const auto& [ref, partition] : run_.history().partitions()) {
-    Duration sum;
-    for (const history::Period& period : partition.unstored.periods(run_.world().now()))
-      sum = sum + period.length();
-    if (sum.ns > 0 && has_topic(name, partition.topic) && touches(name, partition.topic))
-      in_vain.add(sum);
-  }
-  for (const auto& [topic, wait] : evidence_.doubtful_waits) {
-    if (!has_topic(name, topic) || !touches(name, topic)) continue;
-    for (std::size_t i = run_.history().destinations_of(topic).size(); i > 0; --i)
-      in_vain.add(wait);
-  }
-  Duration doubt = name.count->name.starts_with("partition-") ? in_vain.all : in_vain.worst;
-  // Other producers may keep the log growing. Then only the share of its own records tells.
-  for (const Records::Producer& one : outcome_.records.producers) {
-    if (name.client.empty() || one.stored.unstored == 0 || !has_topic(name, one.sent.topic) ||
-        !has_client(name, one.sent.client)) {
-      continue;
-    }
-    const std::int64_t sent = std::max(one.sent.unanswered, one.stored.unstored);
-    const Duration share{outcome_.simulated.ns / sent * one.stored.unstored};
-    if (share > history::kStall) doubt = std::max(doubt, share);
-  }
-  return doubt;
-}
-
-Duration Counter::doubt_of_reads(const scenario::CountName& name) const {
-  Duration longest;
-  for (const auto& [group, wait] : evidence_.doubtful_reads) {
-    if (name.group.empty() || name.group == group) longest = std::max(longest, wait);
-  }
-  // One consumer's doubts about one topic add up.
-  std::map<std::pair<history::ClientId, std::string>, Duration> sums;
-  for (const auto* list :
-       {&evidence_.unseen_reads, &evidence_.memberless_reads, &outcome_.impact.unfetched}) {
-    if (list == &evidence_.memberless_reads && name.count->name == "longest unread") continue;
-    for (const Impact::UnseenRead& one : *list) {
-      const bool in_group = name.group.empty() || one.group.empty() || name.group == one.group;
-      if (!in_group || !has_topic(name, one.topic) || !has_client(name, one.client)) continue;
-      Duration& sum = sums[{one.client, one.topic}];
-      sum = sum + one.time;
-      longest = std::max(longest, sum);
-    }
-  }
-  return longest;
-}
-
-Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
-  using Kind = history::Committer::Kind;
-  const Kind kind = name.count->has(Count::kOfGroups) ? Kind::kOffsets : Kind::kTransactions;
-  Duration longest;
-  for (const auto& [who, wait] : evidence_.doubtful_commits) {
-    const bool in_group = name.group.empty() || name.group == who.key;
-    if (who.kind == kind && in_group && has_client(name, who.client))
-      longest = std::max(longest, wait);
-  }
-  if (kind == Kind::kOffsets) return std::max(longest, longest_copier_wait(name));
-  for (const auto& [of, who] : run_.history().transactional()) {
-    const auto doubt = evidence_.doubtful_waits.find(run_.history().writers()[of.first].topic);
-    if (doubt != evidence_.doubtful_waits.end() && has_client(name, who.client))
-      longest = std::max(longest, doubt->second);
-  }
-  return longest;
-}
-
-std::int64_t Counter::margin_of(const scenario::CountName& name) const {
-  if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks")
-    return whole_seconds(doubt_of_writes(name));
-  if (name.count->name == "inputs lost" || name.count->name == "inputs doubled")
-    return unread_outputs(name);
-  if (name.count->name == "not stored") return within(name)[std::string(name.count->doubtful)];
-  if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
-  if (!evidence_.real_clients) return 0;
-  if (name.count->name.ends_with("write latency")) {
-    Duration longest;
-    for (const auto& [id, wait] : evidence_.doubtful_latencies) {
-      const history::Writer& writer = run_.history().writers()[id];
-      if (has_topic(name, writer.topic) && has_client(name, writer.client))
-        longest = std::max(longest, wait);
-    }
-    return longest.whole_ms();
-  }
-  if (name.count->name == "longest unread") return doubt_of_reads(name).whole_ms();
-  if (name.count->name.ends_with("without reads")) {
-    const Duration longest = doubt_of_reads(name);
-    // It may have wanted every partition.
-    const bool summed = name.count->name != "seconds without reads";
-    return whole_seconds(longest) * (summed ? std::ssize(run_.history().partitions()) : 1);
-  }
-  if (name.count->name == "unknown") return doubtful_retries(name).unknown;
-  if (name.count->name == "lag") return unclaimed_records(name);
-  if (name.count->name == "undelivered")
-    return unclaimed_records(name) + hidden_misses(name).undelivered;
-  if (name.count->name == "skipped") return hidden_misses(name).skipped;
-  Counts counts = within(name);
-  if (!name.count->doubtful.empty()) return counts[std::string(name.count->doubtful)];
-  if (name.count != scenario::find_count("duplicates")) return 0;
-  // What an application sends again is no duplicate of this kind, unless `unique` says so.
-  std::int64_t margin = 0;
-  for (const Records::Producer& one : outcome_.records.producers) {
-    if (has_topic(name, one.sent.topic) && touches(name, one.sent.topic)) {
-      margin += one.stored.possibly_stored_twice - one.sent.resent;
-    }
-  }
-  for (const auto& [topic, records] : evidence_.uncompared) {
-    if (name.narrowed() && has_topic(name, topic) && touches(name, topic)) margin += records;
-  }
-  return margin;
 }
 
 std::string Counter::unknown_in(const scenario::CountName& name) const {

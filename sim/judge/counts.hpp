@@ -43,11 +43,13 @@ class Counter {
   [[nodiscard]] bool has_topic(const Filter& filter, const std::string& topic) const;
   [[nodiscard]] bool has_client(const Filter& filter, history::ClientId client) const;
   [[nodiscard]] bool has_reader(const Filter& filter, const history::Reader& reader) const;
+  [[nodiscard]] bool covers(GroupRef group) const;
   [[nodiscard]] bool touches(const Filter& filter, const std::string& topic) const;
   [[nodiscard]] bool concerns(const Filter& filter, const Evidence::Duplicate& duplicate) const;
   [[nodiscard]] std::string topic_of(Uuid id) const;
   [[nodiscard]] Duration doubt_of_writes(const scenario::CountName& name) const;
   [[nodiscard]] Evidence::DoubtfulRetries doubtful_retries(const Filter& filter) const;
+  [[nodiscard]] std::int64_t doubt_of_delivery(const scenario::CountName& name) const;
   [[nodiscard]] Duration doubt_of_reads(const scenario::CountName& name) const;
   // Whether it is a simulated client that commits offsets of the filter's readers in transactions.
   [[nodiscard]] bool is_copier_of(const Filter& filter, history::ClientId client) const;

@@ -430,6 +430,9 @@ class ImpactFinder {
         // A commit flushes, so records linger only while the application works.
         for (const Period& part : without(lingers, party, {one.from, one.to, one.to == now_}))
           add_period(wait, party, part);
+        for (auto last = wait.stretches.rbegin(); last != wait.stretches.rend() && !last->client;
+             ++last)
+          last->client = wait.id;
       }
       keep(std::move(wait), out_.uncommitted);
     }

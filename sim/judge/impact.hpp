@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -32,7 +33,8 @@ struct Impact {
     std::string why;    // the longest cause
     bool open = false;  // it went on when the run ended
     std::vector<std::pair<Instant, std::string>> phases =
-        {};  // when each cause began; none if only one
+        {};                                    // when each cause began; none if only one
+    std::optional<std::uint32_t> client = {};  // if clients can share the wait's transactional id
   };
   // All that one party waited for one thing.
   struct Wait {

@@ -94,7 +94,10 @@ std::int64_t partitions_summed(const scenario::Model& model, const scenario::Cou
 std::int64_t wait_margin(const Outcome& outcome, const scenario::Model& model,
                          const scenario::CountName& name, std::int64_t seen, std::int64_t faults) {
   std::int64_t spacing = scenario::resolution_of(model, name.topic).spacing.whole_ms();
-  if (name.count->name == "seconds without acks" || name.count->name == "longest write latency")
+  const std::string_view count = name.count->name;
+  if (count == "seconds without acks" ||
+      (count.starts_with("longest") && count.ends_with("latency")) ||
+      (!name.client.empty() && name.count->has(scenario::Count::kOfProducers)))
     spacing = std::max(spacing, scenario::producer_spacing(model, name.topic).whole_ms());
   std::int64_t ms = 500 + spacing;
   // In a total each fault's wait may be too short, and then so short that it is left out.

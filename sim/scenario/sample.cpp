@@ -402,16 +402,27 @@ std::string sample_problem(const Model& model) {
 }
 
 Resolution resolution_of(const Model& model, const std::string& topic) {
-  std::map<std::string, std::int64_t> rates;
+  // While a topic is written, at least its slowest producer runs, and all without a start or an
+  // end.
+  struct Rates {
+    std::int64_t slowest = INT64_MAX, constant = 0;
+  };
+  std::map<std::string, Rates> rates;
   for (const Client& client : model.clients) {
-    if (client.kind == ClientKind::kProducer) rates[client.topic] += client.rate.least();
+    if (client.kind != ClientKind::kProducer) continue;
+    Rates& of = rates[client.topic];
+    of.slowest = std::min(of.slowest, client.rate.least());
+    if (client.start.greatest() == 0 && client.records.greatest() == 0)
+      of.constant += client.rate.least();
   }
   Resolution out;
   for (const auto& [name, partitions] : partitions_by_topic(model)) {
     const auto rate = rates.find(name);
     if (rate == rates.end() || (!topic.empty() && name != topic)) continue;
-    const Duration spacing = milliseconds(
-        std::min(partitions * model.sample * 3'600'000 / rate->second, std::int64_t{1} << 40));
+    const Duration spacing =
+        milliseconds(std::min(partitions * model.sample * 3'600'000 /
+                                  std::max(rate->second.slowest, rate->second.constant),
+                              std::int64_t{1} << 40));
     if (spacing > out.spacing) out = {spacing, name};
   }
   return out;

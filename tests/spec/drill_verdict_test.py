@@ -24,6 +24,24 @@ class Drill(Case):
         done = call(['drill'], scenario, '--json', '--no-advice', *options)
         return json.loads(done.stdout)['failures'][0]
 
+    def test_the_offsets_topic_has_the_least_replication_factor_of_any_broker(self):
+        cluster = {'per broker': [{'broker': 2, 'config': {'offsets.topic.replication.factor': 1}}]}
+        text = report('broker', '--no-advice', cluster=cluster, clients=[KEYED, member()])
+        self.assertIn('__consumer_offsets: replication factor 1', text)
+
+    def test_two_racks_need_four_replicas(self):
+        cluster = {'brokers': 4, 'racks': ['a', 'b'],
+                   'config': {'transaction.state.log.replication.factor': 3}}
+        topic = TWO | {'partitions': 4, 'assignment': [[1, 2, 3], [2, 3, 4], [3, 4, 1], [4, 1, 2]]}
+        for seed in '1', '2', '3':
+            text = report('rack', '--seed', seed, cluster=cluster, topics=[topic])
+            self.assertRegex(text, r'advice   replication factor 4\n +tested')
+        self.assertIn('the loss of one rack can stop transactions', text)
+
+    def test_a_restart_without_controlled_shutdown_names_that_setting(self):
+        text = report('restart', cluster={'config': {'controlled.shutdown.enable': False}})
+        self.assertRegex(text, r'controlled.shutdown.enable=true .*\n.*\n +tested .* at most 1 s')
+
     def test_skipped_records_are_shown_and_ranked(self):
         scenario = {'cluster': QUICK, 'topics': [SHORT], 'clients': [WRITER, member()]}
         worst = self.worst(scenario, '--only', 'consumer,restart')

@@ -165,6 +165,61 @@ class Counts(unittest.TestCase):
             self.assertEqual(result['counts']['reordered'], 1)
 
 
+class Waits(unittest.TestCase):
+    def test_a_producer_waits_for_its_partitions_in_turn_or_at_once(self):
+        for starts, total in ((2, 12, 22), 18), ((2, 2, 2), 6):
+            faults = [{'at': f'{at}s', 'for': '5.5s', 'error code': {
+                'api': 'Produce', 'partition': f'in-{index}', 'error': 'NOT_ENOUGH_REPLICAS'}}
+                for index, at in enumerate(starts)]
+            result = case({'partitions': 3}, faults=faults,
+                          clients=[source(rate='60/s', keys={'uniform': [0, 99]})])
+            self.assertAlmostEqual(result['counts']['seconds without acks'], total, delta=2)
+
+    def test_a_partition_counts_once_however_many_groups_wait(self):
+        result = case(clients=[source('t')] + [member(name=f'w{one}', group=one) for one in 'abc'],
+                      faults=[{'at': '10s', 'for': '10s', 'pause': 'client(w*)'}])
+        self.assertIn(result['counts']['partition-seconds without reads'], (10, 11))
+
+    def test_skipped_records_leave_their_latency_in_doubt(self):
+        for limit, verdict in ('10s', 'inconclusive'), ('25s', 'pass'):
+            result = case(clients=[source('t'), member()],
+                          faults=[{'at': '5s', 'for': '20s', 'stop': 'client(consumer-1)'},
+                                  {'at': '24s', 'delete records': 't-0'}],
+                          expect={'at most': {'longest end-to-end latency': limit}})
+            self.assertEqual(result['verdict'], verdict)
+
+    def test_a_healthy_producer_hides_no_stuck_one_with_acks_0(self):
+        stuck = 'client(stuck-1)'
+        result = case(clients=[source(), source(name='stuck', rate='5/s', config={'acks': 0})],
+                      faults=[{'at': '5s', 'for': '20s', 'cut': {'from': stuck, 'to': 'brokers'}},
+                              {'at': '23s', 'for': '3s', 'power loss': stuck}],
+                      expect={'at most': {'seconds without acks': 5}})
+        self.assertEqual(result['verdict'], 'inconclusive')
+
+    def test_clients_that_share_a_transactional_id_keep_their_own_waits(self):
+        bank = {'topic': 't', 'rate': '5/s', 'producer config': {'transactional.id': 'bank'}}
+        refusal = {'error code': {'api': 'EndTxn', 'error': 'COORDINATOR_NOT_AVAILABLE'}}
+        waits = {'seconds without commits of client a': 10,
+                 'seconds without commits of client b': 3}
+        result = case(clients=[{'transfers': bank | {'name': 'a'}},
+                               {'transfers': bank | {'name': 'b', 'start': '20s'}}],
+                      faults=[{'at': '5s', 'for': '10s'} | refusal,
+                              {'at': '18s', 'crash': 'client(a-1)'},
+                              {'at': '24s', 'for': '3s'} | refusal], expect={'at most': waits})
+        for name, seconds in waits.items():
+            self.assertAlmostEqual(result['counts'][name], seconds, delta=1)
+
+    def test_a_sample_is_as_coarse_as_the_producers_that_run(self):
+        for fast, limit in (({'start': '25s'}, 'seconds without writes'),
+                            ({'records': 5000}, 'seconds without writes'),
+                            ({}, 'seconds without writes of client slow')):
+            result = case(
+                sample=50, clients=[source(rate='1000/s', **fast), source(name='slow', rate='2/s')],
+                faults=[{'at': '12s', 'for': '20s', 'crash': 'leader(in-0)'}],
+                expect={'at most': {limit: 5}})
+            self.assertEqual(result['verdict'], 'inconclusive')
+
+
 class Properties(unittest.TestCase):
     def test_a_small_clock_error_excuses_no_early_removal_of_a_tombstone(self):
         proof = SCENARIOS / 'properties/r18-tombstone-goes-too-soon.json'

@@ -1,0 +1,156 @@
+// Counter: by how much a count may be higher than what was observed.
+
+#include <algorithm>
+
+#include "sim/judge/counts.hpp"
+#include "sim/judge/wait_sums.hpp"
+
+namespace logarium::run {
+
+using scenario::Count;
+
+// A group whose clients never found their coordinator may have wanted any record.
+std::int64_t Counter::unclaimed_records(const Filter& filter) const {
+  const std::vector<history::Reader>& readers = run_.history().readers();
+  const bool any = std::any_of(evidence_.doubtful_reads.begin(), evidence_.doubtful_reads.end(),
+                               [&](const auto& search) {
+                                 const auto is_it = [&search](const history::Reader& one) {
+                                   return one.group == search.first;
+                                 };
+                                 return (filter.group.empty() || filter.group == search.first) &&
+                                        std::none_of(readers.begin(), readers.end(), is_it);
+                               });
+  std::int64_t records = 0;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    if (any && !partition.deleted && has_topic(filter, partition.topic))
+      records += partition.end.value();
+  }
+  return records;
+}
+
+// A producer with acks=0 does not wait, even if nothing that it sends is stored.
+Duration Counter::doubt_of_writes(const scenario::CountName& name) const {
+  WaitSum in_vain;
+  for (const auto& [ref, partition] : run_.history().partitions()) {
+    Duration sum;
+    for (const history::Period& period : partition.unstored.periods(run_.world().now()))
+      sum = sum + period.length();
+    if (sum.ns > 0 && has_topic(name, partition.topic) && touches(name, partition.topic))
+      in_vain.add(sum);
+  }
+  for (const auto& [topic, wait] : evidence_.doubtful_waits) {
+    if (!has_topic(name, topic) || !touches(name, topic)) continue;
+    for (std::size_t i = run_.history().destinations_of(topic).size(); i > 0; --i)
+      in_vain.add(wait);
+  }
+  Duration doubt = name.count->name.starts_with("partition-") ? in_vain.all : in_vain.worst;
+  const bool of_one_producer = !name.client.empty() || name.count->name == "seconds without acks";
+  // Other producers may keep the log growing. Then only the share of its own records tells.
+  for (const Records::Producer& one : outcome_.records.producers) {
+    if (!of_one_producer || one.stored.unstored == 0 || !has_topic(name, one.sent.topic) ||
+        !has_client(name, one.sent.client)) {
+      continue;
+    }
+    const std::int64_t sent = std::max(one.sent.unanswered, one.stored.unstored);
+    const Duration share{outcome_.simulated.ns / sent * one.stored.unstored};
+    if (share > history::kStall) doubt = std::max(doubt, share);
+  }
+  return doubt;
+}
+
+Duration Counter::doubt_of_reads(const scenario::CountName& name) const {
+  Duration longest;
+  for (const auto& [group, wait] : evidence_.doubtful_reads) {
+    if (name.group.empty() || name.group == group) longest = std::max(longest, wait);
+  }
+  // One consumer's doubts about one topic add up.
+  std::map<std::pair<history::ClientId, std::string>, Duration> sums;
+  for (const auto* list :
+       {&evidence_.unseen_reads, &evidence_.memberless_reads, &outcome_.impact.unfetched}) {
+    if (list == &evidence_.memberless_reads && name.count->name == "longest unread") continue;
+    for (const Impact::UnseenRead& one : *list) {
+      const bool in_group = name.group.empty() || one.group.empty() || name.group == one.group;
+      if (!in_group || !has_topic(name, one.topic) || !has_client(name, one.client)) continue;
+      Duration& sum = sums[{one.client, one.topic}];
+      sum = sum + one.time;
+      longest = std::max(longest, sum);
+    }
+  }
+  return longest;
+}
+
+Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
+  using Kind = history::Committer::Kind;
+  const Kind kind = name.count->has(Count::kOfGroups) ? Kind::kOffsets : Kind::kTransactions;
+  Duration longest;
+  for (const auto& [who, wait] : evidence_.doubtful_commits) {
+    const bool in_group = name.group.empty() || name.group == who.key;
+    if (who.kind == kind && in_group && has_client(name, who.client))
+      longest = std::max(longest, wait);
+  }
+  if (kind == Kind::kOffsets) return std::max(longest, longest_copier_wait(name));
+  for (const auto& [of, who] : run_.history().transactional()) {
+    const auto doubt = evidence_.doubtful_waits.find(run_.history().writers()[of.first].topic);
+    if (doubt != evidence_.doubtful_waits.end() && has_client(name, who.client))
+      longest = std::max(longest, doubt->second);
+  }
+  return longest;
+}
+
+// Skipped records have no latency, however long they had waited.
+std::int64_t Counter::doubt_of_delivery(const scenario::CountName& name) const {
+  Counts counts = within(name);
+  const std::string count(name.count->name);
+  const std::int64_t percent = count.starts_with("median") ? 50 : count.starts_with("p99") ? 1 : 0;
+  const std::int64_t skipped = counts["skipped"];
+  if (skipped * 100 <= (skipped + counts["consumed"]) * percent) return 0;
+  return std::max<std::int64_t>(counts["longest unread"] - counts[count], 0);
+}
+
+std::int64_t Counter::margin_of(const scenario::CountName& name) const {
+  if (name.count->name.ends_with("without writes") || name.count->name == "seconds without acks")
+    return whole_seconds(doubt_of_writes(name));
+  if (name.count->name == "inputs lost" || name.count->name == "inputs doubled")
+    return unread_outputs(name);
+  if (name.count->name == "not stored") return within(name)[std::string(name.count->doubtful)];
+  if (name.count->name.ends_with("commits")) return whole_seconds(doubt_of_commits(name));
+  if (name.count->name.ends_with("end-to-end latency")) return doubt_of_delivery(name);
+  if (!evidence_.real_clients) return 0;
+  if (name.count->name.ends_with("write latency")) {
+    Duration longest;
+    for (const auto& [id, wait] : evidence_.doubtful_latencies) {
+      const history::Writer& writer = run_.history().writers()[id];
+      if (has_topic(name, writer.topic) && has_client(name, writer.client))
+        longest = std::max(longest, wait);
+    }
+    return longest.whole_ms();
+  }
+  if (name.count->name == "longest unread") return doubt_of_reads(name).whole_ms();
+  if (name.count->name.ends_with("without reads")) {
+    const Duration longest = doubt_of_reads(name);
+    // It may have wanted every partition.
+    const bool summed = name.count->name != "seconds without reads";
+    return whole_seconds(longest) * (summed ? std::ssize(run_.history().partitions()) : 1);
+  }
+  if (name.count->name == "unknown") return doubtful_retries(name).unknown;
+  if (name.count->name == "lag") return unclaimed_records(name);
+  if (name.count->name == "undelivered")
+    return unclaimed_records(name) + hidden_misses(name).undelivered;
+  if (name.count->name == "skipped") return hidden_misses(name).skipped;
+  Counts counts = within(name);
+  if (!name.count->doubtful.empty()) return counts[std::string(name.count->doubtful)];
+  if (name.count != scenario::find_count("duplicates")) return 0;
+  // What an application sends again is no duplicate of this kind, unless `unique` says so.
+  std::int64_t margin = 0;
+  for (const Records::Producer& one : outcome_.records.producers) {
+    if (has_topic(name, one.sent.topic) && touches(name, one.sent.topic)) {
+      margin += one.stored.possibly_stored_twice - one.sent.resent;
+    }
+  }
+  for (const auto& [topic, records] : evidence_.uncompared) {
+    if (name.narrowed() && has_topic(name, topic) && touches(name, topic)) margin += records;
+  }
+  return margin;
+}
+
+}  // namespace logarium::run
