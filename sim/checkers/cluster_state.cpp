@@ -559,13 +559,19 @@ struct ClusterState::Folder {
     --node().disturbances;
     node().disturbed_until = at.time;
   }
+  [[nodiscard]] bool is_deposed(GroupRef group) const {
+    const GroupState* known = self.groups_.find(group);
+    return known != nullptr && has_successor(self, *known, at.node);
+  }
+  void operator()(const note::GroupStateChanged& n) const {
+    if (!is_deposed(n.group)) self.groups_.apply(at, n);
+  }
+  void operator()(const note::OffsetForgotten& n) const {
+    if (is_deposed(n.group)) self.groups_.may_be_forgotten(at, n);
+    self.groups_.apply(at, n);
+  }
   template <class Other>
   void operator()(const Other& n) const {
-    if constexpr (std::is_same_v<std::decay_t<decltype(n)>, note::GroupStateChanged>) {
-      // One that was deposed, and has not heard of it, says nothing of the group.
-      const GroupState* known = self.groups_.find(n.group);
-      if (known != nullptr && has_successor(self, *known, at.node)) return;
-    }
     if constexpr (requires { self.groups_.apply(GroupStates::At{}, n); }) {
       self.groups_.apply(at, n);
     }

@@ -13,7 +13,8 @@ constexpr std::array kExcuses = {
               "R5 R9 R13 R14 R15 R16 R18 R19 G5 G6 T1 T2 T3 T4 T5 L7 L8 K1 K3 K4 K7 K9",
               "A new leader lacks records that its predecessor wrote. R3 and R4 judge that loss.",
               "The offsets that the old leader wrote, and the transactions and compacted keys with "
-              "records there.",
+              "records there. Of new transactions at those offsets, each producer's first. For G6, "
+              "T5 and K7, readers that started before the loss.",
               "scenarios/loss/unclean-election.json"},
     ExcuseRow{Excuse::kAcksOne, "acks-one", "K1",
               "A record that was acknowledged with acks=1 was never committed. R3 reports it.",
@@ -66,7 +67,8 @@ constexpr std::array kExcuses = {
               "scenarios/excuses/lost-group-state.json"},
     ExcuseRow{Excuse::kPausedProcess, "paused-process", "R18 L4",
               "The process that enforces a timeout was paused or slowed, or its clock was wrong.",
-              "That process, until the timeout has passed again after the fault.",
+              "That process, until the timeout has passed again after the fault. For R18, as much "
+              "time as the clocks differed.",
               "scenarios/excuses/paused-process.json"},
     ExcuseRow{Excuse::kBitRot, "bit-rot",
               "R9 R16 R18 R19 R20 R24 R25 R26 G3 G8 G11 T7 L3 L7 L10 K3",

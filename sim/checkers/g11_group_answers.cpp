@@ -240,7 +240,15 @@ class GroupAnswers final : public CheckerOf<GroupAnswers> {
                    Findings& findings) {
     const replica::Partition* home =
         topics.empty() ? nullptr : e.home(coordinator::kOffsetsTopic, group);
-    if (home == nullptr || shard_of(e, group) == nullptr) return;
+    if (home == nullptr) return;
+    if (shard_of(e, group) == nullptr) {
+      if (std::ranges::any_of(topics, [](const auto& one) { return acknowledges(one); }))
+        report(
+            findings, e.at,
+            {fmt::format("a broker returned offsets of group {} without having loaded them", group),
+             "NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS", "success"});
+      return;
+    }
     const LoggedOffsets* log = logs_[{e.at.node, home->ref()}].read(e, *home, property(), findings);
     if (log == nullptr) return;
     constexpr const char* kUnstable = "UNSTABLE_OFFSET_COMMIT";

@@ -211,10 +211,26 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     }
     return false;
   }
+  // A replaced static member rejoins after UNKNOWN_MEMBER_ID, and then replaces its successor.
+  void check_fenced(const Exchange& e, const auto& request, protocol::ErrorCode error,
+                    Findings& findings) const {
+    if (error != protocol::ErrorCode::kUnknownMemberId || !request.group_instance_id) return;
+    const group::Shard* shard = shard_of(e, request.group_id);
+    if (shard == nullptr || !shard->groups().contains(request.group_id) ||
+        !shard->groups().at(request.group_id).members().find_instance(*request.group_instance_id))
+      return;
+    report(findings, e.at,
+           {fmt::format("group {} did not fence a replaced static member", request.group_id),
+            "FENCED_INSTANCE_ID", "UNKNOWN_MEMBER_ID"});
+  }
   // The coordinator decides at some time between the arrival and the response.
   template <class Response, class Request>
   void check_sender(const Exchange& e, std::int32_t Request::*generation, Findings& findings) {
     const auto& request = e.asked<Request>();
+    if constexpr (requires(Response told) { told.error_code; }) {
+      if (e.response != nullptr && e.is_immediate())
+        check_fenced(e, request, protocol::as<Response>(*e.response).error_code, findings);
+    }
     std::set<std::uint64_t>& suspects = coordinators_[e.at.node].from_outsiders;
     if (e.response == nullptr) {
       findings.checked(kMembershipFollowed);

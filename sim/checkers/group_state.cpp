@@ -213,6 +213,12 @@ void GroupStates::apply(const At& at, const note::OffsetForgotten& n) {
   one.last_written.reset();
 }
 
+void GroupStates::may_be_forgotten(const At& at, const note::OffsetForgotten& n) {
+  std::vector<Commit>& written = partition(n.group, n.partition).written;
+  if (written.size() == kWrittenMax) written.erase(written.begin());
+  written.push_back({Offset(-1), Generation(-1), at.node, at.event, at.clocks.wall});
+}
+
 // ---- what members tell --------------------------------------------------------------------------
 
 void GroupStates::apply(const At& at, const note::MemberJoined& n) {

@@ -3,15 +3,20 @@
 
 #include <fmt/format.h>
 
+#include <set>
+
 #include "engine/controller/controller.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/protocol/messages/end_txn.hpp"
 #include "engine/protocol/messages/init_producer_id.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
+#include "engine/txn/coordinator.hpp"
 #include "engine/txn/records.hpp"
+#include "engine/txn/timer.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -27,8 +32,38 @@ class SessionsExpire final : public CheckerOf<SessionsExpire> {
     }
     for (const auto& [connection, request] : open) check_held(step, request, findings);
   }
+  void check_fully(const ClusterState& state, const world::World& world, const Moment& moment,
+                   Findings& findings) override {
+    for (NodeIndex node(0); node.value() < world.size(); node = node.next()) {
+      const std::optional<ServerStep> step = ServerStep::of(state, world, moment_of(moment, node));
+      if (step && step->server.broker_state() == note::BrokerState::kRunning)
+        check_tasks(*step, findings);
+    }
+  }
 
  private:
+  // A periodic task that has stopped does not start again, so one look at the end finds it.
+  void check_tasks(const ServerStep& step, Findings& findings) const {
+    std::set<std::pair<Machine, std::uint8_t>> armed;
+    for (auto timers = step.server.timers(); timers.next_deadline() != kNever;) {
+      const Cookie cookie = timers.fire();
+      armed.emplace(cookie.machine, cookie.what);
+    }
+    const auto check = [&](const auto* coordinator, Machine machine, auto timer,
+                           std::string_view task) {
+      if (coordinator != nullptr && !coordinator->shards().empty() &&
+          !armed.contains({machine, static_cast<std::uint8_t>(timer)}))
+        report(findings, step.at,
+               {fmt::format("a coordinator would never {}", task), "a periodic timer", "no timer"});
+    };
+    check(step.server.groups(), Machine::kGroup, group::GroupTimer::kExpireOffsets,
+          "expire offsets");
+    check(step.server.transactions(), Machine::kTransaction, txn::Timer::kExpireIds,
+          "expire transactional ids");
+    check(step.server.transactions(), Machine::kTransaction, txn::Timer::kAbortOverdue,
+          "abort a transaction that times out");
+  }
+
   void check_brokers(const ServerStep& step, Findings& findings) const {
     const controller::Controller* controller = step.server.controller();
     if (controller == nullptr || !controller->active()) return;

@@ -36,6 +36,14 @@ std::optional<Words> MemberSteps::arrived(const Exchange& e, const group::Consum
   Member& last = known.members[request.member_id];
   last.event = e.at.event;
   last.changed = false;
+  const bool same_epoch = std::exchange(last.group_epoch, group.epoch()) == group.epoch();
+  if (const auto& topics = member.about.subscribed_topic_names; topics != last.topics) {
+    const std::vector<std::string> former = std::exchange(last.topics, topics);
+    if (same_epoch &&
+        std::set(former.begin(), former.end()) != std::set(topics.begin(), topics.end()))
+      return Words{fmt::format("group {} ignored a member's new subscription", group.id()),
+                   "a new group epoch", fmt::format("still epoch {}", group.epoch())};
+  }
   const group::Reading& now = member.reading;
   if (last.reading == now) return check_instance(known, group, request.member_id);
   const group::Reading before = std::exchange(last.reading, now);

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "engine/group/consumer_group.hpp"
 #include "sim/checkers/base_checker.hpp"
@@ -26,6 +27,8 @@ class MemberSteps {
  private:
   struct Member {
     group::Reading reading;
+    std::vector<std::string> topics;
+    std::int32_t group_epoch = -1;
     std::uint64_t event = 0;  // in which its last heartbeat arrived
     bool changed = false;     // that heartbeat changed its assignment
   };

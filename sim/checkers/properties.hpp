@@ -261,7 +261,7 @@ inline constexpr Property kHealthyUnfenced{
 inline constexpr Property kSessionsExpire{
     "L13", "every session can expire",
     "Each active broker, and each group member that does not wait for its group, has a running "
-    "session. A former coordinator holds no request."};
+    "session. A coordinator's periodic tasks keep running, and a former one holds no request."};
 inline constexpr Property kLostWrite{
     "K1", "no acknowledged record is passed over",
     "A consumer that reads beyond an acknowledged record's offset gets the record (Jepsen: "

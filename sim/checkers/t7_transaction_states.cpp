@@ -245,9 +245,13 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
                    {"answered InitProducerId from another state than its log",
                     transaction_text(id->last), producer_text(given)});
     const txn::Transaction* held = e.server.transactions()->find(name);
-    if (asked.producer_id < 0 && held != nullptr && held->previous)
+    // A producer may repeat its own epoch bump, and a fenced one may not return.
+    const auto may_repeat =
+        asked.producer_id < 0 ? std::nullopt : std::optional(producer_in(asked));
+    if (held != nullptr && held->previous != may_repeat)
       return wrong(e, name, findings,
-                   {"lets a fenced producer initialise again", "no former producer",
+                   {"would mistake who repeats InitProducerId",
+                    may_repeat ? "formerly " + producer_text(*may_repeat) : "no former producer",
                     transaction_text(*held)});
     // Any producer may take an unknown id, and repeat that request.
     if (!id->before || (id->before->producer == given && asked.producer_id >= 0 &&
@@ -279,9 +283,15 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
     const auto& asked = e.asked<protocol::AddPartitionsToTxnRequest>();
     const auto& told = protocol::as<protocol::AddPartitionsToTxnResponse>(*e.response);
     // A response for several transactions waits for the slowest, while the others may go on.
-    if (asked.transactions.size() > 1 ||
-        asked.transactions.size() != told.results_by_transaction.size())
-      return;
+    if (asked.transactions.size() != told.results_by_transaction.size()) return;
+    for (std::size_t i = 0; asked.transactions.size() > 1 && i < asked.transactions.size(); ++i) {
+      for (const auto& topic : told.results_by_transaction[i].topic_results) {
+        for (const auto& one : topic.results_by_partition)
+          check_refusal(e, asked.transactions[i].transactional_id,
+                        producer_in(asked.transactions[i]), one.partition_error_code, findings);
+      }
+    }
+    if (asked.transactions.size() > 1) return;
     const bool batched = !asked.transactions.empty();
     const std::string& name =
         batched ? asked.transactions[0].transactional_id : asked.v3_and_below_transactional_id;
@@ -308,10 +318,26 @@ class TransactionStates final : public CheckerOf<TransactionStates> {
       }
     }
   }
+  void check_invalid_end(const Exchange& e, Findings& findings) {
+    constexpr std::int16_t kBumpsFromVersion = 5;
+    const auto& asked = e.asked<protocol::EndTxnRequest>();
+    const Id* id = logged(e, asked.transactional_id, findings);
+    if (id == nullptr || !id->last) return;
+    const txn::Transaction& last = *id->last;
+    const bool bumps = e.request.frame.api_version >= kBumpsFromVersion;
+    const bool repeats = (last.decided() || last.complete()) && last.commits() == asked.committed &&
+                         (bumps ? last.previous : last.producer) == producer_in(asked);
+    if (repeats || (last.state == txn::State::kOngoing && last.producer == producer_in(asked)))
+      wrong(e, asked.transactional_id, findings,
+            {"refused a valid EndTxn", "no fatal error in the state " + transaction_text(last),
+             "INVALID_TXN_STATE"});
+  }
   void check_end(const Exchange& e, Findings& findings) {
     const auto& asked = e.asked<protocol::EndTxnRequest>();
     const auto& told = protocol::as<protocol::EndTxnResponse>(*e.response);
     check_refusal(e, asked.transactional_id, producer_in(asked), told.error_code, findings);
+    if (told.error_code == protocol::ErrorCode::kInvalidTxnState && e.is_immediate())
+      return check_invalid_end(e, findings);
     const Id* id = told.error_code == protocol::ErrorCode::kNone
                        ? logged(e, asked.transactional_id, findings)
                        : nullptr;

@@ -234,8 +234,10 @@ bool is_member(const world::World& world, world::NodeIndex client) {
 }
 
 std::string groups_missing(const world::World& world, const scenario::Driver& driver,
-                           const checkers::ClusterState& state, const Excused& excused) {
+                           const checkers::ClusterState& state, const Excused& excused,
+                           const std::set<std::string>& left_out) {
   for (const auto& [group, nodes] : driver.roster().members) {
+    if (left_out.contains(group)) continue;
     std::string missing =
         group_missing(world, driver, state, group, running(world, nodes), excused);
     if (!missing.empty()) return missing;

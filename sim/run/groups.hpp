@@ -23,11 +23,13 @@ namespace logarium::run {
 
 // What a group with running members has not done yet, in words: each partition of its topics is
 // with one of them, who has read it to its end and committed what it is to commit by itself. Empty
-// when all is done. Partitions that nobody may lead any more are `excused`.
+// when all is done. Partitions that nobody may lead any more are `excused`, and the groups in
+// `left_out` do not count.
 using Excused = std::function<bool(const checkers::PartitionState&)>;
 [[nodiscard]] std::string groups_missing(const world::World& world, const scenario::Driver& driver,
                                          const checkers::ClusterState& state,
-                                         const Excused& excused);
+                                         const Excused& excused,
+                                         const std::set<std::string>& left_out = {});
 
 // The topics to which these members of a group subscribe, as their applications have it.
 [[nodiscard]] std::set<Uuid> subscribed_topics(const world::World& world,

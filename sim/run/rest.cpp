@@ -333,7 +333,8 @@ std::string commits_missing(const world::World& world, const scenario::Driver& d
 
 std::string unread_without_loss(const world::World& world, const scenario::Driver& driver,
                                 const ClusterState& state) {
-  std::set<std::string> damaged;  // topics
+  if (driver.plan().heal == scenario::HealKind::kQuorum) return {};
+  std::set<std::string> damaged, groups;  // topics, and their readers
   for (const PartitionState& one : state.partitions()) {
     if (std::ranges::all_of(one.cuts, &checkers::GhostCut::took_nothing) && !one.misled() &&
         !unavailable(world, driver, state, one))
@@ -346,15 +347,17 @@ std::string unread_without_loss(const world::World& world, const scenario::Drive
     for (const scenario::Client& client : driver.plan().model.clients) {
       std::vector<std::string> topics = client.topics;
       if (!client.topic.empty()) topics.push_back(client.topic);
-      if (std::ranges::any_of(topics, [&](const auto& one) { return damaged.contains(one); }))
-        damaged.insert(topics.begin(), topics.end());
+      if (std::ranges::none_of(topics, [&](const auto& one) { return damaged.contains(one); }))
+        continue;
+      damaged.insert(topics.begin(), topics.end());
+      groups.insert(client.group);
     }
   }
   const Excused excused = [&](const PartitionState& one) {
     return damaged.contains(one.promise.name);
   };
   const std::string unread = reads_missing(world, driver, state, excused);
-  return unread.empty() ? lag_of_groups(world, driver, state, excused) : unread;
+  return unread.empty() ? groups_missing(world, driver, state, excused, groups) : unread;
 }
 
 bool RestWatch::look(const world::World& world, const scenario::Driver& driver,
