@@ -406,7 +406,8 @@ class Compaction final : public CheckerOf<Compaction> {
       }
       if (!record.key || record.value) continue;
       Met& met = met_.try_emplace({one.partition, offset}, Met{began, retention_ms}).first->second;
-      met = {std::min(met.at, began), std::min(met.retention_ms, retention_ms)};
+      met = {std::min(met.at, began), std::min(met.retention_ms, retention_ms),
+             std::min(met.wall, at.clocks.wall + (began - at.time))};
     }
     for (const auto& [offset, record] : before) {
       if (!cleaned.removed_newest(offset, record)) continue;
@@ -424,8 +425,9 @@ class Compaction final : public CheckerOf<Compaction> {
       // Clocks go a little wrong.
       const std::int64_t least_ms = kept_ms - kept_ms / 50;
       if (age.whole_ms() >= least_ms) continue;
-      // Followers copy a delete horizon that another broker's clock has set.
-      if ((age + state.producer_expiry().greatest_lead(at)).whole_ms() >= least_ms) {
+      if ((met != met_.end() && (at.clocks.wall - met->second.wall).whole_ms() >= kept_ms) ||
+          (disturbed(state.node(at.node), at.time, retention_ms) &&
+           (age + state.producer_expiry().greatest_lead(at)).whole_ms() >= least_ms)) {
         findings.excuse(kCompaction, Excuse::kPausedProcess, {at.event, one.partition, offset});
         continue;
       }
@@ -436,6 +438,11 @@ class Compaction final : public CheckerOf<Compaction> {
                        offset.value(), to_string(age)));
       return;
     }
+  }
+  // Whether a fault may have shortened the wait of a tombstone that goes now.
+  static bool disturbed(const NodeState& node, Instant now, std::int64_t retention_ms) {
+    return node.disturbances > 0 ||
+           (node.disturbed_until && (now - *node.disturbed_until).whole_ms() / 2 <= retention_ms);
   }
   void tell(const note::SegmentCompacted& one, const ClusterState::At& at, Findings& findings,
             std::string expected, std::string seen) const {
@@ -525,6 +532,7 @@ class Compaction final : public CheckerOf<Compaction> {
   struct Met {
     Instant at;
     std::int64_t retention_ms = 0;
+    WallTime wall{INT64_MAX};  // followers copy a delete horizon that a wrong clock has set
   };
   std::map<std::pair<PartitionRef, Offset>, Met> met_;
   std::map<NodeIndex, Configs> configs_;

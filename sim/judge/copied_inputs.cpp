@@ -145,12 +145,24 @@ class CopiedInputs {
                                : whole != reading.passed_whole.end() && whole->from <= offset;
     if (was_there || !checkers::compaction_removed(run_.world(), partition, offset))
       return passed ? Fate::kLost : Fate::kPending;
+    return removed || before_start ? unless_fetched(reading, offset) : Fate::kNotCounted;
+  }
+  // Fetches that went across the offset got whatever was there for the group.
+  static Fate unless_fetched(const history::Reading& reading, Offset offset) {
     const auto leaps = [offset](const auto& jump) {
       return jump.from <= offset && offset < jump.to;
     };
     const bool fetched = reading.start <= offset && offset < reading.reached &&
                          std::ranges::none_of(reading.jumps, leaps);
-    return (removed || before_start) && !fetched ? Fate::kPossiblyLost : Fate::kNotCounted;
+    return fetched ? Fate::kNotCounted : Fate::kPossiblyLost;
+  }
+  // The log had removed it, and then lost its place. Nothing tells whether it was aborted or
+  // compacted.
+  [[nodiscard]] Fate fate_of_dropped(const checkers::PartitionState& partition,
+                                     const history::Reading& reading, Offset offset) const {
+    const bool plain = offset >= partition.compacted_below &&
+                       state_.transactions().of(partition).bytes.size() == 0;
+    return plain ? Fate::kLost : unless_fetched(reading, offset);
   }
 
   // The copiers may never have been given some, as after a reset to the latest offset.
@@ -173,10 +185,10 @@ class CopiedInputs {
               given.emplace_back(record(rest.from), record(end));
             } else if (batch.kind == history::Stored::Kind::kVisible) {
               for (Offset at = rest.from; at < end; at += 1)
-                fates[record(at)] =
-                    std::max(fates[record(at)], batches == &log.dropped
-                                                    ? Fate::kLost
-                                                    : fate_of(*state_.find(ref), reading, at));
+                fates[record(at)] = std::max(fates[record(at)],
+                                             batches == &log.dropped
+                                                 ? fate_of_dropped(*state_.find(ref), reading, at)
+                                                 : fate_of(*state_.find(ref), reading, at));
             }
             rest.from = end;
           }

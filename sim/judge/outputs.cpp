@@ -108,23 +108,29 @@ struct KeyBalance {
   bool by_totals = false;
 };
 
-// A simulated copier knows the input of each output. Any other output stands for any input.
-KeyBalance balance_of(RecordCounts inputs, const RecordCounts& outputs, const Copiers& copiers) {
-  const bool repeats = total_of(inputs) > 1;
+// The producer's record from which simulated copiers have made this one.
+workload::Uid origin_of(workload::Uid uid, const Copiers& copiers) {
+  for (;;) {
+    const auto copier = copiers.find(workload::application_of(uid));
+    if (copier == copiers.end() || workload::counter_of(uid) >= copier->second->inputs.size())
+      return uid;
+    uid = copier->second->input_of(uid);
+  }
+}
+
+// An output whose origin is not known stands for any input.
+KeyBalance balance_of(const RecordCounts& records, const RecordCounts& outputs,
+                      const Copiers& copiers) {
+  const bool repeats = total_of(records) > 1;
+  RecordCounts inputs;
+  for (const auto& [uid, times] : records) inputs[origin_of(uid, copiers)] += times;
   KeyBalance out;
   std::int64_t untraced = 0;
-  for (const auto& [output, times] : outputs) {
-    workload::Uid input = output;
-    while (input == output || !inputs.contains(input)) {
-      const auto copier = copiers.find(workload::application_of(input));
-      if (copier == copiers.end() || workload::counter_of(input) >= copier->second->inputs.size())
-        break;
-      input = copier->second->input_of(input);
-    }
-    if (input == output) {
-      untraced += times;
+  for (const auto& [uid, times] : outputs) {
+    if (const workload::Uid origin = origin_of(uid, copiers); origin != uid) {
+      inputs[origin] -= times;
     } else {
-      inputs[input] -= times;
+      untraced += times;
     }
   }
   for (const auto& [uid, left] : inputs) (left > 0 ? out.missing : out.repeated) += std::abs(left);

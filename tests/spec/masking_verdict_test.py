@@ -52,10 +52,11 @@ class Pipelines(unittest.TestCase):
         self.assertIn(f'{counts["inputs lost"]} of 599 inputs have no output', result['reasons'][0])
 
     def test_outputs_are_traced_through_two_copiers(self):
-        second = copier(name='second', group='second', **{'from': 't'})
-        result = case(clients=[source(), copier(to='t'), second, AUDITOR],
-                      expect={'outputs': [{'from': 'in', 'to': 'out'}]})
-        self.assertTrue(result['as_expected'], result['reasons'])
+        for read, compared in ('t', 'in'), ('in', 't'):
+            second = copier(name='second', group='second', **{'from': read})
+            result = case(clients=[source(), copier(to='t'), second, AUDITOR],
+                          expect={'outputs': [{'from': compared, 'to': 'out'}]})
+            self.assertTrue(result['as_expected'], result['reasons'])
 
     def test_skipped_inputs_count_whatever_their_acks_or_a_later_compaction(self):
         compacted = {'cleanup.policy': 'compact', 'segment.ms': 2000,
@@ -104,6 +105,12 @@ class AfterALoss(unittest.TestCase):
                 start='15s', aborts='20%', rewind=rewind, processing={'per poll': '200ms'}))
             self.assertEqual(violated(result), set() if rewind else {'T5'})
             self.assertEqual(result['counts']['inputs lost'] == 0, rewind)
+
+    def test_aborted_records_are_no_inputs_when_their_place_is_lost(self):
+        result = case(UNCLEAN, faults=[*loss(1, 20), {'at': '18s', 'delete records': 'in-0'}],
+                      clients=[{'transfers': {'topic': 'in', 'rate': '5/s', 'aborts': '100%'}},
+                               copier(), AUDITOR])
+        self.assertEqual(result['counts']['inputs lost'], 0)
 
     def test_later_transactions_of_an_old_producer_are_judged(self):
         for off in [], ['tell-aborted-transactions']:
@@ -221,11 +228,12 @@ class Waits(unittest.TestCase):
 
 
 class Properties(unittest.TestCase):
-    def test_a_small_clock_error_excuses_no_early_removal_of_a_tombstone(self):
+    def test_an_unrelated_clock_error_excuses_no_early_removal_of_a_tombstone(self):
         proof = SCENARIOS / 'properties/r18-tombstone-goes-too-soon.json'
-        result = run(**json.loads(proof.read_text()) | {
-            'faults': [{'at': '0.1s', 'clock offset': {'target': 'brokers', 'by': '1ms'}}]})
-        self.assertIn('R18', violated(result))
+        for fault in ({'clock offset': {'target': 'brokers', 'by': '1ms'}},
+                      {'for': '100ms', 'clock offset': {'target': 'clients', 'by': '-6s'}}):
+            result = run(**json.loads(proof.read_text()) | {'faults': [{'at': '0.1s'} | fault]})
+            self.assertIn('R18', violated(result))
 
     def test_two_deletions_in_a_row_hide_no_loss(self):
         result = run(
