@@ -233,7 +233,7 @@ std::string state_json(const Lab& lab) {
 }
 
 std::string records_json(const Lab& lab, const std::string& topic) {
-  const Fates fates(lab.run(), lab.ledger(), {topic});
+  const Fates fates(lab.run(), lab.ledger(), {topic}, Fates::DeletedTopics::kNotStored);
   std::map<std::uint64_t, const char*> hidden;  // by identity: what their transactions are
   std::string out;
   fates.each_stored([&](const StoredRecord& stored) {

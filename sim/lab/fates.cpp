@@ -48,8 +48,10 @@ std::optional<ByteView> unique_part(const RecordView& record, const Unique& uniq
   return last == record.headers.rend() ? std::nullopt : last->value;
 }
 
+// A re-created topic has a new id, and may reuse keys.
 std::uint64_t kind_of(const StoredRecord& stored, const std::optional<ByteView>& unique) {
-  return unique ? fold(hash_text(stored.topic), hash_bytes(*unique)) : stored.identity;
+  const Uuid topic = stored.partition.ref.topic;
+  return fold(fold(topic.high, topic.low), unique ? hash_bytes(*unique) : stored.identity);
 }
 
 std::string shortened(ByteView bytes) {
@@ -122,17 +124,25 @@ Sequence sequence_of(const Attempt& attempt, std::uint32_t index) {
           std::int64_t{batch.base_sequence.value()} + index};
 }
 
-// Clients that wrote to one partition over two connections in turn: several producers share the id.
+// A producer has one connection to a broker. If a client writes to a partition over two that are
+// open together, several producers share its id.
 std::set<NodeIndex> shared_clients(const Ledger& ledger) {
   std::set<NodeIndex> shared;
-  std::map<std::pair<NodeIndex, PartitionRef>, std::set<Ledger::Line>> used;
-  std::map<std::pair<NodeIndex, PartitionRef>, Ledger::Line> last;
+  std::map<std::tuple<NodeIndex, PartitionRef, NodeIndex>, Ledger::Line> last;
   for (const Attempt& attempt : ledger.attempts()) {
-    const std::pair key(attempt.client->node, attempt.partition);
-    const bool again = !used[key].insert(attempt.line).second;
-    if (std::exchange(last[key], attempt.line) != attempt.line && again) shared.insert(key.first);
+    const std::tuple key(attempt.client->node, attempt.partition, ledger.broker_of(attempt.line));
+    const Ledger::Line before =
+        std::exchange(last.try_emplace(key, attempt.line).first->second, attempt.line);
+    // Connections are numbered as they open, so a return to an older one shows an overlap, too.
+    if (before > attempt.line || (before < attempt.line && ledger.closed_at(before) > attempt.sent))
+      shared.insert(attempt.client->node);
   }
   return shared;
+}
+
+Ledger::Line first_line(const std::map<Ledger::Line, Ledger::Line>& links, Ledger::Line line) {
+  while (links.contains(line)) line = links.at(line);
+  return line;
 }
 
 }  // namespace
@@ -169,8 +179,9 @@ std::vector<const char*> Fate::unstored() const {
   return out;
 }
 
-Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics)
-    : run_(run), ledger_(ledger), topics_(std::move(topics)) {
+Fates::Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics,
+             DeletedTopics deleted)
+    : run_(run), ledger_(ledger), topics_(std::move(topics)), deleted_(deleted) {
   gather_sent();
   if (fates_.empty()) return;
   count_stored();
@@ -304,10 +315,23 @@ void Fates::gather_sent() {
   }
 }
 
+// A retry shows that two connections belong to one producer. Each is linked to an older one.
+std::map<Ledger::Line, Ledger::Line> Fates::link_retries() const {
+  std::map<Ledger::Line, Ledger::Line> links;
+  for (const Record& record : records_) {
+    const Ledger::Line one = first_line(links, attempt_of(record.first).line);
+    const Ledger::Line other = first_line(links, attempt_of(record.last).line);
+    if (one != other && find(record.last.identity)->sent() == 1)
+      links[std::max(one, other)] = std::min(one, other);
+  }
+  return links;
+}
+
 void Fates::add_writes_to(history::History& history) const {
   using history::Outcome;
   using history::Promise;
   const std::set<NodeIndex> shared = shared_clients(ledger_);
+  const std::map<Ledger::Line, Ledger::Line> links = link_retries();
   auto record = records_.begin();
   for (const Fate& fate : fates_) {
     std::int32_t failed = fate.failed;
@@ -320,7 +344,7 @@ void Fates::add_writes_to(history::History& history) const {
           .writer = history.add_writer(last.client->node.value(), *last.topic),
           .stream = static_cast<std::uint32_t>(
               idempotent ? ~static_cast<std::size_t>(first.batch.producer_id.value())
-              : shared.contains(last.client->node) ? first.line
+              : shared.contains(last.client->node) ? first_line(links, first.line)
                                                    : 0),
           .outcome = Outcome::kUnknown,
           .promise = !idempotent          ? Promise::kNone
@@ -430,7 +454,8 @@ const Fate* Fates::find(std::uint64_t identity) const {
 
 void Fates::each_stored(const std::function<void(const StoredRecord&)>& take) const {
   const checkers::ClusterState& state = run_.suite().state();
-  for (const auto& [ref, placed] : run_.driver().watch().partitions()) {
+  for (const auto& [ref, placed] : run_.history().partitions()) {
+    if (placed.deleted && deleted_ == DeletedTopics::kNotStored) continue;
     const std::string* topic = run_.driver().watch().name_of(ref.topic);
     const checkers::PartitionState* partition = state.find(ref);
     if (topic == nullptr || partition == nullptr) continue;
@@ -494,7 +519,8 @@ void Fates::add_writers(const std::optional<Unique>& unique,
   each_stored([&](const StoredRecord& stored) {
     const auto part = unique ? unique_part(stored.record, *unique) : std::nullopt;
     const auto of_kind = writers.find(kind_of(stored, part));
-    if (!stored.visible || of_kind == writers.end() || !identities.insert(stored.identity).second)
+    if (!stored.visible || of_kind == writers.end() ||
+        !identities.insert(fold(of_kind->first, stored.identity)).second)
       return;
     const auto identity_of = [](const Record& record) { return record.last.identity; };
     auto one = std::ranges::lower_bound(records_, stored.identity, {}, identity_of);

@@ -62,8 +62,11 @@ struct Fate {
 
 class Fates {
  public:
+  enum class DeletedTopics : std::uint8_t { kStored, kNotStored };  // how their records count
+
   // Of the topics that fit. REQUIRES: run and ledger outlive it, and do not change meanwhile.
-  Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics);
+  Fates(const run::Run& run, const Ledger& ledger, std::vector<std::string> topics,
+        DeletedTopics deleted = DeletedTopics::kStored);
 
   // By identity.
   [[nodiscard]] const std::vector<Fate>& all() const { return fates_; }
@@ -111,6 +114,7 @@ class Fates {
   [[nodiscard]] std::set<Sending> possibly_given_up(std::span<const Sending> sendings) const;
   void add_records(std::span<const Sending> sendings);
   void count_stored();
+  [[nodiscard]] std::map<Ledger::Line, Ledger::Line> link_retries() const;
   void add_writers(const std::optional<Unique>& unique, const std::vector<std::uint64_t>& kinds,
                    Duplicates& out) const;
   void add_resent(history::History& history) const;
@@ -121,6 +125,7 @@ class Fates {
   const run::Run& run_;
   const Ledger& ledger_;
   std::vector<std::string> topics_;
+  DeletedTopics deleted_;
   std::vector<Fate> fates_;
   std::vector<Record> records_;               // by identity
   std::set<std::uint64_t> with_lost_copy_;    // identities

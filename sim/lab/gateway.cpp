@@ -163,7 +163,7 @@ void Gateway::take_request(ConnectionId id, Line& line, const Bytes& bytes) {
     line.client = &parts_.clients.get(request.client_id ? *request.client_id : "");
     ++line.client->connections;
     line.principal = std::make_shared<const std::string>(line.socket->principal());
-    line.entered = parts_.ledger.open_line();
+    line.entered = parts_.ledger.open_line(broker_of(line));
     parts_.feed.opened(line.entered, *line.client, broker_of(line));
     dial(id, line);
   }

@@ -34,7 +34,8 @@ bool keeps_timestamps(std::string_view software) {
 
 }  // namespace
 
-Ledger::Line Ledger::open_line() {
+Ledger::Line Ledger::open_line(NodeIndex broker) {
+  brokers_.push_back(broker);
   closed_.emplace_back();
   return closed_.size() - 1;
 }

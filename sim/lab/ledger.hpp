@@ -68,7 +68,7 @@ class Ledger {
   Ledger(run::Run& run, std::int64_t bytes_max) : run_(run), bytes_max_(bytes_max) {}
 
   // ---- between events ---------------------------------------------------------------------------
-  [[nodiscard]] Line open_line();
+  [[nodiscard]] Line open_line(NodeIndex broker);
   [[nodiscard]] Entry requested(Line line, const Client& client, const Message& request);
   void answered(const Client& client, Entry entry, const Message& response);
   // The client did not get the answer, or did not read it.
@@ -81,6 +81,9 @@ class Ledger {
   void on_note(const Note& note);
 
   [[nodiscard]] const std::deque<Attempt>& attempts() const { return attempts_; }
+  [[nodiscard]] NodeIndex broker_of(Line line) const { return brokers_[line]; }
+  // kNever while it is open.
+  [[nodiscard]] Instant closed_at(Line line) const { return closed_[line].at; }
   // From when on the same records, sent once more, are a repetition of the attempt.
   [[nodiscard]] Instant repeatable_from(const Attempt& attempt) const;
   // When its connection was closed, if that came so soon after the acknowledgement that the client
@@ -117,7 +120,8 @@ class Ledger {
     Instant at = kNever;
     bool orderly = false, by_us = false;
   };
-  std::vector<Closed> closed_;  // by line
+  std::vector<Closed> closed_;      // by line
+  std::vector<NodeIndex> brokers_;  // by line
   // As leaders wrote them; retention and compaction take nothing away here.
   std::map<std::tuple<PartitionRef, Offset, LeaderEpoch>, protocol::Batch> written_;
   Reads reads_;

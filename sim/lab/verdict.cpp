@@ -125,9 +125,11 @@ void add_timestamps(const Lab& lab, run::Evidence& evidence) {
 void add_hidden_misses(const Lab& lab, const scenario::Expect& expect, run::Evidence& evidence) {
   const bool limited = std::ranges::any_of(
       expect.at_most, [](const auto& limit) { return limit.first.starts_with("undelivered"); });
-  evidence.hidden_misses = lab.feed().reads().namesakes().hidden_misses();
+  const Namesakes& namesakes = lab.feed().reads().namesakes();
+  namesakes.add_possible_seeks(evidence);
   std::set<std::pair<history::ClientId, std::string>> noted;
-  for (const run::Evidence::HiddenMisses& one : evidence.hidden_misses) {
+  for (const run::Evidence::HiddenMisses& one : namesakes.hidden_misses()) {
+    evidence.hidden_misses.push_back(one);
     if ((one.skipped == 0 && !limited) || !evidence.covers(one.topic) ||
         !noted.emplace(one.client, one.topic).second)
       continue;

@@ -1,6 +1,11 @@
 #include "sim/lab/wire_namesakes.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+
+#include "engine/base/printable.hpp"
+#include "sim/judge/impact.hpp"
 
 namespace logarium::lab {
 namespace {
@@ -57,7 +62,14 @@ void Namesakes::moved(Ledger::Line line, const Source& source, Offset to,
       all, [&](const Consumer& one) { return one.brokers.contains(line) && of_reader(one); });
   Consumer* own = known != all.end() ? &*known : predecessor(source, to);
   if (own == nullptr || !resumed.empty()) {
-    if (own == nullptr) own = &all.emplace_back();
+    if (own == nullptr) {
+      own = &all.emplace_back();
+      for (std::size_t i = 0; i + 1 < all.size(); ++i) {
+        if (of_reader(all[i]) && !all[i].finished &&
+            (!all[i].open || all[i].source.broker != source.broker))
+          own->may_continue.push_back(i);
+      }
+    }
     own->began = run_.world().now();
     own->generation = run_.history().readers()[source.reader].rebalances;
     own->resumed = resumed;
@@ -188,6 +200,32 @@ std::vector<run::Evidence::HiddenMisses> Namesakes::hidden_misses() const {
     for (const auto& [reader, all] : without_group) add_misses(partition, "", all, out);
   }
   return out;
+}
+
+void Namesakes::add_possible_seeks(run::Evidence& evidence) const {
+  for (const auto& [ref, partition] : partitions_) {
+    const std::string& topic = run_.history().partitions().at(ref).topic;
+    if (!evidence.covers(topic)) continue;
+    for (const Consumer& one : partition.consumers) {
+      const Source& source = one.source;
+      if (run_.history().readers()[source.reader].reads_for_group(topic)) continue;
+      const auto& jumps = run_.history().reading(source.reader, ref)->jumps;
+      const auto jump =
+          std::ranges::find(jumps, one.fetched.front().first, &history::Reading::Jump::to);
+      if (jump == jumps.end() || jump->why != history::Skip::kNewStart) continue;
+      const auto stopped_there = [&all = partition.consumers, jump](std::size_t i) {
+        return all[i].fetched.back().second == jump->from;
+      };
+      if (std::ranges::none_of(one.may_continue, stopped_there)) continue;
+      evidence.hidden_misses.push_back(
+          {source.client.value(), source.reader, "", topic, jump->to - jump->from});
+      evidence.remarks.push_back(
+          printable(fmt::format("{} read {}-{} up to offset {}, and from {} over a new connection; "
+                                "that is a seek, or another consumer with the same client.id",
+                                run::client_name(run_, source.client.value()), topic,
+                                ref.partition.value(), jump->from.value(), jump->to.value())));
+    }
+  }
 }
 
 }  // namespace logarium::lab

@@ -37,6 +37,8 @@ class Namesakes {
   void committed(const std::string& group, PartitionRef ref, Offset offset);
 
   [[nodiscard]] std::vector<run::Evidence::HiddenMisses> hidden_misses() const;
+  // A consumer without commits that changes its connection and seeks forward looks like a new one.
+  void add_possible_seeks(run::Evidence& evidence) const;
 
  private:
   using Span = std::pair<Offset, Offset>;  // from, next
@@ -50,8 +52,9 @@ class Namesakes {
     std::vector<Span> fetched;  // one for each position; never empty
     Instant began;              // when it last started, and the reader's rebalances then
     std::uint32_t generation = 0;
-    std::string resumed;                   // the group at whose offsets it started
-    std::set<std::string> works_for = {};  // the groups whose commits must have been its own
+    std::string resumed;                    // the group at whose offsets it started
+    std::set<std::string> works_for = {};   // the groups whose commits must have been its own
+    std::vector<std::size_t> may_continue;  // consumers that needed a new connection when it began
   };
   using Consumers = std::vector<const Consumer*>;
   struct Partition {

@@ -60,7 +60,7 @@ void WireReads::answered(Ledger::Line line, const Client& client, const Message&
       searching_since_.erase({client.node, group});
   } else {
     offsets_answered(client, request, response);
-    hear_assignment(client, request, response);
+    hear_assignment(line, client, request, response);
   }
 }
 
@@ -87,6 +87,7 @@ void WireReads::closed(Ledger::Line line, const Client& client,
       history().unassigned(reader, ref, run_.world().now());
   }
   for (auto& [group, own] : memberships_[client.node]) {
+    own.members.closed(line);
     if (own.join_line != line) continue;
     own.joins_until = std::min(own.joins_until, run_.world().now() + kReconnect);
     if (!own.active) doubts_.closed(client.node, reader_of_group(group));
@@ -153,11 +154,14 @@ WireReads::Membership& WireReads::join(const Client& client, const std::string& 
 void WireReads::subscribe(const std::string& group) {
   if (run_.driver().roster().members.contains(group)) return;
   const history::ReaderId reader = reader_of_group(group);
-  std::set<std::string> topics;
+  std::multiset<Subscription> all;
   for (const history::ClientId member : history().readers()[reader].clients) {
     const Membership& own = memberships_.at(NodeIndex(member)).at(group);
-    if (own.active) topics.insert(own.topics.begin(), own.topics.end());
+    if (own.active) all.merge(own.members.subscriptions());
   }
+  Subscription topics;
+  for (const Subscription& one : all) topics.insert(one.begin(), one.end());
+  doubts_.unread().subscribed(reader, all);
   history().subscribed(reader, topics, run_.world().now());
   doubts_.subscribed(reader, topics);
 }
@@ -168,6 +172,7 @@ void WireReads::hear_search(const Client& client, const Message& request) {
   const Instant now = run_.world().now();
   const auto& own = memberships_[client.node];
   for (const std::string& group : protocol::touched_by(request).groups) {
+    sought_groups_[client.node].insert(group);
     if (const auto member = own.find(group); member != own.end() && member->second.active) continue;
     const Duration time =
         now - searching_since_.try_emplace({client.node, group}, now).first->second;
@@ -175,10 +180,22 @@ void WireReads::hear_search(const Client& client, const Message& request) {
   }
 }
 
+// Another member with the same client.id may have left or died.
+void WireReads::hear_heartbeat(Ledger::Line line, const Client& client, const std::string& group,
+                               const std::string& member) {
+  const auto& own = memberships_[client.node];
+  const bool active = own.contains(group) && own.at(group).active;
+  Members& members = join(client, group).members;
+  const std::multiset<Subscription> before = members.subscriptions();
+  const bool known = !members.heard(line, member).empty();
+  if (known && (!active || members.subscriptions() != before)) subscribe(group);
+}
+
 void WireReads::hear_membership(Ledger::Line line, const Client& client, const Message& request) {
-  const auto leave = [&](const std::string& group) {
+  const auto leave = [&](const std::string& group, const std::string& member) {
     auto& own = memberships_[client.node];
     if (!own.contains(group)) return;
+    own[group].members.left(line, member);
     own[group].active = own[group].disconnected = false;
     doubts_.leaves(line, client.node, reader_of_group(group));
   };
@@ -195,37 +212,43 @@ void WireReads::hear_membership(Ledger::Line line, const Client& client, const M
     own.joins_until = kNever;
     if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
     if (const auto wanted = protocol::decode_subscription(asked.protocols.front().metadata)) {
-      own.topics = {wanted.value().topics.begin(), wanted.value().topics.end()};
+      Subscription& topics = own.members.heard(line, asked.member_id);
+      topics = {wanted.value().topics.begin(), wanted.value().topics.end()};
       // A client resolves a pattern itself, and librdkafka names only topics that exist.
-      for (const std::string& topic : own.topics)
+      for (const std::string& topic : topics)
         history().discovered(reader_of_group(asked.group_id), topic, own.since);
     }
     subscribe(asked.group_id);
   } else if (is<protocol::ConsumerGroupHeartbeatRequest>(request)) {
     const auto& asked = as<protocol::ConsumerGroupHeartbeatRequest>(request);
-    if (asked.member_epoch < 0) return leave(asked.group_id);
-    Membership& own = join(client, asked.group_id);
+    if (asked.member_epoch < 0) return leave(asked.group_id, asked.member_id);
+    hear_heartbeat(line, client, asked.group_id, asked.member_id);
+    Membership& own = memberships_[client.node].at(asked.group_id);
     polls_within(asked);
     own.join_line = line;
     own.joins_until = asked.member_epoch == 0 ? kNever : Instant{0};
     if (!asked.subscribed_topic_names) return;
-    own.topics = {asked.subscribed_topic_names->begin(), asked.subscribed_topic_names->end()};
+    own.members.heard(line, asked.member_id) = {asked.subscribed_topic_names->begin(),
+                                                asked.subscribed_topic_names->end()};
     subscribe(asked.group_id);
   } else if (is<protocol::HeartbeatRequest>(request)) {
-    // Another process with the same client.id may have left.
-    const std::string& group = as<protocol::HeartbeatRequest>(request).group_id;
-    if (memberships_[client.node].contains(group)) join(client, group);
+    const auto& asked = as<protocol::HeartbeatRequest>(request);
+    if (memberships_[client.node].contains(asked.group_id))
+      hear_heartbeat(line, client, asked.group_id, asked.member_id);
   } else if (is<protocol::LeaveGroupRequest>(request)) {
-    leave(as<protocol::LeaveGroupRequest>(request).group_id);
+    const auto& asked = as<protocol::LeaveGroupRequest>(request);
+    leave(asked.group_id,
+          asked.members.empty() ? asked.member_id : asked.members.front().member_id);
   }
 }
 
-void WireReads::hear_assignment(const Client& client, const Message& request,
+void WireReads::hear_assignment(Ledger::Line line, const Client& client, const Message& request,
                                 const Message& response) {
   if (is<protocol::SyncGroupResponse>(response)) {
     const std::string& group = as<protocol::SyncGroupRequest>(request).group_id;
     if (!memberships_[client.node].contains(group)) return;
-    Membership& own = join(client, group);
+    hear_heartbeat(line, client, group, as<protocol::SyncGroupRequest>(request).member_id);
+    Membership& own = memberships_[client.node].at(group);
     if (as<protocol::SyncGroupResponse>(response).error_code == protocol::ErrorCode::kNone)
       own.joins_until = Instant{0};
     ++history().reader(reader_of_group(group)).rebalances;
@@ -235,10 +258,11 @@ void WireReads::hear_assignment(const Client& client, const Message& request,
     if (!told.assignment || asked.member_epoch < 0) return;
     Membership& own = join(client, asked.group_id);
     own.joins_until = Instant{0};
+    Subscription& topics = own.members.heard(line, told.member_id.value_or(asked.member_id));
     // The coordinator resolves a pattern.
     for (const auto& topic : told.assignment->topic_partitions) {
       const std::string* name = run_.driver().watch().name_of(topic.topic_id);
-      if (name != nullptr && own.topics.insert(*name).second)
+      if (name != nullptr && topics.insert(*name).second)
         history().discovered(reader_of_group(asked.group_id), *name, own.since);
     }
     subscribe(asked.group_id);
@@ -251,7 +275,7 @@ void WireReads::hear_assignment(const Client& client, const Message& request,
 bool WireReads::is_new_to(const Client& client, PartitionRef ref) {
   const std::string& topic = history().partitions().at(ref).topic;
   for (const auto& [group, own] : memberships_[client.node]) {
-    if (own.active && (own.topics.empty() || own.topics.contains(topic))) return false;
+    if (own.active && own.members.may_fetch(topic)) return false;
   }
   const auto alone = alone_.find(client.node);
   const history::Reading* reading =
@@ -303,8 +327,7 @@ void WireReads::bind(const Client& client, PartitionRef ref, Fetching& fetching)
   const std::string& topic = history().partitions().at(ref).topic;
   std::vector<history::ReaderId> readers;
   for (const auto& [group, own] : memberships_[client.node]) {
-    if (own.active && (own.topics.empty() || own.topics.contains(topic)))
-      readers.push_back(groups_.at(group));
+    if (own.active && own.members.may_fetch(topic)) readers.push_back(groups_.at(group));
   }
   const bool bound = !fetching.readers.empty();
   // A group that begins later does not take over a line that fetches already.

@@ -15,6 +15,7 @@
 #include "sim/lab/ledger.hpp"
 #include "sim/lab/wire_namesakes.hpp"
 #include "sim/lab/wire_read_doubts.hpp"
+#include "sim/lab/wire_subscriptions.hpp"
 
 namespace logarium::protocol {
 struct FetchRequest;
@@ -78,9 +79,9 @@ class WireReads {
   };
   struct Membership {
     bool active = false;
-    bool disconnected = false;     // it is not active since its client closed all connections
-    Instant since{0};              // it last became active
-    std::set<std::string> topics;  // empty: not known
+    bool disconnected = false;  // it is not active since its client closed all connections
+    Instant since{0};           // it last became active
+    Members members;
     // While it has no assignment: the line of its last request to join, and when it counts as gone.
     Ledger::Line join_line{};
     Instant joins_until{0};
@@ -117,10 +118,13 @@ class WireReads {
   history::ReaderId reader_of_group(const std::string& group);
   [[nodiscard]] bool has_real_member(const std::string& group);
   Membership& join(const Client& client, const std::string& group);
+  void hear_heartbeat(Ledger::Line line, const Client& client, const std::string& group,
+                      const std::string& member);
   void subscribe(const std::string& group);
   void hear_search(const Client& client, const Message& request);
   void hear_membership(Ledger::Line line, const Client& client, const Message& request);
-  void hear_assignment(const Client& client, const Message& request, const Message& response);
+  void hear_assignment(Ledger::Line line, const Client& client, const Message& request,
+                       const Message& response);
   // Whether nothing in the history shows yet that the client wants the partition.
   [[nodiscard]] bool is_new_to(const Client& client, PartitionRef ref);
   void hear_listed(const Client& client, const protocol::ListOffsetsResponse& response);
@@ -180,6 +184,7 @@ class WireReads {
   std::map<std::pair<history::ReaderId, PartitionRef>, history::Skip> starts_;
   std::set<std::string> ambiguous_;
   Refused refused_;
+  std::map<NodeIndex, std::set<std::string>> sought_groups_;  // with FindCoordinator
   std::map<std::pair<NodeIndex, std::string>, Instant> searching_since_;
   std::map<std::string, Duration> longest_searches_;
 };

@@ -59,8 +59,9 @@ history::ReaderId WireReads::committer(const Client& client, const Request& requ
   if (generation_in(request) >= 0 || has_real_member(group) ||
       run_.driver().roster().members.contains(group))
     return of_group;
-  // The best candidate reads now, is the client itself, is known for the group, and came furthest.
-  using Rank = std::tuple<bool, bool, bool, Offset>;
+  // The best candidate reads now, is the client itself, is known for the group, has looked for its
+  // coordinator or at least for no other, and came furthest.
+  using Rank = std::tuple<bool, bool, bool, bool, bool, Offset>;
   std::optional<std::pair<Rank, history::ReaderId>> best;
   for (const auto& [id, reading] : history().partitions().at(ref).readings) {
     const history::Reader& reader = history().readers()[id];
@@ -71,7 +72,12 @@ history::ReaderId WireReads::committer(const Client& client, const Request& requ
     const bool known = (reader.group.empty() ? reader.resumed : reader.group) == group;
     if (!own && !known && !(assigns && reader.group.empty())) continue;
     const bool reads = assigns && reading.wanted && (own || known || !may_be_tool(request));
-    const Rank rank{reads, own && reads, known || (own && !commits_.contains({group, ref})),
+    const std::set<std::string>& sought = sought_groups_[node];
+    const Rank rank{reads,
+                    own && reads,
+                    known || (own && !commits_.contains({group, ref})),
+                    known || sought.contains(group),
+                    known || sought.empty(),
                     reading.reached};
     if (!best || rank > best->first) best = {rank, id};
   }

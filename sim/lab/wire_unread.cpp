@@ -46,6 +46,12 @@ Offset Unread::next_record(PartitionRef ref, Offset from) const {
                                        : from;
 }
 
+bool Unread::lost_its_member(const Key& key, const history::Reading& reading) const {
+  const history::Partition& partition = run_.history().partitions().at(key.second);
+  return !reading.wanted && !partition.deleted && subscriptions_.contains(key.first) &&
+         subscriptions_.at(key.first).abandoned(partition.topic);
+}
+
 void Unread::follow_commits(const Key& key, const history::Reading& reading) {
   const Instant now = run_.world().now();
   const auto& [id, ref] = key;
@@ -57,9 +63,10 @@ void Unread::follow_commits(const Key& key, const history::Reading& reading) {
   taken(id, ref,
         reading.jumps.empty() ? reading.start.value_or(reading.next) : reading.jumps.back().to);
   // Its group has changed its subscription, or the topic is deleted.
-  const bool gave_up = run_.history().readers()[id].joins
-                           ? !reading.wanted
-                           : run_.history().partitions().at(ref).deleted;
+  const bool gave_up =
+      run_.history().readers()[id].joins
+          ? !reading.wanted && !(first_commits_.contains(id) && lost_its_member(key, reading))
+          : run_.history().partitions().at(ref).deleted;
   own.taken = gave_up ? reading.next : std::min(next_record(ref, own.taken), reading.next);
 
   own.prefetched.grow(reading.next, now);
@@ -93,8 +100,11 @@ void Unread::follow_absence(const Key& key, const history::Reading& reading) {
   const history::Partition& partition = run_.history().partitions().at(ref);
   Progress& own = progress_[key];
   own.arrived = reading.wanted ? std::optional(own.arrived.value_or(last_look_)) : std::nullopt;
-  const bool left_records = !reader.joins && !reading.wanted && !partition.deleted &&
-                            next_record(ref, reading.next) < partition.end;
+  const bool absent =
+      reader.joins ? lost_its_member(key, reading) : !reading.wanted && !partition.deleted;
+  // Its group has changed its subscription.
+  if (reader.joins && !reading.wanted && !absent && !partition.deleted) own.abandoned.reset();
+  const bool left_records = absent && next_record(ref, reading.next) < partition.end;
   const std::optional<Instant> until = left_records ? taken_over(key, reading) : run_.world().now();
   if (!until) {
     own.abandoned = own.abandoned.value_or(last_look_);
@@ -120,6 +130,18 @@ void Unread::look() {
   last_look_ = run_.world().now();
 }
 
+// The history counts no skips in a partition that the group does not subscribe to.
+void Unread::add_misses(const Key& key, const history::Reading& reading,
+                        run::Evidence& evidence) const {
+  const auto& [id, ref] = key;
+  const history::Reader& reader = run_.history().readers()[id];
+  const history::Partition& partition = run_.history().partitions().at(ref);
+  const Offset from = next_record(ref, reading.next);
+  const Offset kept = std::max(from, run_.suite().state().find(ref)->ghost_start);
+  evidence.hidden_misses.push_back(
+      {reader.clients.front(), id, reader.group, partition.topic, kept - from});
+}
+
 void Unread::add_to(run::Evidence& evidence,
                     const std::function<bool(history::ReaderId)>& has_left) const {
   const Instant now = run_.world().now();
@@ -129,6 +151,7 @@ void Unread::add_to(run::Evidence& evidence,
     const std::pair of(id, run_.history().partitions().at(ref).topic);
     const history::Reading* reading = run_.history().reading(id, ref);
     if (reading == nullptr || !evidence.covers(of.second)) continue;
+    if (own.abandoned && lost_its_member(key, *reading)) add_misses(key, *reading, evidence);
     Duration last = own.overdue;
     // No commit will follow. A group that never commits is taken to have read all that it fetched.
     if (has_left(id))
@@ -143,8 +166,8 @@ void Unread::add_to(run::Evidence& evidence,
     for (const auto& [of, time] : times) {
       if (time <= history::kStall) continue;
       const history::Reader& reader = run_.history().readers()[of.first];
-      const std::string who =
-          reader.joins ? "group " + reader.group : run::client_name(run_, reader.clients.front());
+      const std::string who = reader.joins ? "a member of group " + reader.group
+                                           : run::client_name(run_, reader.clients.front());
       // An empty group would stand for every group.
       const std::string group = reader.group.empty() ? "no group" : reader.group;
       for (const history::ClientId client : reader.clients)

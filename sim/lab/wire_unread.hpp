@@ -1,7 +1,8 @@
 #pragma once
 // Unread: records that a real consumer's application may not have taken, although the history has
-// no wait for them. Either its client has prefetched them and no commit follows, or it has its own
-// assignment and is gone. These times are in doubt, like those of wire_read_doubts.hpp.
+// no wait for them. Either its client has prefetched them and no commit follows, or it is gone and
+// had its own assignment or subscription. These times are in doubt, like those of
+// wire_read_doubts.hpp.
 
 #include <functional>
 #include <map>
@@ -9,6 +10,7 @@
 #include <utility>
 
 #include "sim/judge/evidence.hpp"
+#include "sim/lab/wire_subscriptions.hpp"
 #include "sim/run/run.hpp"
 
 namespace logarium::lab {
@@ -22,6 +24,9 @@ class Unread {
   void taken(history::ReaderId reader, PartitionRef ref, Offset offset);
   // A request to commit shows the same, whether or not it succeeds.
   void commits(history::ReaderId reader, PartitionRef ref, Offset offset);
+  void subscribed(history::ReaderId group, const std::multiset<Subscription>& members) {
+    subscriptions_[group].update(members);
+  }
   void look();
   // `has_left`: whether all members of a group have left it by their own request.
   void add_to(run::Evidence& evidence,
@@ -46,8 +51,12 @@ class Unread {
   [[nodiscard]] std::optional<Instant> taken_over(const Key& key,
                                                   const history::Reading& reading) const;
   void follow_absence(const Key& key, const history::Reading& reading);
+  // Whether the last member that subscribed to the partition has stopped, while its group goes on.
+  [[nodiscard]] bool lost_its_member(const Key& key, const history::Reading& reading) const;
+  void add_misses(const Key& key, const history::Reading& reading, run::Evidence& evidence) const;
 
   const run::Run& run_;
+  std::map<history::ReaderId, GroupSubscriptions> subscriptions_;
   Instant last_look_{0};
   std::map<history::ReaderId, Instant> first_commits_;
   std::map<Key, Progress> progress_;
