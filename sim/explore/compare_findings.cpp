@@ -227,6 +227,15 @@ std::vector<std::size_t> without_acks(const Comparison& comparison) {
   return out;
 }
 
+// The variants whose RTO is only a lower bound in some run.
+std::vector<std::size_t> not_recovered(const Comparison& comparison) {
+  std::vector<std::size_t> out;
+  for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
+    if (comparison.variants[i].spread("not recovered").greatest > 0) out.push_back(i);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string short_name(const Comparison& comparison, std::size_t setting) {
@@ -289,8 +298,8 @@ const std::vector<FeltCount>& felt_counts() {
   using enum FeltCount::Kind;
   constexpr bool kNeedsAcks = true;
   static const std::vector<FeltCount> all = {
-      {"explained losses", "Lost records", "Acknowledged records that were lost.", kRecords,
-       kNeedsAcks},
+      {"lost", "Lost records", "Acknowledged records that were lost, also in internal topics.",
+       kRecords, kNeedsAcks},
       {"rpo records", "Recovery point (RPO)",
        "Acknowledged records that the other site lacked at a failover or outage.", kRecords},
       {"rto", "Recovery time (RTO)",
@@ -340,13 +349,14 @@ std::string felt_words(const FeltCount& felt, std::int64_t value) {
 
 Finding find_best(const Comparison& comparison, const FeltCount& felt) {
   Finding out;
-  const std::vector<std::size_t> unacked =
-      felt.needs_acks ? without_acks(comparison) : std::vector<std::size_t>();
+  std::vector<std::size_t> unranked;
+  if (felt.needs_acks) unranked = without_acks(comparison);
+  if (felt.count == "rto") unranked = not_recovered(comparison);
   std::vector<std::int64_t> medians, worsts;
   std::vector<std::size_t> measured;
   for (const VariantResult& one : comparison.variants) {
     const bool has_it =
-        one.measures(felt.count) && std::ranges::count(unacked, medians.size()) == 0;
+        one.measures(felt.count) && std::ranges::count(unranked, medians.size()) == 0;
     (has_it ? measured : out.unmeasured).push_back(medians.size());
     const Spread spread = one.spread(felt.count);
     medians.push_back(rounded(felt, spread.median));
@@ -410,6 +420,12 @@ std::vector<std::string> caveats(const Comparison& comparison) {
         fmt::format("With {}, the exact run may lose records that the sample does not show: with "
                     "acks=1 a change of leader can lose the last few.",
                     words_for(comparison, variants)));
+  }
+  variants = not_recovered(comparison);
+  if (!variants.empty()) {
+    out.push_back(fmt::format(
+        "With {}, a client did not work again after a failover, so rto is only a lower bound.",
+        words_for(comparison, variants)));
   }
   variants = without_acks(comparison);
   if (variants.empty()) return out;

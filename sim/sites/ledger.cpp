@@ -1,6 +1,8 @@
 #include "sim/sites/ledger.hpp"
 
+#include "engine/base/note_client.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/client/client_node.hpp"
 #include "engine/protocol/records.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/observers/read_back.hpp"
@@ -13,8 +15,19 @@ namespace logarium::sites {
 
 void Ledger::on_event(const run::Run& run, const world::EventView& event, Duration now) {
   if (const workload::Application* application = run.world().application(event.node)) {
-    if (application->history() != nullptr) follow(*application, clients_[event.node], now);
-    return;
+    if (application->history() == nullptr) return;
+    Client& client = clients_[event.node];
+    for (const Note& note : event.effects->notes) {
+      const auto* reset = note.get_if<note::PositionReset>();
+      if (reset == nullptr) continue;
+      client.first_positions.try_emplace(reset->partition, reset->to);
+      client.positioned_at = client.positioned_at.value_or(now);
+    }
+    return follow(*application, client, now);
+  }
+  if (event.input == nullptr && run.world().state(event.node) != world::ProcessState::kUp &&
+      dynamic_cast<const client::ClientSetup*>(run.world().setup(event.node).get()) == nullptr) {
+    for (auto& [ref, log] : logs_) log.at_risk_since = log.at_risk_since.value_or(now);
   }
   for (const Note& note : event.effects->notes) {
     const auto* moved = note.get_if<note::HighWatermarkMoved>();
@@ -39,7 +52,8 @@ void Ledger::follow(const run::Run& run, const checkers::PartitionState& partiti
   while (!log.batches.empty() &&
          (log.batches.size() > held ||
           ghost[log.batches.size() - 1].chain != log.batches.back().chain)) {
-    log.records.resize(log.batches.back().first_record);
+    for (; log.records.size() > log.batches.back().first_record; log.records.pop_back())
+      log.lost_records.push_back({log.records.back(), log.at_risk_since.value_or(now)});
     log.batches.pop_back();
     log.in_transaction.clear();
     log.lost = true;
@@ -51,16 +65,22 @@ void Ledger::follow(const run::Run& run, const checkers::PartitionState& partiti
         checkers::stored_batch(run.world(), partition, entry);
     if (batch) add(log, *batch, now);
     log.unreadable = log.unreadable || !batch;
+    log.at_risk_since.reset();
   }
 }
 
 void Ledger::add(Followed& log, const protocol::Batch& batch, Duration now) {
+  protocol::RecordReader reader(batch);
   if (batch.is_control()) {
-    for (const std::size_t index : std::exchange(log.in_transaction[batch.producer_id], {}))
+    // A marker's key ends with its type, which is 1 for a commit.
+    protocol::RecordView marker;
+    const bool commits = reader.next(marker) && marker.key && text_of(*marker.key).ends_with('\1');
+    for (const std::size_t index : std::exchange(log.in_transaction[batch.producer_id], {})) {
       log.records[index].visible = now;
+      log.records[index].aborted = !commits;
+    }
     return;
   }
-  protocol::RecordReader reader(batch);
   for (protocol::RecordView view; reader.next(view);) {
     const std::size_t key = view.key ? std::hash<std::string_view>()(text_of(*view.key)) : 0;
     Record record{view.offset, workload::uid_of(view).value_or(0),

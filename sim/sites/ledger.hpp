@@ -30,9 +30,15 @@ class Ledger {
     Uid source_uid = 0;       // 0: it is no copy
     Offset source_offset{-1};
     std::optional<std::uint64_t> key = {};  // a hash
+    bool aborted = false;
+  };
+  struct LostRecord {
+    Record record;
+    Duration held_until;  // the site certainly had it before this time
   };
   struct Log {
     std::vector<Record> records;
+    std::vector<LostRecord> lost_records;
     bool lost = false;        // committed records have left it
     bool unreadable = false;  // a committed batch could not be read
   };
@@ -50,6 +56,8 @@ class Ledger {
   struct Client {
     std::vector<Ack> acks;
     std::vector<Delivery> deliveries;
+    std::map<PartitionRef, Offset> first_positions;
+    std::optional<Duration> positioned_at;  // when it got the first of them
     std::size_t sends_seen = 0, transactions_seen = 0;
   };
 
@@ -70,6 +78,8 @@ class Ledger {
     };
     std::vector<Batch> batches;  // one for each entry of the ghost
     std::map<ProducerId, std::vector<std::size_t>> in_transaction;
+    // When a server first went down after the last batch. A loss may show only at its restart.
+    std::optional<Duration> at_risk_since;
   };
   void follow(const run::Run& run, const checkers::PartitionState& partition, Duration now);
   void add(Followed& log, const protocol::Batch& batch, Duration now);

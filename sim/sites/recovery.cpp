@@ -31,11 +31,14 @@ class Recovery {
     }
   }
 
-  [[nodiscard]] SitesOutcome::Mirror mirror(std::size_t index) const {
+  [[nodiscard]] SitesOutcome::Mirror mirror(std::size_t index, Duration& wait) const {
     const Worker& worker = run_.mirrors()[index].worker();
     std::vector<Transit> transits;
-    for (const Ledger::Ack* ack : acked(worker.source, topics_of(worker)))
-      transits.push_back({ack->at, copies_[index].arrival_of(ack->uid)});
+    for (const Ledger::Ack* ack : acked(worker.source, topics_of(worker))) {
+      const bool lost = ack->offset && stored(worker.source, *ack) == nullptr;
+      transits.push_back({ack->at, copies_[index].arrival_of(ack->uid), lost});
+    }
+    wait = std::max(wait, longest_wait(transits, end_));
     SitesOutcome::Mirror out = figures_of(copies_[index], transits, end_);
     out.name = worker.model.title();
     for (const Worker::Topic& topic : worker.topics) out.topics.push_back(topic.to);
@@ -65,27 +68,26 @@ class Recovery {
     std::ranges::stable_sort(out, {}, &SitesOutcome::RecoveryPoint::at);
   }
 
-  // Empty if the client was not due to work at its new site.
+  // Empty if the client was not due to work at its new site, and for all but the first of a group's
+  // members that move together.
   [[nodiscard]] std::optional<SitesOutcome::RecoveryTime> time_of(const Move& move) const {
-    Duration until = end_, since;  // its next move, and its previous one
+    Duration until = end_, start = kForever;  // until its next move
     for (const Move& other : run_.failovers().moves()) {
-      if (other.traveller != move.traveller) continue;
-      if (&other > &move) until = std::min(until, other.at);
-      if (&other < &move) since = other.at;
+      if (other.traveller == move.traveller && &other > &move) until = std::min(until, other.at);
+      if (other.at != move.at || other.from != move.from || other.to != move.to ||
+          !is_one_application(other.traveller, move.traveller))
+        continue;
+      if (&other < &move && other.traveller != move.traveller) return std::nullopt;
+      start = std::min(start, run_.failovers().client_of(other.traveller).start.duration());
     }
     const scenario::Client& client = run_.failovers().client_of(move.traveller);
-    const Duration start = client.start.duration();
     if (start > move.at && (start >= until || (client.group.empty() && start >= run_.plan().chaos)))
       return std::nullopt;
-    const std::vector<Duration> there = successes(move.traveller, move.to);
+    const std::vector<Duration>& there = successes(move.traveller, move.to);
     const auto first = std::ranges::lower_bound(there, move.at);
     const bool recovered = first != there.end() && *first <= until;
     const Duration back = recovered ? *first : until;
-    // If its old site comes back while it shuts down, that is no success of the application.
-    const std::vector<Duration> here = successes(move.traveller, move.from);
-    const auto later = std::ranges::upper_bound(here, move.at);
-    since = std::max(since, std::min(start, back));
-    if (later != here.begin()) since = std::max(since, *(later - 1));
+    const Duration since = std::max(last_success(move), std::min(start, back));
     return SitesOutcome::RecoveryTime{
         client.group.empty() ? scenario::client_name(client) : client.group,
         run_.sites()[move.from].name(),
@@ -98,7 +100,9 @@ class Recovery {
   [[nodiscard]] SitesOutcome::Group group(const std::string& name) const {
     std::map<Origin, int> reads;
     std::map<const Site*, TopicNames> subscribed;
-    Duration first_read = kForever;
+    std::set<Origin> after_start;
+    Duration positioned = kForever;
+    Duration began = kForever;  // its first record, or its first move with a position
     bool from_latest = false;
     for (const Site& site : run_.sites()) {
       const scenario::Roster& roster = site.run().driver().roster();
@@ -109,11 +113,18 @@ class Recovery {
             *site.run().world().application(node));
         subscribed[&site].insert(member.topics().begin(), member.topics().end());
         from_latest = from_latest || starts_at_end(site, node);
+        if (starts_at_end(site, node)) add_from_first_positions(site, node, after_start);
+        positioned =
+            std::min(positioned, site.ledger().clients().at(node).positioned_at.value_or(kForever));
         for (const Ledger::Delivery& one : site.ledger().clients().at(node).deliveries) {
           ++reads[origin_of(site, one.uid)];
-          first_read = std::min(first_read, one.at);
+          began = std::min(began, one.at);
         }
       }
+    }
+    for (const Move& move : run_.failovers().moves()) {
+      if (move.at >= positioned && run_.failovers().client_of(move.traveller).group == name)
+        began = std::min(began, move.at);
     }
     add_sources(subscribed);
     const SitesOutcome::Group got{
@@ -125,8 +136,8 @@ class Recovery {
       for (const Ledger::Ack* ack : acked(*site, topics)) {
         const Origin origin = origin_of(*site, ack->uid);
         // Such a group does not want what was written before it began.
-        const bool wanted = origin.first == site &&
-                            !(from_latest && ack->at < first_read && first_read != kForever);
+        const bool early = from_latest && ack->at < began && began != kForever;
+        const bool wanted = origin.first == site && (!early || after_start.contains(origin));
         if (wanted && !reads.contains(origin)) unread.insert(origin);
       }
     }
@@ -176,6 +187,15 @@ class Recovery {
     return std::get<ConsumerConfig>(setup.config).auto_offset_reset == "latest";
   }
 
+  void add_from_first_positions(const Site& site, world::NodeIndex node,
+                                std::set<Origin>& out) const {
+    for (const auto& [partition, first] : site.ledger().clients().at(node).first_positions) {
+      for (const Ledger::Record& record : site.ledger().log(partition).records) {
+        if (record.offset >= first) out.insert(origin_of(site, record.uid));
+      }
+    }
+  }
+
   // Whoever reads a copy wants the records of its source, also those that were never copied.
   void add_sources(std::map<const Site*, TopicNames>& topics) const {
     const std::vector<scenario::Flow>& flows = run_.plan().layout.flows;
@@ -196,13 +216,14 @@ class Recovery {
     return original == 0 ? Origin(&site, uid) : origin_of(*source->second, original);
   }
 
-  // Without the records of aborted transactions.
+  // Without the records of aborted transactions, and of topics that were deleted before `at`.
   [[nodiscard]] static std::vector<const Ledger::Ack*> acked(const Site& site,
-                                                             const TopicNames& topics) {
+                                                             const TopicNames& topics,
+                                                             Duration at = {}) {
     std::map<PartitionRef, const checkers::PartitionState*> partitions;
-    for (const std::string& topic : topics) {
-      for (const checkers::PartitionState* one : site.partitions_of(topic))
-        partitions[one->ref] = one;
+    for (const checkers::PartitionState& one : site.run().suite().state().partitions()) {
+      const bool gone = one.deleted && one.changed < site.run().driver().ready_at().value() + at;
+      if (!gone && topics.contains(one.promise.name)) partitions[one.ref] = &one;
     }
     std::vector<const Ledger::Ack*> out;
     for (const auto& [node, client] : site.ledger().clients()) {
@@ -218,26 +239,38 @@ class Recovery {
   // A record of a transaction counts once its application or the log knows that it has committed.
   [[nodiscard]] static bool is_due(const Site& site, const Ledger::Ack& ack, Duration at) {
     if (ack.at > at || ack.promised <= at) return ack.at <= at;
+    const Ledger::Record* record = stored(site, ack);
+    return record != nullptr && record->visible <= at;
+  }
+
+  // Null if the site has lost it, and with acks=0.
+  [[nodiscard]] static const Ledger::Record* stored(const Site& site, const Ledger::Ack& ack) {
     const std::vector<Ledger::Record>& records = site.ledger().log(ack.partition).records;
     const auto found = std::ranges::lower_bound(records, ack.offset.value_or(Offset(-1)), {},
                                                 &Ledger::Record::offset);
-    return found != records.end() && found->uid == ack.uid && found->visible <= at;
+    return found != records.end() && found->uid == ack.uid ? &*found : nullptr;
   }
 
-  // When the site first had a copy of each record, through any number of mirrors.
-  [[nodiscard]] const std::map<Origin, Duration>& arrivals_at(const Site& site) const {
-    const auto [found, fresh] = arrivals_.try_emplace(&site);
-    if (!fresh) return found->second;
+  // When the site first had a copy of each record, through any number of mirrors. Copies that it
+  // had lost by `at` are left out.
+  [[nodiscard]] std::map<Origin, Duration> arrivals_at(const Site& site, Duration at) const {
+    std::map<Origin, Duration> out;
+    const auto add = [&](const Ledger::Record& record) {
+      if (record.source_uid == 0) return;
+      Duration& first = out.try_emplace(origin_of(site, record.uid), kForever).first->second;
+      first = std::min(first, record.visible);
+    };
     for (const checkers::PartitionState& partition : site.run().suite().state().partitions()) {
-      for (const Ledger::Record& record : site.ledger().log(partition.ref).records) {
-        if (record.source_uid == 0 || !site.is_committed(partition, record.offset)) continue;
-        Duration& first =
-            found->second.try_emplace(origin_of(site, record.uid), kForever).first->second;
-        first = std::min(first, record.visible);
+      const Ledger::Log& log = site.ledger().log(partition.ref);
+      for (const Ledger::Record& record : log.records) {
+        if (site.is_committed(partition, record.offset)) add(record);
+      }
+      for (const Ledger::LostRecord& lost : log.lost_records) {
+        if (!lost.record.aborted && at < lost.held_until) add(lost.record);
       }
     }
-    add_what_is_superseded(found->second);
-    return found->second;
+    add_what_is_superseded(out);
+    return out;
   }
 
   [[nodiscard]] bool reaches(const Site& from, const std::string& topic, const Site& to) const {
@@ -252,13 +285,13 @@ class Recovery {
   [[nodiscard]] SitesOutcome::RecoveryPoint point(const Site& from, const Site& to, Duration at,
                                                   const TopicNames& used) const {
     SitesOutcome::RecoveryPoint out{from.name(), to.name(), false, at, 0, {}, {}, {}};
-    const std::map<Origin, Duration>& arrivals = arrivals_at(to);
+    const std::map<Origin, Duration> arrivals = arrivals_at(to, at);
     TopicNames topics;
     for (const auto& [id, name] : from.run().driver().watch().names()) topics.insert(name);
     std::vector<Transit> transits;
     for (const std::string& topic : topics) {
       std::vector<Transit> own;
-      for (const Ledger::Ack* ack : acked(from, {topic})) {
+      for (const Ledger::Ack* ack : acked(from, {topic}, at)) {
         const Origin origin = origin_of(from, ack->uid);
         if (!is_due(from, *ack, at) || origin.first == &to) continue;
         const auto arrival = arrivals.find(origin);
@@ -278,14 +311,43 @@ class Recovery {
     return out;
   }
 
-  // When its nodes there had a record acknowledged or delivered, in order.
-  [[nodiscard]] std::vector<Duration> successes(std::size_t traveller, std::size_t site) const {
-    std::vector<Duration> out;
+  // The entries that one site declares for a group are one application.
+  [[nodiscard]] bool is_one_application(std::size_t a, std::size_t b) const {
+    const auto& travellers = run_.plan().layout.travellers;
+    const std::string& group = run_.failovers().client_of(a).group;
+    return a == b || (!group.empty() && group == run_.failovers().client_of(b).group &&
+                      travellers[a].home == travellers[b].home);
+  }
+
+  // At any site before the move; 0 if there is none. If a site comes back while the client shuts
+  // down there, that is no success of the application.
+  [[nodiscard]] Duration last_success(const Move& move) const {
+    Duration out, arrived;
+    for (const Move& left : run_.failovers().moves()) {
+      if (left.traveller != move.traveller || &left > &move) continue;
+      const std::vector<Duration>& here = successes(left.traveller, left.from);
+      const auto later = std::ranges::upper_bound(here, left.at);
+      if (later != here.begin() && *(later - 1) >= arrived) out = *(later - 1);
+      arrived = left.at;
+    }
+    return out;
+  }
+
+  // When its application had a record acknowledged or delivered there, in order.
+  [[nodiscard]] const std::vector<Duration>& successes(std::size_t traveller,
+                                                       std::size_t site) const {
+    const auto [found, fresh] = successes_.try_emplace({traveller, site});
+    std::vector<Duration>& out = found->second;
+    if (!fresh) return out;
     const auto& clients = run_.sites()[site].ledger().clients();
-    for (const world::NodeIndex node : run_.failovers().nodes_of(traveller, site)) {
-      if (!clients.contains(node)) continue;
-      for (const Ledger::Ack& ack : clients.at(node).acks) out.push_back(ack.at);
-      for (const Ledger::Delivery& one : clients.at(node).deliveries) out.push_back(one.at);
+    const auto& travellers = run_.plan().layout.travellers;
+    for (std::size_t i = 0; i < travellers.size(); ++i) {
+      if (!is_one_application(i, traveller) || !travellers[i].entries.contains(site)) continue;
+      for (const world::NodeIndex node : run_.failovers().nodes_of(i, site)) {
+        if (!clients.contains(node)) continue;
+        for (const Ledger::Ack& ack : clients.at(node).acks) out.push_back(ack.at);
+        for (const Ledger::Delivery& one : clients.at(node).deliveries) out.push_back(one.at);
+      }
     }
     std::sort(out.begin(), out.end());
     return out;
@@ -294,17 +356,19 @@ class Recovery {
   const SitesRun& run_;
   const std::vector<LedgerCopies>& copies_;
   std::map<std::pair<const Site*, std::uint16_t>, const Site*> sources_;  // by a writer's uids
-  mutable std::map<const Site*, std::map<Origin, Duration>> arrivals_;    // a cache
-  std::multimap<Origin, Origin> supersedes_;                              // the newer record first
+  mutable std::map<std::pair<std::size_t, std::size_t>, std::vector<Duration>>
+      successes_;                             // a cache
+  std::multimap<Origin, Origin> supersedes_;  // the newer record first
   Duration end_;
 };
 
 }  // namespace
 
-void measure_recovery(const SitesRun& run, const std::vector<LedgerCopies>& copies,
-                      SitesOutcome& out) {
+Duration measure_recovery(const SitesRun& run, const std::vector<LedgerCopies>& copies,
+                          SitesOutcome& out) {
   const Recovery recovery(run, copies);
-  for (std::size_t i = 0; i < copies.size(); ++i) out.mirrors.push_back(recovery.mirror(i));
+  Duration wait;
+  for (std::size_t i = 0; i < copies.size(); ++i) out.mirrors.push_back(recovery.mirror(i, wait));
   recovery.add_points(out.recovery_points);
   std::set<std::string> groups;
   for (const Move& move : run.failovers().moves()) {
@@ -313,6 +377,7 @@ void measure_recovery(const SitesRun& run, const std::vector<LedgerCopies>& copi
   }
   groups.erase("");
   for (const std::string& group : groups) out.groups.push_back(recovery.group(group));
+  return wait;
 }
 
 }  // namespace logarium::sites

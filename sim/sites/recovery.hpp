@@ -10,8 +10,10 @@
 
 namespace logarium::sites {
 
+// Returns the longest_wait() of all mirrors.
 // REQUIRES: `copies` are those of the run's mirrors, in order.
-void measure_recovery(const SitesRun& run, const std::vector<LedgerCopies>& copies,
-                      run::SitesOutcome& out);
+[[nodiscard]] Duration measure_recovery(const SitesRun& run,
+                                        const std::vector<LedgerCopies>& copies,
+                                        run::SitesOutcome& out);
 
 }  // namespace logarium::sites

@@ -19,6 +19,7 @@ run::SitesOutcome::Mirror figures_of(const Copies& copies, const std::vector<Tra
   for (const Transit& one : transits) {
     const Duration arrival = std::max(one.acked, one.arrived);
     if (arrival != kForever) delays.push_back(arrival - one.acked);
+    if (arrival == kForever && one.lost) ++out.never;
     if (arrival > one.acked) changes.insert(changes.end(), {{one.acked, 1}, {arrival, -1}});
   }
   std::sort(changes.begin(), changes.end());
@@ -33,6 +34,14 @@ run::SitesOutcome::Mirror figures_of(const Copies& copies, const std::vector<Tra
   std::sort(delays.begin(), delays.end());
   out.median_delay = delays[(delays.size() - 1) / 2];
   out.longest_delay = delays.back();
+  return out;
+}
+
+Duration longest_wait(const std::vector<Transit>& transits, Duration end) {
+  Duration out;
+  for (const Transit& one : transits) {
+    if (one.arrived == kForever) out = std::max(out, end - one.acked);
+  }
   return out;
 }
 

@@ -11,7 +11,8 @@ namespace logarium::sites {
 
 struct Transit {
   Duration acked;
-  Duration arrived;  // kForever: never
+  Duration arrived;   // kForever: never
+  bool lost = false;  // at the source, so it is none of the originals that Copies counts
 };
 
 struct Outage {
@@ -22,6 +23,8 @@ struct Outage {
 [[nodiscard]] run::SitesOutcome::Mirror figures_of(const Copies& copies,
                                                    const std::vector<Transit>& transits,
                                                    Duration end);
+// The age at `end` of the oldest record that has not arrived; 0 if all have.
+[[nodiscard]] Duration longest_wait(const std::vector<Transit>& transits, Duration end);
 // Sets `records` to those that were acknowledged and had not arrived at `point.at`, and `span` to
 // the age of the oldest one when the source went down, or else at `point.at`.
 void count_missing(const std::vector<Transit>& transits, const std::vector<Outage>& of_source,

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "engine/base/printable.hpp"
 #include "engine/base/time_text.hpp"
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/counts.hpp"
@@ -89,9 +90,48 @@ bool lacks_records(std::string_view count, const run::SitesOutcome& across, bool
   return lab && of_acks && std::ranges::any_of(across.sites, unanswered);
 }
 
+// The clients that did not work after their last move, except groups with nothing left to read.
+std::vector<std::string> not_recovered(const run::SitesOutcome& across) {
+  std::vector<std::string> out;
+  const auto& times = across.recovery_times;
+  for (auto time = times.begin(); time != times.end(); ++time) {
+    const bool moved_on = std::any_of(time + 1, times.end(), [&time](const auto& later) {
+      return later.client == time->client && later.from == time->to;
+    });
+    const bool idle = std::ranges::any_of(across.groups, [&time](const auto& group) {
+      return group.name == time->client && group.never == 0;
+    });
+    if (!time->recovered && !moved_on && !idle)
+      out.push_back(printable(time->client) + " at " + time->to);
+  }
+  return out;
+}
+
+// Why the true value may exceed an upper limit that the count meets; empty if it cannot.
+std::string why_may_exceed(std::string_view count, std::int64_t limit,
+                           const run::SitesOutcome& across, const Unfinished& left) {
+  if (count == "longest mirror delay" && left.mirror_wait.whole_ms() > limit) {
+    return fmt::format("a record had no copy at the end, {} s after its acknowledgement",
+                       in_seconds(left.mirror_wait, 1));
+  }
+  const std::vector<std::string> clients = not_recovered(across);
+  if (count != "rto" || clients.empty()) return {};
+  return fmt::format("{} did not work again before the run ended", fmt::join(clients, ", "));
+}
+
+// A site's own limits hold also when a violation is expected.
+void add_unmet_limits(const Outcome& site, Outcome& out) {
+  for (const run::Reason& why : site.reasons) {
+    if (site.expectation_failed || why.what.starts_with("expected ") ||
+        why.what.starts_with("cannot decide"))
+      out.reasons.push_back({site.scenario + ": " + why.what, why.detail, why.advice});
+  }
+}
+
 // Adds the limits that are not met, or cannot be decided, to the reasons.
 void check_limits(const scenario::SitesExpect& expect, const run::SitesOutcome& across,
-                  bool converged, Outcome& out) {
+                  const Unfinished& left, Outcome& out) {
+  const bool converged = left.unrest.empty();
   for (const auto& [bound, limits] :
        {std::pair{"at least", &expect.at_least}, {"at most", &expect.at_most}}) {
     const bool upper = limits == &expect.at_most;
@@ -113,6 +153,9 @@ void check_limits(const scenario::SitesExpect& expect, const run::SitesOutcome& 
       } else if (upper && lacks_records(name, across, out.lab)) {
         out.reasons.push_back({fmt::format("cannot decide \"{}\"", wanted),
                                "a lab leaves out records that were sent with acks=0"});
+      } else if (const auto why = why_may_exceed(name, limit, across, left);
+                 upper && !why.empty()) {
+        out.reasons.push_back({fmt::format("cannot decide \"{}\"", wanted), why});
       }
     }
   }
@@ -120,13 +163,14 @@ void check_limits(const scenario::SitesExpect& expect, const run::SitesOutcome& 
 
 // REQUIRES: the reasons are doubts, each of which makes the run inconclusive.
 void give_verdict(const scenario::SitesExpect& expect, const run::SitesOutcome& across,
-                  bool converged, Outcome& out) {
+                  const Unfinished& left, Outcome& out) {
   const std::size_t doubts = out.reasons.size();
-  check_limits(expect, across, converged, out);
+  check_limits(expect, across, left, out);
   const auto exceeded = [](const run::Reason& one) {
     return one.what.starts_with("expected at most");
   };
-  bool undecided = doubts > 0 || !std::ranges::all_of(out.reasons, exceeded) || !converged;
+  bool undecided =
+      doubts > 0 || !std::ranges::all_of(out.reasons, exceeded) || !left.unrest.empty();
   bool fails = out.violation_count > 0, lost = false;
   for (const Outcome& site : across.sites) {
     fails = fails || site.verdict == Verdict::kFail;
@@ -138,6 +182,7 @@ void give_verdict(const scenario::SitesExpect& expect, const run::SitesOutcome& 
     const std::string id = expect.verdict.substr(expect.verdict.find_last_of(": ") + 1);
     out.verdict_fits = std::ranges::any_of(
         out.violations, [&id](const auto& one) { return one.property.id == id; });
+    for (const Outcome& site : across.sites) add_unmet_limits(site, out);
     out.as_expected = out.verdict_fits && out.reasons.size() == doubts && !out.interrupted;
     return;
   }
@@ -204,7 +249,7 @@ void add_mirror(const std::string& name, const Copies& copies, Outcome& out) {
 }
 
 void finish_outcome(const scenario::SitesExpect& expect, run::SitesOutcome across,
-                    const std::string& unrest, Outcome& out) {
+                    const Unfinished& left, Outcome& out) {
   across.own_violations = out.violations.size();
   for (Outcome& site : across.sites) {
     site.seed = out.seed;
@@ -224,9 +269,9 @@ void finish_outcome(const scenario::SitesExpect& expect, run::SitesOutcome acros
   const auto is_inconclusive = [](const Outcome& site) {
     return site.verdict == Verdict::kInconclusive;
   };
-  if (!unrest.empty() && std::ranges::none_of(across.sites, is_inconclusive))
-    out.reasons.push_back({"not converged", unrest});
-  give_verdict(expect, across, unrest.empty(), out);
+  if (!left.unrest.empty() && std::ranges::none_of(across.sites, is_inconclusive))
+    out.reasons.push_back({"not converged", left.unrest});
+  give_verdict(expect, across, left, out);
   out.sites = std::make_shared<const run::SitesOutcome>(std::move(across));
 }
 
@@ -250,16 +295,17 @@ Outcome judge(const SitesRun& run, const run::Evidence& evidence) {
   }
   const bool began =
       std::ranges::all_of(across.sites, [](const Outcome& site) { return site.ready.has_value(); });
-  if (began) measure_recovery(run, copies, across);
+  const Duration wait = began ? measure_recovery(run, copies, across) : Duration{};
   for (const std::string& remark : run.failovers().remarks()) out.remarks.push_back(remark);
   for (std::string& idle : run.idle_faults()) out.remarks.push_back(std::move(idle));
-  finish_outcome(run.plan().model.expect, std::move(across), unrest, out);
+  finish_outcome(run.plan().model.expect, std::move(across), {unrest, wait}, out);
   return out;
 }
 
 // Records that were written or read are left out, because mirrors write and read them too.
 std::map<std::string, std::int64_t> client_impact(const run::SitesOutcome& across) {
   std::map<std::string, std::int64_t> out;
+  if (!across.recovery_times.empty()) out["not recovered"] = std::ssize(not_recovered(across));
   for (const Outcome& site : across.sites) {
     for (const char* name :
          {"explained losses", "failed", "never processed", "inputs lost", "inputs doubled",

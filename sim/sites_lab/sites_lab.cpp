@@ -59,6 +59,7 @@ run::Outcome SitesLab::verdict(std::vector<run::Outcome> outcomes,
   out.timeline = timeline();
   run::SitesOutcome across;
   across.sites = std::move(outcomes);
+  sites::Unfinished left;
   const std::string never = "never mirrored";
   const bool may_lag = expect.at_most.contains(never) || expect.at_least.contains(never);
   for (const scenario::Mirror& mirror : model().mirrors) {
@@ -66,13 +67,15 @@ run::Outcome SitesLab::verdict(std::vector<run::Outcome> outcomes,
     sites::add_mirror(mirror.title(), found.copies, out);
     run::SitesOutcome::Mirror& figures = across.mirrors.emplace_back(
         sites::figures_of(found.copies, found.transits, sites_.front().watch.now()));
+    left.mirror_wait =
+        std::max(left.mirror_wait, sites::longest_wait(found.transits, sites_.front().watch.now()));
     figures.name = mirror.title();
     figures.topics = found.topics;
     add_points(mirror, found, across);
-    if (figures.never > 0 && !may_lag && found.copies.violations.empty()) {
+    if (found.copies.never > 0 && !may_lag && found.copies.violations.empty()) {
       out.reasons.push_back(
           {figures.name + " has not caught up",
-           fmt::format("{} records of {} have no copy at {}", figures.never, mirror.from,
+           fmt::format("{} records of {} have no copy at {}", found.copies.never, mirror.from,
                        mirror.to),
            "keep the mirror running until the verdict, or put a limit on \"never mirrored\""});
     }
@@ -81,7 +84,7 @@ run::Outcome SitesLab::verdict(std::vector<run::Outcome> outcomes,
     out.remarks.emplace_back(
         "the lab moves no client: for \"fail over\" it only measures the RPO at that time");
   }
-  sites::finish_outcome(expect, std::move(across), "", out);
+  sites::finish_outcome(expect, std::move(across), left, out);
   out.wall = out.simulated;
   return out;
 }

@@ -153,13 +153,29 @@ bool has_config(const scenario::ConfigMap& config, const std::string& name,
   return found != config.end() && found->second.text == value;
 }
 
-// The acknowledged records of one partition, each once. A lost one never arrives.
+// When the target committed the records that have no original, by their content.
+std::multimap<std::uint64_t, Duration> without_original(const Log& target,
+                                                        const MirroredPartition& pair) {
+  std::multimap<std::uint64_t, Duration> out;
+  for (const Record& record : target.records) {
+    const auto copy =
+        std::ranges::lower_bound(pair.copies, record.offset, {}, &MirroredPartition::Copy::offset);
+    const bool matched =
+        copy != pair.copies.end() && copy->offset == record.offset && copy->original;
+    if (record.committed && !matched) out.emplace(record.content, record.visible);
+  }
+  return out;
+}
+
+// The acknowledged records of one partition, each once. A lost one may have been copied before.
 void add_transits(const std::vector<const lab::Attempt*>& attempts, const SiteWatch& watch,
-                  const Log& log, const MirroredPartition& pair, std::vector<sites::Transit>& out) {
+                  const Log& log, const Log& target, const MirroredPartition& pair,
+                  std::vector<sites::Transit>& out) {
   std::map<Offset, Duration> arrivals;
   const std::vector<Duration> times = sites::arrivals_of(pair);
   for (std::size_t i = 0; i < times.size(); ++i) arrivals[pair.originals[i].offset] = times[i];
   std::set<std::pair<Offset, std::uint64_t>> seen;
+  std::multimap<std::uint64_t, Duration> orphans = without_original(target, pair);
   for (const lab::Attempt* attempt : attempts) {
     protocol::RecordReader reader(attempt->batch);
     Offset offset = attempt->base;
@@ -171,7 +187,11 @@ void add_transits(const std::vector<const lab::Attempt*>& attempts, const SiteWa
       if (!seen.emplace(offset, content).second || (kept && !stored->committed)) continue;
       const auto arrival = kept ? arrivals.find(offset) : arrivals.end();
       out.push_back({watch.since_ready(attempt->ended),
-                     arrival == arrivals.end() ? kForever : arrival->second});
+                     arrival == arrivals.end() ? kForever : arrival->second, !kept});
+      const auto [copy, end] = orphans.equal_range(content);
+      if (kept || copy == end) continue;
+      out.back().arrived = copy->second;
+      orphans.erase(copy);
     }
   }
 }
@@ -226,13 +246,12 @@ WireCopies compare_sites(const scenario::Mirror& mirror, WatchedLab source, Watc
     if (name.second == 0) out.topics.push_back(remote.first);
     const auto copy = targets.find(remote);
     const Log from = read_log(source, *partition);
-    MirroredPartition pair =
-        pair_logs(mirror, *partition, from,
-                  copy == targets.end() ? Log() : read_log(target, *copy->second), out.copies);
+    const Log to = copy == targets.end() ? Log() : read_log(target, *copy->second);
+    MirroredPartition pair = pair_logs(mirror, *partition, from, to, out.copies);
     pair.name = fmt::format("{}-{}", name.first, name.second);
     pair.translations = std::move(translations[remote]);
     out.copies.add(pair, std::nullopt);
-    add_transits(acked[partition->ref], source.watch, from, pair, out.transits);
+    add_transits(acked[partition->ref], source.watch, from, to, pair, out.transits);
   }
   return out;
 }

@@ -144,6 +144,15 @@ def test_the_rpo_is_what_the_target_lacked_when_the_source_came_back():
         says(lab.judge(expect={'at most': {'read twice': 0}})['report'], 'cannot decide')
 
 
+def test_records_that_the_source_lost_are_missing_unless_they_were_copied():
+    with sites() as lab:
+        lab.shop.produce(records(5))
+        lab.copy(records(3))
+        lab.east.fault({'power loss': 'brokers'})
+        lab.east.heal()
+        has(lab.judge(within='5s')['counts'], mirrored=3, never_mirrored=2, rpo_records=2)
+
+
 def test_only_the_mirrors_clients_cross_the_link():
     faults = [{'label': 'link', 'at': '0s', 'cut': {'from': 'east'}}]
     with sites(faults=faults) as lab:

@@ -94,8 +94,7 @@ TEST_CASE("a variant with acks=0 is not ranked by counts that need acknowledgeme
   for (const auto& [acks, lost] : {std::pair{"0", 0}, {"1", 40}}) {
     VariantResult& one = comparison.variants.emplace_back();
     one.settings = {{"acks", acks}};
-    for (const char* count :
-         {"explained losses", "failed", "seconds without writes", "p99 write latency"})
+    for (const char* count : {"lost", "failed", "seconds without writes", "p99 write latency"})
       one.counts[count] = {lost, lost, lost};
   }
   CHECK(to_html(comparison).find("Best is acks 0") != std::string::npos);

@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+"""RTO, RPO and mirror counts when a recovery is incomplete. The producer sends 50 records/s."""
+
+import json
+import pathlib
+import tempfile
+import unittest
+
+from sites_test import BILLING, LIBRARY, OUTAGE, SHOP, Case, logarium, two_sites
+
+MOVE = {"at": "20s", "fail over": {"from": "east", "to": "west"}}
+ONLY_SHOP = {"clients": [SHOP]}
+DENIED = {"faults": [{"at": "1s", "error code": {"api": "Produce", "topic": "orders",
+                                                 "error": "TOPIC_AUTHORIZATION_FAILED"}}]}
+MAY_LOSE = {"verdict": "pass or explained loss"}
+MIRROR_DOWN = {"at": "10s", "for": "15s", "crash": "mirror(east-to-west)"}
+
+
+def compared(**scenarios):
+    with tempfile.TemporaryDirectory() as folder:
+        paths = [pathlib.Path(folder, name + ".json") for name in scenarios]
+        for path in paths:
+            path.write_text(json.dumps({**scenarios[path.stem], "name": path.stem}))
+        return logarium("compare", *paths, "--html").stdout
+
+
+class RecoveryTime(Case):
+    def test_a_client_that_never_recovers_does_not_pass(self):
+        out = self.result(two_sites([MOVE], ONLY_SHOP, DENIED, expect={"at most": {"rto": "90s"}}),
+                          code=2)
+        self.assertRegex(out["reasons"][0], "cannot decide.*shop at west")
+
+    def test_a_client_that_never_recovers_is_not_ranked(self):
+        late = {**MOVE, "at": "35s"}
+        page = compared(never=two_sites([late], ONLY_SHOP, DENIED),
+                        slow=two_sites([OUTAGE, late], ONLY_SHOP))
+        self.assertIn("15 s with slow. Not measured with never.", page)
+        self.assertIn("With never, a client did not work again", page)
+
+    def test_a_group_with_nothing_left_to_read_passes(self):
+        shop = {"producer": {**SHOP["producer"], "records": 1}}
+        move = {**MOVE, "fail over": {**MOVE["fail over"], "clients": ["billing"]}}
+        out = self.result(two_sites([move], {"clients": [shop, BILLING]},
+                                    expect={"at most": {"rto": "100s"}}))
+        self.assertFalse(out["recovery_times"][0]["recovered"])
+
+    def test_an_idle_member_does_not_count(self):
+        members = [{"consumer": {**BILLING["consumer"], "name": name}} for name in "ab"]
+        # The first rebalance of two members takes 6 s.
+        out = self.result(two_sites([MOVE], {"clients": [SHOP, *members]},
+                                    expect={"at most": {"rto": "7s"}}))
+        self.assertEqual([one["client"] for one in out["recovery_times"]], ["shop", "billing"])
+
+    def test_a_second_failover_does_not_split_an_outage(self):
+        back = {"at": "30s", "fail over": {"from": "west", "to": "east"}}
+        east = {**ONLY_SHOP, "faults": [{**DENIED["faults"][0], "at": "10s", "for": "25s"}]}
+        counts = self.counts([MOVE, back], east, DENIED, expect={"at most": {"rto": "26s"}})
+        self.assertAlmostEqual(counts["rto"], 25000, delta=300)
+
+
+class MissingRecords(Case):
+    def test_records_without_a_copy_leave_the_delay_undecided(self):
+        east = {**ONLY_SHOP, "faults": [{"at": "24s", "delete records": "orders-0"}]}
+        limit = {"at most": {"longest mirror delay": "10s"}}
+        out = self.result(two_sites([MIRROR_DOWN], east, expect=limit), code=2)
+        self.assertRegex(out["reasons"][0], "cannot decide.*no copy")
+
+    def test_records_that_the_source_loses_are_never_mirrored(self):
+        east = {"clients": [{"producer": {**SHOP["producer"], "records": 750}}]}
+        loss = {"at": "16s", "for": "1s", "power loss": "site(east)"}
+        counts = self.counts([MIRROR_DOWN, loss], east, expect=MAY_LOSE)
+        self.assertGreater(counts["never mirrored"], 0)
+        self.assertEqual(counts["mirrored"] + counts["never mirrored"], 750)
+
+    def test_a_loss_at_the_target_counts_only_for_a_later_rpo(self):
+        def rpo(at):
+            loss = {"at": at, "for": "5s", "power loss": "site(west)"}
+            return self.counts([MOVE, loss], ONLY_SHOP, expect=MAY_LOSE)["rpo records"]
+        self.assertLess(rpo("21s"), 15)
+        self.assertGreater(rpo("19s"), 50 + 15)  # more than the second of the outage
+
+    def test_a_topic_that_is_created_again_keeps_its_earlier_rpo(self):
+        east = {"topics": [{"name": "orders"}, {"name": "pay"}],
+                "clients": [SHOP, {"producer": {"topic": "pay", "rate": "20/s"}}],
+                "faults": [{"at": "30s", "delete topic": "pay"},
+                           {"at": "35s", "create topic": {"name": "pay"}}]}
+        counts = self.counts([MOVE], east, mirror={"topics": "orders"})
+        self.assertAlmostEqual(counts["rpo records"], 400, delta=5)
+
+    def test_a_latest_group_wants_the_records_after_its_first_position(self):
+        group = {"consumer": {**BILLING["consumer"], "name": "w", "from": "latest"}}
+        east = {"clients": [{"producer": {**SHOP["producer"], "start": "10s"}}, group],
+                "faults": [{"at": "9s", "crash": "client(w-1)"}]}
+        east["clients"].append({"consumer": {"assign": "orders"}})
+        # It reads again at 23 s, after its first rebalance at west.
+        self.assertAlmostEqual(self.counts([MOVE], east)["never read"], 13 * 50, delta=10)
+
+
+class Verdict(Case):
+    def test_an_expected_violation_does_not_excuse_the_limits_of_a_site(self):
+        scenario = json.loads((LIBRARY / "sites/m2-offsets-not-translated.json").read_text())
+        for bound, limit, code in ("at most", 1, 1), ("at least", 9999, 1), ("at least", 1, 0):
+            scenario["sites"][0]["expect"] = {bound: {"acked": limit}}
+            self.assertEqual(self.result(scenario, code=code)["as_expected"], code == 0)
+
+    def test_compare_shows_a_loss_that_nothing_explains(self):
+        broken = json.loads((LIBRARY / "rules/truncate-to-high-watermark.json").read_text())
+        page = compared(broken=broken, correct={**broken, "rules": {}})
+        self.assertRegex(page, r"(?s)Lost records.{0,300}Best is correct, with 0 records")
+
+
+if __name__ == "__main__":
+    unittest.main()
