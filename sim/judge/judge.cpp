@@ -209,6 +209,7 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
   for (const IdleFault& idle : outcome.idle_faults) {
     if (idle.required) out.push_back({to_string(idle)});
   }
+  for (Reason& reason : out) reason.of_limit = true;
   return out;
 }
 

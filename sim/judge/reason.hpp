@@ -10,6 +10,7 @@ struct Reason {
   std::string what;         // "not converged at the deadline"
   std::string detail = {};  // "orders-0 has no leader"
   std::string advice = {};  // what would help, or what else a reader should know
+  bool of_limit = false;    // an expectation that is not reached, or cannot be decided
 
   [[nodiscard]] std::string problem() const { return detail.empty() ? what : what + ": " + detail; }
   [[nodiscard]] std::string text() const {

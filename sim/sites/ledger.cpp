@@ -3,6 +3,7 @@
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/client/client_node.hpp"
+#include "engine/protocol/control.hpp"
 #include "engine/protocol/records.hpp"
 #include "sim/checkers/stored_batch.hpp"
 #include "sim/observers/read_back.hpp"
@@ -70,17 +71,15 @@ void Ledger::follow(const run::Run& run, const checkers::PartitionState& partiti
 }
 
 void Ledger::add(Followed& log, const protocol::Batch& batch, Duration now) {
-  protocol::RecordReader reader(batch);
   if (batch.is_control()) {
-    // A marker's key ends with its type, which is 1 for a commit.
-    protocol::RecordView marker;
-    const bool commits = reader.next(marker) && marker.key && text_of(*marker.key).ends_with('\1');
+    const std::optional<protocol::Marker> marker = protocol::marker_of(batch);
     for (const std::size_t index : std::exchange(log.in_transaction[batch.producer_id], {})) {
       log.records[index].visible = now;
-      log.records[index].aborted = !commits;
+      log.records[index].aborted = !marker || !marker->commits();
     }
     return;
   }
+  protocol::RecordReader reader(batch);
   for (protocol::RecordView view; reader.next(view);) {
     const std::size_t key = view.key ? std::hash<std::string_view>()(text_of(*view.key)) : 0;
     Record record{view.offset, workload::uid_of(view).value_or(0),

@@ -122,8 +122,7 @@ std::string why_may_exceed(std::string_view count, std::int64_t limit,
 // A site's own limits hold also when a violation is expected.
 void add_unmet_limits(const Outcome& site, Outcome& out) {
   for (const run::Reason& why : site.reasons) {
-    if (site.expectation_failed || why.what.starts_with("expected ") ||
-        why.what.starts_with("cannot decide"))
+    if (site.expectation_failed || why.of_limit)
       out.reasons.push_back({site.scenario + ": " + why.what, why.detail, why.advice});
   }
 }

@@ -162,5 +162,35 @@ def test_producers_with_one_client_id_each_have_their_own_order(reordered):
         lab.passes(acked=2 + reordered, reordered=reordered)
 
 
+def test_removed_records_are_skipped_by_a_stopped_group_that_assigns():
+    with Lab() as lab:
+        place(lab, range(10))
+        turn(lab, 'worker', 0, 10)
+        place(lab, range(10, 20))
+        lab.fault({'delete records': {'partition': 'orders-0', 'before': 20}})
+        eventually(lambda: lab.partition()['log_start'] == 20, 'the deletion')
+        has(lab.judge()['counts'], skipped=10, lag=0)
+
+
+def test_fetching_again_does_not_undo_an_early_commit():
+    with Lab() as lab:
+        worker = lab.client('app')
+        for first in 0, 5, 10:
+            worker.produce(records(5, first))
+        worker.fetch(0)
+        worker.commit({'GenerationIdOrMemberEpoch': -1}, 15)
+        move_leader(lab, lab.leader() % 3 + 1)
+        worker.fetch(5)
+        has(lab.judge()['counts'], skipped=5, undelivered=0)
+
+
+def test_verdict_on_some_topics_leaves_out_the_leaders_and_groups_of_others():
+    with Lab(*TOPICS) as lab:
+        work(lab, listener(lab, 'worker', 'orders'), 'orders')
+        move_leader(lab, lab.leader() % 3 + 1)
+        for topic, count in ('orders', 1), ('payments', 0):
+            has(lab.judge(topics=[topic])['counts'], leader_changes=count, rebalances=count)
+
+
 if __name__ == '__main__':
     sys.exit(labs.main(globals()))
