@@ -25,11 +25,6 @@ class Nodes(unittest.TestCase):
             self.assertEqual(cluster['broker ids'], [0, 7, 40])
             self.assertEqual(cluster['controller racks'], ['a', 'b', 'c'])
 
-    def test_a_controller_without_a_rack_leaves_the_others_in_theirs(self):
-        file = 'node.id=0\nprocess.roles=broker\ncontroller.quorum.voters=1@a:1,2@b:1,3@c:1\n'
-        cluster = self.imported(CLEAN, '--rack', 'a=0,1,2', servers=[file])['cluster']
-        self.assertEqual(cluster['controller racks'], ['a', 'a', 'of-controller-3'])
-
     def test_the_configs_that_a_server_logs_are_read_like_its_file(self):
         given = {'node.id': '7', 'process.roles': 'broker,controller', 'min.insync.replicas': '2',
                  'controller.quorum.voters': '0@a:1,7@b:1,40@c:1', 'log.cleanup.policy': 'compact'}

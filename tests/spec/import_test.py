@@ -472,8 +472,8 @@ class Import(unittest.TestCase):
             return found.get('controller ids'), found.get('controller racks')
 
         self.assertEqual(cluster('1@a:1,2@b:1', '--rack', 'b=7,2'), ([1, 2], ['_a', 'b']))
-        self.assertEqual(cluster('1@a:1,2@b:1'), ([1, 2], None))
-        self.assertIn('the rack of each of these: 2', self.notes)
+        self.assertEqual(cluster('1@a:1,2@b:1'), ([1, 2], ['_a', 'of-controller-2']))
+        self.assertIn('until --rack names another: 2', self.notes)
         self.assertEqual(cluster('1@a:1,7@b:1', '--rack', 'b=7'), (None, ['_a', 'b']))
         self.assertIn('1 is controller(1001), 7 is controller(1002)', self.notes)
 

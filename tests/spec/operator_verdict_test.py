@@ -278,8 +278,16 @@ class Operations(Case):
                        clients=[producer()], faults=[{'at': '5s', 'stop': 'broker(1)'}])
 
         self.wait(stopped(False), 'without_writes', 7, 10.5, 'leader down',
-                  'broker.session.timeout.ms')
+                  'controlled.shutdown.enable')
         self.assertEqual(stopped(True)['availability']['without_writes'], [])
+
+    def test_a_metadata_request_queues_behind_a_write_to_another_partition(self):
+        topic = {'name': 't', 'partitions': 2, 'assignment': [[1, 2, 3], [2, 1]],
+                 'config': {'min.insync.replicas': 2}}
+        result = run(duration='100s', topics=[topic], faults=[{'at': '10s', 'crash': 'broker(1)'}],
+                     clients=[producer(rate='20/s', keys={'uniform': [0, 999]})])
+        causes = [one['causes'][0]['why'] for one in result['availability']['without_writes']]
+        self.assertEqual(causes, ['under min ISR'] * 2)
 
     def test_only_new_replicas_must_run_in_zookeeper_mode(self):
         def refused(stopped):
