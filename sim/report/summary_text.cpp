@@ -171,6 +171,7 @@ std::vector<std::string> records_lines(const Outcome& outcome) {
     out.push_back(fmt::format("copied to {}: {}", one.topic,
                               Figures()
                                   .always(one.lost, "inputs lost")
+                                  .if_any(one.possibly_lost, "more possibly lost")
                                   .always(one.doubled, "doubled")
                                   .if_any(one.pending, "pending")
                                   .text()));

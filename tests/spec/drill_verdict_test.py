@@ -29,10 +29,10 @@ class Drill(Case):
         text = report('broker', '--no-advice', cluster=cluster, clients=[KEYED, member()])
         self.assertIn('__consumer_offsets: replication factor 1', text)
 
-    def test_two_racks_need_four_replicas(self):
+    def test_a_fourth_replica_gains_although_clients_try_both_lost_brokers(self):
         cluster = {'brokers': 4, 'racks': ['a', 'b'],
                    'config': {'transaction.state.log.replication.factor': 3}}
-        topic = TWO | {'partitions': 4, 'assignment': [[1, 2, 3], [2, 3, 4], [3, 4, 1], [4, 1, 2]]}
+        topic = TWO | {'assignment': [[1, 2, 3], [2, 3, 4]]}
         for seed in '1', '2', '3':
             text = report('rack', '--seed', seed, cluster=cluster, topics=[topic])
             self.assertRegex(text, r'advice   replication factor 4\n +tested')
