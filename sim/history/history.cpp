@@ -120,6 +120,7 @@ void History::deleted(PartitionRef ref, Instant now) {
   if (former.empty() || former.back() < ref) former.push_back(ref);
   for (auto& [reader, reading] : partition.readings) {
     const bool wanted = reading.wanted || reading.awaits_successor;
+    if (reading.waiting && readers_[reader].joins) measure_oldest(reading, now);
     unassigned(reader, ref, now);
     reading.awaits_successor = wanted;
   }

@@ -97,13 +97,13 @@ Duration Counter::doubt_of_commits(const scenario::CountName& name) const {
   return longest;
 }
 
-// Skipped records have no latency, however long they had waited.
+// Records that were not delivered have no latency, however long they waited.
 std::int64_t Counter::doubt_of_delivery(const scenario::CountName& name) const {
   Counts counts = within(name);
   const std::string count(name.count->name);
   const std::int64_t percent = count.starts_with("median") ? 50 : count.starts_with("p99") ? 1 : 0;
-  const std::int64_t skipped = counts["skipped"];
-  if (skipped * 100 <= (skipped + counts["consumed"]) * percent) return 0;
+  const std::int64_t missed = counts["skipped"] + counts["undelivered"];
+  if (missed * 100 <= (missed + counts["consumed"]) * percent) return 0;
   return std::max<std::int64_t>(counts["longest unread"] - counts[count], 0);
 }
 

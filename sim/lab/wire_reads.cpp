@@ -275,7 +275,7 @@ void WireReads::hear_assignment(Ledger::Line line, const Client& client, const M
 bool WireReads::is_new_to(const Client& client, PartitionRef ref) {
   const std::string& topic = history().partitions().at(ref).topic;
   for (const auto& [group, own] : memberships_[client.node]) {
-    if (own.active && own.members.may_fetch(topic)) return false;
+    if (own.may_fetch(topic)) return false;
   }
   const auto alone = alone_.find(client.node);
   const history::Reading* reading =
@@ -327,7 +327,7 @@ void WireReads::bind(const Client& client, PartitionRef ref, Fetching& fetching)
   const std::string& topic = history().partitions().at(ref).topic;
   std::vector<history::ReaderId> readers;
   for (const auto& [group, own] : memberships_[client.node]) {
-    if (own.active && own.members.may_fetch(topic)) readers.push_back(groups_.at(group));
+    if (own.may_fetch(topic)) readers.push_back(groups_.at(group));
   }
   const bool bound = !fetching.readers.empty();
   // A group that begins later does not take over a line that fetches already.

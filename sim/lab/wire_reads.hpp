@@ -82,6 +82,10 @@ class WireReads {
     bool disconnected = false;  // it is not active since its client closed all connections
     Instant since{0};           // it last became active
     Members members;
+    // One member's leave ends `active`, while others with its client.id go on fetching.
+    [[nodiscard]] bool may_fetch(const std::string& topic) const {
+      return active ? members.may_fetch(topic) : members.has_connected(topic);
+    }
     // While it has no assignment: the line of its last request to join, and when it counts as gone.
     Ledger::Line join_line{};
     Instant joins_until{0};

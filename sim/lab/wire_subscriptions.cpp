@@ -41,6 +41,11 @@ bool Members::may_fetch(const std::string& topic) const {
          std::ranges::all_of(members_, [](const Member& one) { return one.topics.empty(); });
 }
 
+bool Members::has_connected(const std::string& topic) const {
+  return std::ranges::any_of(
+      members_, [&](const Member& one) { return !one.closed && one.topics.contains(topic); });
+}
+
 void GroupSubscriptions::update(const std::multiset<Subscription>& current) {
   for (auto& [topics, use] : known_) {
     use.members = current.count(topics);

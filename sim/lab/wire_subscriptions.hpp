@@ -26,6 +26,8 @@ class Members {
   [[nodiscard]] std::multiset<Subscription> subscriptions() const;
   // Also true if no topic is known. A member that counts as gone may still fetch.
   [[nodiscard]] bool may_fetch(const std::string& topic) const;
+  // Whether a member with an open connection subscribes to the topic.
+  [[nodiscard]] bool has_connected(const std::string& topic) const;
 
  private:
   struct Member {

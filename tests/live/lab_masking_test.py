@@ -1,5 +1,6 @@
 """Another client, a leader change or a topic's deletion must not change what the verdict finds."""
 
+import struct
 import sys
 import time
 
@@ -61,6 +62,18 @@ def test_members_with_one_client_id_keep_their_own_topics():
     with Lab(*TOPICS) as lab:
         two_listeners(lab, 'aa')
         lab.passes(acked=20, undelivered=0, lag=0)
+
+
+def test_member_reads_for_its_group_after_another_with_its_client_id_has_left():
+    with Lab(*TOPICS) as lab:
+        worker, other = lab.client('app'), lab.client('app')
+        worker.produce(records(5))
+        member = worker.join(subscription=struct.pack('>hih6si', 0, 1, 6, b'orders', -1))
+        other.ask_coordinator('billing', 'LeaveGroup', 1, MemberId='expelled')
+        worker.fetch(0)
+        worker.commit(member, 5)
+        readers = [one['reader'] for one in lab.judge()['records']['consumers']]
+        labs.same(readers, ['billing'])
 
 
 @with_each('ab', 'aa')

@@ -195,6 +195,15 @@ class Waits(unittest.TestCase):
                           expect={'at most': {'longest end-to-end latency': limit}})
             self.assertEqual(result['verdict'], verdict)
 
+    def test_records_wait_for_a_group_that_has_left(self):
+        leaves = {'at': '10s', 'leave': 'client(consumer-1)'}
+        result = case(clients=[source('t'), member()], faults=[leaves],
+                      expect={'at most': {'longest end-to-end latency': '5s'}})
+        self.assertEqual(result['verdict'], 'inconclusive')
+        result = case(clients=[source('t', records=300), member()],
+                      faults=[leaves, {'at': '20s', 'delete topic': 't'}])
+        self.assertAlmostEqual(result['counts']['longest unread'], 10000, delta=200)
+
     def test_a_healthy_producer_hides_no_stuck_one_with_acks_0(self):
         stuck = 'client(stuck-1)'
         result = case(clients=[source(), source(name='stuck', rate='5/s', config={'acks': 0})],
