@@ -49,7 +49,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
           partition.leader ? partition.replica(*partition.leader) : nullptr;
       if (partition.deleted || leader == nullptr || !partition.legitimate(*leader)) {
         for (const Acked& batch : acked_[i]) {
-          if (lost_before_deletion(partition, batch)) {
+          if (lost_before_deletion(state, partition, batch)) {
             judge_missing(state, partition, *partition.last_leader(), batch, moment, findings);
             continue;
           }
@@ -142,9 +142,13 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
            entry_at(partition.ghost, batch.base) < partition.ghost.size();
   }
   // R4 has reported the loss of committed records when it happened.
-  static bool lost_before_deletion(const PartitionState& partition, const Acked& batch) {
+  static bool lost_before_deletion(const ClusterState& state, const PartitionState& partition,
+                                   const Acked& batch) {
     const ReplicaState* last = partition.deleted ? partition.last_leader() : nullptr;
-    return last != nullptr && !committed(partition, batch) && !holds(last->entries, batch);
+    if (last == nullptr || committed(partition, batch) || holds(last->entries, batch)) return false;
+    // A real client's request may have reached the next topic of this name.
+    const auto sent = state.sends().find(partition.ref, batch.content);
+    return batch.acks == 1 || (sent && sent->base == batch.base);
   }
   // The leader's log does not hold the batch where it was acknowledged.
   void judge_missing(const ClusterState& state, const PartitionState& partition,

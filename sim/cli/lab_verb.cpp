@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <deque>
@@ -125,10 +126,12 @@ class LabSession {
       }
     }
     if (sites_) sites_control_.emplace(loop_, *sites_server_, *sites_, setup_.control);
+    const auto now = std::chrono::steady_clock::now();
     for (Cluster& one : clusters_) {
       one.lab->start(
           {[&one] { one.control.value().look_at_held(); }, [this] { on_over(); },
-           [this](const Error& error) { end(lab_failed(ExitCode::kOwnFailure, error)); }});
+           [this](const Error& error) { end(lab_failed(ExitCode::kOwnFailure, error)); }},
+          now);
     }
   }
 

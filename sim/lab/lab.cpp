@@ -140,7 +140,7 @@ Result<> Lab::await_servers(live::Loop& loop, const std::vector<Gateway::Door>& 
                   result = error;
                   loop.stop();
                 }};
-  set_clocks();
+  set_clocks(std::chrono::steady_clock::now());
   run_.step();
   advance();
   loop.run();
@@ -165,16 +165,17 @@ Result<> Lab::become_ready(live::Loop& loop, std::vector<Gateway::Door> doors) {
   return Ok{};
 }
 
-void Lab::start(Callbacks callbacks) {
+void Lab::start(Callbacks callbacks, std::chrono::steady_clock::time_point since) {
   ENSURE(!run_.over());
   callbacks_ = std::move(callbacks);
-  set_clocks();
+  set_clocks(since);
   advance();
 }
 
-void Lab::set_clocks() {
-  origin_ = std::chrono::steady_clock::now() - std::chrono::nanoseconds(run_.world().now().ns);
-  const std::chrono::nanoseconds wall = std::chrono::system_clock::now().time_since_epoch();
+void Lab::set_clocks(std::chrono::steady_clock::time_point since) {
+  origin_ = since - std::chrono::nanoseconds(run_.world().now().ns);
+  const std::chrono::nanoseconds wall = std::chrono::system_clock::now().time_since_epoch() -
+                                        (std::chrono::steady_clock::now() - since);
   run_.world().set_calendar(WallTime{wall.count()});
 }
 

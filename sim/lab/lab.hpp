@@ -60,8 +60,10 @@ class Lab final : private world::Observer {
       const std::vector<Gateway::Door>& doors, std::unique_ptr<Security> security,
       std::unique_ptr<Servers> servers);
 
-  // Real time begins, and the ports listen. REQUIRES: the run is not over.
-  void start(Callbacks callbacks);
+  // Real time begins at `since`, which the labs of several sites share, and the ports listen.
+  // REQUIRES: the run is not over.
+  void start(Callbacks callbacks,
+             std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now());
   // Lets all happen that is due by the real clock. To be called before and after any change.
   void advance();
 
@@ -99,7 +101,7 @@ class Lab final : private world::Observer {
   [[nodiscard]] Result<> become_ready(live::Loop& loop, std::vector<Gateway::Door> doors);
   [[nodiscard]] Result<> await_servers(live::Loop& loop, const std::vector<Gateway::Door>& doors);
   [[nodiscard]] bool starting() const;
-  void set_clocks();
+  void set_clocks(std::chrono::steady_clock::time_point since);
   void on_event(const world::EventView& event) override;
   void note_principal(const world::EventView& event);
   void log_notes(const world::EventView& event);
