@@ -319,8 +319,11 @@ def test_an_outage_between_two_transactions_is_no_certain_wait():
 def test_a_partition_stays_the_cause_after_the_commit_has_timed_out():
     with Lab() as lab:
         place(lab, range(3))
+        # With a short backoff librdkafka 2.0 retries while it reconnects. That marks the
+        # coordinator as dead again, and can repeat until the member's session expires.
         billing = member(lab, auto_offset_reset='earliest', enable_auto_commit=False,
-                         socket_timeout_ms=1500, reconnect_backoff_max_ms=200)
+                         socket_timeout_ms=1500, reconnect_backoff_max_ms=200,
+                         retry_backoff_ms=1000)
         read(billing, 3)
         lab.fault({'cut': {'from': 'client(billing)', 'to': 'coordinator(billing)'}, 'for': '6s'})
         billing.commit(asynchronous=False)
