@@ -1,5 +1,7 @@
 #include "sim/judge/idle_faults.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -40,6 +42,21 @@ std::set<Idle> why_idle(const Run& run, std::size_t fault) {
   return {run.plan().model.faults[fault].action->idle_after(effects).value_or(Idle::kHitNothing)};
 }
 
+// What a fault that had an effect has left undone.
+void add_incomplete(const Run& run, std::size_t fault, std::vector<IdleFault>& out) {
+  const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
+  const auto add = [&](const std::string& part, Idle why) {
+    out.push_back(
+        {name_of(run.plan().model.faults[fault]) + part, why, run.plan().model.strict, true});
+  };
+  for (const auto& [why, targets] : outcome.missed)
+    add(fmt::format(" missed {}", fmt::join(targets, ", ")), why);
+  for (const Idle why : outcome.why_not)
+    add(fmt::format(" was applied {} of {} times", outcome.applied, outcome.fired), why);
+  if (outcome.ended_at_once) add("", Idle::kEndedAtOnce);
+  if (is_unconfirmed(run, fault)) add("", Idle::kUnconfirmed);
+}
+
 }  // namespace
 
 bool had_effect(const Run& run, std::size_t fault) {
@@ -58,22 +75,31 @@ std::vector<IdleFault> idle_faults_of(const Run& run) {
   const scenario::Model& model = run.plan().model;
   // A plan has a repeated fault many times. It has had an effect when it had one once.
   std::set<std::string> effective;
-  for (std::size_t i = 0; i < model.faults.size(); ++i) {
-    if (had_effect(run, i)) effective.insert(name_of(model.faults[i]));
-  }
+  std::set<std::size_t> origins;  // of those
   std::vector<IdleFault> out;
+  for (std::size_t i = 0; i < model.faults.size(); ++i) {
+    if (!had_effect(run, i)) continue;
+    effective.insert(name_of(model.faults[i]));
+    origins.insert(model.faults[i].origin);
+    if (!model.faults[i].optional) add_incomplete(run, i, out);
+  }
   for (const scenario::Fault& fault : run.plan().too_rare)
     out.push_back({name_of(fault), Idle::kNeverFired, model.strict && !fault.optional});
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     const scenario::Fault& fault = model.faults[i];
     const scenario::FaultOutcome& outcome = run.driver().outcomes()[i];
-    const bool required = model.strict && !fault.optional;
+    const bool needed = !fault.optional || (fault.needed_once && !origins.contains(fault.origin));
+    const bool required = model.strict && needed;
     if ((outcome.over_budget > 0 && !required) || had_effect(run, i)) continue;
     if (outcome.applied == 0 && waits_for_idle_fault(run, fault)) continue;
     const bool vague = outcome.applied > 0 && !names_what_it_hits(fault.action);
-    if ((vague || never_done(run, i)) && effective.contains(name_of(fault))) continue;
+    std::string name = name_of(fault);
+    if ((vague || never_done(run, i)) && effective.contains(name)) {
+      if (!needed) continue;
+      if (!fault.optional && fault.at) name += " at " + to_string(fault.at->duration());
+    }
     for (const Idle why : why_idle(run, i)) {
-      const IdleFault idle{name_of(fault), why, required};
+      const IdleFault idle{name, why, required};
       if (std::find(out.begin(), out.end(), idle) == out.end()) out.push_back(idle);
     }
   }

@@ -1,5 +1,5 @@
 #pragma once
-// Faults of a simulated run that had no effect.
+// Faults of a simulated run that had no effect, or were incomplete.
 
 #include <vector>
 

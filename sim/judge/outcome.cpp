@@ -58,6 +58,12 @@ std::string_view to_string(IdleFault::Kind kind) {
       return "no login was refused while it lasted";
     case IdleFault::Kind::kOverBudget:
       return "it would have exceeded the fault budget";
+    case IdleFault::Kind::kNotRunning:
+      return "its target was down or paused";
+    case IdleFault::Kind::kEndedAtOnce:
+      return "its `until` held already, so it ended at once";
+    case IdleFault::Kind::kUnconfirmed:
+      return "its request got no response, and may not have been carried out";
     case IdleFault::Kind::kHitNothing:
       return "nothing matched it";
   }
@@ -65,7 +71,8 @@ std::string_view to_string(IdleFault::Kind kind) {
 }
 
 std::string to_string(const IdleFault& fault) {
-  return fmt::format("fault without effect: {} ({})", fault.name, to_string(fault.kind));
+  return fmt::format("fault {}: {} ({})", fault.partly ? "incomplete" : "without effect",
+                     fault.name, to_string(fault.kind));
 }
 
 std::string topic_name(const Outcome& outcome, Uuid topic) {

@@ -56,6 +56,7 @@ struct IdleFault {
   std::string name;
   Kind kind = Kind::kNeverFired;
   bool required = false;  // the run is inconclusive without it
+  bool partly = false;    // it had an effect, but may not have done all that it says
 
   bool operator==(const IdleFault&) const = default;
 };

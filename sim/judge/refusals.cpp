@@ -295,6 +295,12 @@ std::optional<IdleFault::Kind> never_done(const Run& run, std::size_t fault) {
   return kind || operation == nullptr || asked.denials > 0 ? kind : operation->without_denials();
 }
 
+bool is_unconfirmed(const Run& run, std::size_t fault) {
+  return std::ranges::any_of(run.driver().outcomes()[fault].commands, [&](CommandId command) {
+    return !answer_to(*admin_of(run), command, run.plan().model.faults[fault].action);
+  });
+}
+
 std::string late_answer_text(const Run& run, const scenario::LateAnswer& late) {
   const workload::AdminApplication::Outcome* outcome = admin_of(run)->outcome(late.command);
   const bool answered = outcome != nullptr && !is_uncertain(decision_in(*outcome).error);

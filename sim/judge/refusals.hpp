@@ -28,5 +28,7 @@ struct NotDone {
 // "the request of delete topic orders is answered after 30.0 s"
 [[nodiscard]] std::string late_answer_text(const Run& run, const scenario::LateAnswer& late);
 [[nodiscard]] Reason reason_for(const Refusal& refusal);
+// Whether a request of the fault has timed out, or is still waiting.
+[[nodiscard]] bool is_unconfirmed(const Run& run, std::size_t fault);
 
 }  // namespace logarium::run

@@ -122,7 +122,9 @@ void add_notices(Outcome& outcome, const Run& run) {
   std::uint64_t spared = 0;
   for (std::size_t i = 0; i < model.faults.size(); ++i) {
     spared += run.driver().outcomes()[i].over_budget;
-    const bool whole = outcome.lab || model.faults[i].optional;
+    const bool first = i == 0 || model.faults[i - 1].origin != model.faults[i].origin;
+    const bool needed = model.strict && first && model.faults[i].needed_once;
+    const bool whole = outcome.lab || (model.faults[i].optional && !needed);
     if (const auto cut = whole ? std::nullopt : scenario::cut_short(model, model.faults[i])) {
       outcome.remarks.push_back(
           fmt::format("a fault was cut short: {} had {} before chaos ended; to run in full it "

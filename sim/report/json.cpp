@@ -248,7 +248,8 @@ Json records_json(const Records& records) {
 }
 
 void add_lists(const Outcome& outcome, Json& json) {
-  json["outputs"] = json["faults_without_effect"] = json["timeline"] = Json::array();
+  json["outputs"] = json["faults_without_effect"] = json["incomplete_faults"] = json["timeline"] =
+      Json::array();
   for (const PipelineResult& one : outcome.pipelines) {
     Json& out =
         json["outputs"].emplace_back(Json{{"from", one.expected.from}, {"to", one.expected.to}});
@@ -260,7 +261,8 @@ void add_lists(const Outcome& outcome, Json& json) {
     out["undecided"] = one.undecided;
   }
   for (const IdleFault& one : outcome.idle_faults) {
-    json["faults_without_effect"].push_back({{"fault", one.name}, {"why", to_string(one.kind)}});
+    json[one.partly ? "incomplete_faults" : "faults_without_effect"].push_back(
+        {{"fault", one.name}, {"why", to_string(one.kind)}});
   }
   for (const Happening& one : outcome.timeline) {
     json["timeline"].push_back({{"time_s", seconds_of(one.at.ns)},
@@ -342,7 +344,7 @@ Json outcome_json(const Outcome& outcome) {
 void add_sites(const SitesOutcome& across, Json& json) {
   for (const char* key :
        {"fault_effects", "explained_losses", "unavailable", "refused", "availability", "groups",
-        "excuses", "records", "outputs", "faults_without_effect"})
+        "excuses", "records", "outputs", "faults_without_effect", "incomplete_faults"})
     json.erase(key);
   json["mirrors"] = json["recovery_points"] = json["recovery_times"] = json["groups"] =
       Json::array();

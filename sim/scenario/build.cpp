@@ -298,7 +298,7 @@ class Builder {
     for (const Fault& fault : model_.faults) {
       const auto* join = fault.action.as<faults::Join>();
       if (join == nullptr || join->group != group) continue;
-      members = std::min(kJoiningMax, members + join->members.value());
+      members = std::min(kJoiningMax, members + join->members.value() * firings_of(model_, fault));
     }
     const std::int64_t there = model_.clients[index].count.value();
     for (std::int64_t i = 0; i < members; ++i) {

@@ -271,7 +271,7 @@ void Driver::hear_answers(const world::EventView& event) {
 }
 
 void Driver::heed(const world::EventView& event, const Note& note) {
-  watch_.on_note(event.node, note);
+  const bool is_new = watch_.on_note(event.node, note);
   budget_.on_note(event.node, note, *roster_, watch_);
   if (const auto* ended = note.get_if<note::ProcessEnded>()) {
     shutdowns_.stopping.erase(event.node);
@@ -282,7 +282,7 @@ void Driver::heed(const world::EventView& event, const Note& note) {
       revive(event.node, event.time);
     }
   }
-  if (stage_ != Stage::kChaos) return;
+  if (stage_ != Stage::kChaos || !is_new) return;
   triggers_.on_note(situation(), event.node, note, fired_);
   plan_fired(event.time);
 }

@@ -51,10 +51,12 @@ enum class Stage : std::uint8_t {
 // What became of one fault of the plan.
 struct FaultOutcome {
   std::uint64_t fired = 0;
-  std::uint64_t applied = 0;        // took effect
-  std::uint64_t not_applied = 0;    // its target named nothing, or was in no state for it
-  std::uint64_t over_budget = 0;    // left out to keep the budget
-  std::set<Idle> why_not;           // it was not applied
+  std::uint64_t applied = 0;      // took effect
+  std::uint64_t not_applied = 0;  // its target named nothing, or was in no state for it
+  std::uint64_t over_budget = 0;  // left out to keep the budget
+  std::set<Idle> why_not;         // it was not applied
+  std::map<Idle, std::set<std::string>> missed;  // it was applied, but not to these targets
+  bool ended_at_once = false;                    // its `until` held when it began
   std::uint64_t dormant = 0;        // applied, but none of its processes ran while it lasted
   std::uint64_t needless = 0;       // applied, but AdminFault::changes_nothing()
   std::uint64_t denials = 0;        // of its user's requests or logins, until it was undone
@@ -198,7 +200,7 @@ class Driver final : public world::Observer {
     std::size_t fault = 0;
     std::size_t realised = 0;
     Hit hit;
-    std::uint64_t effects_before = 0;  // of `hit.effect` at its nodes
+    std::uint64_t effects_before = 0;  // of `hit.handshakes` at its nodes
     bool began_down = false;           // it sets a value of processes, and all of them were down
   };
   // Triggers make faults fire, and end what runs.

@@ -41,7 +41,8 @@ std::uint64_t effects_of(const world::World& world, const Hit& hit) {
   std::uint64_t sum = 0;
   // A heal may have taken some from `nodes`.
   for (const auto& [node, incarnation] : hit.incarnations)
-    sum += hit.effect ? world.effects_at(node, *hit.effect) : 0;
+    sum += hit.handshakes ? world.handshakes_at(node, *hit.handshakes) : 0;
+  for (const auto& [node, fault] : hit.disks) sum += world.disk_effects(node, fault);
   return sum;
 }
 
@@ -130,7 +131,9 @@ void Driver::fire(world::World& world, std::size_t index) {
     return;
   }
   const bool named = !hit.nodes.empty();
+  const std::vector<NodeIndex> aimed = hit.nodes;
   keep_budget(index, hit);
+  const std::vector<NodeIndex> allowed = hit.nodes;
   if ((named && hit.nodes.empty()) || !budget_.allows_replicas_of(fault.action, watch_)) {
     ++outcome.over_budget;
     outcome.why_not.insert(Idle::kOverBudget);
@@ -149,6 +152,15 @@ void Driver::fire(world::World& world, std::size_t index) {
   }
   for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);
   if (needless) ++outcome.needless;
+  for (const std::string& target : hit.unmatched) outcome.missed[Idle::kNoTarget].insert(target);
+  for (const NodeIndex node : aimed) {
+    if (std::ranges::count(allowed, node) == 0) {
+      outcome.missed[Idle::kOverBudget].insert(world.name(node));
+    } else if (&kind == &faults::Subscribe::kDescriptor &&
+               std::ranges::count(hit.nodes, node) == 0) {
+      outcome.missed[Idle::kNotRunning].insert(world.name(node));
+    }
+  }
   applied(world, index, std::move(hit));
 }
 
@@ -159,7 +171,10 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   realised_.push_back(
       {index, world.events(), since, hit.nodes, hit.from, hit.to, std::nullopt, strikes_});
   if (!fault.label.empty()) {
-    labels_[fault.label] = fault.action.descriptor().is_link() ? hit.from : hit.nodes;
+    const bool only_to = fault.action->from.empty() && !fault.action->receivers().empty();
+    labels_[fault.label] = !fault.action.descriptor().is_link() ? hit.nodes
+                           : only_to                            ? hit.to
+                                                                : hit.from;
     for (std::size_t i = 0; i < plan_->model.faults.size(); ++i) {
       const Fault& other = plan_->model.faults[i];
       if (other.after != fault.label) continue;
@@ -177,7 +192,10 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   running_.emplace(key, Running{index, realised_.size() - 1, std::move(hit), effects, began_down});
   if (fault.lasts) plan_for(world.now() + fault.lasts->duration(), End{key});
   if (!fault.until) return;
-  if (!triggers_.arm(key_of_running(key), *fault.until, watch_)) plan_for(world.now(), End{key});
+  if (!triggers_.arm(key_of_running(key), *fault.until, watch_)) {
+    outcomes_[index].ended_at_once = true;
+    plan_for(world.now(), End{key});
+  }
   heeded_ = heeded_ | triggers_.interests();
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Why a fault had no effect.
+// Why a fault had no effect, or only a part of it.
 
 #include <cstdint>
 
@@ -20,6 +20,9 @@ enum class Idle : std::uint8_t {
   kNoDelay,
   kNoLogin,
   kOverBudget,
+  kNotRunning,
+  kEndedAtOnce,
+  kUnconfirmed,
 };
 
 }  // namespace logarium::scenario

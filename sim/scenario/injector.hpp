@@ -73,6 +73,11 @@ class Driver::Injector final : public Schedule {
     if (!other.ends_now) driver_.outcomes_[other.index].continued_other = true;
   }
   const Model& model() const override { return driver_.plan_->model; }
+  bool comes_later(world::NodeIndex node) const override {
+    const bool joins = driver_.away_.contains(node) && !backend_.has_run(node);
+    return (joins || driver_.starts_later(world_, node)) &&
+           std::ranges::count(fault_.action->target, target_of(node, *driver_.roster_)) == 0;
+  }
   void send_away(const std::vector<world::NodeIndex>& members) override {
     if (!fault_.lasts) driver_.away_.insert(members.begin(), members.end());
   }

@@ -275,7 +275,8 @@ struct Fault {
   Number chance = Number::constant(1'000'000);  // that the scenario has this fault at all
   bool optional = false;                        // a strict scenario may go without it
   Action action;
-  std::size_t origin = 0;  // in a plan: its place among the scenario's faults; not a key
+  std::size_t origin = 0;    // in a plan: its place among the scenario's faults; not a key
+  bool needed_once = false;  // in a plan: it repeats an `every` that is not optional; not a key
   void fields(Visitor& v);
 };
 

@@ -106,7 +106,7 @@ void expand(const Fault& fault, Duration chaos, const Random& random, std::vecto
       one.times = Fault{}.times;
       one.at = Number::constant(at);
       // Chance sets when it strikes: that may be too late.
-      one.optional = true;
+      one.needed_once = !std::exchange(one.optional, true);
     }
     out.push_back(std::move(one));
     if (!fault.every) return;
@@ -119,13 +119,16 @@ void leave_out_waiting(std::vector<Fault>& faults) {
   while (left_out > 0) {
     std::set<std::string> labels;
     for (const Fault& fault : faults) labels.insert(fault.label);
-    left_out = std::erase_if(faults, [&labels](const Fault& fault) {
+    const auto in_vain = [&labels](const std::optional<When>& when) {
+      return when && when->what == when_fault() && !labels.contains(when->of);
+    };
+    for (Fault& fault : faults) {
+      if (in_vain(fault.until)) fault.until.reset();
+    }
+    left_out = std::erase_if(faults, [&](const Fault& fault) {
       const auto* end = fault.action.as<faults::End>();
-      const auto in_vain = [&labels](const std::optional<When>& when) {
-        return when && when->what == when_fault() && !labels.contains(when->of);
-      };
       return (!fault.after.empty() && !labels.contains(fault.after)) || in_vain(fault.when) ||
-             in_vain(fault.until) || (end != nullptr && !labels.contains(end->label));
+             (end != nullptr && !labels.contains(end->label));
     });
   }
 }
@@ -134,6 +137,17 @@ void leave_out_waiting(std::vector<Fault>& faults) {
 
 bool is_too_rare(const Model& model, const Fault& fault) {
   return fault.every && fault.every->least() >= course_of(model).chaos.greatest();
+}
+
+std::int64_t firings_of(const Model& model, const Fault& fault) {
+  std::string after = fault.after;
+  for (std::size_t i = 0; i < model.faults.size() && !after.empty(); ++i) {
+    const auto before = std::ranges::find(model.faults, after, &Fault::label);
+    if (before == model.faults.end() || before->after.empty())
+      return std::ranges::count(model.faults, after, &Fault::label);
+    after = before->after;
+  }
+  return 1;
 }
 
 Fault resolve(const Fault& fault, const Random& random) {

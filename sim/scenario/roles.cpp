@@ -43,10 +43,12 @@ Nodes of_partition(const Target& target, const Situation& situation) {
 }
 
 // A random largest minority of the voters, or the rest of it.
-Nodes half_of_voters(bool majority, const Roster& roster, Random& random) {
-  Nodes voters = roster.quorum();
-  for (std::size_t i = voters.size(); i > 1; --i) {
-    std::swap(voters[i - 1], voters[static_cast<std::size_t>(random.below(i))]);
+Nodes half_of_voters(bool majority, const Situation& situation, Random& random) {
+  Nodes& voters = situation.voters;
+  if (voters.empty()) {
+    voters = situation.roster.quorum();
+    for (std::size_t i = voters.size(); i > 1; --i)
+      std::swap(voters[i - 1], voters[static_cast<std::size_t>(random.below(i))]);
   }
   const auto cut = static_cast<std::ptrdiff_t>((voters.size() - 1) / 2);
   if (majority) return {voters.begin() + cut, voters.end()};
@@ -140,9 +142,9 @@ Nodes nodes_of(const Target& target, const Situation& situation, Random& random)
       }
       return out;
     case TargetKind::kMinority:
-      return half_of_voters(false, roster, random);
+      return half_of_voters(false, situation, random);
     case TargetKind::kMajority:
-      return half_of_voters(true, roster, random);
+      return half_of_voters(true, situation, random);
     case TargetKind::kRandom: {
       Nodes from = nodes_of(target.inner.front(), situation, random);
       if (from.empty()) return from;
@@ -184,13 +186,14 @@ Nodes nodes_of(const Target& target, const Situation& situation, Random& random)
   return out;
 }
 
-Nodes nodes_of(const std::vector<std::string>& targets, const Situation& situation,
-               Random& random) {
+Nodes nodes_of(const std::vector<std::string>& targets, const Situation& situation, Random& random,
+               std::vector<std::string>* unmatched) {
   Nodes out;
   for (const std::string& text : targets) {
     const ParsedTarget parsed = parse_target(text);
     if (!parsed.target) continue;
     const Nodes some = nodes_of(*parsed.target, situation, random);
+    if (some.empty() && unmatched != nullptr) unmatched->push_back(text);
     out.insert(out.end(), some.begin(), some.end());
   }
   return sorted(std::move(out));

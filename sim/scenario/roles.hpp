@@ -28,14 +28,18 @@ struct Situation {
   const std::map<std::string, std::vector<world::NodeIndex>>& labels;
   // Members of groups that have left, or not come yet.
   const std::set<world::NodeIndex>& away;
+  // Shuffled at their first use, so that `minority` and `majority` of one fault do not overlap.
+  mutable std::vector<world::NodeIndex> voters = {};
 };
 
 // The nodes that a target names now, each once, in order of index; none when it names nothing.
 // Random choices draw from `random`.
 [[nodiscard]] std::vector<world::NodeIndex> nodes_of(const Target& target,
                                                      const Situation& situation, Random& random);
+// `unmatched` gets the targets that name no node.
 [[nodiscard]] std::vector<world::NodeIndex> nodes_of(const std::vector<std::string>& targets,
-                                                     const Situation& situation, Random& random);
+                                                     const Situation& situation, Random& random,
+                                                     std::vector<std::string>* unmatched = nullptr);
 // Whether the targets name a real client with this client.id, whenever it comes; without an id:
 // whether they may name any.
 [[nodiscard]] bool names_foreign(const std::vector<std::string>& targets,

@@ -4,39 +4,56 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
 #include "engine/base/state_visitor.hpp"
 #include "sim/scenario/target.hpp"
 
 namespace logarium::scenario {
 
-void Watch::on_note(world::NodeIndex node, const Note& note) {
-  if (controllers_.outdated(node.value(), note)) return;
+bool Watch::on_note(world::NodeIndex node, const Note& note) {
+  if (controllers_.outdated(node.value(), note)) return false;
   controllers_.apply(node.value(), note);
   if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
-    if (moved->role != note::Role::kLeader) return;
+    if (moved->role != note::Role::kLeader) return true;
     const auto found = partitions_.find(moved->partition);
-    if (found == partitions_.end()) return;
+    if (found == partitions_.end()) return true;
     std::optional<Offset>& known = found->second.high_watermark;
     known = std::max(known.value_or(Offset(0)), moved->high_watermark);
   } else if (const auto* changed = note.get_if<note::GroupStateChanged>()) {
     groups_.insert_or_assign(changed->group, *changed);
   } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
-    partitions_[committed->partition].apply(*committed);
+    Partition& partition = partitions_[committed->partition];
+    const bool known = partition.partition_epoch == committed->partition_epoch &&
+                       partition.leader_epoch == committed->leader_epoch;
+    partition.apply(*committed);
+    return !known;
+  } else if (const auto* registered = note.get_if<note::BrokerRegistered>()) {
+    if (brokers_[registered->broker].broker_epoch == registered->epoch) return false;
+    brokers_[registered->broker].apply(*registered);
+  } else if (const auto* fenced = note.get_if<note::BrokerFenced>()) {
+    return !std::exchange(brokers_[fenced->broker].fenced, true);
+  } else if (const auto* unfenced = note.get_if<note::BrokerUnfenced>()) {
+    return std::exchange(brokers_[unfenced->broker].fenced, false);
+  } else if (const auto* stops = note.get_if<note::BrokerInControlledShutdown>()) {
+    return !std::exchange(brokers_[stops->broker].in_controlled_shutdown, true);
   } else if (const auto* placed = note.get_if<note::ReplicaPlaced>()) {
     partitions_[placed->partition].apply(*placed);
   } else if (const auto* created = note.get_if<note::TopicCreated>()) {
-    // A controller that was restarted tells of all topics anew.
     const bool known =
         name_of(created->topic) != nullptr || std::ranges::count(unnamed_, created->topic) > 0;
     if (!known) unnamed_.push_back(created->topic);
+    return !known;
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     std::erase(unnamed_, deleted->topic);
     const auto first = partitions_.lower_bound({deleted->topic, PartitionIndex(0)});
     auto last = first;
     while (last != partitions_.end() && last->first.topic == deleted->topic) ++last;
+    const bool known = first != last;
     partitions_.erase(first, last);
+    return known;
   }
+  return true;
 }
 
 std::int32_t Watch::partition_count(Uuid topic) const {

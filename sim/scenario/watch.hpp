@@ -33,14 +33,17 @@ class Watch {
   [[nodiscard]] static constexpr NoteSet interests() {
     return NoteSet::of<note::PartitionCommitted, note::ReplicaPlaced, note::ControllerActive,
                        note::QuorumRoleChanged, note::TopicCreated, note::TopicDeleted,
-                       note::ControllerKnown, note::ZooKeeperRoleChanged>();
+                       note::ControllerKnown, note::ZooKeeperRoleChanged, note::BrokerRegistered,
+                       note::BrokerFenced, note::BrokerUnfenced,
+                       note::BrokerInControlledShutdown>();
   }
   // Frequent notes that only state predicates need.
   [[nodiscard]] static constexpr NoteSet of_states() {
     return NoteSet::of<note::HighWatermarkMoved, note::GroupStateChanged>();
   }
-  // Notes of one node; others than these change nothing.
-  void on_note(world::NodeIndex node, const Note& note);
+  // Notes of one node; others than these change nothing. False when the note repeats what is
+  // known, as those of a new controller may.
+  bool on_note(world::NodeIndex node, const Note& note);
   [[nodiscard]] const Partitions& partitions() const { return partitions_; }
   // Null when nothing was committed about it yet.
   [[nodiscard]] const Partition* find(const std::string& topic, std::int32_t partition) const;
@@ -73,6 +76,7 @@ class Watch {
 
  private:
   Partitions partitions_;
+  std::map<NodeId, cluster::Broker> brokers_;
   std::map<std::string, std::vector<Uuid>> topics_;  // by name, the newest last
   std::map<Uuid, std::string> names_;
   std::vector<Uuid> unnamed_;

@@ -120,6 +120,15 @@ MessageRef alter_topic_config(const std::string& topic, const std::string& name,
   return alter_config(kTopicResource, topic, name, value);
 }
 
+MessageRef set_topic_configs(const std::string& topic,
+                             const std::map<std::string, std::string>& values) {
+  auto request = std::make_shared<protocol::IncrementalAlterConfigsRequest>();
+  request->resources.push_back({kTopicResource, topic, {}});
+  for (const auto& [name, value] : values)
+    request->resources.back().configs.push_back({name, kSet, value});
+  return request;
+}
+
 MessageRef alter_broker_config(std::optional<NodeId> broker, const std::string& name,
                                const std::optional<std::string>& value) {
   const std::string resource = broker ? std::to_string(broker->value()) : std::string();

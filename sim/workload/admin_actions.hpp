@@ -47,6 +47,9 @@ struct Reassignment {
 // An empty value removes the entry.
 [[nodiscard]] MessageRef alter_topic_config(const std::string& topic, const std::string& name,
                                             const std::optional<std::string>& value);
+// All of them in one request, so that they are validated together.
+[[nodiscard]] MessageRef set_topic_configs(const std::string& topic,
+                                           const std::map<std::string, std::string>& values);
 // Without a broker: the cluster-wide default.
 [[nodiscard]] MessageRef alter_broker_config(std::optional<NodeId> broker, const std::string& name,
                                              const std::optional<std::string>& value);

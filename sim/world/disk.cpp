@@ -107,9 +107,16 @@ void Disk::write_back(Instant now) {
   next_writeback_ = last + interval;
 }
 
-void Disk::count(FaultKind kind, FaultCounts& counts) {
-  counts.add(kind);
-  ++effects_[kind];
+void Disk::count(FaultId fault, FaultCounts& counts) {
+  counts.add(faults_.at(fault).kind);
+  ++effects_[fault];
+}
+
+void Disk::count_full(FaultCounts& counts) {
+  counts.add(FaultKind::kDiskFull);
+  for (const auto& [id, fault] : faults_) {
+    if (fault.kind == FaultKind::kDiskFull) ++effects_[id];
+  }
 }
 
 Instant Disk::begin(Instant now, FaultCounts& counts) {
@@ -122,7 +129,7 @@ Instant Disk::begin(Instant now, FaultCounts& counts) {
     if (fault.kind != FaultKind::kDiskSlow) continue;
     took = took * fault.factor + fault.extra * stands_for_;
     slowed_by_.push_back(id);
-    count(FaultKind::kDiskSlow, counts);
+    count(id, counts);
   }
   done_at_ = now + took;
   return done_at_;
@@ -156,7 +163,7 @@ bool Disk::fails(const FileOp& op, FaultCounts& counts) {
       if (!path.starts_with(fault.path_prefix)) continue;
     }
     if (fault.ppm < 1'000'000 && !random_.chance_ppm(fault.ppm)) continue;
-    count(FaultKind::kDiskError, counts);
+    count(id, counts);
     return true;
   }
   return false;
@@ -164,7 +171,7 @@ bool Disk::fails(const FileOp& op, FaultCounts& counts) {
 
 void Disk::perform_open(const FileOp& op, IoDone& done, FaultCounts& counts) {
   if (full() && files_.find(op.path) == FileSystem::kNone) {
-    count(FaultKind::kDiskFull, counts);
+    count_full(counts);
     done.status = IoStatus::kNoSpace;
     return;
   }
@@ -184,7 +191,7 @@ void Disk::perform_write(FileOp& op, FileSystem::Inode inode, IoDone& done, Faul
   const bool full_by_fault = full();
   const std::int64_t free_bytes = options_.capacity_bytes - files_.used_bytes();
   if (grows > 0 && (full_by_fault || grows * files_.weight(inode) > free_bytes)) {
-    if (full_by_fault) count(FaultKind::kDiskFull, counts);
+    if (full_by_fault) count_full(counts);
     // Nothing or a part fits, as on a file system that allocates page by page.
     const std::int64_t part = wanted > 0 ? random_.between(0, wanted - 1) : 0;
     const std::int64_t room = free_bytes / files_.weight(inode);

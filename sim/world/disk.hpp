@@ -38,8 +38,10 @@ class Disk {
   Instant begin(Instant now, FaultCounts& counts);
   // Performs the oldest operation and answers it in `done`. REQUIRES: !idle().
   void finish(Instant now, IoDone& done, FaultCounts& counts, Counters& counters);
-  // The operations that faults have affected.
-  [[nodiscard]] const std::map<FaultKind, std::uint64_t>& effects() const { return effects_; }
+  // The operations that the fault has affected, also after its end.
+  [[nodiscard]] std::uint64_t effects(FaultId id) const {
+    return effects_.contains(id) ? effects_.at(id) : 0;
+  }
   // Grows when the queue is dropped or the oldest operation gets another end, so that a scheduled
   // completion is known to be stale.
   [[nodiscard]] std::uint32_t generation() const { return generation_; }
@@ -93,7 +95,8 @@ class Disk {
   [[nodiscard]] std::size_t slot_of(FileId file) const;
   // What each byte of the file counts as; 1 when it is not open.
   [[nodiscard]] std::int64_t weight_of(FileId file) const;
-  void count(FaultKind kind, FaultCounts& counts);
+  void count(FaultId fault, FaultCounts& counts);
+  void count_full(FaultCounts& counts);
   [[nodiscard]] bool fails(const FileOp& op, FaultCounts& counts);
   [[nodiscard]] bool full() const;
   // Catches up with the kernel's periodic writeback. Only operations and a power loss can tell
@@ -133,7 +136,7 @@ class Disk {
   Instant next_writeback_{0};
   std::vector<Rot> rotten_;
   std::uint32_t generation_ = 0;
-  std::map<FaultKind, std::uint64_t> effects_;
+  std::map<FaultId, std::uint64_t> effects_;
 };
 
 }  // namespace logarium::world

@@ -51,9 +51,6 @@ LinkIndex Links::get(std::uint32_t from, std::uint32_t to) {
   const auto pair = pairs_.find({from, to});
   link.options = pair == pairs_.end() ? options_.link : pair->second;
   link.random = root_.derive("link", fold(names_[from], names_[to]));
-  for (const auto& [id, spent] : spent_) {
-    if (spent.fault.kind == FaultKind::kDelay && covers(spent.fault, from, to)) ++link.spent_delays;
-  }
   links_.push_back(std::move(link));
   apply_faults(links_.back());
   return found->second;
@@ -89,7 +86,6 @@ bool Links::lossy_between(std::uint32_t a, std::uint32_t b) const {
 
 void Links::apply_faults(Link& link) {
   link.cut = false;
-  link.slowed = link.spent_delays > 0;
   link.bytes_per_second = link.options.bytes_per_second;
   link.limited_by_fault = false;
   link.faults.clear();
@@ -102,11 +98,9 @@ void Links::apply_faults(Link& link) {
       if (link.bytes_per_second == 0 || fault.bytes_per_second < link.bytes_per_second) {
         link.bytes_per_second = fault.bytes_per_second;
         link.limited_by_fault = true;
-        link.slowed = true;
       }
     } else {
       link.faults.push_back(id);
-      if (fault.kind == FaultKind::kDelay || fault.kind == FaultKind::kReorder) link.slowed = true;
     }
   }
   if (link.bytes_per_second > 0) any_measured_ = true;
@@ -139,10 +133,8 @@ bool Links::has_tcp_node(const Link& link) const {
 void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
                         FaultCounts& counts) {
   const bool datagram = options_.transport == Transport::kDatagram && !has_tcp_node(link);
-  const auto slow = [&](const LinkFault& fault) {
-    const Duration by = fault.delay.draw(link.random);
-    passage.delay = passage.delay + by;
-    passage.hindrance = passage.hindrance + by;
+  const auto slow = [&](FaultId id, const LinkFault& fault) {
+    passage.hindrance.delays.emplace_back(id, fault.delay.draw(link.random));
     counts.add(fault.kind);
   };
   const Message& message = *exchange.message.body;
@@ -159,12 +151,12 @@ void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
     const LinkFault& fault = running.fault;
     switch (fault.kind) {
       case FaultKind::kDelay:
-        if (hits(id, running)) slow(fault);
+        if (hits(id, running)) slow(id, fault);
         break;
       case FaultKind::kReorder:
         // Over tcp a connection keeps its order; messages of other connections overtake.
         if (!happens(link.random, fault.ppm)) break;
-        slow(fault);
+        slow(id, fault);
         running.selector.count();
         passage.out_of_order = datagram;
         break;
@@ -172,6 +164,7 @@ void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
         // Over tcp duplicates arise from retries of requests only.
         if (!datagram || !happens(link.random, fault.ppm)) break;
         passage.duplicated = true;
+        running.selector.count();
         counts.add(FaultKind::kDuplicate);
         break;
       case FaultKind::kFilter:
@@ -190,9 +183,7 @@ void Links::pass_faults(Link& link, const Exchange& exchange, Passage& passage,
 void Links::retire(FaultId id) {
   const LinkFault& fault = spent_.insert(faults_.extract(id)).position->second.fault;
   for (Link& link : links_) {
-    if (!covers(fault, link.from, link.to)) continue;
-    if (fault.kind == FaultKind::kDelay) ++link.spent_delays;
-    apply_faults(link);
+    if (covers(fault, link.from, link.to)) apply_faults(link);
   }
 }
 
@@ -201,15 +192,18 @@ Passage Links::pass(LinkIndex index, Instant now, const Exchange& exchange, std:
   Link& link = links_[index];
   ++link.messages;
   Passage passage;
-  passage.delay = link.options.latency.draw(link.random);
+  Instant& unhindered = passage.hindrance.unhindered;
+  unhindered = now + link.options.latency.draw(link.random);
   if (link.plain) return passage;
   if (link.bytes_per_second > 0) {
     link.last_wire_time = wire_time(bytes, link.bytes_per_second);
     link.busy_until = std::max(link.busy_until, now) + link.last_wire_time;
     const Duration wait = link.busy_until - now;
-    passage.delay = passage.delay + wait;
+    const Duration usual =
+        link.limited_by_fault ? wire_time(bytes, link.options.bytes_per_second) : wait;
+    unhindered = unhindered + usual;
     if (link.limited_by_fault) {
-      passage.hindrance = wait - wire_time(bytes, link.options.bytes_per_second);
+      passage.hindrance.delays.emplace_back(Hindrance::kBandwidth, wait - usual);
       counts.add(FaultKind::kBandwidth);
       count_hit(link, FaultKind::kBandwidth);
     }
@@ -318,7 +312,6 @@ void Links::end_fault(FaultId id) {
   if (selects(fault)) --selecting_;
   for (Link& link : links_) {
     if (!covers(fault, link.from, link.to)) continue;
-    if (spent && fault.kind == FaultKind::kDelay) --link.spent_delays;
     const bool limited = link.limited_by_fault;
     apply_faults(link);
     // What a narrow link still had to send goes out at once.

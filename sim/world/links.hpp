@@ -19,10 +19,16 @@ namespace logarium::world {
 
 using LinkIndex = std::uint32_t;
 
+// The delays that faults add to one message. Each counts until its fault ends.
+struct Hindrance {
+  static constexpr FaultId kBandwidth{0};  // stands for all faults that limit the link
+  Instant unhindered{0};                   // its arrival without them
+  std::vector<std::pair<FaultId, Duration>> delays = {};
+};
+
 // What the link does with one message, decided when it is sent.
 struct Passage {
-  Duration delay;        // from sending to arrival
-  Duration hindrance;    // the part of it that slowing faults added
+  Hindrance hindrance;
   bool dropped = false;  // lost; tcp retransmits it
   bool filtered = false;
   bool silenced = false;      // filtered, and nobody is told
@@ -51,8 +57,15 @@ class Links {
     const Link& link = links_[found->second];
     return link.busy_until + link.last_wire_time / 3 > now;
   }
-  // A fault that slows messages runs: delay, reorder or bandwidth.
-  [[nodiscard]] bool slowed(LinkIndex link) const { return links_[link].slowed; }
+  // With the delays of the faults that have not ended.
+  [[nodiscard]] Instant arrival(LinkIndex link, const Hindrance& hindrance) const {
+    Instant out = hindrance.unhindered;
+    for (const auto& [id, by] : hindrance.delays) {
+      if (id == Hindrance::kBandwidth ? links_[link].limited_by_fault : tally(id) != nullptr)
+        out = out + by;
+    }
+    return out;
+  }
   // One latency without message faults: handshakes and resets.
   [[nodiscard]] Duration latency(LinkIndex link);
   // `bytes` is 0 unless measured(link).
@@ -112,8 +125,6 @@ class Links {
     // What the faults make of it:
     bool cut = false;
     bool plain = true;  // no fault beside cuts
-    bool slowed = false;
-    std::int32_t spent_delays = 0;  // their messages may still be on their way
     std::int64_t bytes_per_second = 0;
     bool limited_by_fault = false;
     std::vector<FaultId> faults;  // beside cuts, in order

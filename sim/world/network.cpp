@@ -206,26 +206,27 @@ std::optional<Network::Arrival> Network::on_connect_failed(NetworkScope scope,
 
 // ---- what is under way --------------------------------------------------------------------------
 
-Instant Network::line_up(NetworkScope scope, End& to, Instant arrival, Duration hindrance) {
-  const Instant behind = to.last_arrival;
-  to.last_arrival = std::max(arrival, behind);
+Instant Network::line_up(NetworkScope scope, End& to, Instant earliest,
+                         const Hindrance& hindrance) const {
   while (!to.slowed.empty() && to.slowed.front().arrival <= scope.now) to.slowed.drop();
-  if (hindrance.ns > 0 || !to.slowed.empty()) {
-    // Those ahead of the first were not slowed and keep their times.
-    const Instant earliest = to.slowed.empty() ? behind : Instant{0};
-    to.slowed.push(
-        {scope.scheduler.next_number(), to.last_arrival, std::max(arrival - hindrance, earliest)});
-  }
+  // Those ahead of the first were not slowed and keep their times.
+  if (to.slowed.empty()) earliest = std::max(earliest, to.last_arrival);
+  to.last_arrival = std::max({earliest, to.last_arrival, links_.arrival(to.link, hindrance)});
+  if (!hindrance.delays.empty() || !to.slowed.empty())
+    to.slowed.push({scope.scheduler.next_number(), to.last_arrival, earliest, hindrance});
   return to.last_arrival;
 }
 
-void Network::bring_forward(Instant now, End& to, std::vector<Scheduler::Move>& moves) {
+void Network::bring_forward(Instant now, End& to, std::vector<Scheduler::Move>& moves) const {
   Instant when = now;
-  for (; !to.slowed.empty(); to.slowed.drop()) {
-    const UnderWay& next = to.slowed.front();
+  for (Ring<UnderWay> all = std::exchange(to.slowed, {}); !all.empty(); all.drop()) {
+    UnderWay& next = all.front();
     if (next.arrival <= now) continue;
-    when = std::max(when, next.unhindered);
-    moves.push_back({next.number, when});
+    // A new limit of the bandwidth does not delay it again.
+    when = std::min(next.arrival,
+                    std::max({when, next.earliest, links_.arrival(to.link, next.hindrance)}));
+    if (std::exchange(next.arrival, when) != when) moves.push_back({next.number, when});
+    to.slowed.push(std::move(next));
   }
   to.last_arrival = when;
 }
@@ -247,7 +248,7 @@ void Network::end_fault(NetworkScope scope, FaultId id) {
   std::vector<Scheduler::Move> moves;
   for (Connection& connection : connections_) {
     for (End& to : connection.ends) {
-      if (!to.slowed.empty() && !links_.slowed(to.link)) bring_forward(scope.now, to, moves);
+      if (!to.slowed.empty()) bring_forward(scope.now, to, moves);
     }
   }
   scope.scheduler.move(std::move(moves));
@@ -301,10 +302,8 @@ void Network::release_held(NetworkScope scope, std::uint32_t index, unsigned sid
   End& to = connections_[index].ends[side];
   to.overtaken = 0;
   for (Held& message : std::exchange(to.held, {})) {
-    const Instant unhindered =
-        std::max(message.due - message.hindrance, scope.now + links_.latency(to.link));
-    const Instant due = links_.slowed(to.link) ? std::max(message.due, unhindered) : unhindered;
-    const Instant arrival = line_up(scope, to, due, due - unhindered);
+    const Instant arrival =
+        line_up(scope, to, scope.now + links_.latency(to.link), message.hindrance);
     schedule_message(scope, arrival, index, side, std::move(message));
   }
 }
@@ -328,7 +327,7 @@ void Network::send(NetworkScope scope, std::uint32_t from, ConnectionId id,
   const bool stream = links_.is_stream(to.link);
   if (stream && blocked(to)) return hold(scope, index, side, {frame, hash, origin});
   const Passage passage = links_.pass(to.link, scope.now, exchange, bytes, scope.counts);
-  Instant arrival = scope.now + passage.delay;
+  Instant arrival = links_.arrival(to.link, passage.hindrance);
   if (passage.filtered || (passage.dropped && !stream)) {
     drop(scope, to.node, frame, origin);
     scope.lost.back().filtered = passage.filtered;
@@ -338,9 +337,9 @@ void Network::send(NetworkScope scope, std::uint32_t from, ConnectionId id,
   }
   // After a timeout TCP sends nothing new until its retransmission is acknowledged.
   if (stream && (passage.dropped || !to.held.empty() || to.retries > 0)) {
-    return hold(scope, index, side, {frame, hash, origin, arrival, passage.hindrance});
+    return hold(scope, index, side, {frame, hash, origin, passage.hindrance});
   }
-  if (!passage.out_of_order) arrival = line_up(scope, to, arrival, passage.hindrance);
+  if (!passage.out_of_order) arrival = line_up(scope, to, scope.now, passage.hindrance);
   schedule_message(scope, arrival, index, side, {frame, hash, origin});
   if (passage.duplicated) {
     const LinkIndex link = connections_[index].ends[side].link;

@@ -120,14 +120,14 @@ class Network {
     Frame frame;
     std::uint64_t hash = 0;
     Origin origin;
-    Instant due{0};           // it arrives no earlier, as its link decided when it was sent
-    Duration hindrance = {};  // the part of that which slowing faults added
+    Hindrance hindrance = {};  // it arrives no earlier, as its link decided when it was sent
   };
   // Something under way towards an end.
   struct UnderWay {
     std::uint64_t number = 0;  // in the scheduler
     Instant arrival;
-    Instant unhindered;  // without the faults that slowed it; it waits for earlier ones even so
+    Instant earliest;  // it also waits for those ahead of it
+    Hindrance hindrance;
   };
   // The direction that leads to an end, and that end.
   struct End {
@@ -180,11 +180,11 @@ class Network {
   [[nodiscard]] bool blocked(const End& end) const;
   Pending& schedule(NetworkScope scope, Instant when, PendingKind kind, std::uint32_t connection,
                     unsigned side);
-  // When something arrives that would do so at `arrival` if nothing were ahead of it. It must be
-  // the next thing that is scheduled.
-  [[nodiscard]] static Instant line_up(NetworkScope scope, End& to, Instant arrival,
-                                       Duration hindrance = {});
-  static void bring_forward(Instant now, End& to, std::vector<Scheduler::Move>& moves);
+  // When something arrives, behind what is ahead of it. It must be the next thing that is
+  // scheduled.
+  [[nodiscard]] Instant line_up(NetworkScope scope, End& to, Instant earliest,
+                                const Hindrance& hindrance = {}) const;
+  void bring_forward(Instant now, End& to, std::vector<Scheduler::Move>& moves) const;
   void hold(NetworkScope scope, std::uint32_t connection, unsigned side, Held message);
   // Starts the direction's retransmission timer, unless it runs.
   void retransmit_later(NetworkScope scope, std::uint32_t connection, unsigned side);

@@ -147,6 +147,8 @@ class World {
   [[nodiscard]] bool disk_slowed(NodeIndex node) const { return at(node).disk.slowed(); }
   [[nodiscard]] Duration disk_backlog(NodeIndex node) const { return at(node).disk.backlog(); }
   [[nodiscard]] bool slowed(NodeIndex node) const { return at(node).slow_factor > 1; }
+  // How long a slowed process takes for its waiting inputs and one more.
+  [[nodiscard]] Duration input_delay(NodeIndex node) const;
   // Messages sent so far from one node to another. Entries keep their places; new ones come last.
   [[nodiscard]] std::vector<Traffic> traffic() const { return network_.links().traffic(); }
   // See links.hpp.
@@ -221,7 +223,10 @@ class World {
     ++at(node).handshakes[kind];
   }
   // The part of fault_counts() that a fault of the node's disk or handshakes has caused.
-  [[nodiscard]] std::uint64_t effects_at(NodeIndex node, FaultKind kind) const;
+  [[nodiscard]] std::uint64_t handshakes_at(NodeIndex node, FaultKind kind) const;
+  [[nodiscard]] std::uint64_t disk_effects(NodeIndex node, FaultId fault) const {
+    return at(node).disk.effects(fault);
+  }
   // Whether `from` has an open connection to `to`.
   [[nodiscard]] bool connected(NodeIndex from, NodeIndex to) const {
     return network_.connected(from.value(), to.value());

@@ -324,10 +324,14 @@ void World::name_topic(Uuid id, const std::string& name) {
   answers_.name_topic(id, name);
 }
 
-std::uint64_t World::effects_at(NodeIndex node, FaultKind kind) const {
+Duration World::input_delay(NodeIndex node) const {
   const Process& process = at(node);
-  const auto& counts =
-      process.handshakes.contains(kind) ? process.handshakes : process.disk.effects();
+  if (!slowed(node)) return {};
+  return options_.handling_time * process.slow_factor * (std::ssize(process.waiting) + 1);
+}
+
+std::uint64_t World::handshakes_at(NodeIndex node, FaultKind kind) const {
+  const auto& counts = at(node).handshakes;
   return counts.contains(kind) ? counts.at(kind) : 0;
 }
 

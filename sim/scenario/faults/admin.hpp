@@ -171,11 +171,9 @@ struct ChangeConfig final : Described<ChangeConfig, TopicOperation> {
   [[nodiscard]] bool changes_nothing(const metadata::Image& image,
                                      const world::World& world) const override;
   bool apply(Injection& in) const override {
-    bool any = false;
-    for (const auto& [name, value] : config) {
-      any = in.backend.request(workload::alter_topic_config(topic, name, value.text), {}) || any;
-    }
-    return any;
+    std::map<std::string, std::string> values;
+    for (const auto& [name, value] : config) values[name] = value.text;
+    return !values.empty() && in.backend.request(workload::set_topic_configs(topic, values), {});
   }
 };
 

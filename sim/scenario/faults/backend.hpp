@@ -27,7 +27,10 @@ struct Hit {
   std::vector<world::NodeIndex> nodes;     // the targets; after apply() those that it affected
   std::vector<world::NodeIndex> from, to;  // of links
   std::vector<world::FaultId> running;     // in the backend
-  std::optional<world::FaultKind> effect;  // its hits are the backend's count of this effect
+  std::vector<std::string> unmatched;      // the targets that named no node
+  // Its hits are the backend's count of these handshakes, or of these faults of disks.
+  std::optional<world::FaultKind> handshakes;
+  std::map<world::NodeIndex, world::FaultId> disks;
   std::map<world::NodeIndex, Incarnation> incarnations;  // of `nodes`, when it was applied
   std::set<security::Acl> acls_before;  // those of its ACLs that exist without any fault
   Idle why_not = Idle::kNoTarget;       // if aim() or apply() returns false

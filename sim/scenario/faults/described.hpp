@@ -37,6 +37,8 @@ class Schedule {
   // It keeps a state beyond the end of another fault, which counts as its effect.
   virtual void continues(const Active& other) = 0;
   [[nodiscard]] virtual const Model& model() const = 0;
+  // Whether the client's `start` or `join` is still to come. Only its own name starts it early.
+  [[nodiscard]] virtual bool comes_later(world::NodeIndex node) const = 0;
   // Members that are away stay down when chaos ends. A fault with `for` sends none away.
   virtual void send_away(const std::vector<world::NodeIndex>& members) = 0;
   virtual void bring_back(const std::vector<world::NodeIndex>& members) = 0;
@@ -52,7 +54,7 @@ struct Injection {
   std::optional<Random> open_draws;
 
   [[nodiscard]] std::vector<world::NodeIndex> nodes_of(const std::vector<std::string>& targets) {
-    return scenario::nodes_of(targets, situation, random);
+    return scenario::nodes_of(targets, situation, random, &hit.unmatched);
   }
   // Calls `act` for each target, and keeps those for which it returns true.
   template <class Act>

@@ -18,9 +18,8 @@ struct LastingDiskFault : NodeFault {
   [[nodiscard]] virtual world::DiskFault effect() const = 0;
   bool apply(Injection& in) const override {
     const world::DiskFault fault = effect();
-    in.hit.effect = fault.kind;
     for (const NodeIndex node : in.hit.nodes)
-      in.hit.running.push_back(in.backend.begin(node, fault));
+      in.hit.running.push_back(in.hit.disks[node] = in.backend.begin(node, fault));
     return !in.hit.nodes.empty();
   }
   void undo(Injection& in) const override {

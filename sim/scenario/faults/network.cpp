@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <set>
 #include <tuple>
 
 #include "engine/protocol/api_table.hpp"
@@ -58,6 +59,16 @@ bool is_resolved(const FaultType& fault, const Injection& in, const std::vector<
                  const std::vector<std::string>& targets) {
   const bool may_wait = in.open_draws && fault.descriptor().hits_messages();
   return !nodes.empty() || (may_wait && names_foreign(targets, std::nullopt));
+}
+
+// A side with all clients includes the members that join while the fault lasts.
+std::vector<NodeIndex> side_of(const std::vector<std::string>& targets, Injection& in) {
+  const std::vector<NodeIndex> named =
+      targets.empty() ? nodes_of(Target{}, in.situation, in.random) : in.nodes_of(targets);
+  std::set<NodeIndex> side(named.begin(), named.end());
+  if (targets.empty() || names_foreign(targets, ""))
+    side.insert(in.situation.away.begin(), in.situation.away.end());
+  return {side.begin(), side.end()};
 }
 
 void remove_nodes(std::vector<NodeIndex>& nodes, const std::vector<NodeIndex>& others) {
@@ -154,9 +165,8 @@ void BetweenNodes::fields(Visitor& v) {
 
 bool BetweenNodes::aim(Injection& in) const {
   Hit& hit = in.hit;
-  const std::vector<NodeIndex> all = nodes_of(Target{}, in.situation, in.random);
-  hit.from = from.empty() ? all : in.nodes_of(from);
-  hit.to = receivers().empty() ? all : in.nodes_of(receivers());
+  hit.from = side_of(from, in);
+  hit.to = side_of(receivers(), in);
   if (from.empty() && !receivers().empty()) remove_nodes(hit.from, hit.to);
   if (receivers().empty() && !from.empty()) remove_nodes(hit.to, hit.from);
   return is_resolved(*this, in, hit.from, from) && is_resolved(*this, in, hit.to, receivers());
@@ -213,7 +223,7 @@ void InjectedError::validate(const Validation& check) const {
 
 bool InjectedError::aim(Injection& in) const {
   in.hit.nodes = receivers().empty() ? in.situation.roster.servers : in.nodes_of(receivers());
-  in.hit.from = in.nodes_of(from);
+  if (!from.empty()) in.hit.from = side_of(from, in);
   return !in.hit.nodes.empty() && (from.empty() || is_resolved(*this, in, in.hit.from, from));
 }
 

@@ -121,6 +121,9 @@ struct Duplicate final : Described<Duplicate, PartialLinkFault> {
   void describe(const Injection&, world::LinkFault& fault) const override {
     describe_as(world::FaultKind::kDuplicate, fault);
   }
+  [[nodiscard]] std::optional<Idle> idle_after(std::uint64_t effects) const override {
+    return effects == 0 ? std::optional(Idle::kHitNothing) : std::nullopt;
+  }
 };
 
 struct Reorder final : Described<Reorder, PartialLinkFault> {

@@ -20,7 +20,7 @@ inline bool stays_down(const Injection& in, NodeIndex node) {
 struct ProcessDeath : NodeFault {
   void undo(Injection& in) const override {
     for (const NodeIndex node : in.hit.nodes) {
-      if (!stays_down(in, node)) in.backend.start(node);
+      if (!stays_down(in, node) && !in.schedule.comes_later(node)) in.backend.start(node);
     }
   }
 };
@@ -55,7 +55,8 @@ struct Restart final : Described<Restart> {
   bool apply(Injection& in) const override {
     const bool any = in.for_each_node([&in](NodeIndex node) {
       const bool runs = in.backend.state(node) == world::ProcessState::kUp;
-      return runs ? in.backend.restart(node) : in.backend.start(node);
+      return runs ? in.backend.restart(node)
+                  : !in.schedule.comes_later(node) && in.backend.start(node);
     });
     in.schedule.bring_back(in.hit.nodes);
     return any;

@@ -25,6 +25,7 @@ struct Heal final : Described<Heal> {
                  {Layer::kSchedule, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
   bool apply(Injection& in) const override {
     bool any = in.schedule.end_at(in.hit.nodes);
+    std::erase_if(in.hit.nodes, [&in](NodeIndex node) { return in.schedule.comes_later(node); });
     for (const NodeIndex node : in.hit.nodes) {
       if (in.backend.state(node) != world::ProcessState::kUp) any = in.backend.start(node) || any;
     }

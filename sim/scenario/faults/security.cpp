@@ -145,7 +145,7 @@ void TlsFault::validate(const Validation& check) const {
 }
 
 bool TlsFault::begin(Injection& in, const world::HandshakeFault& fault) const {
-  in.hit.effect = fault.kind;
+  in.hit.handshakes = fault.kind;
   return in.for_each_node([&](NodeIndex node) {
     const std::optional<world::FaultId> id = in.backend.begin(node, fault);
     if (id) in.hit.running.push_back(*id);
