@@ -34,6 +34,10 @@ Blocker CoordinatorLink::blocker(const rpc::Outbound& outbound, Instant now) con
   const rpc::Lane lane = of_consumer() ? rpc::Lane::kGroup : rpc::Lane::kMain;
   Blocker out =
       node_ ? Blocker::on(outbound, {*node_, lane}, now) : Blocker{.kind = Blocker::Kind::kLookup};
+  if (!node_ && asking_) {
+    out.asked = asked_;
+    out.connects_again = Blocker::on(outbound, {asked_}, now).connects_again;
+  }
   out.role = use_ == Use::kTransaction ? Blocker::Role::kTransactionCoordinator
                                        : Blocker::Role::kGroupCoordinator;
   return out;
@@ -61,7 +65,10 @@ Blocker Producer::blocker(const Outlook& view, const PartitionQueue& queue) cons
   if (!node && transactions_ && !transactions_->may_send(slot)) {
     return transactions_->blocker(view.outbound, view.now);
   }
-  if (!node && !may_send()) return {.kind = Blocker::Kind::kProducerId};
+  if (!node && !may_send()) {
+    return {.kind = Blocker::Kind::kProducerId,
+            .asked = id_asked_ ? std::optional(id_asked_of_) : std::nullopt};
+  }
   const PartitionInfo* info = view.metadata.find(queue.topic, queue.partition);
   const bool sent = node.has_value();
   if (!sent && info != nullptr) node = info->leader;

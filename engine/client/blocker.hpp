@@ -47,6 +47,7 @@ struct Blocker {
   enum class Window : std::uint8_t { kBatchSize, kRequestSize, kBufferMemory };
   Window window = Window::kBatchSize;
   std::optional<ConnectionId> connection = {};  // with kResponse
+  std::optional<NodeId> asked = {};  // with kLookup and kProducerId, until that broker responds
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

@@ -58,6 +58,7 @@ void CoordinatorLink::find(Context& c) {
   request->key_type = use_ == Use::kTransaction ? kTransactionKey : kGroupKey;
   request->coordinator_keys.push_back(group_);
   asking_ = true;
+  asked_ = broker->node;
   const Machine owner = of_consumer() ? Machine::kConsumer : Machine::kProducer;
   c.port.send(*broker, std::move(request), Cookie{owner, what_, 0, 0},
               {.timeout = request_timeout_});

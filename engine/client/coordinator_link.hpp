@@ -64,6 +64,7 @@ class CoordinatorLink {
   Use use_;
   std::optional<NodeId> node_;
   bool asking_ = false;
+  NodeId asked_;  // last
   std::int32_t failures_ = 0;
   Instant retry_at_{0};
   protocol::ErrorCode error_ = protocol::ErrorCode::kNone;

@@ -244,6 +244,7 @@ class Producer {
 
   ProducerIdentity identity_;
   bool id_asked_ = false;
+  NodeId id_asked_of_;      // last
   bool id_denied_ = false;  // by the last answer: only a batch makes it ask again
   Instant id_allowed_at_{0};
   std::vector<std::uint32_t> doubtful_;  // partitions that may have an unresolved sequence

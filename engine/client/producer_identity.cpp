@@ -24,6 +24,7 @@ void Producer::ask_for_id(Context& c) {
   auto request = std::make_shared<protocol::InitProducerIdRequest>();
   request->transaction_timeout_ms = kNoTransactionTimeout;
   id_asked_ = true;
+  id_asked_of_ = peer->node;
   c.port.send(*peer, std::move(request), Cookie{Machine::kProducer, kInitReply, 0, 0},
               {.timeout = milliseconds(config_.client.request_timeout_ms)});
 }

@@ -150,7 +150,10 @@ Result<scenario::Model> changed_model(const scenario::Model& model, const scenar
     one.front() = fmt::format("client:{}:{}={}", name, experiment.setting, experiment.to);
     const Result<scenario::Model> alone = apply(one);
     if (!alone) {
-      if (!everywhere && waits(client, *claim.wait)) return everywhere;
+      // A KIP-848 member beside classic ones has no timers of its own.
+      const auto protocol = client.config.find("group.protocol");
+      const bool newer = protocol != client.config.end() && protocol->second.text == "consumer";
+      if (!everywhere && !newer && waits(client, *claim.wait)) return everywhere;
       continue;
     }
     const Changes changes = changes_in(resolved, alone.value(), advice, value);

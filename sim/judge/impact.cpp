@@ -133,6 +133,9 @@ class ImpactFinder {
       reason.text += "; the leader is " + reason.peer;
     if (cause.why == Why::kMemberDied && cause.error != protocol::ErrorCode::kNone)
       reason.text += fmt::format("; its next process gets {}", protocol::name_of(cause.error));
+    if (cause.why == Why::kNoLeader && cause.node)
+      reason.text +=
+          fmt::format("; {} has restarted and waits for its old session to expire", node);
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;
     if (cause.via)
       reason.text =

@@ -1,10 +1,11 @@
-// Blame: from a client to the brokers.
+// Blame: why the cluster does not serve a partition.
 #include "sim/observers/blame.hpp"
 
 #include <algorithm>
 #include <bit>
 
 #include "engine/client/client_node.hpp"
+#include "engine/controller/controller.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
@@ -13,13 +14,6 @@
 
 namespace logarium::run {
 namespace {
-
-using BlockerKind = client::Blocker::Kind;
-
-// Kafka's clients back off for up to a second by default.
-constexpr std::int64_t kUsualBackoffMs = 1000;
-// Clients retry a refused request at least once a second, unless their backoff was raised.
-constexpr Duration kAnswerHolds = milliseconds(1500);
 
 // Brokers may have different defaults, and the leader's applies.
 std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
@@ -60,29 +54,30 @@ const client::ClientNode* Blame::library(NodeIndex client) const {
   return node != nullptr && node->setup() != nullptr ? node : nullptr;
 }
 
-const BrokerConfig& Blame::brokers() const {
+const BrokerConfig& Blame::config_of(std::optional<NodeIndex> server) const {
   static const BrokerConfig defaults;
-  for (const NodeIndex node : scene_.driver.roster().servers) {
-    if (const BrokerConfig* config = checkers::broker_config_at(scene_.world, node)) return *config;
-  }
-  return defaults;
+  const NodeIndex node = server.value_or(scene_.driver.roster().brokers.front());
+  if (const BrokerConfig* config = checkers::broker_config_at(scene_.world, node)) return *config;
+  const auto* setup = dynamic_cast<const server::ServerSetup*>(scene_.world.setup(node).get());
+  return setup == nullptr ? defaults : setup->config.broker;
 }
 
-Advice Blame::session_timeout() const {
+Advice Blame::session_timeout(std::optional<NodeIndex> broker) const {
+  const BrokerConfig& own = config_of(broker);
   // ZooKeeper grants between 2 and 20 ticks.
   if (const scenario::Cluster& cluster = scene_.driver.plan().model.cluster;
       cluster.has_zookeeper()) {
     const std::int64_t tick_ms = cluster.tick_time.duration().ns / milliseconds(1).ns;
     const std::int64_t granted_ms =
-        std::clamp(brokers().zookeeper_session_timeout_ms, 2 * tick_ms, 20 * tick_ms);
+        std::clamp(own.zookeeper_session_timeout_ms, 2 * tick_ms, 20 * tick_ms);
     Advice advice =
         shorter("zookeeper.session.timeout.ms", Advice::Scope::kBroker, granted_ms, 2 * tick_ms);
-    advice.value = brokers().zookeeper_session_timeout_ms;
+    advice.value = own.zookeeper_session_timeout_ms;
     return advice;
   }
   return shorter("broker.session.timeout.ms", Advice::Scope::kBroker,
-                 brokers().broker_session_timeout_ms,
-                 brokers().broker_heartbeat_interval_ms * 3 / 2);
+                 config_of(scene_.driver.watch().controller()).broker_session_timeout_ms,
+                 own.broker_heartbeat_interval_ms * 3 / 2);
 }
 
 // Whether the controller will fence the broker if nothing changes.
@@ -121,7 +116,7 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
     }
     // A controller that has failed is replaced when its session ends, as a leader is.
     if (active == failed || (active && runs(*active))) return std::nullopt;
-    return Cause{Why::kNoController, failed, session_timeout()};
+    return Cause{Why::kNoController, failed, session_timeout(active)};
   }
   const std::vector<NodeIndex>& voters = scene_.driver.roster().controllers;
   std::size_t running = 0;
@@ -156,7 +151,12 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   // A process that has started anew leads again only when its old session is over.
   const bool restarted = replica != nullptr && replica->leader_epoch == LeaderEpoch(-1);
   if (!leader || !runs(*leader) || restarted) {
-    if (auto cause = without_controller(leader)) return cause;
+    // A controller could elect nobody while all replicas are down.
+    const bool any_runs = std::ranges::any_of(partition.replicas, [&](NodeId id) {
+      const std::optional<NodeIndex> node = scene_.state.server_index(id);
+      return node && runs(*node);
+    });
+    if (auto cause = any_runs ? without_controller(leader) : std::nullopt) return cause;
     const bool successor = std::ranges::any_of(partition.replicas, [&](NodeId id) {
       const std::optional<NodeIndex> node = scene_.state.server_index(id);
       if (!node) return false;
@@ -165,22 +165,14 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
              (leader || is_active(id));
     });
     if (leader && successor && scene_.state.node(*leader).orderly &&
-        !scene_.world.paused(*leader) && !brokers().controlled_shutdown_enable)
+        !scene_.world.paused(*leader) && !config_of(leader).controlled_shutdown_enable)
       return Cause{
           Why::kLeaderDown, leader, {"controlled.shutdown.enable", Advice::Scope::kBroker, 0, 1}};
     if (leader) {
       return Cause{scene_.world.paused(*leader) ? Why::kLeaderPaused : Why::kLeaderDown, leader,
-                   successor ? session_timeout() : Advice{}};
+                   successor ? session_timeout(leader) : Advice{}};
     }
-    Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
-    // Enabling unclean elections starts none: the controller looks for them periodically.
-    if (successor && !scene_.state.has_zookeeper()) {
-      cause.advice = {
-          "unclean.leader.election.interval.ms", Advice::Scope::kBroker,
-          brokers().unclean_leader_election_interval_ms,
-          std::min<std::int64_t>(brokers().unclean_leader_election_interval_ms / 2, 2000)};
-    }
-    return cause;
+    return leaderless(partition, successor);
   }
   const std::int64_t in_sync = std::popcount(partition.isr.value());
   if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
@@ -195,6 +187,36 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
                      of_transactions || of_groups ? Advice::Scope::kBroker : Advice::Scope::kTopic,
                      min_isr, in_sync}};
   cause.recovering = !held_back && all_replicas_run(partition);
+  return cause;
+}
+
+Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
+  Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
+  const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  if (scene_.state.has_zookeeper()) return cause;
+  if (successor) {
+    // Enabling unclean elections starts none: the controller looks for them periodically.
+    const std::int64_t interval = config_of(active).unclean_leader_election_interval_ms;
+    cause.advice = {"unclean.leader.election.interval.ms", Advice::Scope::kBroker, interval,
+                    std::min<std::int64_t>(interval / 2, 2000)};
+    return cause;
+  }
+  const server::ServerNode* server = active ? checkers::server_at(scene_.world, *active) : nullptr;
+  const controller::Controller* controller = server == nullptr ? nullptr : server->controller();
+  if (controller == nullptr || !controller->active() ||
+      config_of(active).logarium_quick_restart_enable)
+    return cause;
+  // KAFKA-19047: the session of a broker outlives its controlled shutdown.
+  for (const NodeId id : partition.replicas) {
+    const checkers::NodeState* node = scene_.state.server(id);
+    const bool eligible = partition.in(partition.isr, id) || partition.in(partition.elr, id);
+    if (!eligible || node == nullptr || !node->up || node->registration_changed > node->started ||
+        !controller->sessions().fenced_and_heard_lately(id, scene_.world.clock(*active).monotonic))
+      continue;
+    cause.node = scene_.state.server_index(id);
+    cause.advice = session_timeout(cause.node);
+    break;
+  }
   return cause;
 }
 
@@ -237,8 +259,16 @@ std::optional<Cause> Blame::silent(NodeIndex client, NodeIndex broker) const {
 
 std::optional<Cause> Blame::slow(NodeIndex server) const {
   if (scene_.world.disk_busy_for(server) > kUnusual) return Cause{Why::kSlowDisk, server};
-  if (scene_.world.slowed(server)) return Cause{Why::kSlowProcess, server};
+  if (scene_.world.input_delay(server) >= kSlowInput) return Cause{Why::kSlowProcess, server};
   return std::nullopt;
+}
+
+// A faster process would wait just as long for a follower that does not run.
+std::optional<Cause> Blame::slow_leader(const PartitionState& partition) const {
+  const std::optional<Cause> own = slow(*leader_of(partition));
+  if (own && own->why != Why::kSlowProcess) return own;
+  const std::optional<Cause> follower = unreplicated(partition);
+  return !own || (follower && follower->node && !runs(*follower->node)) ? follower : own;
 }
 
 Cause Blame::not_ready(NodeIndex leader) const {
@@ -252,8 +282,7 @@ Cause Blame::not_ready(NodeIndex leader) const {
 std::optional<Cause> Blame::unwritable(const PartitionState* partition) const {
   if (partition == nullptr || partition->deleted) return std::nullopt;
   std::optional<Cause> cause = unserved(*partition, true);
-  if (!cause) cause = slow(*leader_of(*partition));
-  if (!cause) cause = unreplicated(*partition);
+  if (!cause) cause = slow_leader(*partition);
   if (cause) cause->via = partition->ref;
   return cause;
 }
@@ -270,260 +299,6 @@ Cause Blame::of_high_watermark(PartitionRef ref) const {
   const checkers::ReplicaState* leader = partition->replica(*partition->leader);
   const bool ready = leader != nullptr && partition->legitimate(*leader);
   return ready ? Cause{} : not_ready(*leader_of(*partition));
-}
-
-// The client's timer that ends its wait for a broker that says nothing.
-Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
-  if (request.config == nullptr) return {};
-  // The machine of a paused broker accepts connections.
-  if (request.blocker.kind == BlockerKind::kConnection && !scene_.world.paused(broker)) {
-    if (request.blocker.connects_again) {
-      return shorter("socket.connection.setup.timeout.max.ms", Advice::Scope::kClient,
-                     request.config->socket_connection_setup_timeout_max_ms, 1000);
-    }
-    return shorter("socket.connection.setup.timeout.ms", Advice::Scope::kClient,
-                   request.config->socket_connection_setup_timeout_ms, 1000);
-  }
-  if (const auto join = request.blocker.rebalance_timeout_ms) {
-    // A paused broker will still answer, and a JoinGroup waits for the longer of two timeouts.
-    if (scene_.world.paused(broker) || *join <= request.config->request_timeout_ms) return {};
-    return shorter("max.poll.interval.ms", Advice::Scope::kClient, *join,
-                   request.config->request_timeout_ms);
-  }
-  return shorter("request.timeout.ms", Advice::Scope::kClient, request.config->request_timeout_ms,
-                 2000);
-}
-
-Cause Blame::follow(const Request& request) const {
-  const client::Blocker& blocker = request.blocker;
-  const PartitionState* partition = request.partition;
-  const std::optional<NodeIndex> broker =
-      blocker.node ? scene_.state.server_index(*blocker.node) : std::nullopt;
-  if (blocker.kind == BlockerKind::kPoll) return at_client(request, broker);
-  const bool engaged =
-      blocker.kind == BlockerKind::kResponse || blocker.kind == BlockerKind::kConnection;
-  std::optional<Cause> stuck = broker && engaged ? silent(request.client, *broker) : std::nullopt;
-  // Another of its connections to that broker may be dead, and idle.
-  if (stuck && stuck->why == Why::kDeadConnection && blocker.connection &&
-      scene_.world.obstacle(request.client, *broker, blocker.connection) <
-          world::Obstacle::kRetransmission)
-    stuck.reset();
-  const Advice timeout = stuck ? timeout_of(request, *broker) : Advice{};
-  // Then an earlier failover would not help by itself. The timeouts of a real client are not known.
-  const bool outlasts = stuck && timeout.value >= session_timeout().value;
-  if (std::optional<Cause> down =
-          partition ? unserved(*partition, request.replicated) : std::nullopt) {
-    if (outlasts || (stuck && request.config == nullptr)) down->advice = {};
-    return *down;
-  }
-  if (auto cause = unanswered_metadata(request, broker)) return *cause;
-  if (stuck) {
-    const bool leads = partition != nullptr && leader_of(*partition) == broker;
-    if (!leads || stuck->why != Why::kPartitioned) {
-      stuck->advice = timeout;
-    } else if (!outlasts && loses_session(*broker)) {
-      stuck->advice = session_timeout();
-    }
-    if (!leads && partition != nullptr && stuck->why == Why::kSilentBroker &&
-        blocker.kind == BlockerKind::kConnection && blocker.connects_again &&
-        !reaches_any(request.client))
-      stuck->why = Why::kStaleConnect;
-    return *stuck;
-  }
-  if (auto cause = locked_out(request, broker)) return *cause;
-  if (auto cause = stranded(request)) return *cause;
-  const auto throttled = clues_.throttled_until.find(request.client);
-  if (throttled != clues_.throttled_until.end() &&
-      throttled->second + kUnusual > scene_.world.now()) {
-    return {Why::kThrottled};
-  }
-  if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
-  return or_setback(request.client, at_client(request, broker));
-}
-
-// A client sends one Metadata request at a time. Until that times out, it keeps connecting to the
-// former leader, and a shorter connection timeout does not help.
-std::optional<Cause> Blame::unanswered_metadata(const Request& request,
-                                                std::optional<NodeIndex> broker) const {
-  const client::Blocker& blocker = request.blocker;
-  if (!blocker.metadata_from || request.config == nullptr) return std::nullopt;
-  const bool connects =
-      blocker.kind == BlockerKind::kConnection || blocker.kind == BlockerKind::kReconnectBackoff;
-  const bool outdated =
-      connects && request.partition != nullptr && leader_of(*request.partition) != broker;
-  if (!outdated && blocker.kind != BlockerKind::kMetadata) return std::nullopt;
-  const std::optional<NodeIndex> asked = scene_.state.server_index(*blocker.metadata_from);
-  std::optional<Cause> cause = asked ? silent(request.client, *asked) : std::nullopt;
-  if (cause) {
-    cause->advice = shorter("request.timeout.ms", Advice::Scope::kClient,
-                            request.config->request_timeout_ms, 2000);
-  }
-  if (cause || !asked || !request.replicated || library(request.client) == nullptr) return cause;
-  // It queues behind a Produce request on the same connection.
-  for (const auto& [ref, uid] : library(request.client)->oldest_records()) {
-    const PartitionState* other = scene_.state.find(ref);
-    if (!cause && other != nullptr && other != request.partition && leader_of(*other) == asked)
-      cause = unwritable(other);
-  }
-  return cause;
-}
-
-bool Blame::reaches_any(NodeIndex client) const {
-  return std::ranges::any_of(scene_.driver.roster().brokers, [&](NodeIndex one) {
-    return scene_.world.connected(client, one) && !silent(client, one);
-  });
-}
-
-// A client that reaches no broker cannot learn their new addresses until it bootstraps again.
-std::optional<Cause> Blame::stranded(const Request& request) const {
-  const auto reached = [&](NodeIndex one) { return scene_.world.connected(request.client, one); };
-  if (request.config == nullptr || !scene_.world.tried_old_address(request.client) ||
-      std::ranges::any_of(scene_.driver.roster().brokers, reached)) {
-    return std::nullopt;
-  }
-  if (!request.config->rebootstraps()) return Cause{Why::kOldAddresses};
-  return Cause{Why::kOldAddresses,
-               {},
-               shorter("metadata.recovery.rebootstrap.trigger.ms", Advice::Scope::kClient,
-                       request.config->metadata_recovery_rebootstrap_trigger_ms, 5000)};
-}
-
-// What keeps a broker that can be reached from answering.
-std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) const {
-  const PartitionState* partition = request.partition;
-  const bool engaged = request.blocker.kind == BlockerKind::kResponse;
-  const bool leads = partition != nullptr && leader_of(*partition) == broker;
-  if (auto cause = engaged ? slow(broker) : std::nullopt) return cause;
-  if (engaged && request.replicated) {
-    if (auto cause = leads ? unreplicated(*partition) : std::nullopt) return cause;
-    for (const PartitionRef ref : request.blocker.ahead) {
-      const PartitionState* other = scene_.state.find(ref);
-      if (other == nullptr || other == partition) continue;
-      if (leader_of(*other) != broker) {
-        return Cause{Why::kFormerLeader, broker, timeout_of(request, broker), {}, ref};
-      }
-      if (auto cause = unwritable(other)) return cause;
-    }
-  }
-  if (obstacle(request.client, broker) == world::Obstacle::kDelay) {
-    return Cause{Why::kSlowNetwork, broker};
-  }
-  if (partition == nullptr) return std::nullopt;
-  if (!leads && engaged) return Cause{Why::kFormerLeader, broker, timeout_of(request, broker)};
-  const checkers::ReplicaState* replica = partition->replica(*partition->leader);
-  if (replica == nullptr || !partition->legitimate(*replica)) {
-    const NodeIndex leader = *leader_of(*partition);
-    return not_ready(leader);
-  }
-  // Without TCP a lost message leaves no trace in its connection.
-  const Duration timeout = milliseconds(request.config ? request.config->request_timeout_ms : 0);
-  for (const auto& way : {std::pair{request.client, broker}, {broker, request.client}}) {
-    const auto lost = clues_.lost.find(way);
-    if (engaged && lost != clues_.lost.end() && lost->second + timeout > scene_.world.now()) {
-      return Cause{Why::kDeadConnection, broker, timeout_of(request, broker)};
-    }
-  }
-  for (const PartitionRef ref : request.blocker.ahead) {
-    const auto follower =
-        engaged && request.replicated ? awaited_follower(scene_.state.find(ref)) : std::nullopt;
-    if (!follower) continue;
-    Cause cause = awaited(broker, *follower);
-    if (ref != partition->ref) cause.via = ref;
-    return cause;
-  }
-  return std::nullopt;
-}
-
-// A client whose requests keep failing is mostly seen between two attempts: it backs off, connects
-// or looks for a broker.
-Cause Blame::or_setback(NodeIndex client, Cause cause) const {
-  const auto instead = [&cause](Why why, std::optional<NodeIndex> node, protocol::ErrorCode error) {
-    return Cause{why, node, {}, error, cause.via, cause.step};
-  };
-  const Instant now = scene_.world.now();
-  const auto denial = clues_.denials.find(client);
-  const bool denied = denial != clues_.denials.end() && denial->second.at + kAnswerHolds >= now;
-  if (is_denial(cause.error)) {
-    const auto fault = clues_.injected_denials.find({client, cause.error});
-    // While a fault and the ACLs give the same error, only the error is certain.
-    const bool injected = fault != clues_.injected_denials.end() &&
-                          (denial == clues_.denials.end() || denial->second.error != cause.error ||
-                           denial->second.at <= fault->second + kAnswerHolds);
-    return instead(injected ? Why::kRefused : Why::kDenied, {}, cause.error);
-  }
-  constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
-                                   Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
-                                   Why::kReconnectBackoff, Why::kConnecting,   Why::kNotResumed};
-  if (std::ranges::count(kConsequences, cause.why) == 0) return cause;
-  if (denied) return instead(Why::kDenied, {}, denial->second.error);
-  if (cause.why == Why::kLinger) return cause;
-  for (auto drop = clues_.drops.lower_bound({client, NodeIndex(0)});
-       drop != clues_.drops.end() && drop->first.first == client; ++drop) {
-    const NodeIndex server = drop->first.second;
-    if (drop->second.until > now && cause.node.value_or(server) == server)
-      return instead(Why::kDropped, server, {});
-  }
-  return cause;
-}
-
-// The cluster could serve the client, which waits for reasons of its own.
-Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) const {
-  const client::Blocker& blocker = request.blocker;
-  const ClientConfig* config = request.config;
-  if (scene_.world.slowed(request.client)) return {Why::kSlowProcess, request.client};
-  switch (blocker.kind) {
-    case BlockerKind::kMetadata:
-    case BlockerKind::kLookup:
-    case BlockerKind::kProducerId:
-      for (const NodeIndex any : scene_.driver.roster().brokers) {
-        if (auto cause = silent(request.client, any)) return *cause;
-      }
-      if (const auto refusal = clues_.refusals.find(request.client);
-          blocker.kind == BlockerKind::kLookup && refusal != clues_.refusals.end() &&
-          refusal->second.api == protocol::ApiKey::kFindCoordinator) {
-        return {Why::kRefused, {}, {}, refusal->second.error};
-      }
-      if (blocker.kind != BlockerKind::kProducerId) return {Why::kNoMetadata};
-      // A broker without ids does not refuse the request, but holds it.
-      if (const auto answer = clues_.id_answers.find(request.client);
-          answer != clues_.id_answers.end() && answer->second + kAnswerHolds >= scene_.world.now())
-        return {Why::kNoProducerId};
-      return {without_controller({}) ? Why::kNoIdBlock : Why::kNoProducerId};
-    case BlockerKind::kReconnectBackoff:
-      if (config == nullptr) return {Why::kNotResumed, broker};
-      return {Why::kReconnectBackoff, broker,
-              shorter("reconnect.backoff.max.ms", Advice::Scope::kClient,
-                      config->reconnect_backoff_max_ms, 50)};
-    case BlockerKind::kConnection:
-      return {Why::kConnecting, broker, broker ? timeout_of(request, *broker) : Advice{}};
-    case BlockerKind::kPoll:
-      return {Why::kBusy};
-    case BlockerKind::kRetryBackoff:
-    case BlockerKind::kResponse:
-    case BlockerKind::kLinger:
-    case BlockerKind::kPosition:
-    case BlockerKind::kAssignment:
-    case BlockerKind::kNothing:
-      break;
-  }
-  if (blocker.error == protocol::ErrorCode::kNone) {
-    if (blocker.kind == BlockerKind::kRetryBackoff) return {Why::kRetryBackoff};
-    return {blocker.kind == BlockerKind::kLinger ? Why::kLinger : Why::kUnknown};
-  }
-  const bool long_pause = blocker.kind == BlockerKind::kRetryBackoff && config != nullptr &&
-                          config->retry_backoff_max_ms > kUsualBackoffMs;
-  if (long_pause) {
-    return {
-        Why::kRetryBackoff,
-        {},
-        shorter("retry.backoff.max.ms", Advice::Scope::kClient, config->retry_backoff_max_ms, 100),
-        blocker.error};
-  }
-  // These two are the client's own names for a connection that failed earlier.
-  const bool over = blocker.error == protocol::ErrorCode::kNetworkException ||
-                    blocker.error == protocol::ErrorCode::kRequestTimedOut;
-  if (over && blocker.kind == BlockerKind::kResponse) return {};
-  return {over ? Why::kRetryBackoff : Why::kRefused, broker, {}, blocker.error};
 }
 
 }  // namespace logarium::run

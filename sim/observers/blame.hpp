@@ -3,6 +3,7 @@
 // (client::Blocker), and follows the chain through the network, the broker and its followers until
 // it finds something that is not in order.
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -31,6 +32,8 @@ namespace logarium::run {
 
 // A healthy disk or follower needs some milliseconds.
 inline constexpr Duration kUnusual = milliseconds(200);
+// A slowed process that handles an input sooner than this explains no wait.
+inline constexpr Duration kSlowInput = milliseconds(10);
 // A consumer or follower is behind if a record has waited longer for it.
 inline constexpr Duration kBehind = milliseconds(600);
 
@@ -58,7 +61,6 @@ struct Clues {
     GroupRef group;
     MemberRef member;
     Instant at;
-    std::int64_t session_timeout_ms = 0;
   };
   struct Producer {
     NodeIndex node;
@@ -66,7 +68,7 @@ struct Clues {
     std::int64_t transaction_timeout_ms = 0;
   };
   std::map<NodeIndex, End> ends;  // of each client's last process
-  std::map<NodeIndex, Instant> throttled_until;
+  std::map<NodeIndex, std::map<NodeIndex, Instant>> throttled_until;  // by client, then broker
   // A setback that has come twice in a row explains a wait until the third is overdue.
   struct Recurring {
     std::optional<Instant> last;
@@ -140,13 +142,16 @@ class Blame {
     bool replicated = false;                    // the response waits for the ISR
   };
 
-  // blame.cpp: from a client to the brokers
+  // blame_requests.cpp, blame.cpp and blame_followers.cpp: from a client to the brokers
   [[nodiscard]] Cause follow(const Request& request) const;
   [[nodiscard]] std::optional<Cause> unserved(const PartitionState& partition,
                                               bool replicated) const;
   [[nodiscard]] std::optional<Cause> without_controller(std::optional<NodeIndex> failed) const;
   [[nodiscard]] std::optional<Cause> silent(NodeIndex client, NodeIndex broker) const;
   [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
+  [[nodiscard]] std::optional<Cause> slow_leader(const PartitionState& partition) const;
+  [[nodiscard]] Cause leaderless(const PartitionState& partition, bool successor) const;
+  [[nodiscard]] Cause of_lookup(const Request& request) const;
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
   [[nodiscard]] std::optional<NodeIndex> awaited_follower(const PartitionState* partition) const;
   [[nodiscard]] std::optional<Cause> failing_fetches(NodeIndex leader, NodeIndex follower) const;
@@ -154,7 +159,7 @@ class Blame {
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
                                 NodeIndex follower) const;
   [[nodiscard]] Cause not_ready(NodeIndex leader) const;
-  [[nodiscard]] Advice replica_lag() const;
+  [[nodiscard]] Advice replica_lag(NodeIndex leader) const;
   [[nodiscard]] std::optional<Cause> slow_follower(const PartitionState& partition,
                                                    NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> rejoining(const PartitionState& partition,
@@ -172,7 +177,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> at_broker(const Request& request, NodeIndex broker) const;
   [[nodiscard]] Cause at_client(const Request& request, std::optional<NodeIndex> broker) const;
   [[nodiscard]] Advice timeout_of(const Request& request, NodeIndex broker) const;
-  [[nodiscard]] Advice session_timeout() const;
+  [[nodiscard]] Advice session_timeout(std::optional<NodeIndex> broker) const;
   [[nodiscard]] bool is_forgotten(const PartitionState& partition) const;
   [[nodiscard]] Cause of_high_watermark(PartitionRef ref) const;
   [[nodiscard]] bool runs(NodeIndex node) const;
@@ -182,7 +187,8 @@ class Blame {
   [[nodiscard]] world::Obstacle obstacle(NodeIndex from, NodeIndex to) const;
   [[nodiscard]] bool loses_session(NodeIndex broker) const;
   [[nodiscard]] std::optional<NodeIndex> leader_of(const PartitionState& partition) const;
-  [[nodiscard]] const BrokerConfig& brokers() const;
+  // Of that server, even while it is down; without one, of the first.
+  [[nodiscard]] const BrokerConfig& config_of(std::optional<NodeIndex> server) const;
   // Null for a real client, and for one that does not run.
   [[nodiscard]] const client::ClientNode* library(NodeIndex client) const;
 
@@ -222,6 +228,8 @@ class Blame {
       const std::string& transactional_id) const;
   [[nodiscard]] Cause without_idle_advice(NodeIndex producer, Cause cause) const;
   [[nodiscard]] const PartitionState* home(std::string_view topic, const std::string& key) const;
+  [[nodiscard]] const BrokerConfig& coordinator_config(std::string_view topic,
+                                                       const std::string& key) const;
   [[nodiscard]] const ConsumerConfig* consumer_config(NodeIndex client) const;
   [[nodiscard]] std::optional<Cause> unverified(const Request& request,
                                                 const std::string& transactional_id) const;
@@ -237,6 +245,8 @@ class Blame {
     std::optional<Cause> kept_out;         // the first that is refused, or is real and has gone
     bool joining = false;                  // a real one is
     std::vector<NodeIndex> working, slow;  // simulated ones; those of them that do not poll
+    // Of the working ones, by has_newer_protocol(): the one that may be the last to rejoin.
+    std::array<const ConsumerConfig*, 2> awaited{};
   };
   [[nodiscard]] const Members& members_of(const history::Reader& reader) const;
   [[nodiscard]] std::optional<Cause> of_member(const history::Reader& reader,

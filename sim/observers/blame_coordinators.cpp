@@ -60,6 +60,12 @@ const checkers::PartitionState* Blame::home(std::string_view topic, const std::s
   return ref ? scene_.state.find(*ref) : nullptr;
 }
 
+const BrokerConfig& Blame::coordinator_config(std::string_view topic,
+                                              const std::string& key) const {
+  const PartitionState* partition = home(topic, key);
+  return config_of(partition == nullptr ? std::nullopt : leader_of(*partition));
+}
+
 const ConsumerConfig* Blame::consumer_config(NodeIndex client) const {
   const client::ClientNode* node = library(client);
   return node == nullptr ? nullptr : std::get_if<ConsumerConfig>(&node->setup()->config);
@@ -69,8 +75,8 @@ const ConsumerConfig* Blame::consumer_config(NodeIndex client) const {
 Cause Blame::of_coordinator(Request request, const std::string& key) const {
   const bool of_group = request.blocker.role != client::Blocker::Role::kTransactionCoordinator;
   request.partition = home(of_group ? group::kOffsetsTopic : txn::kStateTopic, key);
-  const std::int64_t copies = of_group ? brokers().offsets_topic_replication_factor
-                                       : brokers().transaction_state_log_replication_factor;
+  const std::int64_t copies = of_group ? config_of({}).offsets_topic_replication_factor
+                                       : config_of({}).transaction_state_log_replication_factor;
   const std::vector<NodeIndex>& all = scene_.driver.roster().brokers;
   const std::int64_t running =
       std::count_if(all.begin(), all.end(), [this](NodeIndex one) { return runs(one); });
@@ -89,7 +95,8 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
   // After a timeout the client may ask this broker again who the coordinator is.
   if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
   const bool down = is_leader_away(cause.why) || cause.why == Why::kNoLeader;
-  if (down && copies < more_copies.other && (copies == 1 || cause.why == Why::kNoLeader)) {
+  if (down && copies == std::ssize(request.partition->replicas) && copies < more_copies.other &&
+      (copies == 1 || cause.why == Why::kNoLeader)) {
     cause = {Why::kNoCoordinator, {}, more_copies};
   }
   const bool of_home = down || cause.why == Why::kMetadataLost || cause.why == Why::kUnderMinIsr ||
@@ -242,8 +249,10 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
         shorter("delivery.timeout.ms", Advice::Scope::kClient, config.delivery_timeout_ms,
                 config.client.request_timeout_ms + config.linger_ms);
   } else if (cause.error == ErrorCode::kInvalidTransactionTimeout) {
-    cause.advice = {"transaction.max.timeout.ms", Advice::Scope::kBroker,
-                    brokers().transaction_max_timeout_ms, config.transaction_timeout_ms};
+    cause.advice = {
+        "transaction.max.timeout.ms", Advice::Scope::kBroker,
+        coordinator_config(txn::kStateTopic, config.transactional_id).transaction_max_timeout_ms,
+        config.transaction_timeout_ms};
   } else if (is_vague(cause)) {
     if (auto trouble = unfinished_transaction(client))
       return in_step(*trouble, Cause::Step::kTransaction);
@@ -324,8 +333,9 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   const Duration took =
       made.ended().empty() ? Duration{} : made.ended().back().ended - made.ended().back().began;
   // In whole seconds, so that the advice stays the same from one transaction to the next.
-  const std::int64_t longer = std::min(std::max(6 * timeout, took.whole_ms() / 1000 * 2000),
-                                       brokers().transaction_max_timeout_ms);
+  const std::int64_t longer = std::min(
+      std::max(6 * timeout, took.whole_ms() / 1000 * 2000),
+      coordinator_config(txn::kStateTopic, made.transactional_id()).transaction_max_timeout_ms);
   return {Why::kTransactionTimeout,
           {},
           {"transaction.timeout.ms", Advice::Scope::kClient, timeout, longer}};
@@ -347,8 +357,11 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const bool gone = !runs(producer.node) || !same;
   const Cause root = gone ? Cause{} : of_producer(producer.node, nullptr);
   if (!is_vague(root) && root.via) return in_step(root, Cause::Step::kTransaction);
-  const std::int64_t interval =
-      brokers().transaction_abort_timed_out_transaction_cleanup_interval_ms;
+  const workload::Application* application = scene_.world.application(producer.node);
+  const auto* made = application == nullptr ? nullptr : application->transaction_history();
+  const std::string id = made == nullptr ? "" : made->transactional_id();
+  const std::int64_t interval = coordinator_config(txn::kStateTopic, id)
+                                    .transaction_abort_timed_out_transaction_cleanup_interval_ms;
   const Advice timeout =
       interval >= 3 * producer.transaction_timeout_ms
           ? shorter("transaction.abort.timed.out.transaction.cleanup.interval.ms",
@@ -357,16 +370,15 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
                     producer.transaction_timeout_ms, 2000);
   // A producer that runs may still end the transaction itself. Advice counts if it held for half of
   // a wait, so this names the timeout only for a wait that reaches it.
-  const workload::Application* application = scene_.world.application(producer.node);
-  const auto* made = application == nullptr ? nullptr : application->transaction_history();
   const bool overdue = is_unanswered(root) && made != nullptr && made->open() &&
                        scene_.world.clock(producer.node).monotonic - made->open()->began >
                            milliseconds(producer.transaction_timeout_ms / 2);
   if (gone || overdue) cause.advice = timeout;
   // No timeout ends a transaction that its coordinator does not know.
-  const auto& configs = scene_.driver.plan().model.cluster.config;
-  const auto verifies = configs.find("transaction.partition.verification.enable");
-  if (verifies != configs.end() && verifies->second.text == "false") {
+  const std::vector<const PartitionState*> added = partitions_of_transaction(id);
+  const bool hangs =
+      why == Why::kPendingOffsets ? added.empty() : std::ranges::count(added, &partition) == 0;
+  if (hangs && !config_of(leader_of(partition)).transaction_partition_verification_enable) {
     cause.advice = {"transaction.partition.verification.enable", Advice::Scope::kBroker, 0, 1};
   }
   return cause;
@@ -573,11 +585,12 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
   // It has too little data, or the fetch is for other partitions and the next one waits behind it.
   const bool tuned =
       config != nullptr && (config->fetch_min_bytes > 1 || config->fetch_max_wait_ms >= 1000);
-  if (!tuned) return {Why::kFetchWait, leader_of(partition)};
+  const std::optional<NodeIndex> holder = follows ? asked->node : leader_of(partition);
+  if (!tuned) return {Why::kFetchWait, holder};
   Advice advice =
       shorter("fetch.max.wait.ms", Advice::Scope::kClient, config->fetch_max_wait_ms, 100);
   advice.other = std::min(advice.other, ConsumerConfig().fetch_max_wait_ms);
-  return {Why::kFetchWait, leader_of(partition), advice};
+  return {Why::kFetchWait, holder, advice};
 }
 
 }  // namespace logarium::run

@@ -52,9 +52,9 @@ std::optional<NodeIndex> Blame::awaited_follower(const PartitionState* partition
   return found;
 }
 
-Advice Blame::replica_lag() const {
+Advice Blame::replica_lag(NodeIndex leader) const {
   return shorter("replica.lag.time.max.ms", Advice::Scope::kBroker,
-                 brokers().replica_lag_time_max_ms, 2000);
+                 config_of(leader).replica_lag_time_max_ms, 2000);
 }
 
 std::optional<Cause> Blame::failing_fetches(NodeIndex leader, NodeIndex follower) const {
@@ -62,7 +62,8 @@ std::optional<Cause> Blame::failing_fetches(NodeIndex leader, NodeIndex follower
   // A follower backs off after an error.
   if (const auto refused = clues_.refused_fetches.find({follower, leader});
       refused != clues_.refused_fetches.end() &&
-      refused->second.at + milliseconds(brokers().replica_fetch_backoff_ms) + kUnusual > now)
+      refused->second.at + milliseconds(config_of(follower).replica_fetch_backoff_ms) + kUnusual >
+          now)
     return Cause{.why = Why::kFetchesRefused,
                  .node = leader,
                  .error = refused->second.error,
@@ -78,7 +79,7 @@ Cause Blame::awaited(NodeIndex leader, NodeIndex follower) const {
   if (auto cause = failing_fetches(leader, follower)) return *cause;
   if (obstacle(leader, follower) == world::Obstacle::kDelay)
     return {.why = Why::kSlowNetwork, .node = follower, .peer = leader};
-  const std::int64_t least = brokers().replica_fetch_min_bytes;
+  const std::int64_t least = config_of(follower).replica_fetch_min_bytes;
   if (least <= 1) {
     const world::World& world = scene_.world;
     if (world.saturated(leader, follower))
@@ -115,8 +116,8 @@ std::optional<Cause> Blame::slow_follower(const PartitionState& partition, NodeI
   for (const NodeId id : partition.replicas) {
     const replica::RemoteReplica* remote = led->leading().remote(id);
     if (scene_.state.server_index(id) == follower && remote != nullptr &&
-        !remote->caught_up(led->log_end(), now, milliseconds(replica_lag().other)))
-      cause->advice = replica_lag();
+        !remote->caught_up(led->log_end(), now, milliseconds(replica_lag(leader).other)))
+      cause->advice = replica_lag(leader);
   }
   return cause;
 }
@@ -144,7 +145,7 @@ std::optional<Cause> Blame::rejoining(const PartitionState& partition, NodeIndex
   if (!runs(*node)) return lagging(partition, leader, *node);
   const Why why =
       throttled(partition, leader, *node) ? Why::kReplicationThrottle : Why::kCatchingUp;
-  return slow(*node).value_or(Cause{why, node, replica_lag()});
+  return slow(*node).value_or(Cause{why, node, replica_lag(leader)});
 }
 
 bool Blame::throttled(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
@@ -194,15 +195,16 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
   const bool restarted = scene_.state.node(follower).broker_state != note::BrokerState::kRunning;
   if (loses_session(follower) || restarted) {
     // The leader looks for lagging followers twice within the lag time.
-    const bool shrinks_first = replica_lag().value * 5 / 4 < session_timeout().value &&
-                               can_shrink(partition, leader, follower);
-    cause.advice = shrinks_first ? replica_lag() : session_timeout();
+    const bool shrinks_first =
+        replica_lag(leader).value * 5 / 4 < session_timeout(follower).value &&
+        can_shrink(partition, leader, follower);
+    cause.advice = shrinks_first ? replica_lag(leader) : session_timeout(follower);
   } else if (!reached) {
-    if (can_shrink(partition, leader, follower)) cause.advice = replica_lag();
+    if (can_shrink(partition, leader, follower)) cause.advice = replica_lag(leader);
   } else {
     cause = awaited(leader, follower);
     if (failing_fetches(leader, follower) && can_shrink(partition, leader, follower))
-      cause.advice = replica_lag();
+      cause.advice = replica_lag(leader);
   }
   return cause;
 }

@@ -81,13 +81,13 @@ bool may_delay(const Scene& scene, const history::Reader& reader, NodeIndex memb
 }
 
 // Members learn of a rebalance from the response to their next heartbeat.
-Advice heartbeat_interval(const ConsumerConfig& config, std::int64_t of_brokers_ms) {
+Advice heartbeat_interval(const ConsumerConfig& config, const BrokerConfig& broker) {
   if (!config.has_newer_protocol()) {
     return shorter("heartbeat.interval.ms", Advice::Scope::kClient, config.heartbeat_interval_ms,
                    100);
   }
-  Advice advice =
-      shorter("group.consumer.heartbeat.interval.ms", Advice::Scope::kBroker, of_brokers_ms, 100);
+  Advice advice = shorter("group.consumer.heartbeat.interval.ms", Advice::Scope::kBroker,
+                          broker.group_consumer_heartbeat_interval_ms, 100);
   advice.bound = "group.consumer.min.heartbeat.interval.ms";
   return advice;
 }
@@ -100,30 +100,27 @@ const workload::GroupConsumerApplication* Blame::member_application(NodeIndex no
 
 // The timeout after which the group goes on without the member, if another one could take over.
 Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) const {
-  for (const history::ClientId other : reader.clients) {
-    const ConsumerConfig* config = consumer_config(NodeIndex(other));
-    const bool restarted = NodeIndex(other) == member && clues_.ends.contains(member);
-    if (config == nullptr || !runs(NodeIndex(other)) || (NodeIndex(other) == member && !restarted))
-      continue;
-    if (config->has_newer_protocol()) {
-      Advice advice = shorter("group.consumer.session.timeout.ms", Advice::Scope::kBroker,
-                              brokers().group_consumer_session_timeout_ms,
-                              2 * brokers().group_consumer_heartbeat_interval_ms);
-      advice.bound = "group.consumer.min.session.timeout.ms";
-      return advice;
-    }
-    const auto end = clues_.ends.find(member);
-    const ConsumerConfig* own = consumer_config(member);
-    const std::int64_t timeout = own != nullptr ? own->session_timeout_ms
-                                 : end != clues_.ends.end() && end->second.session_timeout_ms > 0
-                                     ? end->second.session_timeout_ms
-                                     : config->session_timeout_ms;
-    Advice advice = shorter("session.timeout.ms", Advice::Scope::kClient, timeout,
-                            2 * config->heartbeat_interval_ms);
-    advice.bound = "group.min.session.timeout.ms";
+  const auto could_take_over = [&](history::ClientId id) {
+    const NodeIndex other(id);
+    return consumer_config(other) != nullptr && runs(other) &&
+           (other != member || clues_.ends.contains(member));
+  };
+  // The world keeps the setup of a process that has ended.
+  const auto* setup = dynamic_cast<const client::ClientSetup*>(scene_.world.setup(member).get());
+  const auto* own = setup == nullptr ? nullptr : std::get_if<ConsumerConfig>(&setup->config);
+  if (own == nullptr || std::ranges::none_of(reader.clients, could_take_over)) return {};
+  if (own->has_newer_protocol()) {
+    const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
+    Advice advice = shorter("group.consumer.session.timeout.ms", Advice::Scope::kBroker,
+                            broker.group_consumer_session_timeout_ms,
+                            2 * broker.group_consumer_heartbeat_interval_ms);
+    advice.bound = "group.consumer.min.session.timeout.ms";
     return advice;
   }
-  return {};
+  Advice advice = shorter("session.timeout.ms", Advice::Scope::kClient, own->session_timeout_ms,
+                          2 * own->heartbeat_interval_ms);
+  advice.bound = "group.min.session.timeout.ms";
+  return advice;
 }
 
 // Whether a process of the client has ended and is still a member. No note tells of a session that
@@ -199,6 +196,9 @@ const Blame::Members& Blame::members_of(const history::Reader& reader) const {
   const auto [known, fresh] = members_.try_emplace(reader.name);
   Members& out = known->second;
   if (!fresh) return out;
+  const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
+  std::array<std::pair<bool, std::int64_t>, 2>
+      latest;  // has not rejoined yet; its heartbeat interval
   for (const history::ClientId id : reader.clients) {
     const NodeIndex member(id);
     if (auto cause = of_member(reader, member)) out.held_up.emplace_back(member, *cause);
@@ -211,8 +211,14 @@ const Blame::Members& Blame::members_of(const history::Reader& reader) const {
     } else if (consumer_config(member) != nullptr &&
                application->group_error() == ErrorCode::kNone) {
       out.working.push_back(member);
+      const Instant now = scene_.world.clock(member).monotonic;
+      const std::pair late(!library(member)->read_blocker({}, now).rebalance_timeout_ms,
+                           heartbeat_interval(*consumer_config(member), broker).value);
+      const std::size_t protocol = consumer_config(member)->has_newer_protocol() ? 1 : 0;
+      if (late >= latest[protocol]) out.awaited[protocol] = consumer_config(member);
+      latest[protocol] = std::max(latest[protocol], late);
       if (!application->group_history()->commits_now() &&
-          application->poll_gap(scene_.world.clock(member).monotonic) >= history::kStall)
+          application->poll_gap(now) >= history::kStall)
         out.slow.push_back(member);
     }
   }
@@ -255,7 +261,8 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
   if (group != nullptr && group->state == note::GroupState::kPreparingRebalance &&
       group->generation.value() <= 0 && is_first_attempt(scene_.groups, ref)) {
     const std::optional<Cause> cause = unwritable(home(group::kOffsetsTopic, reader.group));
-    if (cause && cause->why == Why::kSlowDisk) return {Why::kFirstRebalance};
+    if (cause && (cause->why == Why::kSlowDisk || cause->why == Why::kSlowProcess))
+      return {Why::kFirstRebalance};
   }
   // A stable group waits for nobody but the member to which it gave the partition. To notice a new
   // partition it needs one that runs. An older one that never had an owner may be any member's.
@@ -283,6 +290,7 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   if (members.kept_out) return *members.kept_out;
   if (group == nullptr || (members.joining && group->state == note::GroupState::kEmpty))
     return {Why::kRebalance};
+  const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
   const bool prepares = group->state == note::GroupState::kPreparingRebalance;
   const bool initial = prepares && group->generation.value() <= 0;
   if (initial && is_first_attempt(scene_.groups, group->ref)) return {Why::kFirstRebalance};
@@ -290,11 +298,19 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     return {Why::kInitialDelay,
             {},
             {"group.initial.rebalance.delay.ms", Advice::Scope::kBroker,
-             brokers().group_initial_rebalance_delay_ms, 0}};
+             broker.group_initial_rebalance_delay_ms, 0}};
   }
   const checkers::GroupPartition* shared = group->find(partition.ref);
+  const auto [classic, newer] = members.awaited;
+  const auto is_newer_and_awaited = [&](NodeIndex member) {
+    return consumer_config(member)->has_newer_protocol() &&
+           may_delay(scene_, reader, member, partition.ref);
+  };
   const ConsumerConfig* config =
-      members.working.empty() ? nullptr : consumer_config(members.working.back());
+      classic == nullptr ||
+              (newer != nullptr && std::ranges::any_of(members.working, is_newer_and_awaited))
+          ? newer
+          : classic;
   for (const NodeIndex member : members.slow) {
     if (group->state != note::GroupState::kStable &&
         may_delay(scene_, reader, member, partition.ref))
@@ -306,6 +322,9 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
       if (library(member)->read_blocker(partition.ref, now).skipped_assignment)
         return {Why::kSkippedAssignment, member};
     }
+    // With KIP-848 the coordinator notices it at the next heartbeat.
+    if (config != nullptr && config->has_newer_protocol())
+      return {Why::kUnassigned, {}, heartbeat_interval(*config, broker)};
     return {Why::kUnassigned,
             {},
             config == nullptr ? Advice{}
@@ -319,8 +338,7 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     return real_->connected(owner) ? Cause{Why::kNoFetch} : Cause{Why::kMemberDied, owner};
   }
   if (config != nullptr && note::rebalances(group->state)) {
-    const std::int64_t interval = brokers().group_consumer_heartbeat_interval_ms;
-    return {Why::kRebalance, {}, heartbeat_interval(*config, interval)};
+    return {Why::kRebalance, {}, heartbeat_interval(*config, broker)};
   }
   // Members learn their assignment a little after the group has become stable.
   const bool ownerless = group->state == note::GroupState::kStable && shared->owners.empty() &&

@@ -214,7 +214,7 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
   const auto* received = std::get_if<Received>(event.input);
   if (const Message* message = received == nullptr ? nullptr : received->frame.body.get()) {
     if (const Duration pause = milliseconds(quotas ? message->throttle_ms() : 0); pause.ns > 0) {
-      Instant& until = clues_.throttled_until[event.node];
+      Instant& until = clues_.throttled_until[event.node][NodeIndex(event.origin.node)];
       until = std::max(until, event.time + pause);
     }
     const auto api = static_cast<protocol::ApiKey>(message->api_key());
@@ -277,14 +277,13 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
     end.at = scene.world.now();
     if (member == members_.end()) return;
     end.holds_place = end.holds_place || !end.orderly || member->second.is_static;
-    end.session_timeout_ms = member->second.session_timeout_ms;
     end.member = member->second.id;
     end.group = member->second.group;
     members_.erase(member);
   } else if (const auto* joined = note.get_if<note::MemberJoined>(); joined && setup) {
     const auto& config = std::get<ConsumerConfig>(setup->config);
     const bool is_static = !config.group_instance_id.empty();
-    members_[node] = {joined->group, joined->member, config.session_timeout_ms, is_static};
+    members_[node] = {joined->group, joined->member, is_static};
     // A static member takes its own place again.
     const auto end = clues_.ends.find(node);
     if (is_static && end != clues_.ends.end()) end->second.holds_place = false;

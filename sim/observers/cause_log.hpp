@@ -67,7 +67,6 @@ class CauseLog {
   struct Member {
     GroupRef group;
     MemberRef id;
-    std::int64_t session_timeout_ms = 0;
     bool is_static = false;
   };
   Clues clues_;

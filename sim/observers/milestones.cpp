@@ -10,15 +10,32 @@
 #include "engine/metadata/partition.hpp"
 
 namespace logarium::run {
+namespace {
+
+// Whether both change a leader, or the same broker's place in an ISR.
+bool same_subject(const Milestones::Entry& one, const Milestones::Entry& other) {
+  using enum Milestones::Entry::Kind;
+  const auto of_leader = [](auto kind) {
+    return kind == kLeads || kind == kLeadsUnclean || kind == kLeaderless;
+  };
+  return of_leader(one.kind) == of_leader(other.kind) &&
+         (of_leader(one.kind) || one.node == other.node);
+}
+
+}  // namespace
 
 // The same change of several partitions within a second is one entry.
 void Milestones::add(const Scene& scene, Entry entry) {
   if (!scene.driver.ready_at()) return;
   for (auto other = entries_.rbegin(); other != entries_.rend(); ++other) {
     if (entry.partitions.empty() || entry.at - other->at > seconds(1)) break;
-    if (other->kind != entry.kind || other->node != entry.node || other->detail != entry.detail)
+    if (other->kind != entry.kind || other->node != entry.node || other->detail != entry.detail) {
+      // The changes of one partition keep their order.
+      if (same_subject(*other, entry) && other->partitions.contains(*entry.partitions.begin()))
+        break;
       continue;
-    other->partitions.push_back(entry.partitions.front());
+    }
+    other->partitions.merge(entry.partitions);
     return;
   }
   if (entries_.size() < kEntriesMax) {

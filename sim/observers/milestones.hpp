@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,7 +32,7 @@ class Milestones {
     Instant at;
     Kind kind = Kind::kFenced;
     std::optional<NodeIndex> node = {};
-    std::vector<PartitionRef> partitions = {};
+    std::set<PartitionRef> partitions = {};
     bool silent = false;      // of kFenced: its session has expired
     std::string detail = {};  // of kExited: the reason; of kOffsetsExpired: the group
   };

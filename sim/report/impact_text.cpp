@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <vector>
 
 #include "engine/base/printable.hpp"
@@ -35,7 +36,11 @@ std::vector<const Impact::Reason*> main_reasons(const Impact::Wait& wait) {
 bool shares_causes(const Impact::Wait& wait, const Impact::Wait& other) {
   return std::ranges::all_of(main_reasons(wait), [&other](const Impact::Reason* shown) {
     return std::ranges::any_of(other.reasons, [shown](const Impact::Reason& one) {
-      return one.cause.why == shown->cause.why && one.cause.node == shown->cause.node;
+      const Cause &a = one.cause, &b = shown->cause;
+      const bool advised = !a.advice.setting.empty() && !b.advice.setting.empty();
+      return a.why == b.why && a.node == b.node && a.peer == b.peer && a.error == b.error &&
+             (!advised ||
+              (a.advice.setting == b.advice.setting && a.advice.value == b.advice.value));
     });
   });
 }
@@ -47,6 +52,7 @@ struct AlikeWaits {
   std::vector<std::string> parties;
   Duration least;
   Instant from;
+  std::set<std::size_t> periods;  // how many each has
 };
 
 std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
@@ -64,7 +70,12 @@ std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
              (first.who == wait.who ? other.parties.size() == 1 : other.partitions.size() == 1);
     });
     if (same == out.end()) {
-      out.push_back({&wait, {wait.partition}, {wait.who}, wait.total, wait.longest().from});
+      out.push_back({&wait,
+                     {wait.partition},
+                     {wait.who},
+                     wait.total,
+                     wait.longest().from,
+                     {wait.stretches.size()}});
       continue;
     }
     if (same->first->who == wait.who) {
@@ -73,6 +84,7 @@ std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
       same->parties.push_back(wait.who);
     }
     same->least = wait.total;
+    same->periods.insert(wait.stretches.size());
     same->from = std::min(same->from, wait.longest().from);
   }
   return out;
@@ -109,12 +121,14 @@ std::string waits_text(std::string_view label, std::string_view state,
     std::string who = printable(wait.who);
     if (one.parties.size() > 1) who += fmt::format(" and {} more", one.parties.size() - 1);
     const std::string least = brief(one.least), most = brief(wait.total);
-    const std::size_t times = wait.stretches.size();
+    const std::size_t times = *one.periods.rbegin();
     out += fmt::format("  {:<9}{}{} for {}{}{} from {} s{}\n", label,
                        wait.topic.empty() ? "" : partitions_text(wait.topic, one.partitions) + ": ",
                        fmt::format(fmt::runtime(state), fmt::arg("who", who)),
                        least == most ? "" : least + " to ", most,
-                       times == 1 ? "" : fmt::format(" in {} periods, the longest", times),
+                       times == 1 ? ""
+                                  : fmt::format(" in {}{} periods, the longest",
+                                                one.periods.size() > 1 ? "up to " : "", times),
                        in_seconds(one.from - start, 1),
                        wait.stretches.back().open ? " to the end of the run" : "");
     out += reasons_of(wait);

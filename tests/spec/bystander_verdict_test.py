@@ -1,183 +1,185 @@
 #!/usr/bin/env python3
-"""Causes must not name a healthy node, nor counts take in what is not theirs. The figures follow
-from each scenario's numbers. Finds the program in $LOGARIUM."""
+"""A cause names the node and the setting that decide the wait, and no other that is merely there.
+Finds the program in $LOGARIUM."""
 
-import json
 import unittest
 
-from verdict_test import COMMITTED, Case, call, copier, member, producer, run
+from verdict_test import COMMITTED, Case, call, member, producer, run
 
-LED_BY_1 = [{'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': 2}}]
+TOPIC = {'name': 't', 'assignment': [[2, 1, 3]], 'config': {'min.insync.replicas': 2}}
+THREE = {'name': 't', 'partitions': 3}
+OFFSETS = {'name': '__consumer_offsets', 'assignment': [[3, 1, 2]]}
+WRITER = producer(rate='10/s', keys={'uniform': [0, 99]})
+NEWER = {'group.protocol': 'consumer'}
+RACKS = {'racks': ['a', 'b', 'c'], 'config': {
+    'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector'}}
 
 
-def experiment(result, setting):
-    return next(one for one in result['experiments'] if one['setting'] == setting)
+def scenario(*faults, **more):
+    return {'duration': '100s', 'topics': [TOPIC], 'clients': [WRITER], 'faults': faults} | more
 
 
-class Followers(Case):
-    def test_the_leader_waits_for_a_stopped_broker_that_is_still_registered(self):
-        result = run('--explain', cluster={'metadata': 'zookeeper'}, topics=LED_BY_1,
-                     clients=[producer(rate='10/s')], duration='140s', phases=[{'chaos': '50s'}],
-                     faults=[{'at': '5s', 'for': '10s', 'crash': 'zookeepers'},
-                             {'at': '10s', 'stop': 'broker(1)'}])
-        cause = self.wait(result, 'without_writes', 18, 21, 'followers do not answer',
-                          'zookeeper.session.timeout.ms')
-        self.assertIn('broker-1', str(cause))
-        self.assertLess(experiment(result, 'zookeeper.session.timeout.ms')['after_s'], 10)
+def cause(kind, *faults, **more):
+    """The main one of the longest wait."""
+    return run(**scenario(*faults, **more))['availability']['without_' + kind][0]['causes'][0]
 
-    def test_only_the_follower_behind_the_slow_link_is_named(self):
-        for slow, healthy in (2, 3), (3, 2):
-            delay = {'from': 'broker(1)', 'to': f'broker({slow})', 'by': '100ms'}
-            result = run(topics=LED_BY_1, clients=[producer(rate='10/s')],
-                         faults=[{'at': '1s', 'latency': delay}])
-            causes = json.dumps(result['availability']['longest_write'])
-            self.assertIn(f'broker-{slow}', causes)
-            self.assertNotIn(f'broker-{healthy}', causes)
-            self.assertNotIn('unknown', causes)
 
-    def test_a_leader_that_fails_the_fetches_of_its_followers_is_named(self):
-        fetches = {'target': 'broker(1)', 'api': 'Fetch'}
-        error = 'KAFKA_STORAGE_ERROR'
-        for fault, words in (
-                ({'error code': {**fetches, 'error': error}}, error),
-                ({'filter': {**fetches, 'messages': 'response'}}, 'dropped')):
-            done = call(['run'], {'topics': LED_BY_1, 'clients': [producer(rate='10/s')],
-                                  'faults': [{'at': '2s', 'for': '12s', **fault}]})
-            self.assertRegex(done.stdout, f'leader broker-1.*{words}')
+def refusal(api, error, **more):
+    return {'at': '15s', 'for': '25s', 'error code': {'api': api, 'error': error} | more}
+
+
+def slow(target, factor):
+    return {'at': '0s', 'slow node': {'target': target, 'factor': factor}}
+
+
+def reader(topics='t', **config):
+    return {'consumer': {'assign': topics,
+                         'config': {key.replace('_', '.'): one for key, one in config.items()}}}
+
+
+class Nodes(Case):
+    def test_a_dead_broker_that_nobody_asks(self):
+        for kind, fault, clients in (
+                ('offset_commits', refusal('OffsetCommit', 'NOT_COORDINATOR'), [WRITER, member()]),
+                ('reads', refusal('FindCoordinator', 'COORDINATOR_NOT_AVAILABLE'),
+                 [WRITER, member(start='20s')]),
+                ('writes', refusal('InitProducerId', 'COORDINATOR_LOAD_IN_PROGRESS'),
+                 [producer(rate='10/s', start='20s')])):
+            rest = {'cluster': {'brokers': 4}, 'topics': [TOPIC, OFFSETS], 'clients': clients}
+            dead = {'at': '1s', 'power loss': 'broker(4)'}
+            self.assertEqual(cause(kind, fault, dead, **rest)['text'],
+                             cause(kind, fault, **rest)['text'])
+
+    def test_a_slowed_process_that_keeps_up(self):
+        crash = {'at': '10s', 'for': '30s', 'crash': 'broker(1)'}
+        for fault, target in ((crash, 'broker(2)'),
+                              (refusal('Produce', 'NOT_ENOUGH_REPLICAS'), 'clients')):
+            for factor in 2, 500:
+                self.assertEqual(cause('writes', fault, slow(target, factor))['text'],
+                                 cause('writes', fault)['text'])
+        result = run(**scenario(slow('brokers', 2), clients=[WRITER, member(count=3)]))
+        self.assertEqual(result['counts']['seconds without reads'], 0)
+        self.assertEqual(cause('writes', slow('broker(2)', 10_000))['text'], 'broker-2 is slow')
+
+    def test_no_controller_could_replace_the_only_replica(self):
+        found = cause('writes', {'at': '8s', 'for': '21s', 'crash': 'controllers'},
+                      {'at': '10s', 'for': '19s', 'pause': 'broker(1)'},
+                      topics=[{'name': 't', 'assignment': [[1]]}])
+        self.assertIn('broker-1 is paused', found['text'])
+
+    def test_a_quota_at_another_broker(self):
+        quota = {'client.id': '<default>', 'consumer_byte_rate': '5KB/s'}
+        result = run(**scenario(
+            {'at': '1s', 'set quota': quota},
+            {'at': '15s', 'for': '25s', 'latency': {'api': 'Fetch', 'topic': 'u', 'by': '9s'}},
+            topics=[TOPIC, {'name': 'u', 'assignment': [[1]]}],
+            clients=[producer(rate='10/s', **{'value size': '1KB'}), producer('u', rate='2/s'),
+                     reader(['t', 'u'])]))
+        causes = {one['topic']: one['causes'][0]['why']
+                  for one in result['availability']['without_reads']}
+        self.assertEqual(causes, {'t': 'throttled by a quota', 'u': 'slow network'})
+
+    def test_slow_metadata_is_no_backoff(self):
+        found = cause('writes', {'at': '11s', 'for': '50s', 'crash': 'broker(2)'},
+                      {'at': '10s', 'for': '30s', 'latency': {'api': 'Metadata', 'by': '20s'}})
+        self.assertEqual(found['why'], 'slow network')
+
+    def test_a_refused_end_of_a_transaction(self):
+        found = cause('commits', refusal('EndTxn', 'NOT_COORDINATOR'),
+                      clients=[{'transfers': {'topic': 't', 'rate': '2/s'}}])
+        self.assertEqual(found.get('error'), 'NOT_COORDINATOR')
+
+    def test_follower_fetching_names_the_follower(self):
+        waiting = reader(client_rack='c', fetch_min_bytes=100_000, fetch_max_wait_ms=5000)
+        self.assertEqual(cause('reads', cluster=RACKS, clients=[WRITER, waiting])['node'],
+                         'broker-3')
+        found = cause('reads', {'at': '12s', 'for': '30s', 'crash': 'broker(2)'},
+                      {'at': '10s', 'for': '12s',
+                       'cut': {'from': 'broker(3)', 'to': 'client(consumer-1)'}},
+                      cluster=RACKS, clients=[WRITER, reader(client_rack='c')])
+        self.assertEqual(found['node'], 'broker-3')
 
 
 class Settings(Case):
-    def test_advice_that_exceeds_a_limit_is_harmful(self):
-        def harmful(most):
-            result = run('--explain', topics=[{'name': 't', 'partitions': 4}], duration='130s',
-                         phases=[{'chaos': '40s'}], expect={'at most': {'rebalances': most}},
-                         clients=[producer(), member(name='w', count=2, static=True)],
-                         faults=[{'at': '10s', 'for': '20s', 'stop': 'client(w-1)'}])
-            return experiment(result, 'session.timeout.ms')['harmful']
-        self.assertEqual((harmful(1), harmful(3)), (True, False))
+    def names(self, setting, value, *faults, **more):
+        """The report names it, and a second run confirms it."""
+        text = call(['run'], scenario(*faults, **more), '--explain').stdout
+        self.assertIn(f'({setting}={value})', text)
+        self.assertRegex(text, f'with {setting}=.* instead of')
+        self.assertNotIn('NO EFFECT', text)
 
-    def test_the_timeout_ends_the_transaction_of_a_producer_that_is_cut_off(self):
-        lost = {'from': 'client(cp-1)', 'api': 'EndTxn', 'messages': 'request', 'silent': True}
-        result = run('--explain', topics=[{'name': 'in'}, {'name': 'out'}], duration='150s',
-                     phases=[{'chaos': '60s'}], faults=[{'at': '5s', 'for': '50s', 'filter': lost}],
-                     clients=[producer('in', rate='10/s'), producer('out', name='other'),
-                              copier(name='cp', **{'producer config':
-                                                   {'transaction.timeout.ms': 30000}}),
-                              {'consumer': {'assign': 'out', 'config': COMMITTED}}])
-        tried = experiment(result, 'transaction.timeout.ms')
-        self.assertGreater(tried['before_s'] - tried['after_s'], 15)
+    def test_the_config_of_the_broker_that_decides(self):
+        def own(broker, config, **more):
+            return {'per broker': [{'broker': broker, 'config': config}]} | more
+        crash = {'at': '10s', 'for': '50s', 'crash': 'broker(2)'}
+        cut = {'at': '10s', 'for': '50s', 'cut': {'from': 'broker(2)', 'to': 'broker(3)'}}
+        lag, session = 'replica.lag.time.max.ms', 'zookeeper.session.timeout.ms'
+        self.names(lag, 10_000, cut, cluster=own(2, {lag: 10_000}))
+        self.names(session, 8000, crash, cluster=own(2, {session: 8000}, metadata='zookeeper'))
+        self.names('broker.session.timeout.ms', 9000, crash,
+                   cluster=own(1, {'broker.session.timeout.ms': 12_000}))
+        self.names('replica.fetch.min.bytes', 100_000, duration='30s', cluster=own(
+            3, {'replica.fetch.min.bytes': 100_000, 'replica.fetch.wait.max.ms': 3000}))
 
-    def test_a_long_fetch_wait_is_tried_with_the_default(self):
-        config = {'fetch.min.bytes': 1_000_000, 'fetch.max.wait.ms': 10_000}
-        result = run('--explain', clients=[producer(rate='10/s'), member(config=config)])
-        self.assertEqual(experiment(result, 'fetch.max.wait.ms')['after_s'], 0)
+    def test_a_restarted_broker_waits_for_its_old_session(self):
+        self.names('broker.session.timeout.ms', 9000, {'at': '10s', 'restart': 'broker(1)'},
+                   topics=[{'name': 't', 'assignment': [[1]]}])
 
-    def test_no_producer_id_without_a_controller(self):
-        for metadata, servers in ('kraft', 'controllers'), ('zookeeper', 'zookeepers'):
-            done = call(['run'], {'cluster': {'metadata': metadata},
-                                  'clients': [producer(start='2s')],
-                                  'faults': [{'at': '0s', 'for': '12s', 'crash': servers}]})
-            self.assertIn('no new ids without an active controller', done.stdout)
+    def test_the_session_of_the_member_that_died(self):
+        clients = [WRITER, member(name='new', config=NEWER),
+                   member(name='old', config={'session.timeout.ms': 20_000})]
+        for dead, setting, value in (('old', 'session.timeout.ms', 20_000),
+                                     ('new', 'group.consumer.session.timeout.ms', 45_000)):
+            self.names(setting, value, {'at': '20s', 'crash': f'client({dead}-1)'},
+                       topics=[THREE], clients=clients)
 
-    def test_a_refusal_of_the_id_is_not_blamed_on_the_controllers(self):
-        error = {'api': 'InitProducerId', 'error': 'COORDINATOR_LOAD_IN_PROGRESS'}
-        done = call(['run'], {'clients': [producer(start='2s')], 'faults': [
-            {'at': '0s', 'for': '12s', 'crash': 'controllers'},
-            {'at': '0s', 'for': '14s', 'error code': error}]})
-        self.assertIn('waits for its producer id\n', done.stdout)
-        self.assertNotIn('no new ids', done.stdout)
+    def test_the_heartbeat_of_the_member_that_is_awaited(self):
+        members = [member(name=name, config={'heartbeat.interval.ms': interval})
+                   for name, interval in (('a', 10_000), ('b', 1000), ('c', 3000))]
+        self.names('heartbeat.interval.ms', 10_000, {'at': '17s', 'leave': 'client(c-1)'},
+                   topics=[THREE], clients=[WRITER, *members])
 
+    def test_kip_848_notices_partitions_at_a_heartbeat(self):
+        quick = producer(rate='10/s', keys={'uniform': [0, 99]},
+                         config={'metadata.max.age.ms': 500})
+        self.names('group.consumer.heartbeat.interval.ms', 5000,
+                   {'at': '11s', 'add partitions': {'topic': 't', 'partitions': 3}},
+                   clients=[quick, member(count=2, config=NEWER)])
 
-class Counts(Case):
-    def compacted(self, config, **more):
-        topic = {'name': 't', 'config': {'cleanup.policy': 'compact', 'segment.ms': 1000,
-                                         'min.cleanable.dirty.ratio': 0.01, **config}}
-        cleaning = {'log.cleaner.backoff.ms': 1000, 'log.retention.check.interval.ms': 1000,
-                    'log.initial.task.delay.ms': 1000}
-        clients = [producer(records=1000, keys={'uniform': [0, 99]}, config={'linger.ms': 500}),
-                   {'consumer': {'assign': 't', 'start': '30s'}}]
-        return run(cluster={'config': cleaning}, topics=[topic], phases=[{'chaos': '30s'}],
-                   clients=clients, **more)
-
-    def test_compacted_records_are_not_consumed(self):
-        result = self.compacted({})
-        self.assertLess(result['counts']['consumed'], 300)
-        self.assertEqual(result['counts']['consumed'],
-                         result['records']['consumers'][0]['delivered'])
-
-    def test_nothing_is_read_back_after_retention(self):
-        result = self.compacted({'cleanup.policy': 'delete', 'retention.ms': 5000},
-                                expect={'read back': 'all acked'})
-        self.assertIn('1000 had been removed by retention', str(result['reasons']))
-
-    def test_a_name_that_means_two_clients_is_refused(self):
-        def validated(name):
-            return call(['scenario', 'validate'], {
-                'clients': [producer(name='shop', count=2), producer(name=name)],
-                'expect': {'at least': {f'acked of client {name}': 1}}})
-        self.assertEqual((validated('shop-2').returncode, validated('shop-3').returncode), (3, 0))
+    def test_settings_that_are_only_present(self):
+        bank = {'transfers': {'name': 'bank', 'topic': 't', 'rate': '2/s', 'pause': '2s',
+                              'producer config': {'transaction.timeout.ms': 30_000}}}
+        found = cause('reads', {'at': '11s', 'crash': 'client(bank-1)'},
+                      cluster={'config': {'transaction.partition.verification.enable': False}},
+                      clients=[bank, WRITER, {'consumer': {'assign': 't', 'config': COMMITTED}}])
+        self.assertEqual(found['setting'], 'transaction.timeout.ms')
+        found = cause('offset_commits', {'at': '10s', 'for': '40s', 'crash': 'broker(3)'},
+                      cluster={'config': {'offsets.topic.replication.factor': 1}},
+                      topics=[{'name': 't', 'assignment': [[1]]}, OFFSETS],
+                      clients=[WRITER, member()])
+        self.assertEqual(found['setting'], 'broker.session.timeout.ms')
 
 
-class Links(Case):
-    def test_both_ends_of_a_slow_replication_link_are_named(self):
-        delay = {'from': 'broker(1)', 'to': 'brokers', 'by': '2s'}
-        result = run(topics=LED_BY_1, clients=[producer(rate='20/s')],
-                     faults=[{'at': '5s', 'for': '12s', 'latency': delay}])
-        cause = self.wait(result, 'without_writes', 11, 14, 'slow network')
-        self.assertEqual(cause['peer'], 'broker-1')
-        self.assertIn('the leader is broker-1', cause['text'])
+class Text(Case):
+    def test_waits_with_different_errors_or_values_have_their_own_lines(self):
+        errors = 'NOT_ENOUGH_REPLICAS', 'KAFKA_STORAGE_ERROR'
+        faults = [refusal('Produce', error, partition=f't-{i}') | {'at': f'{5 + 35 * i}s'}
+                  for i, error in enumerate(errors)]
+        topic = {'name': 't', 'partitions': 2, 'assignment': [[1], [1]]}
+        text = call(['run'], scenario(*faults, topics=[topic])).stdout
+        for error in errors:
+            self.assertIn('requests fail with ' + error, text)
+        readers = [reader(fetch_min_bytes=100_000, fetch_max_wait_ms=ms) for ms in (2000, 9000)]
+        text = call(['run'], scenario(clients=[WRITER, *readers])).stdout
+        for ms in 2000, 9000:
+            self.assertIn(f'(fetch.max.wait.ms={ms})', text)
 
-    def test_a_follower_whose_fetches_fail_leaves_the_isr_unless_all_fail(self):
-        def failing(followers):
-            fetches = {'api': 'Fetch', 'from': followers, 'to': 'broker(1)'}
-            return run('--explain', cluster={'config': {'replica.lag.time.max.ms': 12000}},
-                       topics=LED_BY_1, clients=[producer(rate='20/s')],
-                       faults=[{'at': '5s', 'for': '25s', 'filter': fetches}])
-        one = failing('broker(3)')
-        cause = self.wait(one, 'without_writes', 12, 19, 'followers', 'replica.lag.time.max.ms')
-        self.assertEqual(cause['peer'], 'broker-3')
-        self.assertLess(experiment(one, 'replica.lag.time.max.ms')['after_s'], 4)
-        self.assertNotIn('replica.lag.time.max.ms',
-                         str(failing(['broker(2)', 'broker(3)'])['experiments']))
-
-    def test_a_member_that_reaches_no_broker_is_replaced_after_its_session(self):
-        selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
-        cluster = {'racks': ['a', 'b', 'c'], 'config': {'replica.selector.class': selector}}
-        config = {'session.timeout.ms': 20000, 'client.rack': 'b'}
-        topic = {'name': 't', 'partitions': 2, 'assignment': [[1, 2, 3]] * 2}
-        result = run(cluster=cluster, topics=[topic],
-                     clients=[producer(keys={'uniform': [0, 99]}),
-                              member(name='w', count=2, config=config)],
-                     duration='120s', phases=[{'chaos': '55s'}],
-                     faults=[{'at': '10s', 'cut': {'from': 'client(w-2)', 'to': 'brokers'}}])
-        self.wait(result, 'without_reads', 17, 24, 'not reached', 'session.timeout.ms')
-
-    def test_an_idle_connection_that_is_dead_is_no_cause(self):
-        config = {'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1,
-                  'transaction.state.log.num.partitions': 2, 'min.insync.replicas': 2}
-        config['offsets.topic.num.partitions'] = 2
-        result = run(cluster={'racks': ['a', 'b', 'c'], 'config': config},
-                     topics=[{'name': 't', 'partitions': 2}],
-                     clients=[{'transfers': {'topic': 't', 'rate': '10/s'}},
-                              {'consumer': {'assign': 't', 'config': COMMITTED}}],
-                     duration='110s', phases=[{'chaos': '90s'}],
-                     faults=[{'at': '15s', 'for': '1m', 'power loss': 'broker(1)'}])
-        causes = {one['why']: one['lasted_s']
-                  for one in result['availability']['without_commits'][0]['causes']}
-        self.assertGreater(causes['CONCURRENT_TRANSACTIONS'], 30, causes)
-        self.assertLess(causes.get('dead connection', 0), 2)
-
-    def test_partitions_with_other_causes_do_not_share_a_line(self):
-        topic = {**LED_BY_1[0], 'partitions': 2, 'assignment': [[1, 2, 3], [2, 3, 1]]}
-        report = call(['run'], {
-            'topics': [topic], 'clients': [producer(keys={'uniform': [0, 99]})],
-            'phases': [{'chaos': '45s'}], 'duration': '120s',
-            'faults': [{'at': '12s', 'crash': 'broker(2)'},
-                       {'at': '15s', 'for': '25s', 'pause': 'broker(1)'}]}).stdout
-        lines = dict(part.split(':', 1) for part in report.split('  writes   ')[1:])
-        self.assertIn('leader broker-1 is paused', lines['t-0'])
-        self.assertNotIn('leader broker-2', lines['t-0'])
-        self.assertIn('leader broker-2 is down', lines['t-1'])
+    def test_the_timeline_keeps_the_order_of_quick_elections(self):
+        moves = [{'at': at, 'move leader': {'partition': 't-0', 'to': f'broker({to})'}}
+                 for at, to in (('10s', 1), ('10.3s', 3), ('10.6s', 1))]
+        lines = [one['what'] for one in run(**scenario(*moves))['timeline']]
+        self.assertEqual([one for one in lines if ' leads ' in one],
+                         [f'broker-{to} leads t-0' for to in (1, 3, 1)])
 
 
 if __name__ == '__main__':

@@ -1,0 +1,314 @@
+// Blame: from a client's request to the brokers.
+#include <algorithm>
+
+#include "engine/client/client_node.hpp"
+#include "sim/observers/blame.hpp"
+
+namespace logarium::run {
+namespace {
+
+using BlockerKind = client::Blocker::Kind;
+
+// Kafka's clients back off for up to a second by default.
+constexpr std::int64_t kUsualBackoffMs = 1000;
+// Clients retry a refused request at least once a second, unless their backoff was raised.
+constexpr Duration kAnswerHolds = milliseconds(1500);
+
+}  // namespace
+
+// The client's timer that ends its wait for a broker that says nothing.
+Advice Blame::timeout_of(const Request& request, NodeIndex broker) const {
+  if (request.config == nullptr) return {};
+  // The machine of a paused broker accepts connections.
+  if (request.blocker.kind == BlockerKind::kConnection && !scene_.world.paused(broker)) {
+    if (request.blocker.connects_again) {
+      return shorter("socket.connection.setup.timeout.max.ms", Advice::Scope::kClient,
+                     request.config->socket_connection_setup_timeout_max_ms, 1000);
+    }
+    return shorter("socket.connection.setup.timeout.ms", Advice::Scope::kClient,
+                   request.config->socket_connection_setup_timeout_ms, 1000);
+  }
+  if (const auto join = request.blocker.rebalance_timeout_ms) {
+    // A paused broker will still answer, and a JoinGroup waits for the longer of two timeouts.
+    if (scene_.world.paused(broker) || *join <= request.config->request_timeout_ms) return {};
+    return shorter("max.poll.interval.ms", Advice::Scope::kClient, *join,
+                   request.config->request_timeout_ms);
+  }
+  return shorter("request.timeout.ms", Advice::Scope::kClient, request.config->request_timeout_ms,
+                 2000);
+}
+
+Cause Blame::follow(const Request& request) const {
+  const client::Blocker& blocker = request.blocker;
+  const PartitionState* partition = request.partition;
+  const std::optional<NodeIndex> broker =
+      blocker.node ? scene_.state.server_index(*blocker.node) : std::nullopt;
+  if (blocker.kind == BlockerKind::kPoll) return at_client(request, broker);
+  const bool engaged =
+      blocker.kind == BlockerKind::kResponse || blocker.kind == BlockerKind::kConnection;
+  std::optional<Cause> stuck = broker && engaged ? silent(request.client, *broker) : std::nullopt;
+  // Another of its connections to that broker may be dead, and idle.
+  if (stuck && stuck->why == Why::kDeadConnection && blocker.connection &&
+      scene_.world.obstacle(request.client, *broker, blocker.connection) <
+          world::Obstacle::kRetransmission)
+    stuck.reset();
+  const Advice timeout = stuck ? timeout_of(request, *broker) : Advice{};
+  // Then an earlier failover would not help by itself. The timeouts of a real client are not known.
+  const bool outlasts = stuck && timeout.value >= session_timeout(broker).value;
+  const ConsumerConfig* consumer =
+      stuck && !request.replicated ? consumer_config(request.client) : nullptr;
+  // With follower fetching a consumer does not need the leader.
+  const bool at_follower = consumer != nullptr && !consumer->client_rack.empty() &&
+                           partition != nullptr && partition->leader &&
+                           partition->leader != blocker.node &&
+                           partition->in(partition->isr, *blocker.node);
+  if (std::optional<Cause> down =
+          partition && !at_follower ? unserved(*partition, request.replicated) : std::nullopt) {
+    if (outlasts || (stuck && request.config == nullptr)) down->advice = {};
+    return *down;
+  }
+  if (auto cause = unanswered_metadata(request, broker)) return *cause;
+  if (stuck) {
+    const bool leads = partition != nullptr && leader_of(*partition) == broker;
+    if (!leads || stuck->why != Why::kPartitioned) {
+      stuck->advice = timeout;
+    } else if (!outlasts && loses_session(*broker)) {
+      stuck->advice = session_timeout(broker);
+    }
+    if (!leads && partition != nullptr && stuck->why == Why::kSilentBroker &&
+        blocker.kind == BlockerKind::kConnection && blocker.connects_again &&
+        !reaches_any(request.client))
+      stuck->why = Why::kStaleConnect;
+    return *stuck;
+  }
+  if (auto cause = locked_out(request, broker)) return *cause;
+  if (auto cause = stranded(request)) return *cause;
+  if (clues_.throttled_until.contains(request.client)) {
+    for (const auto& [by, until] : clues_.throttled_until.at(request.client)) {
+      if (broker.value_or(by) == by && until + kUnusual > scene_.world.now())
+        return {Why::kThrottled};
+    }
+  }
+  if (auto cause = broker ? at_broker(request, *broker) : std::nullopt) return *cause;
+  return or_setback(request.client, at_client(request, broker));
+}
+
+// A client sends one Metadata request at a time. Until that times out, it keeps connecting to the
+// former leader, and a shorter connection timeout does not help.
+std::optional<Cause> Blame::unanswered_metadata(const Request& request,
+                                                std::optional<NodeIndex> broker) const {
+  const client::Blocker& blocker = request.blocker;
+  if (!blocker.metadata_from || request.config == nullptr) return std::nullopt;
+  const bool connects =
+      blocker.kind == BlockerKind::kConnection || blocker.kind == BlockerKind::kReconnectBackoff;
+  const bool outdated =
+      connects && request.partition != nullptr && leader_of(*request.partition) != broker;
+  if (!outdated && blocker.kind != BlockerKind::kMetadata) return std::nullopt;
+  const std::optional<NodeIndex> asked = scene_.state.server_index(*blocker.metadata_from);
+  std::optional<Cause> cause = asked ? silent(request.client, *asked) : std::nullopt;
+  if (cause) {
+    cause->advice = shorter("request.timeout.ms", Advice::Scope::kClient,
+                            request.config->request_timeout_ms, 2000);
+  } else if (asked && obstacle(request.client, *asked) == world::Obstacle::kDelay) {
+    cause = Cause{Why::kSlowNetwork, asked};
+  }
+  if (cause || !asked || !request.replicated || library(request.client) == nullptr) return cause;
+  // It queues behind a Produce request on the same connection.
+  for (const auto& [ref, uid] : library(request.client)->oldest_records()) {
+    const PartitionState* other = scene_.state.find(ref);
+    if (!cause && other != nullptr && other != request.partition && leader_of(*other) == asked)
+      cause = unwritable(other);
+  }
+  return cause;
+}
+
+bool Blame::reaches_any(NodeIndex client) const {
+  return std::ranges::any_of(scene_.driver.roster().brokers, [&](NodeIndex one) {
+    return scene_.world.connected(client, one) && !silent(client, one);
+  });
+}
+
+// A client that reaches no broker cannot learn their new addresses until it bootstraps again.
+std::optional<Cause> Blame::stranded(const Request& request) const {
+  const auto reached = [&](NodeIndex one) { return scene_.world.connected(request.client, one); };
+  if (request.config == nullptr || !scene_.world.tried_old_address(request.client) ||
+      std::ranges::any_of(scene_.driver.roster().brokers, reached)) {
+    return std::nullopt;
+  }
+  if (!request.config->rebootstraps()) return Cause{Why::kOldAddresses};
+  return Cause{Why::kOldAddresses,
+               {},
+               shorter("metadata.recovery.rebootstrap.trigger.ms", Advice::Scope::kClient,
+                       request.config->metadata_recovery_rebootstrap_trigger_ms, 5000)};
+}
+
+// What keeps a broker that can be reached from answering.
+std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) const {
+  const PartitionState* partition = request.partition;
+  const bool engaged = request.blocker.kind == BlockerKind::kResponse;
+  const bool leads = partition != nullptr && leader_of(*partition) == broker;
+  if (engaged) {
+    if (auto cause = leads && request.replicated ? slow_leader(*partition) : slow(broker))
+      return cause;
+  }
+  if (engaged && request.replicated) {
+    for (const PartitionRef ref : request.blocker.ahead) {
+      const PartitionState* other = scene_.state.find(ref);
+      if (other == nullptr || other == partition) continue;
+      if (leader_of(*other) != broker) {
+        return Cause{Why::kFormerLeader, broker, timeout_of(request, broker), {}, ref};
+      }
+      if (auto cause = unwritable(other)) return cause;
+    }
+  }
+  if (obstacle(request.client, broker) == world::Obstacle::kDelay) {
+    return Cause{Why::kSlowNetwork, broker};
+  }
+  if (partition == nullptr) return std::nullopt;
+  if (!leads && engaged) return Cause{Why::kFormerLeader, broker, timeout_of(request, broker)};
+  const checkers::ReplicaState* replica = partition->replica(*partition->leader);
+  if (replica == nullptr || !partition->legitimate(*replica)) {
+    const NodeIndex leader = *leader_of(*partition);
+    return not_ready(leader);
+  }
+  // Without TCP a lost message leaves no trace in its connection.
+  const Duration timeout = milliseconds(request.config ? request.config->request_timeout_ms : 0);
+  for (const auto& way : {std::pair{request.client, broker}, {broker, request.client}}) {
+    const auto lost = clues_.lost.find(way);
+    if (engaged && lost != clues_.lost.end() && lost->second + timeout > scene_.world.now()) {
+      return Cause{Why::kDeadConnection, broker, timeout_of(request, broker)};
+    }
+  }
+  for (const PartitionRef ref : request.blocker.ahead) {
+    const auto follower =
+        engaged && request.replicated ? awaited_follower(scene_.state.find(ref)) : std::nullopt;
+    if (!follower) continue;
+    Cause cause = awaited(broker, *follower);
+    if (ref != partition->ref) cause.via = ref;
+    return cause;
+  }
+  return std::nullopt;
+}
+
+// A client whose requests keep failing is mostly seen between two attempts: it backs off, connects
+// or looks for a broker.
+Cause Blame::or_setback(NodeIndex client, Cause cause) const {
+  const auto instead = [&cause](Why why, std::optional<NodeIndex> node, protocol::ErrorCode error) {
+    return Cause{why, node, {}, error, cause.via, cause.step};
+  };
+  const Instant now = scene_.world.now();
+  const auto denial = clues_.denials.find(client);
+  const bool denied = denial != clues_.denials.end() && denial->second.at + kAnswerHolds >= now;
+  if (is_denial(cause.error)) {
+    const auto fault = clues_.injected_denials.find({client, cause.error});
+    // While a fault and the ACLs give the same error, only the error is certain.
+    const bool injected = fault != clues_.injected_denials.end() &&
+                          (denial == clues_.denials.end() || denial->second.error != cause.error ||
+                           denial->second.at <= fault->second + kAnswerHolds);
+    return instead(injected ? Why::kRefused : Why::kDenied, {}, cause.error);
+  }
+  constexpr Why kConsequences[] = {Why::kUnknown,          Why::kNoMetadata,   Why::kRetryBackoff,
+                                   Why::kNoFetch,          Why::kNoProducerId, Why::kLinger,
+                                   Why::kReconnectBackoff, Why::kConnecting,   Why::kNotResumed};
+  if (std::ranges::count(kConsequences, cause.why) == 0) return cause;
+  if (denied) return instead(Why::kDenied, {}, denial->second.error);
+  if (cause.why == Why::kLinger) return cause;
+  for (auto drop = clues_.drops.lower_bound({client, NodeIndex(0)});
+       drop != clues_.drops.end() && drop->first.first == client; ++drop) {
+    const NodeIndex server = drop->first.second;
+    if (drop->second.until > now && cause.node.value_or(server) == server)
+      return instead(Why::kDropped, server, {});
+  }
+  return cause;
+}
+
+// The client needs metadata, a coordinator or a producer id, for which it may ask any broker.
+Cause Blame::of_lookup(const Request& request) const {
+  const client::Blocker& blocker = request.blocker;
+  const std::optional<NodeIndex> needed =
+      request.partition ? leader_of(*request.partition) : std::nullopt;
+  const std::optional<NodeIndex> asked =
+      blocker.asked ? scene_.state.server_index(*blocker.asked) : std::nullopt;
+  if (std::optional<Cause> cause = asked ? silent(request.client, *asked) : std::nullopt) {
+    if (!blocker.connects_again || cause->why != Why::kSilentBroker || asked == needed ||
+        scene_.world.paused(*asked) || request.config == nullptr)
+      return *cause;
+    return {Why::kStaleConnect, asked,
+            shorter("socket.connection.setup.timeout.max.ms", Advice::Scope::kClient,
+                    request.config->socket_connection_setup_timeout_max_ms, 1000)};
+  }
+  if (auto cause = needed ? silent(request.client, *needed) : std::nullopt) return *cause;
+  // It is connecting, or asks a bootstrap address.
+  if (!asked && (blocker.asked || !reaches_any(request.client))) {
+    for (const NodeIndex any : scene_.driver.roster().brokers) {
+      if (auto cause = silent(request.client, any)) return *cause;
+    }
+  }
+  if (const auto refusal = clues_.refusals.find(request.client);
+      blocker.kind == BlockerKind::kLookup && refusal != clues_.refusals.end() &&
+      refusal->second.api == protocol::ApiKey::kFindCoordinator) {
+    return {Why::kRefused, {}, {}, refusal->second.error};
+  }
+  // A producer backs off before it looks for the coordinator that has refused it.
+  if (blocker.role == client::Blocker::Role::kTransactionCoordinator && !blocker.asked &&
+      (blocker.error == protocol::ErrorCode::kNotCoordinator ||
+       blocker.error == protocol::ErrorCode::kCoordinatorNotAvailable))
+    return {Why::kRefused, {}, {}, blocker.error};
+  if (blocker.kind != BlockerKind::kProducerId) return {Why::kNoMetadata};
+  // A broker without ids does not refuse the request, but holds it.
+  if (const auto answer = clues_.id_answers.find(request.client);
+      answer != clues_.id_answers.end() && answer->second + kAnswerHolds >= scene_.world.now())
+    return {Why::kNoProducerId};
+  return {without_controller({}) ? Why::kNoIdBlock : Why::kNoProducerId};
+}
+
+// The cluster could serve the client, which waits for reasons of its own.
+Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) const {
+  const client::Blocker& blocker = request.blocker;
+  const ClientConfig* config = request.config;
+  const Duration slow_from = blocker.error == protocol::ErrorCode::kNone ? kSlowInput : kUnusual;
+  if (scene_.world.input_delay(request.client) >= slow_from)
+    return {Why::kSlowProcess, request.client};
+  switch (blocker.kind) {
+    case BlockerKind::kMetadata:
+    case BlockerKind::kLookup:
+    case BlockerKind::kProducerId:
+      return of_lookup(request);
+    case BlockerKind::kReconnectBackoff:
+      if (config == nullptr) return {Why::kNotResumed, broker};
+      return {Why::kReconnectBackoff, broker,
+              shorter("reconnect.backoff.max.ms", Advice::Scope::kClient,
+                      config->reconnect_backoff_max_ms, 50)};
+    case BlockerKind::kConnection:
+      return {Why::kConnecting, broker, broker ? timeout_of(request, *broker) : Advice{}};
+    case BlockerKind::kPoll:
+      return {Why::kBusy};
+    case BlockerKind::kRetryBackoff:
+    case BlockerKind::kResponse:
+    case BlockerKind::kLinger:
+    case BlockerKind::kPosition:
+    case BlockerKind::kAssignment:
+    case BlockerKind::kNothing:
+      break;
+  }
+  if (blocker.error == protocol::ErrorCode::kNone) {
+    if (blocker.kind == BlockerKind::kRetryBackoff) return {Why::kRetryBackoff};
+    return {blocker.kind == BlockerKind::kLinger ? Why::kLinger : Why::kUnknown};
+  }
+  const bool long_pause = blocker.kind == BlockerKind::kRetryBackoff && config != nullptr &&
+                          config->retry_backoff_max_ms > kUsualBackoffMs;
+  if (long_pause) {
+    return {
+        Why::kRetryBackoff,
+        {},
+        shorter("retry.backoff.max.ms", Advice::Scope::kClient, config->retry_backoff_max_ms, 100),
+        blocker.error};
+  }
+  // These two are the client's own names for a connection that failed earlier.
+  const bool over = blocker.error == protocol::ErrorCode::kNetworkException ||
+                    blocker.error == protocol::ErrorCode::kRequestTimedOut;
+  if (over && blocker.kind == BlockerKind::kResponse) return {};
+  return {over ? Why::kRetryBackoff : Why::kRefused, broker, {}, blocker.error};
+}
+
+}  // namespace logarium::run
