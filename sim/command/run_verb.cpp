@@ -153,8 +153,8 @@ run::CheckedRun checked(const RunVerb& verb, const run::Outcome& outcome) {
           outcome.verdict,
           outcome.as_expected,
           run::reason_of(outcome).text(),
-          fmt::format("{} run {} --seed {}", scenario::program_command(), outcome.scenario_path,
-                      outcome.seed),
+          fmt::format("{} run {} --seed {}{}", scenario::program_command(), outcome.scenario_path,
+                      outcome.seed, verb.rules_on ? " --rules-on" : ""),
           outcome.expectation_failed};
 }
 
