@@ -251,6 +251,7 @@ void Producer::release(const OutBatch& batch) {
   memory_used_ -= batch.reserved_bytes;
   --outstanding_;
   ENSURE(memory_used_ >= 0 && outstanding_ >= 0);
+  ENSURE(outstanding_ > 0 || memory_used_ == 0);
 }
 
 void Producer::complete(Context& c, PartitionQueue& queue, const OutBatch& batch,

@@ -58,6 +58,8 @@ using Event = std::variant<event::Append>;
 
 class Controller {
  public:
+  enum class Timer : std::uint8_t { kSession, kIdle, kRebalance, kUnclean };
+
   explicit Controller(Options options);
 
   // Who leads the quorum, as soon as it is known. Between its election and BecameActive this node
@@ -132,7 +134,6 @@ class Controller {
     std::vector<Answer> answers;
     void describe(StateVisitor& v) const;
   };
-  enum class Timer : std::uint8_t { kSession, kIdle, kRebalance, kUnclean };
   struct Active {
     QuorumEpoch epoch;
     Instant since;

@@ -113,6 +113,9 @@ class Quorum {
   [[nodiscard]] QuorumEpoch epoch() const;
   // The leader of epoch(), when known; this member itself when it leads.
   [[nodiscard]] std::optional<NodeId> leader() const;
+  [[nodiscard]] const ElectionState& election() const { return election_; }
+  // Null unless it leads.
+  [[nodiscard]] const Leader* leading() const { return std::get_if<Leader>(&role_); }
   // Set between BecameActive and LostLeadership: the epoch in which append() works.
   [[nodiscard]] std::optional<QuorumEpoch> active_epoch() const;
   [[nodiscard]] bool is_voter() const { return options_.voters.contains(options_.self); }

@@ -123,7 +123,8 @@ std::vector<std::unique_ptr<Checker>> all_checkers() {
   for (const Entry& entry : kCatalogue) {
     if (entry.make != nullptr) checkers.push_back(entry.make());
   }
-  checkers.push_back(make_direct_view());  // further forms of R2, R9, R11, R22, Q4, Q5
+  checkers.push_back(make_direct_view());      // further forms of R2, R9, R11, R22, Q4, Q5
+  checkers.push_back(make_controller_view());  // of R11, L2, L10, Q4
   return checkers;
 }
 

@@ -112,7 +112,9 @@ class GroupOwners final : public CheckerOf<GroupOwners> {
       const bool both_new = owner.assigned_in == n.generation;
       const Property property = both_new ? kOneOwner : kGivenUpFirst;
       if (inherited(property, {group, partition}, at, owner.inherited, findings)) continue;
-      if (excused(property, state, group, at, owner.node, member->joined, findings)) continue;
+      if (excused(property, state, group, at, owner.node, std::min(owner.since, member->joined),
+                  findings))
+        continue;
       tell(property, at, findings,
            {fmt::format("{} of {} was assigned to a member while another member of the same "
                         "generation owns it",

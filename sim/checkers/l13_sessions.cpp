@@ -36,8 +36,7 @@ class SessionsExpire final : public CheckerOf<SessionsExpire> {
                    Findings& findings) override {
     for (NodeIndex node(0); node.value() < world.size(); node = node.next()) {
       const std::optional<ServerStep> step = ServerStep::of(state, world, moment_of(moment, node));
-      if (step && step->server.broker_state() == note::BrokerState::kRunning)
-        check_tasks(*step, findings);
+      if (step) check_tasks(*step, findings);
     }
   }
 
@@ -49,19 +48,27 @@ class SessionsExpire final : public CheckerOf<SessionsExpire> {
       const Cookie cookie = timers.fire();
       armed.emplace(cookie.machine, cookie.what);
     }
-    const auto check = [&](const auto* coordinator, Machine machine, auto timer,
-                           std::string_view task) {
-      if (coordinator != nullptr && !coordinator->shards().empty() &&
-          !armed.contains({machine, static_cast<std::uint8_t>(timer)}))
-        report(findings, step.at,
-               {fmt::format("a coordinator would never {}", task), "a periodic timer", "no timer"});
+    const auto check = [&](Machine machine, auto timer, std::string_view task) {
+      if (armed.contains({machine, static_cast<std::uint8_t>(timer)})) return;
+      const char* owner = machine == Machine::kController ? "the controller" : "a coordinator";
+      report(findings, step.at,
+             {fmt::format("{} would never {}", owner, task), "a periodic timer", "no timer"});
     };
-    check(step.server.groups(), Machine::kGroup, group::GroupTimer::kExpireOffsets,
-          "expire offsets");
-    check(step.server.transactions(), Machine::kTransaction, txn::Timer::kExpireIds,
-          "expire transactional ids");
-    check(step.server.transactions(), Machine::kTransaction, txn::Timer::kAbortOverdue,
-          "abort a transaction that times out");
+    if (step.server.controller() != nullptr && step.server.controller()->active()) {
+      using Timer = controller::Controller::Timer;
+      check(Machine::kController, Timer::kUnclean, "look for unclean elections");
+      if (step.server.setup()->config.broker.auto_leader_rebalance_enable)
+        check(Machine::kController, Timer::kRebalance, "elect preferred leaders");
+    }
+    const auto serves = [&step](const auto* coordinator) {
+      return step.server.broker_state() == note::BrokerState::kRunning && coordinator != nullptr &&
+             !coordinator->shards().empty();
+    };
+    if (serves(step.server.groups()))
+      check(Machine::kGroup, group::GroupTimer::kExpireOffsets, "expire offsets");
+    if (!serves(step.server.transactions())) return;
+    check(Machine::kTransaction, txn::Timer::kExpireIds, "expire transactional ids");
+    check(Machine::kTransaction, txn::Timer::kAbortOverdue, "abort a transaction that times out");
   }
 
   void check_brokers(const ServerStep& step, Findings& findings) const {
@@ -69,7 +76,9 @@ class SessionsExpire final : public CheckerOf<SessionsExpire> {
     if (controller == nullptr || !controller->active()) return;
     for (const auto& broker : controller->image().brokers()) {
       findings.checked(kSessionsExpire);
-      if (!broker.value->active() || controller->sessions().expiry(broker.key)) continue;
+      const std::optional<Instant> expiry = controller->sessions().expiry(broker.key);
+      if (broker.value->fenced || (expiry && controller->sessions().next_expiry() <= *expiry))
+        continue;
       return report(findings, step.at,
                     {fmt::format("the controller would never fence {}", name_of(broker.key)),
                      "a session that ends after broker.session.timeout.ms", "no session"});

@@ -46,7 +46,7 @@ inline constexpr Property kMonotonicHighWatermark{
 inline constexpr Property kMembership{
     "R11", "ISR, ELR and leader are possible",
     "The leader is in the ISR, the ISR is a subset of the replicas, ISR and ELR are disjoint, no "
-    "fenced broker is in an ISR, and epochs never decrease."};
+    "fenced or stopping broker is in an ISR, and epochs never decrease."};
 inline constexpr Property kQuorumSuperset{
     "R12", "the leader waits for the whole committed ISR",
     "The replicas a leader waits for include every member of the committed ISR."};
@@ -102,7 +102,8 @@ inline constexpr Property kLogMatchesFiles{
     "has the same CRC on all replicas."};
 inline constexpr Property kOneQuorumLeader{
     "Q1", "one quorum leader per epoch",
-    "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases."};
+    "The metadata quorum has at most one leader in an epoch, and no node's epoch decreases. A "
+    "leader from which no majority fetches resigns."};
 inline constexpr Property kOneVote{
     "Q2", "one vote per epoch",
     "A voter casts at most one vote in an epoch, even across restarts."};
@@ -113,7 +114,8 @@ inline constexpr Property kQuorumLogKept{
 inline constexpr Property kQuorumDurability{"Q4",
                                             "committed metadata is on a majority's stable storage",
                                             "Committed metadata is synced to disk by a majority of "
-                                            "the voters, and every new leader has it."};
+                                            "the voters, and every new leader has it. The "
+                                            "controller answers brokers from committed metadata."};
 inline constexpr Property kEqualImages{
     "Q5", "equal metadata at equal offsets",
     "Nodes that applied the metadata log up to the same offset have the same metadata."};
@@ -260,8 +262,8 @@ inline constexpr Property kHealthyUnfenced{
     "the session timeout."};
 inline constexpr Property kSessionsExpire{
     "L13", "every session can expire",
-    "Each active broker, and each group member that does not wait for its group, has a running "
-    "session. A coordinator's periodic tasks keep running, and a former one holds no request."};
+    "Each unfenced broker, and each group member that does not wait for its group, has a running "
+    "session. Periodic tasks keep running, and a former coordinator holds no request."};
 inline constexpr Property kLostWrite{
     "K1", "no acknowledged record is passed over",
     "A consumer that reads beyond an acknowledged record's offset gets the record (Jepsen: "
@@ -302,6 +304,7 @@ inline constexpr Property kNotesAgree{
 [[nodiscard]] std::unique_ptr<Checker> make_authorization();
 [[nodiscard]] std::unique_ptr<Checker> make_notes_agree();
 [[nodiscard]] std::unique_ptr<Checker> make_direct_view();
+[[nodiscard]] std::unique_ptr<Checker> make_controller_view();
 [[nodiscard]] std::unique_ptr<Checker> make_client_records();
 [[nodiscard]] std::unique_ptr<Checker> make_client_order();
 

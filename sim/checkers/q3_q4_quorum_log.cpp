@@ -103,7 +103,9 @@ class QuorumDurability final : public CheckerOf<QuorumDurability> {
       const ReplicaState* replica = log.replica(node.id);
       if (replica == nullptr) continue;
       // The leader counts whom it has heard of, also when that one's disk has been emptied since.
-      if (std::max(replica->synced_end, replica->emptied_synced) >= committed) ++stable;
+      if (replica->emptied_synced >= committed ||
+          (replica->synced_end >= committed && log.agrees(*replica, committed)))
+        ++stable;
     }
     if (stable * 2 > voters) return;
     report(findings, at,

@@ -8,8 +8,10 @@
 
 #include "engine/base/note_host.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/log/log.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
+#include "sim/checkers/stored_batch.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -51,6 +53,25 @@ class Recovery final : public CheckerOf<Recovery> {
       const ReplicaState* replica = state.find(opened.partition)->replica(state.node(at.node).id);
       if (replica != nullptr) opened.log_end = std::max(opened.log_end, replica->log_end);
       check(state, at, opened, findings);
+    }
+  }
+  // Recovery truncates a segment at a batch whose CRC is wrong. So a flipped bit that is still in
+  // its segment explains no loss.
+  void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
+            Findings& findings) override {
+    for (auto& [ref, words] : std::exchange(excused_, {})) {
+      const log::Log* log = log_of(world, at.node, ref);
+      NodeState node = state.node(at.node);
+      if (log == nullptr || node.rot.empty() || state.find(ref)->misled()) continue;
+      for (std::size_t i = 0; i < log->segments().size(); ++i) {
+        const log::Segment& segment = log->segments()[i];
+        const std::string file = fmt::format("/{:020}.log", segment.base.value());
+        std::erase_if(node.rot, [&](const world::Disk::Rot& one) {
+          return one.path.ends_with(file) && one.position < segment.size;
+        });
+      }
+      if (node.rot.empty() || !node.rot_in(*state.find(ref)))
+        report(findings, at, std::move(words));
     }
   }
 
@@ -96,26 +117,29 @@ class Recovery final : public CheckerOf<Recovery> {
     const bool later = !metadata && opened.log_start > promise.start;
     const bool whole = opened.log_end >= least || (metadata && opened.log_start >= least);
     if (whole && !later) return;
-    // Recovery cuts a log at a batch whose CRC is wrong. A flipped bit is in one log.
     const PartitionState& partition = *state.find(opened.partition);
+    Words words{
+        fmt::format("{} restarted without records of {} that its disk had kept",
+                    name_of(state.node(at.node).id), name_of(opened.partition)),
+        fmt::format("a log from {} to at least {} ({})", promise.start.value(), least.value(),
+                    promise.power_lost ? "synced before the power loss"
+                                       : "written before the process ended"),
+        fmt::format("a log from {} to {}", opened.log_start.value(), opened.log_end.value()),
+        with_loss(causes_in(partition), partition, partition.replica(state.node(at.node).id))};
+    // A flipped bit is in one log.
     if (flipped_[at.node] > 0 && state.node(at.node).rot_in(partition)) {
       --flipped_[at.node];
+      excused_.emplace_back(opened.partition, std::move(words));
       findings.excuse(
           kRecovery, Excuse::kBitRot,
           {at.event, opened.partition, opened.log_end, name_of(state.node(at.node).id)});
       return;
     }
-    report(findings, at,
-           {fmt::format("{} restarted without records of {} that its disk had kept",
-                        name_of(state.node(at.node).id), name_of(opened.partition)),
-            fmt::format("a log from {} to at least {} ({})", promise.start.value(), least.value(),
-                        promise.power_lost ? "synced before the power loss"
-                                           : "written before the process ended"),
-            fmt::format("a log from {} to {}", opened.log_start.value(), opened.log_end.value()),
-            with_loss(causes_in(partition), partition, partition.replica(state.node(at.node).id))});
+    report(findings, at, std::move(words));
   }
 
-  std::vector<note::ReplicaOpened> opening_;  // in this event
+  std::vector<note::ReplicaOpened> opening_;             // in this event
+  std::vector<std::pair<PartitionRef, Words>> excused_;  // by bit rot, in this event
   std::map<NodeIndex, std::map<PartitionRef, Promise>> promised_;
   std::map<NodeIndex, std::set<PartitionRef>> opened_;  // since the last start
   std::map<NodeIndex, int> flipped_;  // bits of its disk, whose damage has not shown yet

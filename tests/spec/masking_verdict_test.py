@@ -244,6 +244,12 @@ class Properties(unittest.TestCase):
             result = run(**json.loads(proof.read_text()) | {'faults': [{'at': '0.1s'} | fault]})
             self.assertIn('R18', violated(result))
 
+    def test_a_flipped_bit_that_recovery_kept_excuses_no_lost_segment(self):
+        proof = json.loads((SCENARIOS / 'properties/r19-synced-and-gone.json').read_text())
+        rot = {'target': 'brokers', 'path': 'logs/orders-0/00000000000000000000.log'}
+        result = run(**proof | {'faults': [*proof['faults'], {'at': '0.5s', 'bit rot': rot}]})
+        self.assertIn('R19', violated(result))
+
     def test_two_deletions_in_a_row_hide_no_loss(self):
         result = run(
             seed=7, rules={'off': ['answer-after-high-watermark']},
