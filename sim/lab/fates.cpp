@@ -301,9 +301,11 @@ void Fates::gather_sent() {
     const Attempt& attempt = ledger_.attempts()[i];
     if (!run::fits_any(topics_, *attempt.topic)) continue;
     std::uint32_t index = 0;
+    const std::uint64_t topic = fold(attempt.partition.topic.high, attempt.partition.topic.low);
     each_record(attempt.batch, *attempt.topic, attempt.partition.partition,
-                [&](const RecordView&, std::uint64_t stamped, std::uint64_t plain) {
-                  all.push_back({attempt.restamped ? plain : stamped, i, index++, plain, stamped});
+                [&](const RecordView& record, std::uint64_t stamped, std::uint64_t plain) {
+                  all.push_back({attempt.restamped ? plain : stamped, i, index++,
+                                 hash_of_content(topic, record), stamped});
                 });
   }
   std::sort(all.begin(), all.end());
@@ -386,29 +388,26 @@ void Fates::add_doubtful_retries_to(run::Evidence& evidence) const {
   }
 }
 
-// The same content with a new timestamp, after a record that was stored although its client was not
-// told so: the application may have sent it again.
+// The same content as a new record, after one that was stored although its client was not told so:
+// the application may have sent it again, also to another partition or with another producer. It
+// may give up before its client does, so the first request need not have ended.
 void Fates::add_resent(history::History& history) const {
-  std::multimap<std::pair<NodeIndex, std::uint64_t>, Instant> untold;
-  const auto is_stored = [this](const Record& record) {
-    return find(record.last.identity)->stored > 0;
-  };
+  std::multiset<std::pair<std::uint64_t, Instant>> untold;  // content, and since when
   for (const Record& record : records_) {
     const Attempt& last = attempt_of(record.last);
     const bool told =
         last.outcome == Attempt::Outcome::kAcked || last.outcome == Attempt::Outcome::kUnanswered;
     const Fate& fate = *find(record.last.identity);
-    if (!told && !last.restamped && fate.stored > fate.acked)
-      untold.insert({{last.client->node, record.last.content}, last.ended});
+    if (!told && fate.stored > fate.acked)
+      untold.emplace(record.last.content, std::min(last.ended, last.sent + kPromptAnswer));
   }
   if (untold.empty()) return;
   for (const Record& record : records_) {
     const Attempt& first = attempt_of(record.first);
-    const std::pair key(first.client->node, record.first.content);
-    const auto earlier = untold.lower_bound(key);
-    if (earlier == untold.end() || earlier->first != key || earlier->second > first.sent) continue;
-    if (!is_stored(record)) continue;
-    ++history.writer(history.add_writer(key.first.value(), *first.topic)).resent;
+    auto earlier = untold.lower_bound({record.first.content, first.sent});
+    if (earlier == untold.begin() || (--earlier)->first != record.first.content) continue;
+    if (find(record.last.identity)->stored == 0) continue;
+    ++history.writer(history.add_writer(first.client->node.value(), *first.topic)).resent;
     untold.erase(earlier);
   }
 }

@@ -100,8 +100,8 @@ class Fates {
   struct Sending {
     std::uint64_t identity = 0;
     std::uint32_t attempt = 0, index = 0;
-    std::uint64_t content = 0;  // its identity without the timestamp
-    std::uint64_t stamped = 0;  // and with it
+    std::uint64_t content = 0;  // its topic's id, key, value and headers
+    std::uint64_t stamped = 0;  // its identity with the timestamp
     auto operator<=>(const Sending&) const = default;
   };
   struct Record {

@@ -18,8 +18,6 @@ using protocol::ErrorCode;
 
 // What a batch costs beside its bytes: here, in three logs and in the checkers.
 constexpr std::int64_t kBatchOverheadBytes = 1500;
-// No client's timeout is shorter.
-constexpr Duration kPromptAnswer = milliseconds(50);
 
 // For how long a running client may leave an answer in its socket.
 constexpr Duration kUnreadFor = milliseconds(250);

@@ -24,6 +24,9 @@ struct ProduceResponse;
 
 namespace logarium::lab {
 
+// No client's timeout is shorter.
+inline constexpr Duration kPromptAnswer = milliseconds(50);
+
 // One batch in one Produce request.
 struct Attempt {
   enum class Outcome : std::uint8_t {
