@@ -154,13 +154,13 @@ WireReads::Membership& WireReads::join(const Client& client, const std::string& 
 void WireReads::subscribe(const std::string& group) {
   if (run_.driver().roster().members.contains(group)) return;
   const history::ReaderId reader = reader_of_group(group);
-  std::multiset<Subscription> all;
+  Subscribers all;
   for (const history::ClientId member : history().readers()[reader].clients) {
     const Membership& own = memberships_.at(NodeIndex(member)).at(group);
-    if (own.active) all.merge(own.members.subscriptions());
+    if (own.active) own.members.add_to(all, NodeIndex(member));
   }
   Subscription topics;
-  for (const Subscription& one : all) topics.insert(one.begin(), one.end());
+  for (const auto& [who, members] : all) topics.insert(who.first.begin(), who.first.end());
   doubts_.unread().subscribed(reader, all);
   history().subscribed(reader, topics, run_.world().now());
   doubts_.subscribed(reader, topics);
@@ -185,10 +185,8 @@ void WireReads::hear_heartbeat(Ledger::Line line, const Client& client, const st
                                const std::string& member) {
   const auto& own = memberships_[client.node];
   const bool active = own.contains(group) && own.at(group).active;
-  Members& members = join(client, group).members;
-  const std::multiset<Subscription> before = members.subscriptions();
-  const bool known = !members.heard(line, member).empty();
-  if (known && (!active || members.subscriptions() != before)) subscribe(group);
+  const Members::Heard heard = join(client, group).members.heard(line, member);
+  if (!heard.topics.empty() && (!active || heard.changed)) subscribe(group);
 }
 
 void WireReads::hear_membership(Ledger::Line line, const Client& client, const Message& request) {
@@ -212,7 +210,7 @@ void WireReads::hear_membership(Ledger::Line line, const Client& client, const M
     own.joins_until = kNever;
     if (asked.protocol_type != "consumer" || asked.protocols.empty()) return;
     if (const auto wanted = protocol::decode_subscription(asked.protocols.front().metadata)) {
-      Subscription& topics = own.members.heard(line, asked.member_id);
+      Subscription& topics = own.members.heard(line, asked.member_id).topics;
       topics = {wanted.value().topics.begin(), wanted.value().topics.end()};
       // A client resolves a pattern itself, and librdkafka names only topics that exist.
       for (const std::string& topic : topics)
@@ -227,9 +225,9 @@ void WireReads::hear_membership(Ledger::Line line, const Client& client, const M
     polls_within(asked);
     own.join_line = line;
     own.joins_until = asked.member_epoch == 0 ? kNever : Instant{0};
-    if (!asked.subscribed_topic_names) return;
-    own.members.heard(line, asked.member_id) = {asked.subscribed_topic_names->begin(),
-                                                asked.subscribed_topic_names->end()};
+    if (!asked.subscribed_topic_names && !asked.subscribed_topic_regex) return;
+    own.members.subscribes(line, asked.member_id, asked.subscribed_topic_names,
+                           asked.subscribed_topic_regex);
     subscribe(asked.group_id);
   } else if (is<protocol::HeartbeatRequest>(request)) {
     const auto& asked = as<protocol::HeartbeatRequest>(request);
@@ -258,7 +256,7 @@ void WireReads::hear_assignment(Ledger::Line line, const Client& client, const M
     if (!told.assignment || asked.member_epoch < 0) return;
     Membership& own = join(client, asked.group_id);
     own.joins_until = Instant{0};
-    Subscription& topics = own.members.heard(line, told.member_id.value_or(asked.member_id));
+    Subscription& topics = own.members.heard(line, told.member_id.value_or(asked.member_id)).topics;
     // The coordinator resolves a pattern.
     for (const auto& topic : told.assignment->topic_partitions) {
       const std::string* name = run_.driver().watch().name_of(topic.topic_id);

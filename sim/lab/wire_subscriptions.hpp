@@ -3,27 +3,41 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "engine/protocol/topic_pattern.hpp"
 #include "sim/lab/ledger.hpp"
 
 namespace logarium::lab {
 
 using Subscription = std::set<std::string>;
+using Subscriber = std::pair<Subscription, NodeIndex>;
+// The number of members with each subscription and client.id.
+using Subscribers = std::map<Subscriber, std::size_t>;
 
 // The members of one group that have the same client.id.
 class Members {
  public:
-  // Returns the topics of the member that sent a request. Without an id, or with a new one, it is
-  // known by its connection. Members whose connection is closed count as gone until they are heard.
-  Subscription& heard(Ledger::Line line, const std::string& id);
+  struct Heard {
+    Subscription& topics;
+    bool changed = false;  // a member is back, or counts as gone now
+  };
+  // A member has sent a request. Without an id, or with a new one, it is known by its connection.
+  // Members whose connection is closed count as gone until they are heard.
+  Heard heard(Ledger::Line line, const std::string& id);
+  // A KIP-848 heartbeat leaves out what has not changed. REQUIRES: the member was heard.
+  void subscribes(Ledger::Line line, const std::string& id,
+                  const std::optional<std::vector<std::string>>& names,
+                  const std::optional<std::string>& regex);
   void left(Ledger::Line line, const std::string& id);
   void closed(Ledger::Line line);
 
-  // One for each member that is not gone and has named a topic.
-  [[nodiscard]] std::multiset<Subscription> subscriptions() const;
+  // Adds each member that is not gone and has named a topic.
+  void add_to(Subscribers& out, NodeIndex client) const;
   // Also true if no topic is known. A member that counts as gone may still fetch.
   [[nodiscard]] bool may_fetch(const std::string& topic) const;
   // Whether a member with an open connection subscribes to the topic.
@@ -34,6 +48,8 @@ class Members {
     std::string id;
     Ledger::Line line{};  // of its last request
     Subscription topics;
+    Subscription named;  // with KIP-848; its other topics were assigned for its pattern
+    std::optional<protocol::TopicPattern> pattern;
     bool closed = false, gone = false;
   };
   [[nodiscard]] std::vector<Member>::iterator find(Ledger::Line line, const std::string& id);
@@ -41,11 +57,11 @@ class Members {
   std::vector<Member> members_;
 };
 
-// Distinguishes a group's redeployment from the loss of a topic's last member. A new subscription
-// replaces those that share a topic with it, and those that lack a member when it appears.
+// Distinguishes a group's redeployment from the loss of a topic's last member. A subscription
+// that is new to a client.id replaces one for which that client.id has lost a member.
 class GroupSubscriptions {
  public:
-  void update(const std::multiset<Subscription>& current);
+  void update(const Subscribers& current);
   // Whether a subscription has the topic, has no member left, and was not replaced.
   [[nodiscard]] bool abandoned(const std::string& topic) const;
 
@@ -54,7 +70,9 @@ class GroupSubscriptions {
     std::size_t members = 0, members_max = 0;
     bool replaced = false;
   };
-  std::map<Subscription, Use> known_;
+  void replace_one_with(const Subscriber& added);
+
+  std::map<Subscriber, Use> known_;
 };
 
 }  // namespace logarium::lab

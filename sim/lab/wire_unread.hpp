@@ -24,7 +24,7 @@ class Unread {
   void taken(history::ReaderId reader, PartitionRef ref, Offset offset);
   // A request to commit shows the same, whether or not it succeeds.
   void commits(history::ReaderId reader, PartitionRef ref, Offset offset);
-  void subscribed(history::ReaderId group, const std::multiset<Subscription>& members) {
+  void subscribed(history::ReaderId group, const Subscribers& members) {
     subscriptions_[group].update(members);
   }
   void look();
