@@ -149,22 +149,6 @@ std::variant<explore::SweepResult, ExitCode> sweep_here(const SweepVerb& verb,
   return explore::sweep(model, options);
 }
 
-// The scenario of merged results, for their coverage. Only the program that made the runs knows
-// which marks and properties they could have reached.
-Result<scenario::Model> covered_scenario(const explore::SweepResult& result,
-                                         const explore::ResultsOf& of) {
-  if (of.fingerprint != trace::source_fingerprint()) {
-    return Error{"the results are of another version of the program"};
-  }
-  if (result.uncovered > 0) {
-    return Error{fmt::format("{} of {} seeds were swept without --coverage", result.uncovered,
-                             result.seeds)};
-  }
-  scenario::ReadResult read = scenario::read(of.scenario, of.path);
-  if (!read.ok()) return Error{"the scenario in the results is damaged"};
-  return std::move(read.model);
-}
-
 }  // namespace
 
 ExitCode sweep(const SweepVerb& verb) {
@@ -215,18 +199,29 @@ ExitCode merge(const MergeVerb& verb) {
     return ExitCode::kBadInput;
   }
   const explore::ResultsOf& of = files.front().file().of();
-  const scenario::Model swept =
-      scenario::read(of.scenario, of.name, scenario::Naming::kSites).model;
-  merged.value().sample = swept.sample;
-  merged.value().has_sites = swept.sites != nullptr;
-  if (!verb.coverage) return report(merged.value(), of, verb.ci, verb.format, clock.seconds());
-  const Result<scenario::Model> model = covered_scenario(merged.value(), of);
-  if (!model) {
-    complain("sweep merge: --coverage: " + model.error().message);
+  const scenario::ReadResult swept = scenario::read(of.scenario, of.name, scenario::Naming::kSites);
+  explore::SweepResult& result = merged.value();
+  result.sample = swept.model.sample;
+  result.has_sites = swept.model.sites != nullptr;
+  const auto refuse_coverage = [](const std::string& why) {
+    complain("sweep merge: --coverage: " + why);
     return ExitCode::kBadInput;
+  };
+  if (of.fingerprint != trace::source_fingerprint()) {
+    const std::string other = "the results are of another version of the program";
+    // Only that version knows which marks and properties its runs could have reached.
+    if (verb.coverage) return refuse_coverage(other);
+    complain("sweep merge: note: " + other + ", so their seeds may give other runs with this one");
   }
-  merged.value().coverage_of = &model.value();
-  return report(merged.value(), of, verb.ci, verb.format, clock.seconds());
+  if (verb.coverage) {
+    if (result.uncovered > 0) {
+      return refuse_coverage(fmt::format("{} of {} seeds were swept without --coverage",
+                                         result.uncovered, result.seeds));
+    }
+    if (!swept.ok()) return refuse_coverage("the scenario in the results is damaged");
+    result.coverage_of = &swept.model;
+  }
+  return report(result, of, verb.ci, verb.format, clock.seconds());
 }
 
 }  // namespace logarium::cli

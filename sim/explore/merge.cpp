@@ -97,11 +97,17 @@ std::uint64_t first_missing(const std::vector<SeedRange>& ranges,
   return SeedRange{}.first;
 }
 
+// Each saved result as its seed and the index of its file, ascending.
+using SavedSeeds = std::vector<std::pair<std::uint64_t, std::size_t>>;
+
 // The result of one seed, which several files may have.
-Result<SeedResult> result_in(std::vector<KeptResults>& files, std::uint64_t seed) {
+Result<SeedResult> result_in(std::vector<KeptResults>& files, const SavedSeeds& saved,
+                             std::uint64_t seed) {
   std::optional<SeedResult> out;
   const KeptResults* from = nullptr;
-  for (KeptResults& file : files) {
+  auto at = std::lower_bound(saved.begin(), saved.end(), SavedSeeds::value_type{seed, 0});
+  for (; at != saved.end() && at->first == seed; ++at) {
+    KeptResults& file = files[at->second];
     Result<std::optional<SeedResult>> found = file.find(seed);
     if (!found) return found.error();
     if (!found.value()) continue;
@@ -123,15 +129,14 @@ Result<SeedResult> result_in(std::vector<KeptResults>& files, std::uint64_t seed
   return *std::move(out);
 }
 
-Result<std::vector<std::uint64_t>> seeds_in(const std::vector<KeptResults>& files) {
-  std::vector<std::uint64_t> out;
-  for (const KeptResults& file : files) {
-    const Result<std::vector<std::uint64_t>> seeds = file.file().seeds();
+Result<SavedSeeds> seeds_in(const std::vector<KeptResults>& files) {
+  SavedSeeds out;
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    const Result<std::vector<std::uint64_t>> seeds = files[i].file().seeds();
     if (!seeds) return seeds.error();
-    out.insert(out.end(), seeds.value().begin(), seeds.value().end());
+    for (const std::uint64_t seed : seeds.value()) out.emplace_back(seed, i);
   }
   std::sort(out.begin(), out.end());
-  out.erase(std::unique(out.begin(), out.end()), out.end());
   return out;
 }
 
@@ -156,22 +161,33 @@ bool ended_by(const std::vector<Part>& parts, Stopped stopped) {
                      [stopped](const Part& part) { return part.ended == to_string(stopped); });
 }
 
+bool is_one_sweep(const std::vector<Part>& parts) {
+  return std::ranges::all_of(parts, [&parts](const Part& part) {
+    return part.first == parts[0].first && part.last == parts[0].last &&
+           part.shards == parts[0].shards;
+  });
+}
+
 }  // namespace
 
 Result<SweepResult> merge(std::vector<KeptResults>& files) {
   ENSURE(!files.empty());
   const Result<std::vector<Part>> parts = parts_in(files);
   if (!parts) return parts.error();
-  const Result<std::vector<std::uint64_t>> seeds = seeds_in(files);
-  if (!seeds) return seeds.error();
+  const Result<SavedSeeds> saved = seeds_in(files);
+  if (!saved) return saved.error();
+  std::vector<std::uint64_t> seeds;
+  for (const auto& [seed, file] : saved.value()) {
+    if (seeds.empty() || seeds.back() != seed) seeds.push_back(seed);
+  }
   const std::vector<SeedRange> ranges = asked_for(parts.value());
   SweepResult out;
   out.asked = count_up_to(ranges, SeedRange::kLastSeed);
   // Each part ended at its own first failure. That of the lowest seed is the first of all.
-  const bool until_failure =
-      seeds.value().size() < out.asked && ended_by(parts.value(), Stopped::kFailure);
-  for (const std::uint64_t seed : seeds.value()) {
-    const Result<SeedResult> one = result_in(files, seed);
+  const bool until_failure = seeds.size() < out.asked && is_one_sweep(parts.value()) &&
+                             ended_by(parts.value(), Stopped::kFailure);
+  for (const std::uint64_t seed : seeds) {
+    const Result<SeedResult> one = result_in(files, saved.value(), seed);
     if (!one) return one.error();
     out.add(one.value());
     if (until_failure && one.value().failed()) {
@@ -182,15 +198,18 @@ Result<SweepResult> merge(std::vector<KeptResults>& files) {
   out.sort();
   const bool to_failure = out.stopped == Stopped::kFailure;
   const std::uint64_t wanted = to_failure ? count_up_to(ranges, out.done.back()) : out.asked;
-  out.missing = lost_results(parts.value(), seeds.value());
+  out.missing = lost_results(parts.value(), seeds);
   if (parts.value().empty()) out.missing = "the sweep was killed before its first seed";
   if (out.missing.empty() && out.seeds < wanted) {
-    out.missing = missing_parts(parts.value(), seeds.value());
-    out.stopped = Stopped::kTime;
+    out.missing = missing_parts(parts.value(), seeds);
+    const bool timed = ended_by(parts.value(), Stopped::kTime);
+    out.stopped = timed ? Stopped::kTime : Stopped::kFailure;
+    if (out.missing.empty() && !timed && out.failures.empty())
+      out.missing = "a part stopped at a crash that did not recur";
   }
   if (!out.missing.empty()) {
     out.stopped = Stopped::kMissing;
-    out.first_missing = first_missing(ranges, seeds.value());
+    out.first_missing = first_missing(ranges, seeds);
   }
   out.complete = true;
   return out;

@@ -53,6 +53,8 @@ class Sweeping {
   SweepResult finish(bool complete) {
     result_.complete = complete;
     result_.sort();
+    const bool broke_off = (!complete || result_.trouble) && result_.seeds < size_;
+    if (broke_off && result_.stopped != Stopped::kFailure) name_missing();
     const bool ended = complete && result_.stopped != Stopped::kInterrupted;
     if (options_.kept != nullptr && ended && !result_.trouble) {
       keep(options_.kept->file().add(part(to_string(result_.stopped))));
@@ -72,6 +74,14 @@ class Sweeping {
   [[nodiscard]] ResultsPart part(std::string_view ended) const {
     return {options_.seeds.first, options_.seeds.last, options_.shard.number, options_.shard.of,
             std::string(ended)};
+  }
+  void name_missing() {
+    std::uint64_t place = 0;
+    const auto seed = [&] { return options_.shard.seed(options_.seeds, place); };
+    while (place < result_.done.size() && result_.done[place] == seed()) ++place;
+    result_.stopped = Stopped::kMissing;
+    result_.missing = "an error ended the sweep";
+    result_.first_missing = seed();
   }
   void keep(const Result<>& written) {
     if (!written && !result_.trouble) result_.trouble = written.error();

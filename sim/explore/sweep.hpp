@@ -44,7 +44,7 @@ enum class Stopped : std::uint8_t {
   kFailure,      // the first one was wanted
   kTime,         // its time was over
   kInterrupted,  // somebody wanted it to end
-  kMissing,      // parts of a divided sweep are not there, or were killed
+  kMissing,      // an error ended it, or parts of a divided sweep are absent or were killed
 };
 [[nodiscard]] std::string_view to_string(Stopped stopped);
 

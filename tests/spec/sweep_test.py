@@ -67,6 +67,36 @@ class Sweeps(unittest.TestCase):
         result.pop("wall_s")
         return text, result
 
+    def test_a_sweep_that_the_memory_limit_ends_is_not_green_in_junit(self):
+        drawn = CALM | {"topics": [{"name": "orders", "partitions": {"pick": [9000, 1, 1, 1]}}]}
+        options = ("--seeds", "1..40", "--jobs", 1, "--memory", "64MiB", "--junit", "out.xml")
+        _, result = self.sweep(self.write("drawn.json", drawn), *options, code=3)
+        self.assertEqual(result["ended"], "parts missing")
+        self.assertIn('errors="1"', (self.folder / "out.xml").read_text())
+
+    def test_merge_keeps_the_failures_of_other_sweeps_after_a_first_failure(self):
+        path = self.write("failing.json", CALM | {"expect": {"at most": {"acked": 1}}})
+        first = ("--seeds", "1..9", "--until-failure", "--jobs", 1)
+        self.run_program("sweep", path, *first, "--results", "a")
+        self.run_program("sweep", path, "--seeds", "20..21", "--results", "b")
+        _, result = self.sweep("merge", "a", "b")
+        self.assertEqual([one["seed"] for one in result["failures"]], [1, 20, 21])
+        self.assertEqual(result["ended"], "first failure")
+
+    def test_merge_says_what_saved_results_do_not_show(self):
+        path = self.write("calm.json", CALM)
+        self.run_program("sweep", path, "--seeds", "1..2", "--results", self.kept)
+        # As if --until-failure had stopped at a crash of seed 2, which passed later.
+        file = sqlite3.connect(self.kept)
+        file.executescript(
+            "INSERT INTO part VALUES (1, 9, 1, 1, 'first failure');"
+            "UPDATE meta SET value = 'other' WHERE key = 'fingerprint'"
+        )
+        file.close()
+        done = self.run_program("sweep", "merge", self.kept, code=2)
+        self.assertIn("some seeds are missing", done.stdout)
+        self.assertIn("another version", done.stderr)
+
     def test_one_seed_may_be_named_as_run_names_it(self):
         _, one = self.sweep(self.mixed, "--seed", "3", code=None)
         _, range_of_one = self.sweep(self.mixed, "--seeds", "3..3", code=None)
