@@ -133,7 +133,7 @@ class Shrinker {
       if (wanted.signature.empty()) return end(Standing::kTooLittle);
       const bool other = !options_.property.empty() && wanted.property != options_.property;
       if (other) return end(Standing::kOtherProperty);
-      if (wanted.property != original.property) {
+      if (wanted.failure != original.failure) {
         result_.original.property = wanted.property;
         result_.original.reason = wanted.reason;
         result_.original.signature = wanted.signature;
@@ -191,11 +191,17 @@ class Shrinker {
     if (options_.progress) options_.progress(size_of(model_, {}), trials_->runs());
   }
 
+  [[nodiscard]] std::vector<std::uint64_t> all_seeds() const {
+    std::vector<std::uint64_t> out(1 + others_.size(), seed_);
+    std::copy(others_.begin(), others_.end(), out.begin() + 1);
+    return out;
+  }
+
   [[nodiscard]] TrialPlan trial_plan() const {
     TrialPlan plan{{seed_}, failures_, last_.events + last_.events / 4 + 5000};
     if (failures_ == 1) return plan;
     plan.events_max += last_.events;  // others may take longer
-    plan.seeds.insert(plan.seeds.end(), others_.begin(), others_.end());
+    plan.seeds = all_seeds();
     return plan;
   }
 
@@ -313,9 +319,7 @@ class Shrinker {
   }
 
   [[nodiscard]] std::vector<Trials::Count> count(const std::vector<scenario::Model>& models) {
-    TrialPlan plan{{seed_}, 1, 2 * last_.events + 20'000};
-    plan.seeds.insert(plan.seeds.end(), others_.begin(), others_.end());
-    return trials_->count(models, plan);
+    return trials_->count(models, {all_seeds(), 1, 2 * last_.events + 20'000});
   }
 
   // Takes the way to tell the story that fails with most seeds, if these are more than `most`.

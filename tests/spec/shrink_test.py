@@ -309,6 +309,23 @@ def drops_failed_sends_for_failed_authentications(folder):
     must(counts["failed authentications"] > 0 and counts["failed"] == 0, str(counts))
 
 
+def names_the_failure_that_it_keeps(folder):
+    scenario = {
+        "name": "wiped",
+        "topics": [{"name": "t", "assignment": [[1]]}],
+        "clients": [{"producer": {"topic": "t", "rate": "20/s"}}],
+        "faults": [{"at": "2s", "wipe": "broker(1)"}],
+        "phases": [{"chaos": "4s"}],
+        "expect": {
+            "verdict": "pass or explained loss",
+            "at least": {"rebalances": 5},
+            "at most": {"lost": 1},
+        },
+    }
+    _, out, _ = run("shrink", write(folder, "wiped.json", scenario), "--json", "--seconds", "1")
+    must(json.loads(out)["reason"].startswith("expected at most"), out)
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder:
         outage = write(folder, "outage.json", OUTAGE)
@@ -320,6 +337,7 @@ def main():
         keeps_the_reason_of_skips(folder)
         drops_failed_sends_for_failed_authentications(folder)
         keeps_the_cause_of_a_missed_deadline(folder)
+        names_the_failure_that_it_keeps(folder)
         seed, violated = failing_seed(outage)
         prints_json(outage, seed, violated)
         shrinks(folder, outage, seed, violated)
