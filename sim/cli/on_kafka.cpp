@@ -106,8 +106,9 @@ scenario::PlanRef plan_with_any_phase(const scenario::Model& model, std::uint64_
   return std::make_shared<const scenario::Plan>(std::move(plan));
 }
 
+// Raises `code` to that of the worst run.
 Result<kafka::Column> measure_column(const scenario::Model& model, kafka::RealTime how,
-                                     explore::SeedRange seeds, std::uint32_t runs) {
+                                     explore::SeedRange seeds, std::uint32_t runs, ExitCode& code) {
   const bool real = how.servers || how.clients;
   kafka::Column column{how.servers ? how.kafka.installation.name() : "simulator",
                        how.clients ? "java" : "simulated",
@@ -116,17 +117,21 @@ Result<kafka::Column> measure_column(const scenario::Model& model, kafka::RealTi
     const scenario::PlanRef plan =
         (real ? plan_with_seed : plan_with_any_phase)(model, seeds.first + i);
     kafka::Meter meter;
+    const auto add = [&](const run::Outcome& outcome) {
+      column.runs.push_back(meter.measure(outcome));
+      if (!outcome.as_expected && code != ExitCode::kNotAsExpected) code = exit_code_of(outcome);
+    };
     if (real) {
       how.before_start = [&meter](run::Run& run) { meter.watch(run); };
       const Result<run::Outcome> outcome = run_announced("compare", plan, how);
       if (!outcome) return outcome.error();
-      column.runs.push_back(meter.measure(outcome.value()));
+      add(outcome.value());
       continue;
     }
     run::Run simulated(plan);
     meter.watch(simulated);
     simulated.to_end();
-    column.runs.push_back(meter.measure(run::judge(simulated)));
+    add(run::judge(simulated));
   }
   return column;
 }
@@ -167,18 +172,6 @@ void adopt_start_time(const std::vector<kafka::Column>& columns, scenario::Model
   complain(
       fmt::format("compare: the simulator runs with \"start time\": \"{}ms\", as measured on Kafka",
                   measured->whole_ms()));
-}
-
-ExitCode exit_code_of_columns(const std::vector<kafka::Column>& columns) {
-  ExitCode code = ExitCode::kAsExpected;
-  for (const kafka::Column& column : columns) {
-    for (const kafka::Measurement& one : column.runs) {
-      if (one.as_expected) continue;
-      if (one.verdict != run::Verdict::kInconclusive) return ExitCode::kNotAsExpected;
-      code = ExitCode::kInconclusive;
-    }
-  }
-  return code;
 }
 
 }  // namespace
@@ -237,16 +230,17 @@ ExitCode compare_on_kafka(const CompareVerb& verb, const KafkaChoice& choice) {
   if (!wanted) return refuse(wanted.error());
   // Kafka runs first, since the simulator needs to know how long its servers take to start.
   std::vector<kafka::Column> columns;
+  ExitCode code = ExitCode::kAsExpected;
   scenario::Model timed = *model;
   for (auto how = wanted.value().rbegin(); how != wanted.value().rend(); ++how) {
     if (!how->servers) adopt_start_time(columns, timed);
-    Result<kafka::Column> column = measure_column(timed, *how, seeds.value(), choice.runs);
+    Result<kafka::Column> column = measure_column(timed, *how, seeds.value(), choice.runs, code);
     if (!column) return ended_with("compare", ExitCode::kOwnFailure, column.error());
     columns.insert(columns.begin(), std::move(column).value());
   }
   const bool printed = print(verb.format == Format::kJson ? kafka::to_json(model->name, columns)
                                                           : kafka::to_text(model->name, columns));
-  return printed ? exit_code_of_columns(columns) : ExitCode::kOwnFailure;
+  return printed ? code : ExitCode::kOwnFailure;
 }
 
 Result<> put_lab_on_kafka(lab::LabOptions& options, const KafkaChoice& choice) {

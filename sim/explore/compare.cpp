@@ -117,17 +117,23 @@ bool Comparison::is_one_scenario() const {
   });
 }
 
+std::set<std::string_view> Comparison::count_names() const {
+  std::set<std::string_view> out;
+  for (const VariantResult& one : variants) {
+    for (const auto& [name, spread] : one.counts) out.insert(name);
+  }
+  return out;
+}
+
 std::vector<std::string_view> Comparison::rows() const {
+  const std::set<std::string_view> names = count_names();
   std::vector<std::string_view> out = scenario::counts_to_compare();
   for (const scenario::Count& count : scenario::counts_of_sites()) {
-    const auto has_it = [&count](const VariantResult& one) {
-      return one.counts.contains(std::string(count.name));
-    };
-    if (std::ranges::any_of(variants, has_it)) out.push_back(count.name);
+    if (names.contains(count.name)) out.push_back(count.name);
   }
   std::set<std::string> topics;
   std::vector<std::string_view> of_topics;
-  for (const auto& [name, spread] : variants.front().counts) {
+  for (const std::string_view name : names) {
     const auto one = scenario::parse_count_name(name);
     if (!one || one.value().topic.empty()) continue;
     topics.insert(one.value().topic);
@@ -180,8 +186,14 @@ Comparison compare(const std::vector<Variant>& variants, const CompareOptions& o
   out.seeds = {options.seeds.first, options.seeds.first + done - 1};
   if (out.complete && given < runs) out.interrupted = options.seeds.size();
   for (Gathered& one : gathered) out.variants.push_back(std::move(one).result());
+  for (auto& [seed, of_seed] : begun) {
+    for (auto& [variant, one] : of_seed) {
+      if (!one.as_expected) out.variants[variant].unexpected.push_back(std::move(one));
+    }
+  }
+  const std::vector<std::string_view> rows = out.rows();
   for (VariantResult& one : out.variants) {
-    for (const std::string_view count : out.rows()) {
+    for (const std::string_view count : rows) {
       if (!one.counts.contains(std::string(count))) one.unmeasured.emplace(count);
     }
   }

@@ -40,7 +40,8 @@ struct VariantResult {
   std::map<std::string, Spread> counts;
   // No run measured them, so they are 0, such as latencies without a record.
   std::set<std::string, std::less<>> unmeasured;
-  std::vector<SeedResult> unexpected;  // not as expected, by seed
+  // Not as expected, by seed. After an interruption, the last one may be beyond Comparison::seeds.
+  std::vector<SeedResult> unexpected;
   // Of all runs together; equal where each seed gave the same run, event for event, and where each
   // gave the same counts. Empty when a run came to no end.
   std::optional<std::uint64_t> digest, digest_of_counts;
@@ -65,6 +66,8 @@ struct Comparison {
   [[nodiscard]] bool is_one_scenario() const;
   // Whether a count is 0 in every run of all variants.
   [[nodiscard]] bool is_never(std::string_view count) const;
+  // The counts that any variant has.
+  [[nodiscard]] std::set<std::string_view> count_names() const;
   // The counts in the order of the table; where there are several topics, also how long each of
   // them could not be written or read.
   [[nodiscard]] std::vector<std::string_view> rows() const;
@@ -84,6 +87,8 @@ struct CompareOptions {
 [[nodiscard]] Comparison compare(const std::vector<Variant>& variants,
                                  const CompareOptions& options);
 
+// A count's value, with a unit if it is a time.
+[[nodiscard]] std::string value_text(std::string_view count, std::int64_t value);
 // A line for each count and variant: count, scenario, settings, median, least, greatest.
 [[nodiscard]] std::string to_csv(const Comparison& comparison);
 // A page that stands alone, for people who have not seen the scenario: its story, the client impact

@@ -217,22 +217,19 @@ std::int64_t records_read(const VariantResult& one) {
   return one.spread("consumed").median - one.spread("delivered twice").median;
 }
 
-// The variants that send records with acks=0, unless all do.
-std::vector<std::size_t> without_acks(const Comparison& comparison) {
+// The variants in which the count is above 0 in some run.
+std::vector<std::size_t> variants_with(const Comparison& comparison, std::string_view count) {
   std::vector<std::size_t> out;
   for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
-    if (comparison.variants[i].spread("sent with acks=0").greatest > 0) out.push_back(i);
+    if (comparison.variants[i].spread(count).greatest > 0) out.push_back(i);
   }
-  if (out.size() == comparison.variants.size()) out.clear();
   return out;
 }
 
-// The variants whose RTO is only a lower bound in some run.
-std::vector<std::size_t> not_recovered(const Comparison& comparison) {
-  std::vector<std::size_t> out;
-  for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
-    if (comparison.variants[i].spread("not recovered").greatest > 0) out.push_back(i);
-  }
+// The variants that send records with acks=0, unless all do.
+std::vector<std::size_t> without_acks(const Comparison& comparison) {
+  std::vector<std::size_t> out = variants_with(comparison, "sent with acks=0");
+  if (out.size() == comparison.variants.size()) out.clear();
   return out;
 }
 
@@ -300,11 +297,14 @@ const std::vector<FeltCount>& felt_counts() {
   static const std::vector<FeltCount> all = {
       {"lost", "Lost records", "Acknowledged records that were lost, also in internal topics.",
        kRecords, kNeedsAcks},
+      {"not stored", "Records not stored", "They were sent with acks=0 and are not in the log.",
+       kRecords},
       {"rpo records", "Recovery point (RPO)",
        "Acknowledged records that the other site lacked at a failover or outage.", kRecords},
       {"rto", "Recovery time (RTO)",
        "From a client's last record before a failover to its first at the other site.",
        kMilliseconds},
+      {"never mirrored", "Records never mirrored", "They did not reach the other site.", kRecords},
       {"never read", "Records never read", "A group that failed over got them at no site.",
        kRecords},
       {"read twice", "Records read at both sites",
@@ -330,6 +330,10 @@ const std::vector<FeltCount>& felt_counts() {
        "The time from sending a record to its acknowledgement.", kMilliseconds, kNeedsAcks},
       {"p99 end-to-end latency", "End-to-end latency (p99)",
        "The time from sending a record until a consumer reads it.", kMilliseconds},
+      {"reordered", "Reordered records",
+       "They are stored behind a record that their producer sent later.", kRecords},
+      {"stored twice", "Records stored twice", "A producer's retry wrote them to the log again.",
+       kRecords},
       {"duplicates", "Records read more than once",
        "One consumer, or the members of one group together, read them more than once.", kRecords}};
   return all;
@@ -351,7 +355,9 @@ Finding find_best(const Comparison& comparison, const FeltCount& felt) {
   Finding out;
   std::vector<std::size_t> unranked;
   if (felt.needs_acks) unranked = without_acks(comparison);
-  if (felt.count == "rto") unranked = not_recovered(comparison);
+  // For these variants the count is only a lower bound.
+  if (felt.count == "rto") unranked = variants_with(comparison, "not recovered");
+  if (felt.count == "not stored") unranked = variants_with(comparison, "possibly not stored");
   std::vector<std::int64_t> medians, worsts;
   std::vector<std::size_t> measured;
   for (const VariantResult& one : comparison.variants) {
@@ -421,7 +427,7 @@ std::vector<std::string> caveats(const Comparison& comparison) {
                     "acks=1 a change of leader can lose the last few.",
                     words_for(comparison, variants)));
   }
-  variants = not_recovered(comparison);
+  variants = variants_with(comparison, "not recovered");
   if (!variants.empty()) {
     out.push_back(fmt::format(
         "With {}, a client did not work again after a failover, so rto is only a lower bound.",

@@ -7,7 +7,6 @@
 #include "sim/explore/compare.hpp"
 #include "sim/explore/compare_findings.hpp"
 #include "sim/report/markup.hpp"
-#include "sim/scenario/counts.hpp"
 #include "sim/scenario/settings.hpp"
 
 namespace logarium::explore {
@@ -165,8 +164,11 @@ std::string what_clients_felt(const Comparison& comparison) {
   };
   for (std::size_t i = 0; i < comparison.variants.size(); ++i) {
     for (const auto& [first, seeds] : comparison.variants[i].unexpected_groups()) {
-      tell(fmt::format("{} of {} runs with {} did not end as the scenario expects: {}", seeds,
-                       comparison.seeds.size(), words_for(comparison, {i}), first->reason));
+      const std::uint64_t last = comparison.variants[i].unexpected.back().seed;
+      const std::uint64_t runs =
+          std::max(comparison.seeds.size(), last - comparison.seeds.first + 1);
+      tell(fmt::format("{} of {} runs with {} did not end as the scenario expects: {}", seeds, runs,
+                       words_for(comparison, {i}), first->reason));
     }
   }
   for (const std::string& sentence : caveats(comparison)) tell(sentence);
@@ -183,12 +185,17 @@ std::string what_clients_felt(const Comparison& comparison) {
   }
   if (!alike.empty()) tell("Hardly any difference: " + alike + ".");
   for (const std::string& sentence : without_difference(comparison)) tell(sentence);
+  if (shown.empty()) {
+    std::vector<std::string_view> others = comparison.rows();
+    std::erase_if(others, [&comparison](std::string_view count) {
+      return !comparison.differs(count) ||
+             std::ranges::count(felt_counts(), count, &FeltCount::count) > 0;
+    });
+    if (!others.empty())
+      tell(fmt::format("Counts that differ and are not ranked: {}.", fmt::join(others, ", ")));
+  }
   if (told.empty()) tell("No difference.");
   return "<h2>Client impact</h2>\n<ul>\n" + told + "</ul>\n" + shown;
-}
-
-std::string exact_words(std::string_view count, std::int64_t value) {
-  return scenario::counts_time(count) ? to_string(milliseconds(value)) : fmt::format("{}", value);
 }
 
 std::string all_counts(const Comparison& comparison) {
@@ -219,12 +226,12 @@ std::string all_counts(const Comparison& comparison) {
                        run::markup_text(count));
     for (const VariantResult& one : comparison.variants) {
       const Spread spread = one.spread(count);
-      out += "<td>" + run::markup_text(one.measures(count) ? exact_words(count, spread.median)
+      out += "<td>" + run::markup_text(one.measures(count) ? value_text(count, spread.median)
                                                            : "not measured");
       if (spread.least != spread.greatest) {
         out += fmt::format(" <small>{} to {}</small>",
-                           run::markup_text(exact_words(count, spread.least)),
-                           run::markup_text(exact_words(count, spread.greatest)));
+                           run::markup_text(value_text(count, spread.least)),
+                           run::markup_text(value_text(count, spread.greatest)));
       }
       out += "</td>";
     }
@@ -245,7 +252,9 @@ std::string to_html(const Comparison& comparison) {
              "<title>{}: comparison</title>\n",
              run::markup_text(title)) +
          std::string(kStyle) + "</head><body>\n" + introduction(comparison) +
-         (any ? what_clients_felt(comparison) + all_counts(comparison) : "") + "</body></html>\n";
+         (any ? what_clients_felt(comparison) + all_counts(comparison)
+              : paragraph(unexpected_text(comparison))) +
+         "</body></html>\n";
 }
 
 }  // namespace logarium::explore

@@ -23,10 +23,6 @@ bool wanted(std::string_view count) {
          count == "committed transfers";
 }
 
-std::string value_text(std::string_view count, std::int64_t value) {
-  return scenario::counts_time(count) ? to_string(milliseconds(value)) : fmt::format("{}", value);
-}
-
 std::string entry(const Comparison& comparison, const VariantResult& one, std::string_view count) {
   if (!one.measures(count)) return "not measured";
   const Spread spread = one.spread(count);
@@ -128,6 +124,10 @@ CompareJson variant_json(const VariantResult& one) {
 
 }  // namespace
 
+std::string value_text(std::string_view count, std::int64_t value) {
+  return scenario::counts_time(count) ? to_string(milliseconds(value)) : fmt::format("{}", value);
+}
+
 std::string to_json(const Comparison& comparison) {
   CompareJson json{{"first_seed", comparison.seeds.first},
                    {"last_seed", comparison.seeds.last},
@@ -139,7 +139,7 @@ std::string to_json(const Comparison& comparison) {
   for (const VariantResult& one : comparison.variants) {
     json["scenarios"].push_back(variant_json(one));
   }
-  for (const auto& [name, spread] : comparison.variants.front().counts) {
+  for (const std::string_view name : comparison.count_names()) {
     if (comparison.differs(name)) json["differ"].push_back(name);
   }
   return json.dump(2, ' ', false, CompareJson::error_handler_t::replace) + "\n";
@@ -147,7 +147,8 @@ std::string to_json(const Comparison& comparison) {
 
 std::string to_text(const Comparison& comparison) {
   const bool many = comparison.seeds.size() > 1;
-  if (comparison.seeds.size() == 0) return "interrupted before any seed finished\n";
+  if (comparison.seeds.size() == 0)
+    return "interrupted before any seed finished\n" + unexpected_text(comparison);
   // Variants of one scenario are told by their settings alone.
   const bool by_settings =
       comparison.is_one_scenario() && !comparison.variants.front().settings.empty();

@@ -6,6 +6,8 @@ import html
 import json
 import pathlib
 import re
+import shlex
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -79,6 +81,59 @@ class Unmeasured(unittest.TestCase):
             self.assertAlmostEqual(seen, timeout, delta=2)
         self.assertIn('Writes unavailable. Best is broker.session.timeout 3s',
                       page(*vary, one=SITES))
+
+
+class NothingHidden(unittest.TestCase):
+    FAILING = {**SHORT, 'expect': {'at most': {'acked': 1}}}
+
+    def file(self, name, scenario):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        path = pathlib.Path(folder.name, f'{name}.json')
+        path.write_text(json.dumps({'name': name, **scenario}))
+        return path
+
+    def test_each_printed_command_gives_the_run_of_its_variant(self):
+        path = self.file('one', {**self.FAILING, 'topics': [{'name': 't'}, {'name': 'u'}]})
+        for first, second in (('acks=all,1', 'linger.ms=7,9'), (
+                'topic:t:min.insync.replicas=1,3', 'broker:min.insync.replicas=1,2')):
+            done = compare(path, '--json', '--vary', first, '--vary', second)
+            for variant in json.loads(done.stdout)['scenarios']:
+                again = subprocess.run([PROGRAM, 'run', *shlex.split(variant['file']), '--json'],
+                                       capture_output=True, text=True, timeout=300, check=False)
+                self.assertEqual(again.returncode, 1, again.stderr)
+                self.assertEqual(json.loads(again.stdout)['digest'],
+                                 variant['unexpected'][0]['digest'])
+
+    def test_the_page_ranks_records_that_were_not_stored(self):
+        calm = {**SHORT, 'clients': [producer(rate='20/s', config={'acks': 0})]}
+        lossy = {**calm, 'faults': [{'at': '1s', 'for': '1s', 'filter': {'api': 'Produce'}}]}
+        self.assertIn('Records not stored. Best is calm', page(calm=calm, lossy=lossy))
+
+    def test_the_page_names_other_counts_that_differ(self):
+        longer = {**SHORT, 'phases': [{'chaos': '4s'}]}
+        self.assertIn('not ranked: acked', page(a=SHORT, b=longer))
+
+    def test_topics_that_the_first_scenario_lacks_have_rows(self):
+        two = {**SHORT, 'topics': [{'name': 't'}, {'name': 'u'}],
+               'clients': [{'producer': {'topic': 'u', 'rate': '20/s'}}],
+               'faults': [{'at': '500ms', 'for': '2s', 'pause': 'leader(u-0)'}]}
+        row = 'seconds without writes in u'
+        self.assertIn(row, compare(a=SHORT, b=two).stdout)
+        self.assertIn(row, json.loads(compare('--json', a=SHORT, b=two).stdout)['differ'])
+
+    def test_an_exceeded_limit_of_an_inconclusive_run_fails_with_any_servers(self):
+        both = {**SHORT, 'expect': {'at most': {'acked': 1}, 'at least': {'rebalances': 1}}}
+        self.assertEqual(compare('--on', 'simulator', one=both).returncode, 1)
+
+    def test_ctrl_c_keeps_a_failure_of_a_seed_that_others_have_not_run(self):
+        slow = self.file('slow', {**SHORT, 'duration': '700s', 'phases': [{'chaos': '600s'}]})
+        command = [PROGRAM, 'compare', '--jobs', '1', self.file('one', self.FAILING), *[slow] * 20]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              text=True) as process:
+            process.stderr.readline()
+            process.send_signal(signal.SIGINT)
+            self.assertIn('one is not as expected', process.communicate(timeout=300)[0])
 
 
 class Options(unittest.TestCase):
