@@ -57,7 +57,10 @@ struct ChangeTeller::Teller {
     Partition& partition = self.partitions_[n.partition];
     const bool new_leader = partition.leader != n.leader;
     partition.apply(n);
-    std::string key = fmt::format("{} {}", place_of(partition.replicas, n.leader), n.isr.value());
+    std::string key =
+        self.by_ == NodesBy::kName
+            ? fmt::format("{} {}", n.leader.value(), isr_text(partition))
+            : fmt::format("{} {}", place_of(partition.replicas, n.leader), n.isr.value());
     if (key == partition.last) return;
     partition.last = key;
     std::string leader =
@@ -78,12 +81,16 @@ struct ChangeTeller::Teller {
     const std::string place =
         fmt::format("{}", place_of(self.partitions_[n.partition].replicas, id));
     add(fmt::format("truncations of {}", name),
-        self.by_ == NodesBy::kName ? fmt::format("{} {} {}", place, n.from.value(), n.to.value())
-                                   : place,
+        self.by_ == NodesBy::kName
+            ? fmt::format("{} {} {}", id.value(), n.from.value(), n.to.value())
+            : place,
         fmt::format("{} from {} to {} ({})", self.run_.nodes()[event.node].name, n.from.value(),
                     n.to.value(), run::word_of(n, "cause")));
   }
   void operator()(const note::TopicDeleted& n) {
+    for (auto& [ref, partition] : self.partitions_) {
+      if (ref.topic == n.topic) partition.last.clear();
+    }
     const auto topic = self.run_.topics().find(n.topic);
     if (topic == self.run_.topics().end()) return;
     add("topics", "deleted " + topic->second, "deleted: " + topic->second);

@@ -4,8 +4,8 @@
 // rebalances of consumer groups, faults. Each subject has a history of its own, so it does not
 // matter which of two partitions was a microsecond earlier.
 //
-// Replicas are compared by their place in the assignment, since each seed places them on other
-// brokers.
+// With different seeds replicas are compared by their place in the assignment, since each seed
+// places them on other brokers.
 
 #include <cstdint>
 #include <deque>
@@ -41,7 +41,7 @@ class ChangeTeller {
 
   // Appends what the run's current event changed.
   void tell(std::vector<ClusterChange>& out);
-  // Of each partition that had a leader, as its leaders told it last.
+  // For each partition that exists, as its leaders last reported it.
   [[nodiscard]] std::map<std::string, std::int64_t> high_watermarks() const;
   // The replicas of each partition in the order of its assignment.
   [[nodiscard]] std::map<PartitionRef, std::vector<NodeId>> assignments() const;
@@ -49,12 +49,11 @@ class ChangeTeller {
  private:
   struct Teller;
   struct Partition : cluster::Partition {
-    std::string last;  // key of the last change
+    std::string last;  // key of the last change; empty once it is deleted
     Offset high_watermark;
   };
   [[nodiscard]] std::string name(PartitionRef partition) const;
   [[nodiscard]] std::string who(std::uint32_t node) const;
-  [[nodiscard]] std::string broker(NodeId id) const;
 
   const EventStream& run_;
   std::map<GroupRef, std::string> groups_;

@@ -52,6 +52,8 @@ class WholeDiff {
       out.b.names.replicas = teller_b_.assignments();
       seek(*out.parting);
       if (const Result<> rest = go_on(); !rest) return rest.error();
+    } else {
+      out.idle = lockstep_.faults_so_far();
     }
     changes_.finish();
     out.changes = changes_.differences();
@@ -160,9 +162,23 @@ bool same_event(const std::optional<trace::Event>& a, const std::optional<trace:
   return fields_of(*a, names) == fields_of(*b, names);
 }
 
+// Whether the scenario of a run file gives the recorded run. Adds a remark if it does not.
+bool repeats_its_file(const DiffRun& run, const Ending& ending, char who, RunDiff& out) {
+  if (run.file == nullptr || ending.interrupted) return true;
+  run::Run again(run.plan);
+  again.to_end();
+  if (again.world().digest() == ending.digest) return true;
+  out.remarks.push_back(
+      fmt::format("{}: its scenario does not give the recorded run. That is normal for a lab, "
+                  "which runs in real "
+                  "time; otherwise {} run SCENARIO --verify looks for the cause",
+                  who, scenario::program_command()));
+  return false;
+}
+
 // Adds what run files do not hold. Where the runs differed before in something that no file holds,
-// that is where they part.
-Result<> add_deeds(RunDiff& out, const DiffRun& a, const DiffRun& b) {
+// that is where they part. False if reruns say nothing about the recorded runs.
+Result<bool> add_deeds(RunDiff& out, const DiffRun& a, const DiffRun& b) {
   const std::uint64_t until = out.parting ? out.parting->same_events + 1 : kAllEvents;
   Result<std::optional<Parting>> found = part_again(a, b, until);
   if (!found) return found.error();
@@ -176,20 +192,19 @@ Result<> add_deeds(RunDiff& out, const DiffRun& a, const DiffRun& b) {
     parting.a.deeds = std::move(again->a.deeds);
     parting.b.deeds = std::move(again->b.deeds);
     parting.states = std::move(again->states);
-  } else if (again && (!out.parting || again->same_events < out.parting->same_events)) {
+    return true;
+  }
+  if (!repeats_its_file(a, out.a.ending, 'A', out) || !repeats_its_file(b, out.b.ending, 'B', out))
+    return false;
+  if (again && (!out.parting || again->same_events < out.parting->same_events)) {
     out.parting = std::move(again);
     // It is one event in both.
     PartedSide &in_a = out.parting->a, &in_b = out.parting->b;
     const auto arrived = MessageFate::Kind::kArrived;
     if (in_b.event) in_a.elsewhere = {arrived, in_b.event->number, in_b.event->time};
     if (in_a.event) in_b.elsewhere = {arrived, in_a.event->number, in_a.event->time};
-  } else {
-    out.remarks.push_back(
-        "rerunning these scenarios gives different events than the run files hold, so the program "
-        "is not deterministic; " +
-        scenario::program_command() + " run SCENARIO --verify looks for the cause");
   }
-  return Ok{};
+  return true;
 }
 
 // Where one run does something that the other one does not do then, the nodes differed before.
@@ -230,13 +245,18 @@ Result<RunDiff> diff(const DiffRun& a, const DiffRun& b) {
   if (out.equal()) return out;
   for (const DiffRun* run : {&a, &b}) {
     const std::string who = run == &a ? "A: " : "B: ";
+    if ((run == &a ? out.a : out.b).ending.interrupted)
+      out.remarks.push_back(who + "was interrupted, so it covers only a part of its scenario");
     if (run->plan == nullptr) out.remarks.push_back(who + run->why_not);
     if (!run->tells_senders) out.remarks.push_back(who + trace::lacks_of(trace::kOldestFormat));
   }
   if (a.plan == nullptr || b.plan == nullptr) return out;
   if (a.file != nullptr || b.file != nullptr) {
-    if (const Result<> added = add_deeds(out, a, b); !added) return added.error();
+    const Result<bool> added = add_deeds(out, a, b);
+    if (!added) return added.error();
+    if (!added.value()) return out;
   }
+  out.same_deeds = !out.parting;
   // With different seeds all is different.
   if (out.parting && a.seed == b.seed) {
     if (const Result<> added = add_states_before(*out.parting, a, b); !added) return added.error();

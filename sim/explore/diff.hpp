@@ -43,6 +43,10 @@ struct DiffedRun {
 struct RunDiff {
   DiffedRun a, b;
   std::optional<Parting> parting;  // none: all events are the same
+  // Without a parting: the faults that only one run has, and whether reruns have shown that what
+  // run files do not hold is the same, too.
+  Parting idle;
+  bool same_deeds = false;
   std::uint64_t same_changes = 0, same_subjects = 0;
   std::vector<SubjectDifference> changes;
   std::vector<std::string> remarks;  // what a reader must know

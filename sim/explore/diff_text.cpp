@@ -11,6 +11,7 @@
 #include "engine/base/time_text.hpp"
 #include "engine/protocol/enveloping.hpp"
 #include "engine/protocol/message_tools.hpp"
+#include "sim/explore/compare.hpp"
 #include "sim/explore/diff.hpp"
 #include "sim/judge/outcome.hpp"
 #include "sim/scenario/counts.hpp"
@@ -91,11 +92,12 @@ std::vector<FieldDifference> telling_first(std::vector<FieldDifference> fields) 
   return fields;
 }
 
-std::string faults_text(const PartedSide& side, char run, const DiffClock& clock) {
+std::string faults_text(const PartedSide& side, char run, const DiffClock& clock,
+                        std::string_view only = "Before that, only") {
   std::string out;
   for (const FaultNews& fault : side.faults) {
-    out += fmt::format("  Before that, only in {}: {}, at {}, event {}.\n", run,
-                       printable(fault.text()), clock.event(fault.time), fault.event);
+    out += fmt::format("  {} in {}: {}, at {}, event {}.\n", only, run, printable(fault.text()),
+                       clock.event(fault.time), fault.event);
   }
   if (side.more_faults > 0) {
     out += fmt::format("  {} more fault starts and ends only in {}.\n", side.more_faults, run);
@@ -233,6 +235,12 @@ std::string states_text(const RunDiff& diff) {
 
 std::string events_text(const RunDiff& diff, const DiffClock& clock) {
   if (!diff.parting) {
+    const std::string faults =
+        faults_text(diff.idle.a, 'A', clock, "Only") + faults_text(diff.idle.b, 'B', clock, "Only");
+    if (diff.same_deeds || !faults.empty()) {
+      return fmt::format("Event by event\n  All nodes do the same in both runs{}.\n{}",
+                         diff.same_deeds ? "" : ", as far as run files show", faults);
+    }
     return fmt::format(
         "Event by event\n"
         "  All {} events are the same, but the digests differ: {} and {}.\n"
@@ -309,9 +317,15 @@ std::string changes_text(const RunDiff& diff, const DiffClock& clock) {
 std::string count_value(const std::string& name,
                         const std::map<std::string, std::int64_t>& counts) {
   const auto found = counts.find(name);
-  if (found == counts.end()) return "-";
-  return scenario::counts_time(name) ? to_string(milliseconds(found->second))
-                                     : fmt::format("{}", found->second);
+  return found == counts.end() ? "-" : value_text(name, found->second);
+}
+
+// A run may pass and yet exceed a limit. A run file without counts has no outcome that would say
+// so.
+std::string verdict_words(const Ending& ending) {
+  const bool unexpected = ending.verdict == to_string(run::Verdict::kPass) && !ending.as_expected &&
+                          !ending.counts.empty();
+  return printable(ending.verdict) + (unexpected ? ", not as expected" : "");
 }
 
 std::string ending_text(const RunDiff& diff) {
@@ -319,7 +333,7 @@ std::string ending_text(const RunDiff& diff) {
   const auto add = [&rows](std::string name, std::string a, std::string b) {
     if (a != b) rows.push_back({std::move(name), std::move(a), std::move(b)});
   };
-  rows.push_back({"verdict", diff.a.ending.verdict, diff.b.ending.verdict});
+  rows.push_back({"verdict", verdict_words(diff.a.ending), verdict_words(diff.b.ending)});
   for (const std::string_view name : scenario::counts_to_compare()) {
     const std::string count(name);
     // A run file of an older version has fewer.
@@ -375,9 +389,9 @@ std::string findings_text(const Ending& of, const Ending& other, char run) {
 }  // namespace
 
 std::string to_text(const RunDiff& diff) {
-  std::string out = fmt::format("A  {}: {}\nB  {}: {}\n", printable(diff.a.name),
-                                printable(diff.a.ending.verdict), printable(diff.b.name),
-                                printable(diff.b.ending.verdict));
+  std::string out =
+      fmt::format("A  {}: {}\nB  {}: {}\n", printable(diff.a.name), verdict_words(diff.a.ending),
+                  printable(diff.b.name), verdict_words(diff.b.ending));
   for (const std::string& remark : diff.remarks) out += "note: " + printable(remark) + "\n";
   if (diff.equal()) {
     return out + fmt::format("\nThe runs are equal: {} events, digest {}.\n", diff.a.ending.events,

@@ -26,6 +26,10 @@ std::string text_at(const EndingJson& json, const char* name) {
   const auto found = json.find(name);
   return found != json.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
+bool is_true_at(const EndingJson& json, const char* name) {
+  const auto found = json.find(name);
+  return found != json.end() && found->is_boolean() && found->get<bool>();
+}
 std::int64_t number_at(const EndingJson& json, const char* name) {
   const auto found = json.find(name);
   return found != json.end() && found->is_number_integer() ? found->get<std::int64_t>() : 0;
@@ -56,8 +60,8 @@ Ending ending_of(const std::string& outcome) {
   const EndingJson json = EndingJson::parse(outcome, nullptr, false);
   if (!json.is_object()) return out;
   out.verdict = text_at(json, "verdict");
-  const auto expected = json.find("as_expected");
-  out.as_expected = expected != json.end() && expected->is_boolean() && expected->get<bool>();
+  out.as_expected = is_true_at(json, "as_expected");
+  out.interrupted = is_true_at(json, "interrupted");
   out.ready = ready_at(json);
   const auto counts = json.find("counts");
   if (counts != json.end() && counts->is_object()) {

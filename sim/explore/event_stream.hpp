@@ -30,7 +30,7 @@ struct Deeds {
 // What came of a whole run.
 struct Ending {
   std::string verdict;
-  bool as_expected = false;
+  bool as_expected = false, interrupted = false;
   std::uint64_t digest = 0;
   std::uint64_t events = 0;
   std::optional<Instant> ready;  // when the cluster was; empty where it never was or nobody tells

@@ -132,7 +132,8 @@ class Lockstep {
 
   // Goes on until the runs part, both are over, or so many events were the same.
   [[nodiscard]] Result<std::optional<Parting>> run(std::uint64_t events_max);
-  [[nodiscard]] std::uint64_t same_events() const { return same_events_; }
+  // The faults that only one run has had. REQUIRES: the runs have not parted.
+  [[nodiscard]] const Parting& faults_so_far() const { return before_; }
 
   // Who a message is, told by a lane's own events. Empty when the event is no message.
   [[nodiscard]] std::optional<MessageIdentity> message(const Lane& lane,

@@ -95,6 +95,41 @@ class Diff(unittest.TestCase):
         files = [self.record("a.run", self.small), self.record("b.run", dropping)]
         self.assertEqual(self.diff(*files)["parting"]["lost"], found["parting"]["lost"])
 
+    def test_a_fault_without_effect_is_named_as_the_only_difference(self):
+        fault = {"at": "1s", "for": "1s", "filter": {"api": "DeleteTopics"}}
+        idle = self.write("idle.json", SMALL | {"faults": [fault]})
+        for first in (self.small, self.record("a.run", self.small)):
+            text = run("diff", first, idle, code=DIFFERENT).stdout
+            self.assertIn("All nodes do the same in both runs.\n  Only in B: filter", text)
+            self.assertNotIn("note:", text)
+
+    def test_a_lab_is_no_proof_of_nondeterminism(self):
+        run("lab", self.small, "--port", 0, "--record", self.folder / "lab", "--", "true")
+        (remark,) = self.diff(self.folder / "lab/lab.run")["remarks"]
+        self.assertIn("normal for a lab", remark)
+
+    def test_with_one_seed_leaders_are_compared_by_their_ids(self):
+        files = [
+            self.write(name, SMALL | {"topics": [{"name": "orders", "assignment": [replicas]}]})
+            for name, replicas in (("a.json", [1, 2, 3]), ("b.json", [3, 2, 1]))
+        ]
+        self.assertEqual([one["subject"] for one in self.diff(*files)["changes"]], ["orders-0"])
+
+    def test_a_re_created_topic_has_the_high_watermark_of_the_new_one(self):
+        faults = [
+            {"at": "5s", "delete topic": "orders"},
+            {"at": "5200ms", "create topic": {"name": "orders"}},
+        ]
+        path = self.write("anew.json", SMALL | {"faults": faults})
+        for seeds in ("1,2", "3,4", "5,6"):
+            found = self.diff(path, "--seeds", seeds)
+            for side in "ab":
+                self.assertLessEqual(found[side]["high_watermarks"]["orders-0"], 41)
+
+    def test_an_exceeded_limit_is_no_plain_pass(self):
+        limited = self.write("limited.json", SMALL | {"expect": {"at most": {"acked": 1}}})
+        self.assertIn("seed 3: pass, not as expected", run("diff", self.small, limited).stdout)
+
     def test_two_seeds_part_at_once_and_yet_do_the_same(self):
         found = self.diff(self.small, "--seeds", "1,2")
         self.assertLess(found["parting"]["same_events"], 100)
