@@ -8,6 +8,7 @@
 #include "engine/base/note_host.hpp"
 #include "engine/base/printable.hpp"
 #include "sim/judge/happenings.hpp"
+#include "sim/scenario/faults/process.hpp"
 
 namespace logarium::plots {
 namespace {
@@ -16,6 +17,18 @@ namespace {
 // each interval.
 constexpr Duration kSampleMin = milliseconds(125);
 constexpr std::int64_t kSamplesPerInterval = 4;
+
+// The heal does not undo everything: members that have left stay away, and a heal of the quorum
+// leaves other servers down or paused.
+bool outlasts_heal(const scenario::Realised& fired, const run::Run& run) {
+  const scenario::Action& action = run.plan().model.faults[fired.fault].action;
+  if (action.descriptor().layer == scenario::Descriptor::Layer::kAdmin) return true;
+  return std::ranges::any_of(fired.nodes, [&](world::NodeIndex node) {
+    if (action.as<scenario::faults::Pause>() != nullptr) return run.world().paused(node);
+    return action.descriptor().span == scenario::Descriptor::Span::kDowntime &&
+           run.world().state(node) != world::ProcessState::kUp;
+  });
+}
 
 }  // namespace
 
@@ -150,7 +163,11 @@ void Collector::add_faults(Series& series) const {
       continue;
     }
     Duration to = fired.at;
-    if (kind.can_last()) to = fired.lasted ? fired.at + *fired.lasted : healed;
+    if (kind.can_last()) {
+      to = fired.lasted                 ? fired.at + *fired.lasted
+           : outlasts_heal(fired, run_) ? series.length
+                                        : healed;
+    }
     if (const auto up = up_again_.find(index); up != up_again_.end()) to = up->second;
     series.faults.push_back({fired.at, to, printable(run::fault_text(fired, run_))});
   }

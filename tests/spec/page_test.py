@@ -129,6 +129,21 @@ class Pages(Case):
         self.assertEqual(sum(self.series['acknowledged']), plain['counts']['acked'])
         self.assertEqual(sum(self.series['delivered']), plain['counts']['consumed'])
 
+    def test_a_fault_that_the_heal_does_not_end_lasts_to_the_end(self):
+        scenario = CRASH | {
+            'clients': [{'consumer': {'group': 'g', 'topics': 'orders', 'count': 2}}],
+            'faults': [
+                {'at': '7s', 'leave': 'members(g)[0]'},
+                {'at': '7s', 'pause': 'broker(3)'},
+            ],
+            'phases': [{'chaos': '8s'}],
+        }
+        (self.folder / 'left.json').write_text(json.dumps(scenario))
+        done = self.logarium('run', 'left.json', '--json', '--html', 'left.html')
+        left, paused = re.findall(r'<li>7.0 s to (\S+) s', (self.folder / 'left.html').read_text())
+        self.assertAlmostEqual(float(left), json.loads(done.stdout)['simulated_s'], delta=0.1)
+        self.assertEqual(paused, '8.0')
+
     def test_each_plot_shows_its_fault(self):
         self.assertEqual(sum(self.between('acknowledged', 2, 4)), 32)
         self.assertEqual(sum(self.between('acknowledged', 5.25, 12)), 0)
