@@ -99,6 +99,15 @@ TEST_CASE("times are those of the scenario: a server that dies at 5 s runs until
   CHECK(running(run.cluster_at(5010ms)) == running(before) - 1);
 }
 
+TEST_CASE("a topic that is re-created later has its own name until then") {
+  constexpr const char* kAnew = R"json({
+    "name": "anew", "topics": [ { "name": "t" } ], "phases": [ { "chaos": "4s" } ],
+    "faults": [ { "at": "2s", "delete topic": "t" },
+                { "at": "3s", "create topic": { "name": "t" } } ] })json";
+  const Cluster before = Scenario::from_text(kAnew).run().cluster_at(1s);
+  CHECK(before.partitions.at(0).topic == "t");
+}
+
 TEST_CASE("at the end every acknowledged record lies on every replica") {
   const Run run = Scenario::from_text(kCrash).run();
   std::int64_t records = 0;
