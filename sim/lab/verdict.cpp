@@ -14,6 +14,7 @@
 #include "sim/judge/judge.hpp"
 #include "sim/judge/silence.hpp"
 #include "sim/lab/offset_conflicts.hpp"
+#include "sim/lab/repeated_keys.hpp"
 #include "sim/lab/standing.hpp"
 
 namespace logarium::lab {
@@ -122,10 +123,10 @@ void add_timestamps(const Lab& lab, run::Evidence& evidence) {
 
 // Any observer that reads further than its namesake leaves `undelivered` in doubt, so that gets a
 // note only if there is a limit on it.
-void add_hidden_misses(const Lab& lab, const scenario::Expect& expect, run::Evidence& evidence) {
+void add_hidden_misses(const Lab& lab, const Namesakes& namesakes, const scenario::Expect& expect,
+                       run::Evidence& evidence) {
   const bool limited = std::ranges::any_of(
       expect.at_most, [](const auto& limit) { return limit.first.starts_with("undelivered"); });
-  const Namesakes& namesakes = lab.feed().reads().namesakes();
   namesakes.add_possible_seeks(evidence);
   std::set<std::pair<history::ClientId, std::string>> noted;
   for (const run::Evidence::HiddenMisses& one : namesakes.hidden_misses()) {
@@ -212,7 +213,7 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
   run::Run copy = lab.run();
   const Fates fates(lab.run(), lab.ledger(), judging.topics);
   fates.add_writes_to(copy.clients().history());
-  lab.feed().reads().add_unconfirmed_commits_to(copy.clients().history());
+  const WireReads reads = lab.feed().reads().with_unconfirmed_commits(copy.clients().history());
   run::Evidence evidence = evidence_of(lab, judging, fates);
   if (testimony) testimony(copy.clients().history(), evidence);
   scenario::Expect expect = judging.expect.value_or(copy.plan().model.expect);
@@ -221,9 +222,13 @@ run::Outcome verdict_of(const Lab& lab, const Judging& judging, std::string unre
     leave_out_unknowable(expect, evidence.remarks);
     add_silence(lab, fates, run::wants_no_writes(expect), evidence);
   }
-  // Kafka's own clients in a scenario have an id each.
-  if (evidence.clients.empty()) add_hidden_misses(lab, expect, evidence);
-  lab.feed().reads().add_commits_beyond_end(evidence);
+  // Kafka's own clients in a scenario have an id each, and are not the application under test.
+  if (evidence.clients.empty()) {
+    add_hidden_misses(lab, reads.namesakes(), expect, evidence);
+    for (const scenario::Outputs& one : expect.outputs)
+      add_repeated_keys(lab.run(), lab.ledger(), one, evidence);
+  }
+  reads.add_commits_beyond_end(evidence);
   add_left_undone(lab, evidence);
   if (const std::string why = unrest.empty() && !copy.over() ? lab.unrest() : ""; !why.empty()) {
     evidence.remarks.push_back("the cluster is degraded: " + why);

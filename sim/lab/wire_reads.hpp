@@ -52,8 +52,10 @@ class WireReads {
   [[nodiscard]] bool joining(NodeIndex client, const std::string& group) const;
   [[nodiscard]] const ReadDoubts& doubts() const { return doubts_; }
   [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
-  // Commits that a coordinator has stored, although their client got an error or no response.
-  void add_unconfirmed_commits_to(history::History& history) const;
+  // A copy for a verdict. It has added to `history` the commits that a coordinator has stored,
+  // although their client got an error or no response.
+  // REQUIRES: `history` is a copy of the run's, and outlives the result.
+  [[nodiscard]] WireReads with_unconfirmed_commits(history::History& history) const;
   // Records that came later than a commit beyond them, and that the group has not got.
   void add_commits_beyond_end(run::Evidence& evidence) const;
   // Client ids whose fetches fit more than one group.
@@ -103,11 +105,12 @@ class WireReads {
 
   struct Commit {
     NodeIndex client;
-    history::ReaderId reader = 0;
     std::string group;
     PartitionRef partition;
     Offset offset;
-    bool maybe_tool = false;
+    Offset end;  // of the partition at that time
+    bool by_member = false, maybe_tool = false;
+    std::optional<history::ReaderId> reader = {};  // a tool's is chosen when it is stored
   };
 
   // Older versions of a message have no topic id.
@@ -116,7 +119,7 @@ class WireReads {
     if constexpr (requires { topic.topic_id; }) return topic.topic_id;
     return kZeroUuid;
   }
-  [[nodiscard]] history::History& history() { return run_.clients().history(); }
+  [[nodiscard]] history::History& history() { return *history_; }
   [[nodiscard]] std::optional<PartitionRef> known(const std::string& topic, Uuid id,
                                                   std::int32_t index) const;
   history::ReaderId reader_of_group(const std::string& group);
@@ -154,17 +157,20 @@ class WireReads {
   template <class Topics>
   void hear_offsets(const Client& client, const std::string& group, const Topics& topics);
   template <class Request>
-  void hear_progress(const Client& client, const Request& request);
+  [[nodiscard]] std::vector<Commit> commits_in(const Client& client, const Request& request);
+  void hear_progress(std::vector<Commit> commits);
   [[nodiscard]] std::optional<Offset> start_of_group(history::ReaderId reader, PartitionRef ref);
   void continue_group(history::ReaderId reader, PartitionRef ref, Offset offset);
+  void cover_predecessors(history::ReaderId reader, PartitionRef ref, Offset from, Offset to);
   void store(const Commit& commit);
+  // The group is seen to have this offset.
+  void confirm(const std::string& group, PartitionRef ref, Offset offset);
   template <class Request, class Response>
   void hear_commit(const Client& client, const Request& request, const Response& response);
-  template <class Request>
-  [[nodiscard]] history::ReaderId committer(const Client& client, const Request& request,
-                                            PartitionRef ref);
+  [[nodiscard]] history::ReaderId committer(const Commit& commit);
 
   run::Run& run_;
+  history::History* history_ = &run_.clients().history();
   ReadDoubts doubts_;
   Namesakes namesakes_{run_};
   std::map<Ledger::Line, std::map<PartitionRef, Fetching>> fetches_;
@@ -176,8 +182,8 @@ class WireReads {
   std::map<std::pair<std::string, PartitionRef>, Offset> commits_;      // the last of each group
   // By producer id and epoch, until the producer ends its transaction.
   std::map<std::pair<std::int64_t, std::int16_t>, std::vector<Commit>> in_transactions_;
-  // By group and partition: offsets that were sent and not acknowledged, with their readers.
-  std::map<std::pair<std::string, PartitionRef>, std::map<Offset, history::ReaderId>> unconfirmed_;
+  // By group and partition: commits that count if the group is seen to have their offset.
+  std::map<std::pair<std::string, PartitionRef>, std::map<Offset, Commit>> unconfirmed_;
   struct EarlyCommit {
     history::ClientId client = 0;
     history::ReaderId reader = 0;

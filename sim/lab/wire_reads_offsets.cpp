@@ -45,19 +45,18 @@ void WireReads::hear_offsets(const Client& client, const std::string& group, con
       Hint& hint = hints_[{client.node, *ref}];
       hint.committed = Offset(one.committed_offset);
       hint.group = group;
+      confirm(group, *ref, *hint.committed);
     }
   }
 }
 
 // A commit without a generation comes from a consumer that uses assign(), from its transactional
 // producer, or from a tool.
-template <class Request>
-history::ReaderId WireReads::committer(const Client& client, const Request& request,
-                                       PartitionRef ref) {
-  const std::string& group = request.group_id;
+history::ReaderId WireReads::committer(const Commit& commit) {
+  const std::string& group = commit.group;
+  const PartitionRef ref = commit.partition;
   const history::ReaderId of_group = reader_of_group(group);
-  if (generation_in(request) >= 0 || has_real_member(group) ||
-      run_.driver().roster().members.contains(group))
+  if (commit.by_member || has_real_member(group) || run_.driver().roster().members.contains(group))
     return of_group;
   // The best candidate reads now, is the client itself, is known for the group, has looked for its
   // coordinator or at least for no other, and came furthest.
@@ -68,10 +67,10 @@ history::ReaderId WireReads::committer(const Client& client, const Request& requ
     if (reader.clients.empty()) continue;
     const NodeIndex node(reader.clients.front());
     const bool assigns = !reader.joins && alone_.contains(node);
-    const bool own = assigns && node == client.node;
+    const bool own = assigns && node == commit.client;
     const bool known = (reader.group.empty() ? reader.resumed : reader.group) == group;
     if (!own && !known && !(assigns && reader.group.empty())) continue;
-    const bool reads = assigns && reading.wanted && (own || known || !may_be_tool(request));
+    const bool reads = assigns && reading.wanted && (own || known || !commit.maybe_tool);
     const std::set<std::string>& sought = sought_groups_[node];
     const Rank rank{reads,
                     own && reads,
@@ -87,21 +86,32 @@ history::ReaderId WireReads::committer(const Client& client, const Request& requ
 }
 
 template <class Request>
-void WireReads::hear_progress(const Client& client, const Request& request) {
-  if (may_be_tool(request) && !alone_.contains(client.node)) return;
+std::vector<WireReads::Commit> WireReads::commits_in(const Client& client, const Request& request) {
+  std::vector<Commit> out;
   for (const auto& topic : request.topics) {
     for (const auto& one : topic.partitions) {
       const auto ref = known(topic.name, id_in(topic), one.partition_index);
       if (!ref || one.committed_offset < 0) continue;
-      const history::ReaderId reader = committer(client, request, *ref);
-      if (may_be_tool(request) && reader != alone_.at(client.node)) continue;
-      history().reader(reader).commit_topics.emplace(request.group_id,
-                                                     history().partitions().at(*ref).topic);
-      if (Offset(one.committed_offset) <= history().partitions().at(*ref).end)
-        unconfirmed_[{request.group_id, *ref}][Offset(one.committed_offset)] = reader;
-      namesakes_.commits(reader, *ref, request.group_id);
-      doubts_.unread().commits(reader, *ref, Offset(one.committed_offset));
+      out.push_back({client.node, request.group_id, *ref, Offset(one.committed_offset),
+                     history().partitions().at(*ref).end, generation_in(request) >= 0,
+                     may_be_tool(request)});
     }
+  }
+  return out;
+}
+
+void WireReads::hear_progress(std::vector<Commit> commits) {
+  for (Commit& commit : commits) {
+    const PartitionRef ref = commit.partition;
+    if (!commit.maybe_tool || alone_.contains(commit.client)) commit.reader = committer(commit);
+    unconfirmed_[{commit.group, ref}].insert_or_assign(commit.offset, commit);
+    if (!commit.reader || (commit.maybe_tool && commit.reader != alone_.at(commit.client)))
+      continue;
+    history()
+        .reader(*commit.reader)
+        .commit_topics.emplace(commit.group, history().partitions().at(ref).topic);
+    namesakes_.commits(*commit.reader, ref, commit.group);
+    doubts_.unread().commits(*commit.reader, ref, commit.offset);
   }
 }
 
@@ -121,12 +131,34 @@ std::optional<Offset> WireReads::start_of_group(history::ReaderId reader, Partit
   return others ? others : own;
 }
 
+// The group's offset moves from `from` to `to`. That also passes the records which earlier readers
+// left out at their start, if their own commits were refused or aborted.
+void WireReads::cover_predecessors(history::ReaderId reader, PartitionRef ref, Offset from,
+                                   Offset to) {
+  const history::Partition& partition = history().partitions().at(ref);
+  std::set<std::pair<Offset, history::ReaderId>> by_start;
+  for (const auto& [id, reading] : partition.readings) {
+    const history::Reader& one = history().readers()[id];
+    if (reading.start && one.group == history().readers()[reader].group &&
+        one.reads_for_group(partition.topic))
+      by_start.emplace(*reading.start, id);
+  }
+  for (const auto& [start, id] : by_start) {
+    if (id == reader) return;
+    const history::Reading& reading = partition.readings.at(id);
+    if (!reading.committed && starts_.contains({id, ref}))
+      history().owed(id, ref, {from, std::min(start, to), starts_.at({id, ref})});
+    from = std::max(from, reading.reached);
+  }
+}
+
 // Only its commit shows that a consumer with its own assignment continues a group's work.
 void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offset offset) {
   const std::string& group = history().readers()[reader].group;
   const auto [commit, first] = commits_.try_emplace({group, ref});
   Offset& stored = commit->second;
   if (first) stored = start_of_group(reader, ref).value_or(offset);
+  cover_predecessors(reader, ref, stored, offset);
   const Offset from = std::max(std::exchange(stored, offset), read_by_peers(reader, ref));
   const auto start = starts_.find({reader, ref});
   if (start != starts_.end() &&
@@ -135,13 +167,18 @@ void WireReads::continue_group(history::ReaderId reader, PartitionRef ref, Offse
 }
 
 void WireReads::store(const Commit& commit) {
-  const auto& [client, reader, group, ref, asked, maybe_tool] = commit;
-  const Offset offset = std::min(asked, history().partitions().at(ref).end);
+  const auto& [client, group, ref, asked, end, by_member, maybe_tool, chosen] = commit;
+  const history::ReaderId reader = chosen ? *chosen : committer(commit);
+  const Offset offset = std::min({asked, end, history().partitions().at(ref).end});
   continue_group(reader, ref, offset);
   auto& unconfirmed = unconfirmed_[{group, ref}];
   unconfirmed.erase(unconfirmed.begin(), unconfirmed.upper_bound(asked));
   beyond_end_.erase({group, ref});
-  if (asked > offset) beyond_end_[{group, ref}] = {client.value(), reader, offset, asked};
+  if (asked > offset) {
+    beyond_end_[{group, ref}] = {client.value(), reader, offset, asked};
+    // It still stands if the next commit is that of a transaction which turns out to be fenced.
+    unconfirmed.emplace(asked, commit);
+  }
   namesakes_.committed(group, ref, offset);
   const history::Reading* reading = history().reading(reader, ref);
   const auto own = alone_.find(client);
@@ -166,35 +203,37 @@ void WireReads::hear_commit(const Client& client, const Request& request,
   for (const ErrorCode error : {ErrorCode::kUnknownMemberId, ErrorCode::kIllegalGeneration}) {
     if (errors.contains(error)) ++refused_[{request.group_id, error}];
   }
-  for (const auto& topic : request.topics) {
-    for (const auto& one : topic.partitions) {
-      const auto ref = known(topic.name, id_in(topic), one.partition_index);
-      if (!ref || !accepted.contains(*ref) || one.committed_offset < 0) continue;
-      const Commit commit{client.node, committer(client, request, *ref), request.group_id,
-                          *ref,        Offset(one.committed_offset),     may_be_tool(request)};
-      if constexpr (std::is_same_v<Request, protocol::TxnOffsetCommitRequest>) {
-        in_transactions_[{request.producer_id, request.producer_epoch}].push_back(commit);
-      } else {
-        store(commit);
-      }
+  for (Commit& commit : commits_in(client, request)) {
+    if (!accepted.contains(commit.partition)) continue;
+    commit.reader = committer(commit);
+    if constexpr (std::is_same_v<Request, protocol::TxnOffsetCommitRequest>) {
+      in_transactions_[{request.producer_id, request.producer_epoch}].push_back(commit);
+    } else {
+      store(commit);
     }
   }
 }
 
-void WireReads::add_unconfirmed_commits_to(history::History& history) const {
-  for (const auto& [key, readers] : unconfirmed_) {
+void WireReads::confirm(const std::string& group, PartitionRef ref, Offset offset) {
+  if (const auto sent = unconfirmed_[{group, ref}].extract(offset)) store(sent.mapped());
+}
+
+WireReads WireReads::with_unconfirmed_commits(history::History& history) const {
+  WireReads copy = *this;
+  copy.history_ = &history;
+  for (const auto& [key, commits] : unconfirmed_) {
     const checkers::GroupState* group = run_.suite().state().groups().find(group_ref(key.first));
     const checkers::GroupPartition* stored = group == nullptr ? nullptr : group->find(key.second);
-    if (stored == nullptr || !stored->last_written) continue;
-    if (const auto sent = readers.find(stored->last_written->offset); sent != readers.end())
-      history.committed(sent->second, key.second, sent->first);
+    if (stored != nullptr && stored->last_written)
+      copy.confirm(key.first, key.second, stored->last_written->offset);
   }
+  return copy;
 }
 
 void WireReads::add_commits_beyond_end(run::Evidence& evidence) const {
   for (const auto& [key, commit] : beyond_end_) {
     const auto& [group, ref] = key;
-    const history::Partition& partition = run_.history().partitions().at(ref);
+    const history::Partition& partition = history_->partitions().at(ref);
     const Offset from = std::max(commit.end, partition.readings.at(commit.reader).next);
     const std::int64_t passed = std::min(commit.offset, partition.end) - from;
     if (from >= commit.offset || !evidence.covers(partition.topic)) continue;
@@ -211,15 +250,18 @@ void WireReads::add_commits_beyond_end(run::Evidence& evidence) const {
 
 void WireReads::offsets_requested(const Client& client, const Message& request) {
   if (is<protocol::OffsetCommitRequest>(request))
-    return hear_progress(client, as<protocol::OffsetCommitRequest>(request));
+    return hear_progress(commits_in(client, as<protocol::OffsetCommitRequest>(request)));
   if (is<protocol::TxnOffsetCommitRequest>(request))
-    return hear_progress(client, as<protocol::TxnOffsetCommitRequest>(request));
+    return hear_progress(commits_in(client, as<protocol::TxnOffsetCommitRequest>(request)));
   if (!is<protocol::EndTxnRequest>(request)) return;
   // The transaction may commit even if the response is lost.
   const auto& end = as<protocol::EndTxnRequest>(request);
   const auto offsets = in_transactions_.extract({end.producer_id, end.producer_epoch});
   if (!offsets || !end.committed) return;
-  for (const Commit& commit : offsets.mapped()) store(commit);
+  for (Commit& commit : offsets.mapped()) {
+    commit.end = history().partitions().at(commit.partition).end;
+    store(commit);
+  }
 }
 
 void WireReads::offsets_answered(const Client& client, const Message& request,

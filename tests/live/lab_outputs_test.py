@@ -40,6 +40,22 @@ def test_outputs_are_decided_only_if_both_sides_start_anew(case):
         says(verdict['reasons'], '' if decided else 'was deleted with its records')
 
 
+@with_each(('aa', 1, 'exactly', 'inconclusive'), ('AAA', 1, 'at least', 'inconclusive'),
+           ('AA', 1, 'at most', 'inconclusive'), ('AB', 2, 'exactly', 'inconclusive'),
+           ('AB', 1, 'exactly', 'pass'), ('ba', 2, 'exactly', 'pass'),
+           ('aab', 2, 'at least', 'pass'), ('A', 2, 'at most', 'pass'))
+def test_repeated_output_does_not_hide_a_missing_one_with_its_key(case):
+    outputs, deliveries, times, verdict = case
+    with Lab(*TOPICS) as lab:
+        worker = lab.client('worker')
+        lab.client().produce([('k', 'a'), ('k', 'b')])
+        for _ in range(deliveries):
+            worker.fetch(0)
+        worker.produce([('k', value) for value in outputs], topic='invoices')
+        result = lab.judge(expect={'outputs': [COPIED['outputs'][0] | {'times': f'{times} once'}]})
+        has(result, verdict=verdict, as_expected=verdict == 'pass')
+
+
 @with_each(('invoice', False), ('dead-letters', True))
 def test_output_topic_that_never_existed_is_named(case):
     topic, passes = case
