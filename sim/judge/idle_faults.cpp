@@ -45,9 +45,10 @@ std::set<Idle> why_idle(const Run& run, std::size_t fault) {
 // What a fault that had an effect has left undone.
 void add_incomplete(const Run& run, std::size_t fault, std::vector<IdleFault>& out) {
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
+  // As with `every`, one repetition is enough.
+  const bool required = run.plan().model.strict && outcome.fired == 1;
   const auto add = [&](const std::string& part, Idle why) {
-    out.push_back(
-        {name_of(run.plan().model.faults[fault]) + part, why, run.plan().model.strict, true});
+    out.push_back({name_of(run.plan().model.faults[fault]) + part, why, required, true});
   };
   for (const auto& [why, targets] : outcome.missed)
     add(fmt::format(" missed {}", fmt::join(targets, ", ")), why);

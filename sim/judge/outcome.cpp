@@ -59,7 +59,7 @@ std::string_view to_string(IdleFault::Kind kind) {
     case IdleFault::Kind::kOverBudget:
       return "it would have exceeded the fault budget";
     case IdleFault::Kind::kNotRunning:
-      return "its target was down or paused";
+      return "its target was not running";
     case IdleFault::Kind::kEndedAtOnce:
       return "its `until` held already, so it ended at once";
     case IdleFault::Kind::kUnconfirmed:

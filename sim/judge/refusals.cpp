@@ -217,11 +217,15 @@ bool limits_a_client(const Run& run, const scenario::faults::SetQuota& quota) {
   for (NodeIndex node(0); node.value() < run.world().size(); node = node.next()) {
     const auto* setup = dynamic_cast<const client::ClientSetup*>(run.world().setup(node).get());
     if (setup == nullptr) continue;
+    // The producer of a copier has its consumer's id by default.
+    const std::string usual =
+        std::visit([](const auto& one) { return one.client.client_id; }, setup->config);
     const auto has_it = [&]<class Config>(const Config& config) {
       const bool limited = std::is_same_v<Config, ProducerConfig>
                                ? quota.producer_byte_rate.has_value()
                                : quota.consumer_byte_rate.has_value();
-      return config.client.client_id == id && (limited || of_all);
+      const std::string& own = config.client.client_id;
+      return (own.empty() ? usual : own) == id && (limited || of_all);
     };
     if (std::visit(has_it, setup->config) || (setup->producer && has_it(*setup->producer)))
       return true;

@@ -137,6 +137,11 @@ void add_notices(Outcome& outcome, const Run& run) {
     outcome.remarks.push_back(
         fmt::format("{} faults were skipped, because they would exceed the fault budget", spared));
   }
+  for (const std::string& what : model.expect.happened) {
+    if (run.driver().happened(what) && !run.driver().happened(what, true))
+      outcome.remarks.push_back(
+          fmt::format("\"{}\" happened only while the cluster started", what));
+  }
   // One letter apart, and the limit would say nothing.
   if (model.expect.at_most.contains("duplicate") && outcome.counts["duplicates"] > 0) {
     outcome.remarks.emplace_back(

@@ -341,8 +341,9 @@ class Builder {
       application =
           std::make_unique<workload::ConsumerApplication>(consumer_load(client), random_of(name));
     } else {
-      application = std::make_unique<workload::GroupConsumerApplication>(member_load(client),
-                                                                         random_of(name));
+      workload::GroupLoad load = member_load(client);
+      load.auto_commit = config.value().enable_auto_commit;
+      application = std::make_unique<workload::GroupConsumerApplication>(load, random_of(name));
     }
     return add_client_node(name, user_of(client), weighed(config.value(), model_),
                            std::move(application));

@@ -11,6 +11,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/members.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -48,11 +49,20 @@ void check_expected_names(const Model& model, Findings& findings) {
   for (const Fault& fault : model.faults) {
     topics.names.push_back(faults::topic_of(fault.action));
   }
+  std::map<std::string, std::int64_t> numbered;  // clients of one name continue its numbers
   for (const Client& client : model.clients) {
+    std::int64_t count = client.count.least();
+    for (const Fault& fault : model.faults) {
+      const auto* join = fault.action.as<faults::Join>();
+      if (join != nullptr && join->group == client.group &&
+          std::ranges::count(groups.names, client.group) == 0)
+        count += join->members.least();
+    }
     groups.names.push_back(client.group);
     clients.names.push_back(client_name(client));
-    for (std::int64_t i = 1; i <= client.count.least(); ++i) {
-      clients.names.push_back(fmt::format("{}-{}", client_name(client), i));
+    for (std::int64_t i = 1; i <= count; ++i) {
+      clients.names.push_back(
+          fmt::format("{}-{}", client_name(client), ++numbered[client_name(client)]));
     }
   }
   const Expect& expect = model.expect;

@@ -151,6 +151,7 @@ void Driver::become_ready(world::World& world) {
   learn_names(world);
   // Those that set up partitions with more replicas than the others of their topic.
   notes_seen_[note_index<note::ReassignmentCompleted>()] = 0;
+  notes_at_ready_ = notes_seen_;
   agenda_.clear();
   const Instant ready = world.now();
   const Model& model = plan_->model;
@@ -296,12 +297,15 @@ void Driver::revive(world::NodeIndex node, Instant now) {
   if (serves && revived_.insert(node).second) plan_for(now, StartNode{node});
 }
 
-bool Driver::happened(const std::string& what) const {
-  for (std::size_t i = 0; i < note_kinds(); ++i) {
-    if (note_name(i) == what) return notes_seen_[i] > 0;
-  }
+bool Driver::happened(const std::string& what, bool since_ready) const {
+  bool is_label = false;
   for (std::size_t i = 0; i < outcomes_.size(); ++i) {
-    if (plan_->model.faults[i].label == what && outcomes_[i].applied > 0) return true;
+    if (plan_->model.faults[i].label != what) continue;
+    if (outcomes_[i].applied > 0) return true;
+    is_label = true;
+  }
+  for (std::size_t i = 0; i < note_kinds() && !is_label; ++i) {
+    if (note_name(i) == what) return notes_seen_[i] > (since_ready ? notes_at_ready_[i] : 0);
   }
   return false;
 }

@@ -172,7 +172,7 @@ class Driver final : public world::Observer {
   // Whether it is a client whose `start` is still to come.
   [[nodiscard]] bool starts_later(const world::World& world, world::NodeIndex node) const;
   // Whether what `expect.happened` names did: a note by its name, or a fault by its label.
-  [[nodiscard]] bool happened(const std::string& what) const;
+  [[nodiscard]] bool happened(const std::string& what, bool since_ready = false) const;
   [[nodiscard]] const std::vector<Realised>& realised() const { return realised_; }
   [[nodiscard]] const std::vector<LateAnswer>& late_answers() const { return late_answers_; }
   // The schedule as it happened, as a scenario with explicit times and nodes.
@@ -283,7 +283,7 @@ class Driver final : public world::Observer {
   Shutdowns shutdowns_;
   std::set<world::NodeIndex> away_;     // members of groups: left, or not come yet
   std::set<world::NodeIndex> revived_;  // servers that gave up once all was healed
-  std::array<std::uint64_t, kNoteKindsMax> notes_seen_{};
+  std::array<std::uint64_t, kNoteKindsMax> notes_seen_{}, notes_at_ready_{};
   Triggers::Fired fired_;
   bool may_be_ready_ = false;  // check_ready() has to look again
 };

@@ -171,10 +171,11 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   realised_.push_back(
       {index, world.events(), since, hit.nodes, hit.from, hit.to, std::nullopt, strikes_});
   if (!fault.label.empty()) {
-    const bool only_to = fault.action->from.empty() && !fault.action->receivers().empty();
-    labels_[fault.label] = !fault.action.descriptor().is_link() ? hit.nodes
-                           : only_to                            ? hit.to
-                                                                : hit.from;
+    std::vector<NodeIndex>& nodes = labels_[fault.label] = hit.nodes;
+    if (fault.action.descriptor().is_link()) {
+      nodes = fault.action->from.empty() && !fault.action->receivers().empty() ? hit.to : hit.from;
+      std::erase_if(nodes, [this](NodeIndex node) { return away_.contains(node); });
+    }
     for (std::size_t i = 0; i < plan_->model.faults.size(); ++i) {
       const Fault& other = plan_->model.faults[i];
       if (other.after != fault.label) continue;
@@ -205,7 +206,16 @@ Model Driver::realised_model() const {
   Model model = plan_->model;
   model.faults.clear();
   std::set<std::string> labels;
-  const auto names = [this](const std::vector<NodeIndex>& nodes) {
+  // Without its `join` the result has no such member.
+  std::set<NodeIndex> absent = roster_->to_join;
+  for (const Realised& one : realised_) {
+    for (const NodeIndex node : one.nodes) absent.erase(node);
+  }
+  const auto names = [&](std::vector<NodeIndex> nodes) {
+    const auto is_absent = [&](NodeIndex node) {
+      return absent.contains(node) && away_.contains(node);
+    };
+    if (!std::ranges::all_of(nodes, is_absent)) std::erase_if(nodes, is_absent);
     std::vector<std::string> out;
     for (const NodeIndex node : nodes) out.push_back(target_of(node, *roster_));
     return out;

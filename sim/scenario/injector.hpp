@@ -34,7 +34,15 @@ class Driver::Injector final : public Schedule {
   }
 
   bool aim() { return fault_.action->aim(injection_); }
-  bool apply() { return fault_.action->apply(injection_); }
+  bool apply() {
+    // Its own end starts the process, also if a graceful restart is under way.
+    if (fault_.action.descriptor().span == Descriptor::Span::kDowntime &&
+        has_end(fault_, model())) {
+      for (const world::NodeIndex node : injection_.hit.nodes)
+        driver_.shutdowns_.to_restart.erase(node);
+    }
+    return fault_.action->apply(injection_);
+  }
   void undo(std::size_t realised) {
     ending_ = realised;
     fault_.action->undo(injection_);

@@ -18,4 +18,14 @@ void add_offsets_topic(Model& model);
 // The same for __transaction_state, whose min.insync.replicas is transaction.state.log.min.isr.
 void add_transaction_topic(Model& model);
 
+// A server config for the partitions or replicas of an internal topic.
+struct LayoutConfig {
+  std::string_view config, topic, key;
+};
+inline constexpr LayoutConfig kLayoutConfigs[] = {
+    {"offsets.topic.num.partitions", "__consumer_offsets", "partitions"},
+    {"offsets.topic.replication.factor", "__consumer_offsets", "replication.factor"},
+    {"transaction.state.log.num.partitions", "__transaction_state", "partitions"},
+    {"transaction.state.log.replication.factor", "__transaction_state", "replication.factor"}};
+
 }  // namespace logarium::scenario

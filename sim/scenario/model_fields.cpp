@@ -453,7 +453,8 @@ void Model::fields(Visitor& v) {
          TextKind::kProperty);
   v.flag({"wire", "Serialises and parses every message."}, wire);
   v.flag({"strict",
-          "A fault that never fires makes the run inconclusive; an `at` fault that is cut short is "
+          "A fault that has no effect or is incomplete makes the run inconclusive; an `at` fault "
+          "that is cut short is "
           "an error."},
          strict);
   cluster_fields(v);

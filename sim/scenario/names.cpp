@@ -41,7 +41,7 @@ std::int64_t joining(const Model& model, const std::string& group) {
   for (const Fault& fault : model.faults) {
     const auto* join = fault.action.as<faults::Join>();
     if (join == nullptr || join->group != group) continue;
-    const std::int64_t times = fault.every ? kJoiningMax : 1;
+    const std::int64_t times = fault.every || !fault.after.empty() ? kJoiningMax : 1;
     members = std::min(kJoiningMax, members + times * join->members.greatest());
   }
   return members;

@@ -195,11 +195,41 @@ void add_empty_selections(const Model& model, std::vector<std::string>& out) {
 
 // Its topics are made with what the scenario says of each.
 void add_defaults_of_topics(const Model& model, std::vector<std::string>& out) {
-  const bool given = model.cluster.config.contains("default.replication.factor");
-  const bool on_demand = model.cluster.config.contains("auto.create.topics.enable");
-  if (!given || on_demand || model.fuzzers > 0 || brokers_make_topics(model)) return;
-  out.emplace_back(
-      "default.replication.factor has no effect: each topic sets its own \"replication.factor\"");
+  const ConfigMap& config = model.cluster.config;
+  for (const auto& [name, topic, key] : kLayoutConfigs) {
+    const auto listed = std::ranges::find(model.topics, topic, &Topic::name);
+    if (listed == model.topics.end() || listed->implied) continue;
+    const std::int64_t own = key == "partitions"          ? listed->partitions.least()
+                             : listed->assignment.empty() ? listed->replication_factor.least()
+                                                          : std::ssize(listed->assignment.front());
+    const auto given = config.find(std::string(name));
+    if (given == config.end() || given->second.text == std::to_string(own)) continue;
+    out.push_back(fmt::format(R"({} has no effect: "topics" lists {}, whose "{}" is {})", name,
+                              topic, key, own));
+  }
+  const auto creates = config.find("auto.create.topics.enable");
+  const bool on_demand = creates != config.end() && creates->second.text != "false";
+  if (on_demand || model.fuzzers > 0 || brokers_make_topics(model)) return;
+  for (const auto& [name, key] : {std::pair{"default.replication.factor", "replication.factor"},
+                                  {"num.partitions", "partitions"}}) {
+    if (config.contains(name))
+      out.push_back(fmt::format(R"({} has no effect: each topic sets its own "{}")", name, key));
+  }
+}
+
+void add_other_mode(const Cluster& cluster, std::vector<std::string>& out) {
+  ConfigMap all = cluster.config;
+  for (const BrokerOverride& one : cluster.per_broker)
+    all.insert(one.config.begin(), one.config.end());
+  for (const auto& [name, value] : all) {
+    const std::string why = other_modes_config(cluster, name);
+    if (!why.empty()) out.push_back(fmt::format("{} {}", printable(name), why));
+  }
+  const Cluster usual;
+  if (!cluster.has_zookeeper() &&
+      (cluster.zookeepers != usual.zookeepers || cluster.tick_time != usual.tick_time))
+    out.emplace_back(
+        R"("zookeepers" and "tick time" have no effect without "metadata": "zookeeper")");
 }
 
 void add_quotas_of_nobody(const Model& model, std::vector<std::string>& out) {
@@ -337,7 +367,7 @@ std::set<std::string> unused_properties(const Model& model) {
 
 std::vector<std::string> notices(const Model& model) {
   if (model.sites) return notices(*model.sites);
-  std::vector<std::string> out;
+  std::vector<std::string> out = model.partial_settings;
   if (model.sample > 1) out.push_back(sample_notice(model));
   if (model.cluster.ids_from_assignments) {
     out.push_back("the brokers are those that the assignments name: " +
@@ -347,10 +377,7 @@ std::vector<std::string> notices(const Model& model) {
     out.push_back(printable(fmt::format("client properties without effect in a simulation: {}",
                                         fmt::join(unused, ", "))));
   }
-  for (const auto& [name, value] : model.cluster.config) {
-    const std::string why = other_modes_config(model.cluster, name);
-    if (!why.empty()) out.push_back(fmt::format("{} {}", printable(name), why));
-  }
+  add_other_mode(model.cluster, out);
   add_defaults_of_topics(model, out);
   add_min_isr(model, out);
   add_session_timeout(model.cluster, out);

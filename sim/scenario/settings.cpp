@@ -14,6 +14,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/scenario_file.hpp"
@@ -51,14 +52,31 @@ std::string without_use(const Model& model, const Setting& setting) {
   return {};
 }
 
+// Kafka prefers the config in milliseconds, so only that overrides what a scenario has.
+Setting in_milliseconds(Setting setting) {
+  constexpr std::pair<std::string_view, std::int64_t> kUnits[] = {
+      {"log.retention.hours", 3'600'000},
+      {"log.retention.minutes", 60'000},
+      {"log.roll.hours", 3'600'000}};
+  for (const auto& [name, unit_ms] : kUnits) {
+    std::int32_t number = 0;
+    const char* const end = setting.value.data() + setting.value.size();
+    const auto [stop, error] = std::from_chars(setting.value.data(), end, number);
+    if (setting.name != name || error != std::errc() || stop != end) continue;
+    setting.name = std::string(name.substr(0, name.rfind('.'))) + ".ms";
+    setting.value = std::to_string(std::max<std::int64_t>(number * unit_ms, -1));
+  }
+  return setting;
+}
+
 // Puts a value into force in one part of a scenario after the other, and keeps account of it.
 class Setter {
  public:
   Setter(Model& model, const Setting& setting, Naming naming = Naming::kClosed)
       : model_(model),
-        setting_(setting),
+        setting_(in_milliseconds(setting)),
         naming_(naming),
-        value_(plain_value(setting.name, setting.value)) {}
+        value_(plain_value(setting_.name, setting_.value)) {}
 
   Result<> apply(SameValue same) {
     const bool any = setting_.scope == SettingScope::kAny;
@@ -66,7 +84,7 @@ class Setter {
     const bool of_topics = any || setting_.scope == SettingScope::kTopic;
     if (any && setting_.name == "metadata") metadata();
     if (any || setting_.scope == SettingScope::kBroker) brokers();
-    if (of_topics && is_topic_key(setting_.name)) topic_keys();
+    if (of_topics && is_topic_key(setting_.name)) topic_keys(setting_.name, setting_.of);
     if (of_topics) topics();
     if (any || setting_.scope == SettingScope::kClient) clients();
     if (!problem_.empty()) return wrong(problem_);
@@ -163,11 +181,16 @@ class Setter {
         std::ranges::count(model_.topics, group::kOffsetsTopic, &Topic::name) == 0;
     const bool shadowed = of_topic != nullptr && !of_groups && every_topic_sets(of_topic->name);
     const bool changed = changed_;
-    put(model_.cluster.config, ConfigKind::kServer, name, before);
+    // With a kept budget the offsets topic has another default.
+    const bool two_defaults = of_groups && model_.budget == BudgetKind::kKeep;
+    put(model_.cluster.config, ConfigKind::kServer, name, two_defaults ? "" : before);
     // Clients that the scenario does not know may have a use for anything.
     if (naming_ == Naming::kClosed) shadow_ = without_use(model_, setting_);
     for (BrokerOverride& one : model_.cluster.per_broker) {
       if (one.config.contains(name)) put(one.config, ConfigKind::kServer, name, before);
+    }
+    for (const auto& [config, topic, key] : kLayoutConfigs) {
+      if (name == config && problem_.empty()) topic_keys(key, topic);
     }
     if (!shadowed && shadow_.empty()) return;
     changed_ = changed;
@@ -190,7 +213,7 @@ class Setter {
   }
 
   // How many partitions and replicas topics have.
-  void topic_keys() {
+  void topic_keys(std::string_view name, std::string_view topic) {
     known_ = true;
     std::int64_t number = 0;
     const char* const end = value_.data() + value_.size();
@@ -200,19 +223,30 @@ class Setter {
       return;
     }
     bool placed = true;  // all of them by the scenario itself
+    std::vector<std::string> kept;
     for (Topic& one : all_topics()) {
-      const bool named = one.name == setting_.of;
+      const bool named = one.name == topic;
       const bool internal = one.name == group::kOffsetsTopic || one.name == txn::kStateTopic;
-      if (!named && (!setting_.of.empty() || internal)) continue;
+      if (!named && (!topic.empty() || internal)) continue;
       matched_ = true;
-      if (!one.assignment.empty()) continue;
+      Number& key = name == "partitions" ? one.partitions : one.replication_factor;
+      if (!one.assignment.empty()) {
+        const std::int64_t has =
+            name == "partitions" ? std::ssize(one.assignment) : std::ssize(one.assignment.front());
+        if (has != number) kept.push_back(one.name);
+        continue;
+      }
       placed = false;
-      Number& key = setting_.name == "partitions" ? one.partitions : one.replication_factor;
       changed_ = changed_ || key != Number::constant(number);
       key = Number::constant(number);
     }
-    if (!matched_ && setting_.of.empty()) unfit_ = "the scenario has no topic";
-    if (matched_ && placed)
+    if (!kept.empty()) {
+      model_.partial_settings.push_back(fmt::format(
+          R"({} does not apply to topics with an "assignment": {}{})", setting_.text, kept.front(),
+          kept.size() > 1 ? fmt::format(" and {} more", kept.size() - 1) : ""));
+    }
+    if (!matched_ && topic.empty()) unfit_ = "the scenario has no topic";
+    if (matched_ && placed && name == setting_.name)
       shadow_ =
           "has no effect: the topic's \"assignment\" decides it; remove that from the scenario";
   }
@@ -279,7 +313,7 @@ class Setter {
   }
 
   Model& model_;
-  const Setting& setting_;
+  Setting setting_;
   Naming naming_;
   std::string value_;
   std::string problem_;  // with the value
@@ -357,6 +391,7 @@ Result<Model> with_settings(Model model, const std::vector<std::string>& setting
   ReadResult again = read(write(model), model.name, naming);
   // The written model has these no more, and the report is still to name them.
   again.model.unused_client_configs = model.unused_client_configs;
+  again.model.partial_settings = model.partial_settings;
   again.model.cluster.ids_from_assignments = model.cluster.ids_from_assignments;
   if (again.ok()) return std::move(again.model);
   const std::string given = settings.size() == 1 ? settings.front() : "these settings together";

@@ -17,7 +17,7 @@ namespace logarium::scenario {
 
 bool WorldBackend::shut_down(NodeIndex node, std::set<NodeIndex>& noted) {
   if (!world_.request_shutdown(node)) return false;
-  noted.insert(without_restart(node));
+  noted.insert(node);
   return true;
 }
 

@@ -47,9 +47,9 @@ class WorldBackend final : public Backend {
   void start_when_stopped(NodeIndex node) override;
   bool restart(NodeIndex node) override { return shut_down(node, shutdowns_.to_restart); }
   bool change_address(NodeIndex node) override;
-  bool crash(NodeIndex node) override { return world_.crash(without_restart(node), tag_); }
-  bool power_off(NodeIndex node) override { return world_.power_loss(without_restart(node), tag_); }
-  bool wipe(NodeIndex node) override { return world_.wipe(without_restart(node), tag_); }
+  bool crash(NodeIndex node) override { return world_.crash(node, tag_); }
+  bool power_off(NodeIndex node) override { return world_.power_loss(node, tag_); }
+  bool wipe(NodeIndex node) override { return world_.wipe(node, tag_); }
   bool pause(NodeIndex node) override { return world_.pause(node, tag_); }
   bool resume(NodeIndex node) override { return world_.resume(node); }
   bool slow(NodeIndex node, std::int64_t factor) override {
@@ -105,11 +105,6 @@ class WorldBackend final : public Backend {
   [[nodiscard]] const std::vector<CommandId>& requests() const { return requests_; }
 
  private:
-  // A fault that ends a process during its graceful restart decides when it starts again.
-  NodeIndex without_restart(NodeIndex node) {
-    shutdowns_.to_restart.erase(node);
-    return node;
-  }
   bool shut_down(NodeIndex node, std::set<NodeIndex>& noted);
   bool expire(server::Expire::What what, NodeId broker, const std::string& name, Duration by);
 

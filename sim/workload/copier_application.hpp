@@ -55,7 +55,7 @@ class CopierApplication final : public GroupConsumerApplication {
   struct InputRecord {
     Uid uid = 0;
     std::optional<Bytes> key;
-    std::size_t value_bytes = 0;
+    std::optional<std::size_t> value_bytes;  // empty: a tombstone
   };
 
   void process(Instant now, Calls& out) override;

@@ -62,7 +62,8 @@ void GroupConsumerApplication::instructed(const Now&, const Instruction& instruc
 void GroupConsumerApplication::poll(Instant now, Calls& out) {
   if (stop_by_ != kNever) {
     // All is done: with automatic commits the client has to be told, since no poll says so.
-    const bool last = load_.commits == GroupLoad::Commits::kAutomatic && task_ == Task::kProcessing;
+    const bool last = load_.commits == GroupLoad::Commits::kAutomatic && load_.auto_commit &&
+                      task_ == Task::kProcessing;
     task_ = last ? Task::kCommitting : Task::kStopped;
     next_ = Next::kPoll;
     if (last) out.add(CommandId(next_command_++), std::make_shared<client::Commit>());

@@ -29,6 +29,7 @@ struct GroupLoad {
   Delay per_record, per_poll;  // how long it works on a poll that gave records
   Duration more_per_minute;    // how much longer for each minute since its process started
   Duration poll_wait = seconds(5);
+  bool auto_commit = true;  // its client's enable.auto.commit
 };
 
 // What those who run services give them to end.

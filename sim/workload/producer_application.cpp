@@ -104,14 +104,11 @@ void ProducerApplication::send(const Now& now, Calls& out) {
   for (std::int64_t i = 0; i < count; ++i) {
     const Uid uid = make_uid(load_.application, counter_++);
     history_.begin_send(uid, now.monotonic);
-    client::ProduceRecord record{uid, draw_key(), {}, {}};
+    std::optional<Bytes> key = draw_key();
     const bool deletes = load_.tombstones_ppm > 0 && random_.chance_ppm(load_.tombstones_ppm);
-    if (deletes) {
-      record.headers.push_back({std::string(kUidHeader), make_value(uid, kUidBytes)});
-    } else {
-      record.value = make_value(uid, static_cast<std::size_t>(load_.record_bytes));
-    }
-    call->records.push_back(std::move(record));
+    const auto bytes =
+        deletes ? std::nullopt : std::optional(static_cast<std::size_t>(load_.record_bytes));
+    call->records.push_back(record_of(uid, std::move(key), bytes));
   }
   out.add(CommandId(next_command_++), std::move(call));
 }

@@ -43,6 +43,14 @@ class Targets(unittest.TestCase):
                           clients=[WRITER, member()])
             self.assertGreaterEqual(result['counts']['seconds without reads'], 24)
 
+    def test_a_member_that_has_left_is_no_target_of_a_label(self):
+        result = case({'at': '8s', 'leave': 'members(g)[1]'},
+                      {'label': 'c', 'at': '10s', 'for': '1s', 'cut': {'from': 'clients'}},
+                      {'after': 'c', 'delay': '2s', 'restart': 'c.target'},
+                      {'at': '30s', 'for': '1s', 'crash': 'members(g)'},
+                      clients=[WRITER, member(count=2)])
+        self.assertEqual(result['fault_effects']['crash'], 1)
+
     def test_only_its_own_name_starts_a_client_early(self):
         for early, acked in (({'heal': 'all'}, 0), ({'restart': 'clients'}, 0),
                              ({'restart': 'client(producer-1)'}, 99)):
@@ -137,8 +145,10 @@ class Reports(unittest.TestCase):
                    'incomplete_faults', 'missed consumer-2')
 
     def test_firings_that_found_their_target_down(self):
-        self.names(case({'label': 'a', 'every': '10s', 'for': '10ms', 'pause': 'broker(1)'},
-                        {'after': 'a', 'crash': 'broker(3)'}), 'incomplete_faults', '1 of 3 times')
+        result = case({'label': 'a', 'every': '10s', 'for': '10ms', 'pause': 'broker(1)'},
+                      {'after': 'a', 'crash': 'broker(3)'})
+        self.assertIn('1 of 3 times', result['incomplete_faults'][0]['fault'])
+        self.assertEqual(result['verdict'], 'pass')
 
     def test_a_fault_that_ends_at_once(self):
         fault = {'at': '5s', 'pause': 'broker(1)', 'until': {'isr': 't-0', 'size': 3}}

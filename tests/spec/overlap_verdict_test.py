@@ -309,7 +309,7 @@ class Failovers(Case):
         topic = {'name': 't', 'assignment': [[1]],
                  'config': {'unclean.leader.election.enable': True}}
         result = run(topics=[topic], clients=[producer()], faults=[during(5, 7, stop='broker(1)')])
-        self.wait(result, 'without_writes', 9, 15, 'no leader')
+        self.wait(result, 'without_writes', 9, 15, 'no leader', 'broker.session.timeout.ms')
 
     def test_restarted_brokers_wait_for_their_old_sessions(self):
         self.assertGreater(self.gain(

@@ -38,6 +38,14 @@ Result<> set_in_sites(Sites& sites, const Setting& setting) {
     if (applied) site.model = std::move(changed);
     if (!applied) errors.push_back(applied.error());
   }
+  const std::optional<ConfigOwner> owner = owner_of(setting.name);
+  const bool of_clients = owner && owner->scope == "client:";
+  if (setting.of.empty() && (of_clients || setting.name == "replication.factor")) {
+    for (const Mirror& mirror : sites.mirrors) {
+      sites.sites[sites.index_of(mirror.to)].model.partial_settings.push_back(fmt::format(
+          "{} does not apply to mirror {}; set it in the file", setting.text, mirror.title()));
+    }
+  }
   if (errors.size() < sites.sites.size()) return Ok{};
   return errors.front();
 }
@@ -122,7 +130,12 @@ Result<Model> with_settings(Sites sites, const std::vector<std::string>& setting
       return Error{text + ": has no effect: the scenario already has this value"};
   }
   ReadResult again = read(write(sites), sites.name, Naming::kSites);
-  if (again.ok()) return std::move(again.model);
+  if (again.ok()) {
+    Sites checked = *again.model.sites;
+    for (std::size_t i = 0; i < sites.sites.size(); ++i)
+      checked.sites[i].model.partial_settings = sites.sites[i].model.partial_settings;
+    return model_of(std::move(checked));
+  }
   return Error{fmt::format("{}: {}", fmt::join(settings, ", "), again.problems.front().message)};
 }
 

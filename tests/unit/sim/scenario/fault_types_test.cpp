@@ -81,6 +81,7 @@ class CallLog final : public Backend, public Schedule {
   const Model& model() const override { return empty; }
   bool end_labelled(const std::string& label) override { return log("end " + label); }
   bool end_at(const std::vector<NodeIndex>& nodes) override { return log("end at", nodes.front()); }
+  bool comes_later(NodeIndex) const override { return false; }
   void send_away(const std::vector<NodeIndex>&) override {}
   void bring_back(const std::vector<NodeIndex>&) override {}
 
