@@ -127,6 +127,8 @@ void Log::cut_active(StepContext& ctx, const Tail::Cut& cut) {
 bool Log::restore_producers(Offset end) {
   if (!producers_.reaches(end) || !identity_.rules.on(Rule::kTruncateProducerState)) return true;
   if (tail_.start() > segments_.front().base) return false;
+  // Only a snapshot has the producers whose segments were deleted.
+  if (segments_.front().base > Offset(0) && !snapshots_.empty()) return false;
   producers_.clear();
   for (const TailEntry& entry : tail_.entries()) producers_.append(entry.batch);
   return true;

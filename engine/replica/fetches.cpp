@@ -162,10 +162,14 @@ void Fetches::take_interests(SessionAt at, const Request& asked) {
         if (kept) session.index.emplace(InterestKey{fresh.topic, fresh.ref}, *place);
       }
       Interest& interest = session.interests[*place];
+      // A follower repeats itself after it has backed off, for example for an injected error.
+      const bool repeats = session.reader.replica &&
+                           interest.fetch_offset == Offset(wanted.fetch_offset) &&
+                           interest.log_start == Offset(wanted.log_start_offset);
       interest.fetch_offset = Offset(wanted.fetch_offset);
       interest.max_bytes = std::max(wanted.partition_max_bytes, 0);
-      if (interest.current_epoch != wire_epoch(wanted.current_leader_epoch)) {
-        // An answer to the question of the old epoch was ignored; tell all once more.
+      if (repeats || interest.current_epoch != wire_epoch(wanted.current_leader_epoch)) {
+        // The last response may have been ignored, so the next one is complete.
         interest.told_high_watermark.reset();
         interest.told_log_start.reset();
       }

@@ -25,12 +25,18 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
  public:
   [[nodiscard]] Property property() const override { return kReadCommitted; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::Delivered, note::TransactionEnded, note::UnstableFrom>();
+    return NoteSet::of<note::Delivered, note::TransactionEnded, note::UnstableFrom,
+                       note::Truncated>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
     if (const auto* moved = note.get_if<note::UnstableFrom>())
       return moved_.push_back(moved->partition);
+    if (const auto* cut = note.get_if<note::Truncated>()) {
+      if (cut->to > cut->from)
+        started_over_[cut->partition] = std::max(started_over_[cut->partition], cut->to);
+      return;
+    }
     if (const auto* ended = note.get_if<note::TransactionEnded>()) {
       Offset& last = markers_[{ended->partition, ended->producer}];
       last = std::max(last, ended->marker);
@@ -124,7 +130,11 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
       const Offset first = open.first;
       const auto marker = markers_.find({read.note.partition, producer});
       if (first >= read.note.next || (marker != markers_.end() && marker->second > first)) continue;
-      if (findings.excuse(kReadConsistency, damage_for(read, all, partition, first),
+      // A replica whose log started over behind a transaction's records cannot know them.
+      const auto start = started_over_.find(partition.ref);
+      const bool unknown = start != started_over_.end() && first < start->second;
+      if (findings.excuse(kReadConsistency,
+                          unknown ? Excuse::kRemoved : damage_for(read, all, partition, first),
                           {read.at.event, partition.ref, first}))
         continue;
       tell(kReadConsistency, read.at, findings,
@@ -186,6 +196,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
   }
 
   std::map<std::pair<PartitionRef, ProducerId>, Offset> markers_;  // the last one in any log
+  std::map<PartitionRef, Offset> started_over_;  // the highest offset at which a replica did
   ChunkedVector<Read, 32> early_;
   std::vector<PartitionRef> moved_;  // their last stable offsets, in this event
 };

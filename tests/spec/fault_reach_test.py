@@ -93,6 +93,19 @@ class Ends(unittest.TestCase):
             first = result['availability']['without_writes'][0]['stretches'][0]
             self.assertAlmostEqual(first['to_s'] - result['ready_s'], until, delta=0.2)
 
+    def test_a_follower_learns_the_high_watermark_that_an_injected_error_replaced(self):
+        selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
+        error = {'api': 'Fetch', 'error': 'KAFKA_STORAGE_ERROR', 'from': 'broker(3)',
+                 'partition': 't-0', 'handled': True, 'count': 1}
+        result = case({'when': {'appended': 't-0', 'on': 'broker(3)', 'nth': 20},
+                       'error code': error},
+                      cluster={'racks': ['a', 'b', 'c'],
+                               'config': {'replica.selector.class': selector}},
+                      clients=[producer(rate='10/s', records=20),
+                               {'consumer': {'assign': 't', 'config': {'client.rack': 'c'}}}])
+        self.assertEqual(result['verdict'], 'pass')
+        self.assertLess(result['counts']['seconds without reads'], 4)
+
     def test_configs_change_together(self):
         lags = {'min.compaction.lag.ms': 100, 'max.compaction.lag.ms': 200}
         result = case({'at': '5s', 'change config': {'topic': 't', 'config': lags}},

@@ -83,7 +83,7 @@ class Expectations(unittest.TestCase):
         expect = {'happened': ['became leader']}
         self.assertIn('only while the cluster started', notes(expect=expect))
         self.assertNotIn('only while', notes(expect=expect,
-                                             faults=[{'at': '1s', 'move leader': 't-0'}]))
+                                             faults=[{'at': '1s', 'stop': 'leader(t-0)'}]))
 
     def test_a_label_comes_before_a_note_of_its_name(self):
         for label, trigger, verdict in (('truncated', {'at': '1s'}, 'pass'), (

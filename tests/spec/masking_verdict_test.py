@@ -247,6 +247,9 @@ class Properties(unittest.TestCase):
     def test_a_flipped_bit_that_recovery_kept_excuses_no_lost_segment(self):
         proof = json.loads((SCENARIOS / 'properties/r19-synced-and-gone.json').read_text())
         rot = {'target': 'brokers', 'path': 'logs/orders-0/00000000000000000000.log'}
+        # Recovery reads only the segments from the checkpoint on.
+        proof['cluster'] = {'config': {'log.flush.offset.checkpoint.interval.ms': 500,
+                                       'log.initial.task.delay.ms': 0}}
         result = run(**proof | {'faults': [*proof['faults'], {'at': '0.5s', 'bit rot': rot}]})
         self.assertIn('R19', violated(result))
 
