@@ -61,6 +61,7 @@ scenario::Model with_changed_faults(scenario::Model model, const Experiment& exp
   for (scenario::Fault& fault : model.faults) {
     auto* change = fault.action.as<scenario::faults::ChangeConfig>();
     if (change == nullptr || !change->config.contains(experiment.setting)) continue;
+    fault.optional = true;  // the new value may leave it nothing to change
     scenario::ConfigValue& value = change->config[experiment.setting];
     if (!value.text.empty() && value.text != experiment.from) continue;
     value = {};

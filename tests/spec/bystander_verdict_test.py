@@ -146,6 +146,12 @@ class Settings(Case):
                    {'at': '11s', 'add partitions': {'topic': 't', 'partitions': 3}},
                    clients=[quick, member(count=2, config=NEWER)])
 
+    def test_a_fix_that_leaves_a_strict_fault_idle_is_not_harmful(self):
+        raised = {'topic': 't', 'config': {'min.insync.replicas': 3}}
+        case = scenario({'at': '1s', 'change config': raised},
+                        {'at': '5s', 'for': '20s', 'stop': 'broker(3)'}, strict=True)
+        self.assertIn('with min.insync.replicas=2: writes', call(['run'], case, '--explain').stdout)
+
     def test_settings_that_are_only_present(self):
         bank = {'transfers': {'name': 'bank', 'topic': 't', 'rate': '2/s', 'pause': '2s',
                               'producer config': {'transaction.timeout.ms': 30_000}}}

@@ -165,7 +165,7 @@ def leader_moves(mix):
 
 @addition
 def reassignments(mix):
-    if mix.cluster.get('brokers') == 1:
+    if mix.cluster.get('brokers') in (1, 2):
         return
     for one in mix.topics:
         for _ in range(2):

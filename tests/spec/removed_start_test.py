@@ -8,10 +8,11 @@ from verdict_test import COMMITTED, producer, run
 
 
 def case(*faults):
-    """The transaction is open from before 2 s until its producer returns at 40 s."""
+    """The transaction is open from before 2 s until its producer returns at 40 s. At 12 s the
+    batches in memory cover the remaining segments, but not the transaction."""
     return run(
         cluster={'config': {'log.retention.check.interval.ms': 500,
-                            'log.initial.task.delay.ms': 0}},
+                            'log.initial.task.delay.ms': 0, 'logarium.log.tail.bytes': 13_000}},
         topics=[{'name': 't', 'assignment': [[1, 2]], 'config': {'segment.bytes': 2000}}],
         clients=[{'transfers': {'name': 'bank', 'topic': 't', 'rate': '2/s', 'pause': '5s'}},
                  producer(rate='10/s', config={'batch.size': 500}),
