@@ -91,6 +91,8 @@ Blocker Producer::blocker(const Outlook& view, const PartitionQueue& queue) cons
     out.window = Blocker::Window::kRequestSize;
   } else if (is_full() && lane.in_flight < config_.max_in_flight_requests_per_connection) {
     out.window = Blocker::Window::kBufferMemory;
+  } else if (queue.waiting.size() <= 1 && !is_full()) {
+    out.window = Blocker::Window::kNone;  // the next request takes all that waits
   }
   for (const SentBatch& batch : oldest->batches) {
     out.ahead.push_back({batch.topic, partitions_[batch.slot].partition});

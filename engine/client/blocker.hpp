@@ -44,7 +44,7 @@ struct Blocker {
   // With kAssignment: the group's leader knows the partition, and sees no reason to rebalance.
   bool skipped_assignment = false;
   // The setting that limits what a producer has on its way to `node`.
-  enum class Window : std::uint8_t { kBatchSize, kRequestSize, kBufferMemory };
+  enum class Window : std::uint8_t { kBatchSize, kRequestSize, kBufferMemory, kNone };
   Window window = Window::kBatchSize;
   std::optional<ConnectionId> connection = {};  // with kResponse
   std::optional<NodeId> asked = {};  // with kLookup and kProducerId, until that broker responds

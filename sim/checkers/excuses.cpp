@@ -109,6 +109,10 @@ constexpr std::array kExcuses = {
               "under min ISR. As in Kafka, the refused write is not repeated.",
               "That group at that coordinator, while it stays empty.",
               "scenarios/excuses/unstored-empty-group.json"},
+    ExcuseRow{
+        Excuse::kNoCheckQuorum, "no-check-quorum", "Q1",
+        "The rule check-quorum is off, so a quorum leader without a majority does not resign.",
+        "That leader, until it learns of its successor.", "scenarios/rules/check-quorum.json"},
 };
 
 }  // namespace

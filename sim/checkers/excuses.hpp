@@ -34,6 +34,7 @@ enum class Excuse : std::uint8_t {
   kLostTransactionState,
   kLostQuorum,
   kUnstoredEmptyGroup,
+  kNoCheckQuorum,
 };
 
 struct ExcuseRow {

@@ -46,14 +46,12 @@ class OneQuorumLeader final : public CheckerOf<OneQuorumLeader> {
            {fmt::format("two leaders of the metadata quorum in epoch {}", role->epoch.value()),
             fmt::format("only {}", name_of(leader->second)), name_of(id)});
   }
-  // A leader checks every 1.5 fetch timeouts that a majority has fetched (KAFKA-15489). A scenario
-  // that switches this rule off shows what it costs clients, and passes.
+  // A leader checks every 1.5 fetch timeouts that a majority has fetched (KAFKA-15489).
   void audit(const ServerStep& step, const OpenRequests&, Findings& findings) override {
     const raft::Quorum* quorum = step.server.quorum();
     if (quorum == nullptr || quorum->leading() == nullptr ||
         leaders_.upper_bound(quorum->epoch()) == leaders_.end())
       return;
-    if (!step.server.setup()->rules.on(Rule::kCheckQuorum)) return;
     const Duration limit =
         milliseconds(3 * step.server.setup()->config.broker.controller_quorum_fetch_timeout_ms);
     const Instant now = step.at.clocks.monotonic;
@@ -64,9 +62,13 @@ class OneQuorumLeader final : public CheckerOf<OneQuorumLeader> {
     const auto fetching = std::ranges::count_if(
         voters, [&](const auto& one) { return one.second.last_fetch >= now - limit; });
     if (now - since <= limit || 2 * (fetching + 1) > std::ssize(voters)) return;
+    const std::string name = name_of(step.state.node(step.at.node).id);
+    if (!step.server.setup()->rules.on(Rule::kCheckQuorum) &&
+        findings.excuse(kOneQuorumLeader, Excuse::kNoCheckQuorum, {step.at.event, {}, {}, name}))
+      return;
     report(findings, step.at,
-           {fmt::format("{} still leads quorum epoch {} without a majority",
-                        name_of(step.state.node(step.at.node).id), quorum->epoch().value()),
+           {fmt::format("{} still leads quorum epoch {} without a majority", name,
+                        quorum->epoch().value()),
             "it resigns within " + to_string(limit),
             "it has had a successor for " + to_string(now - since)});
   }

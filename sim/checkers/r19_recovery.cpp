@@ -55,27 +55,35 @@ class Recovery final : public CheckerOf<Recovery> {
       check(state, at, opened, findings);
     }
   }
-  // Recovery truncates a segment at a batch whose CRC is wrong. So a flipped bit that is still in
-  // its segment explains no loss.
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
             Findings& findings) override {
-    for (auto& [ref, words] : std::exchange(excused_, {})) {
-      const log::Log* log = log_of(world, at.node, ref);
-      NodeState node = state.node(at.node);
-      if (log == nullptr || node.rot.empty() || state.find(ref)->misled()) continue;
-      for (std::size_t i = 0; i < log->segments().size(); ++i) {
-        const log::Segment& segment = log->segments()[i];
-        const std::string file = fmt::format("/{:020}.log", segment.base.value());
-        std::erase_if(node.rot, [&](const world::Disk::Rot& one) {
-          return one.path.ends_with(file) && one.position < segment.size;
-        });
-      }
-      if (node.rot.empty() || !node.rot_in(*state.find(ref)))
+    for (auto& [scope, words] : std::exchange(after_rot_, {})) {
+      if (rot_explains(state, world, at.node, *scope.partition)) {
+        findings.excuse(kRecovery, Excuse::kBitRot, scope);
+      } else {
         report(findings, at, std::move(words));
+      }
     }
   }
 
  private:
+  // Recovery truncates a segment at a batch whose CRC is wrong. So a flipped bit that is still in
+  // its segment explains no loss.
+  static bool rot_explains(const ClusterState& state, const world::World& world, NodeIndex index,
+                           PartitionRef ref) {
+    const log::Log* log = log_of(world, index, ref);
+    NodeState node = state.node(index);
+    if (log == nullptr || node.rot.empty() || state.find(ref)->misled()) return true;
+    for (std::size_t i = 0; i < log->segments().size(); ++i) {
+      const log::Segment& segment = log->segments()[i];
+      const std::string file = fmt::format("/{:020}.log", segment.base.value());
+      std::erase_if(node.rot, [&](const world::Disk::Rot& one) {
+        return one.path.ends_with(file) && one.position < segment.size;
+      });
+    }
+    return !node.rot.empty() && node.rot_in(*state.find(ref));
+  }
+
   struct Promise {
     Offset start, written, synced;
     bool power_lost = false;
@@ -129,17 +137,16 @@ class Recovery final : public CheckerOf<Recovery> {
     // A flipped bit is in one log.
     if (flipped_[at.node] > 0 && state.node(at.node).rot_in(partition)) {
       --flipped_[at.node];
-      excused_.emplace_back(opened.partition, std::move(words));
-      findings.excuse(
-          kRecovery, Excuse::kBitRot,
-          {at.event, opened.partition, opened.log_end, name_of(state.node(at.node).id)});
+      after_rot_.emplace_back(
+          Scope{at.event, opened.partition, opened.log_end, name_of(state.node(at.node).id)},
+          std::move(words));
       return;
     }
     report(findings, at, std::move(words));
   }
 
-  std::vector<note::ReplicaOpened> opening_;             // in this event
-  std::vector<std::pair<PartitionRef, Words>> excused_;  // by bit rot, in this event
+  std::vector<note::ReplicaOpened> opening_;        // in this event
+  std::vector<std::pair<Scope, Words>> after_rot_;  // losses in this event
   std::map<NodeIndex, std::map<PartitionRef, Promise>> promised_;
   std::map<NodeIndex, std::set<PartitionRef>> opened_;  // since the last start
   std::map<NodeIndex, int> flipped_;  // bits of its disk, whose damage has not shown yet

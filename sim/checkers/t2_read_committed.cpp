@@ -8,8 +8,10 @@
 
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_transaction.hpp"
+#include "engine/config/broker_config.hpp"
 #include "engine/log/log.hpp"
 #include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
 
@@ -33,8 +35,11 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     if (const auto* moved = note.get_if<note::UnstableFrom>())
       return moved_.push_back(moved->partition);
     if (const auto* cut = note.get_if<note::Truncated>()) {
-      if (cut->to > cut->from)
-        started_over_[cut->partition] = std::max(started_over_[cut->partition], cut->to);
+      if (cut->to > cut->from) {
+        started_over_[cut->partition].push_back(
+            {state.node(at.node).id, cut->to, state.find(cut->partition)->leader_epoch});
+        starts_over_ = true;
+      }
       return;
     }
     if (const auto* ended = note.get_if<note::TransactionEnded>()) {
@@ -53,6 +58,10 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
   }
   void look(const ClusterState& state, const world::World& world, const ClusterState::At& at,
             Findings& findings) override {
+    if (std::exchange(starts_over_, false)) {
+      const BrokerConfig* config = broker_config_at(world, at.node);
+      followers_serve_ |= config == nullptr || !config->replica_selector_class.empty();
+    }
     for (const PartitionRef ref : std::exchange(moved_, {})) {
       const PartitionState& partition = *state.find(ref);
       const NodeState& node = state.node(at.node);
@@ -97,6 +106,11 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
     note::Delivered note;
     ClusterState::At at;
   };
+  struct Start {
+    NodeId replica;
+    Offset offset;
+    LeaderEpoch epoch;
+  };
   struct Case {
     const TransactionLedger& ledger;
     const PartitionState& partition;
@@ -122,6 +136,18 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
       return Excuse::kLostRecords;
     return ledger.damage(partition, offset);
   }
+  // A replica whose log started over behind a transaction's records cannot know them. That matters
+  // once it serves consumers.
+  [[nodiscard]] bool is_unknown_to_a_server(const PartitionState& partition, Offset first) const {
+    const auto starts = started_over_.find(partition.ref);
+    if (starts == started_over_.end()) return false;
+    return std::ranges::any_of(starts->second, [&](const Start& start) {
+      return first < start.offset &&
+             (followers_serve_ ||
+              std::any_of(partition.leaders.lower_bound(start.epoch), partition.leaders.end(),
+                          [&](const auto& led) { return led.second == start.replica; }));
+    });
+  }
   // A marker in any log shows that the coordinator has stored its decision.
   void check_decided(const TransactionLedger& all, const PartitionState& partition,
                      const Read& read, Findings& findings) const {
@@ -130,9 +156,7 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
       const Offset first = open.first;
       const auto marker = markers_.find({read.note.partition, producer});
       if (first >= read.note.next || (marker != markers_.end() && marker->second > first)) continue;
-      // A replica whose log started over behind a transaction's records cannot know them.
-      const auto start = started_over_.find(partition.ref);
-      const bool unknown = start != started_over_.end() && first < start->second;
+      const bool unknown = is_unknown_to_a_server(partition, first);
       if (findings.excuse(kReadConsistency,
                           unknown ? Excuse::kRemoved : damage_for(read, all, partition, first),
                           {read.at.event, partition.ref, first}))
@@ -196,7 +220,9 @@ class ReadCommitted final : public CheckerOf<ReadCommitted> {
   }
 
   std::map<std::pair<PartitionRef, ProducerId>, Offset> markers_;  // the last one in any log
-  std::map<PartitionRef, Offset> started_over_;  // the highest offset at which a replica did
+  std::map<PartitionRef, std::vector<Start>> started_over_;
+  bool starts_over_ = false;      // a replica does in this event
+  bool followers_serve_ = false;  // KIP-392
   ChunkedVector<Read, 32> early_;
   std::vector<PartitionRef> moved_;  // their last stable offsets, in this event
 };

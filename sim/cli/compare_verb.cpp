@@ -48,41 +48,6 @@ std::vector<std::string> settings_of(const Choice& choice) {
   return out;
 }
 
-// The settings with which `run` makes the same scenario of `base`. It refuses a value that applies
-// already. Such a setting is left out, or follows another value if it makes a default explicit: an
-// explicit config of a topic is one more metadata record, and so gives another run.
-std::vector<std::string> settings_for_run(const scenario::Model& base,
-                                          const std::vector<Varied>& varied,
-                                          const std::vector<std::string>& settings) {
-  using Settings = std::vector<std::string>;
-  if (with_settings(base, settings)) return settings;
-  // The scenario, or why there is none.
-  const auto text_of = [&base](const Settings& some, scenario::SameValue same) {
-    const Result<scenario::Model> model = with_settings(base, some, same);
-    return model ? scenario::write(model.value()) : model.error().message;
-  };
-  constexpr auto kFine = scenario::SameValue::kFine;
-  const std::string wanted = text_of(settings, kFine);
-  Settings out;
-  for (std::size_t i = 0; i < settings.size(); ++i) {
-    std::vector<Settings> ways(2, out);
-    ways[0].push_back(settings[i]);
-    for (const std::string& value : varied[i].values) {
-      ways.emplace_back(out).push_back(varied[i].name + '=' + value);
-      ways.back().push_back(settings[i]);
-    }
-    const auto found = std::ranges::find_if(ways, [&](Settings way) {
-      if (text_of(way, scenario::SameValue::kRefused) != text_of(way, kFine)) return false;
-      for (std::size_t later = i + 1; later < settings.size(); ++later)
-        way.push_back(settings[later]);
-      return text_of(way, kFine) == wanted;
-    });
-    if (found == ways.end()) return settings;
-    out = *found;
-  }
-  return out;
-}
-
 // The setting whose values a later one overwrites, so that it would seem to make no difference.
 // REQUIRES: `base` accepts every choice.
 const Varied* overridden(const scenario::Model& base, const std::vector<Varied>& varied) {
@@ -134,15 +99,20 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
       return {};
     }
     for (const Choice& choice : choices_of(varied, combine)) {
-      const std::vector<std::string> settings = settings_of(choice);
+      std::vector<std::string> settings = settings_of(choice);
       Result<scenario::Model> model =
           with_settings(base.value(), settings, scenario::SameValue::kFine);
       if (!model) {
         complain("compare: --vary " + model.error().message);
         return {};
       }
-      const std::string path = shell_word(scenario.path) + set_arguments(verb.settings) +
-                               set_arguments(settings_for_run(base.value(), varied, settings));
+      // This variant is the scenario itself, and `run` would refuse its settings.
+      if (!with_settings(base.value(), settings)) {
+        settings.clear();
+        model = base;
+      }
+      const std::string path =
+          shell_word(scenario.path) + set_arguments(verb.settings) + set_arguments(settings);
       out.push_back({scenario.name, path, std::move(model).value(), choice});
     }
     std::vector<std::string> all = verb.settings;

@@ -55,6 +55,10 @@ scenario::Model exported(const scenario::Model& model, std::uint64_t seed) {
                       "optional, so the export may pass where the run is inconclusive",
                       seed));
   }
+  if (model.strict && std::ranges::any_of(plan.model.faults, &scenario::Fault::needed_once))
+    complain(
+        "note: the repetitions of a fault with `every` are written as optional, so the export may "
+        "pass where the run is inconclusive");
   for (const scenario::Fault& fault : out.faults) {
     if (fault.chance.greatest() == 0 && std::ranges::count(out.expect.happened, fault.label) > 0)
       complain(fmt::format("note: seed {} has no fault \"{}\", which expect.happened names", seed,

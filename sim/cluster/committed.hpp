@@ -43,6 +43,7 @@ struct Broker {
   void apply(const note::BrokerFenced&) { fenced = true; }
   void apply(const note::BrokerUnfenced&) { fenced = false; }
   void apply(const note::BrokerInControlledShutdown&) { in_controlled_shutdown = true; }
+  bool operator==(const Broker&) const = default;
 };
 
 // The notes by which a controller reports what it has committed.

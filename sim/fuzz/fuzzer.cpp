@@ -99,10 +99,7 @@ std::string route_of(const protocol::ApiEntry& api, const Subject& subject) {
 
 }  // namespace
 
-void Fuzzer::started(const Now& now, workload::Calls&) {
-  if (stop_at_ == kNever) stop_at_ = now.monotonic + load_.stop_after;
-  plan(now);
-}
+void Fuzzer::started(const Now& now, workload::Calls&) { plan(now); }
 
 void Fuzzer::plan(const Now& now) {
   next_at_ = now.monotonic + random_.exponential(kMeanPause);

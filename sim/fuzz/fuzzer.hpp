@@ -18,7 +18,6 @@ namespace logarium::fuzz {
 
 struct FuzzerLoad {
   std::vector<NodeId> brokers;
-  Duration stop_after;
   // Of the scenario; it only reads and describes them.
   std::vector<std::string> topics;
   std::vector<std::string> groups;
@@ -32,6 +31,7 @@ class Fuzzer final : public workload::Application {
   void ended(const Now&) override { next_at_ = kNever; }
   void on_answer(const Now& now, CommandId id, const CommandResultRef& result,
                  workload::Calls& out) override;
+  void end_load_at(Instant end) override { stop_at_ = end; }
   void wake(const Now& now, workload::Calls& out) override;
   [[nodiscard]] Instant next_deadline() const override { return next_at_; }
   [[nodiscard]] std::unique_ptr<Application> clone() const override;

@@ -35,6 +35,7 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
 std::set<Idle> why_idle(const Run& run, std::size_t fault) {
   if (const std::optional<Idle> not_done = never_done(run, fault)) return {*not_done};
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
+  if (outcome.fired == 0 && outcome.too_late) return {Idle::kTooLate};
   if (outcome.applied == 0)
     return outcome.why_not.empty() ? std::set{Idle::kNeverFired} : outcome.why_not;
   if (outcome.dormant == outcome.applied) return {Idle::kUnaffected};

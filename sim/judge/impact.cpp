@@ -151,6 +151,7 @@ class ImpactFinder {
   void add_stretch(Impact::Wait& wait, std::vector<Phase> phases, PartyKind kind, bool open,
                    Duration idle = {}) const {
     join_throttled(phases);
+    join_cut_off(phases);
     std::vector<Impact::Reason> reasons = summed_after(idle, phases);
     sort_longest_first(reasons);
     wait.stretches.push_back(

@@ -1,6 +1,7 @@
 #include "sim/judge/impact_reasons.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace logarium::run {
 namespace {
@@ -141,6 +142,21 @@ void join_throttled(std::vector<Phase>& phases) {
     if (before.why == Why::kThrottledOutOfIsr && phases[i].cause.why == Why::kUnderMinIsr &&
         phases[i].cause.via == before.via && phases[i].to - phases[i].from <= kStall * 2)
       phases[i].cause = before;
+  }
+}
+
+void join_cut_off(std::vector<Phase>& phases) {
+  std::map<std::optional<NodeIndex>, Duration> backoff;  // by follower that was cut off
+  for (Phase& phase : phases) {
+    Cause& cause = phase.cause;
+    if (cause.why == Why::kFollowerCutOff) backoff.try_emplace(cause.node);
+    if (cause.why != Why::kFollowerRetransmission || !backoff.contains(cause.node)) continue;
+    backoff[cause.node] = backoff[cause.node] + (phase.to - phase.from);
+    cause.why = Why::kFollowerCutOff;
+  }
+  for (Phase& phase : phases) {
+    if (phase.cause.why == Why::kFollowerCutOff && backoff[phase.cause.node] * 2 >= kStall)
+      phase.cause.why = Why::kFollowerCutOffThenTcp;
   }
 }
 

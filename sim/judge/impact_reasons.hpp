@@ -15,6 +15,8 @@ namespace logarium::run {
                                                        std::vector<CauseLog::Phase> phases);
 // A throttled follower's rate moves around its limit, so the throttle is exceeded only at times.
 void join_throttled(std::vector<CauseLog::Phase>& phases);
+// TCP's backoff prolongs a network partition, and one timeout of the leader runs through both.
+void join_cut_off(std::vector<CauseLog::Phase>& phases);
 void sort_longest_first(std::vector<Impact::Reason>& reasons);
 
 }  // namespace logarium::run

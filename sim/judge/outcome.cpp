@@ -34,6 +34,8 @@ std::string_view to_string(IdleFault::Kind kind) {
   switch (kind) {
     case IdleFault::Kind::kNeverFired:
       return "its trigger never came";
+    case IdleFault::Kind::kTooLate:
+      return "chaos ended before its `delay` was over";
     case IdleFault::Kind::kNoTarget:
       return "it found no target";
     case IdleFault::Kind::kRefused:

@@ -111,7 +111,7 @@ void add_notices(Outcome& outcome, const Run& run) {
         printable(reader.name), late.limit.whole_ms(), late.count,
         late.count == 1 ? "poll" : "polls", in_seconds(late.longest, 1)));
   }
-  for (std::string& notice : scenario::notices(model)) {
+  for (std::string& notice : scenario::notices(model, &run.driver().roster())) {
     outcome.remarks.push_back(std::move(notice));
   }
   for (const IdleFault& idle : outcome.idle_faults) {

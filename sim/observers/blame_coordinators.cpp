@@ -100,9 +100,7 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
     cause = {Why::kNoCoordinator, {}, more_copies};
   }
   const bool of_home = down || cause.why == Why::kMetadataLost || cause.why == Why::kUnderMinIsr ||
-                       cause.why == Why::kThrottledOutOfIsr || cause.why == Why::kFollower ||
-                       cause.why == Why::kLossyFollower || cause.why == Why::kFetchesRefused ||
-                       cause.why == Why::kFetchesDropped;
+                       cause.why == Why::kThrottledOutOfIsr || waits_for_follower(cause.why);
   if (of_home && !cause.via) cause.via = request.partition->ref;
   return without_idle_advice(request.client, cause);
 }

@@ -33,6 +33,12 @@ bool holds_back(const Scene& scene, const checkers::PartitionState& partition,
          (remote == nullptr ? follower.log_end : remote->log_end) <= leader.high_watermark;
 }
 
+Why of_link(world::Obstacle obstacle, bool lossy) {
+  if (obstacle == world::Obstacle::kPartition) return Why::kFollowerCutOff;
+  if (obstacle != world::Obstacle::kRetransmission) return Why::kFollower;
+  return lossy ? Why::kLossyFollower : Why::kFollowerRetransmission;
+}
+
 }  // namespace
 
 // A replica of the ISR for which the leader waits, however briefly. One that lacks records comes
@@ -186,10 +192,9 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
     return {.why = Why::kSlowNetwork, .node = follower, .peer = leader};
   }
   if (auto cause = reached ? std::nullopt : without_controller(follower)) return *cause;
-  const bool lossy = runs(follower) &&
-                     obstacle(leader, follower) == world::Obstacle::kRetransmission &&
-                     scene_.world.lossy(leader, follower);
-  Cause cause{lossy ? Why::kLossyFollower : Why::kFollower, follower};
+  Cause cause{Why::kFollower, follower};
+  if (runs(follower))
+    cause.why = of_link(obstacle(leader, follower), scene_.world.lossy(leader, follower));
   // A leader that cannot reach the controller cannot shrink its ISR either.
   if (loses_session(leader)) return cause;
   const bool restarted = scene_.state.node(follower).broker_state != note::BrokerState::kRunning;

@@ -79,6 +79,7 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
                  larger("max.request.size", kClient, config.max_request_size)};
   if (window == Window::kBufferMemory)
     return Cause{Why::kBufferSize, leader, larger("buffer.memory", kClient, config.buffer_memory)};
+  if (window == Window::kNone) return Cause{Why::kQueuedRequests, leader};
   Advice advice = larger("batch.size", kClient, config.batch_size);
   advice.other = std::min(advice.other, config.buffer_memory / 4);
   return Cause{Why::kRoundTrips, leader, advice.other > advice.value ? advice : Advice{}};

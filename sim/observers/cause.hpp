@@ -96,6 +96,10 @@ enum class Why : std::uint8_t {
   kPollSize,
   kOwnWrites,
   kStaleConnect,
+  kQueuedRequests,
+  kFollowerCutOff,
+  kFollowerRetransmission,
+  kFollowerCutOffThenTcp,
 };
 
 struct WhyRow {
@@ -113,6 +117,10 @@ struct WhyRow {
 
 [[nodiscard]] inline bool is_leader_away(Why why) {
   return why == Why::kLeaderDown || why == Why::kLeaderPaused;
+}
+
+[[nodiscard]] inline bool waits_for_follower(Why why) {
+  return row_of(why).name == row_of(Why::kFollower).name;
 }
 
 // Whether it is one of Kafka's authorization errors.

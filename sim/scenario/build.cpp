@@ -14,7 +14,6 @@
 #include "sim/fuzz/fuzzer.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/faults/address.hpp"
-#include "sim/scenario/faults/members.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/security.hpp"
@@ -294,12 +293,7 @@ class Builder {
   void add_members_to_join(std::size_t index) {
     const std::string& group = model_.clients[index].group;
     if (group.empty() || !joined_.insert(group).second) return;
-    std::int64_t members = 0;
-    for (const Fault& fault : model_.faults) {
-      const auto* join = fault.action.as<faults::Join>();
-      if (join == nullptr || join->group != group) continue;
-      members = std::min(kJoiningMax, members + join->members.value() * firings_of(model_, fault));
-    }
+    const std::int64_t members = joining_members(model_, group).most;
     const std::int64_t there = model_.clients[index].count.value();
     for (std::int64_t i = 0; i < members; ++i) {
       roster_.to_join.insert(add_client(index, there + i));
@@ -406,7 +400,6 @@ class Builder {
     load.aborts_ppm = client.aborts.value();
     load.restart_after = to_delay(client.restart_after);
     load.record_bytes = static_cast<std::size_t>(client.value_size.value());
-    load.stop_after = std::max(Duration{0}, plan_.chaos - client.start.duration());
     if (client.records.value() > 0) {
       load.transfers_max = static_cast<std::uint64_t>(client.records.value());
     }
@@ -458,7 +451,6 @@ class Builder {
       load.key_count = static_cast<std::uint32_t>(client.keys->high + (zipf ? 0 : 1));
       load.tombstones_ppm = static_cast<std::uint32_t>(client.tombstones.value());
     }
-    load.stop_after = std::max(Duration{0}, plan_.chaos - client.start.duration());
     if (client.records.value() > 0) {
       load.records_max = static_cast<std::uint64_t>(client.records.value() / model_.sample);
     }
@@ -507,7 +499,6 @@ class Builder {
     fuzz::FuzzerLoad load;
     for (const std::int64_t id : broker_ids(model_.cluster))
       load.brokers.emplace_back(static_cast<std::int32_t>(id));
-    load.stop_after = plan_.chaos;
     for (const Topic& topic : model_.topics) load.topics.push_back(topic.name);
     for (const auto& [group, members] : roster_.members) load.groups.push_back(group);
     for (std::int64_t i = 1; i <= model_.fuzzers; ++i) {

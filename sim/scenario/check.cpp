@@ -20,6 +20,7 @@
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/security.hpp"
+#include "sim/scenario/servers.hpp"
 #include "sim/scenario/target.hpp"
 #include "sim/scenario/zookeeper.hpp"
 
@@ -39,6 +40,11 @@ void check_cluster(const Model& model, const Names& names, Findings& findings) {
   }
   const std::string problem = check_configs(ConfigKind::kServer, cluster.config);
   if (!problem.empty()) findings.add_at("cluster.config", problem);
+  for (std::size_t i = 0; i < cluster.per_broker.size() && problem.empty(); ++i) {
+    const std::string own =
+        check_configs(ConfigKind::kServer, broker_config(cluster, cluster.per_broker[i].broker));
+    if (!own.empty()) findings.add_at(fmt::format("cluster.per broker[{}].config", i), own);
+  }
 }
 
 void check_topics(const Model& model, const Names& names, Findings& findings) {
@@ -165,7 +171,8 @@ void check_clients(const Model& model, const Names& names, Findings& findings) {
                       fmt::format("the client would never start: the run ends at {}",
                                   unit_words(Unit::kDuration, model.duration.greatest())));
     }
-    if (client.name == "broker" || client.name == "controller" || client.name == "admin") {
+    if (client.name == "broker" || client.name == "controller" || client.name == "admin" ||
+        (client.name == "zookeeper" && model.cluster.has_zookeeper())) {
       findings.add_at(path, fmt::format("the name \"{}\" is reserved", client.name));
     }
     if (!client.name.empty() && !taken.emplace(client.name, path).second) {

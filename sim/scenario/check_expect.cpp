@@ -11,7 +11,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/counts.hpp"
 #include "sim/scenario/faults/admin.hpp"
-#include "sim/scenario/faults/members.hpp"
+#include "sim/scenario/plan.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -32,9 +32,11 @@ struct KnownNames {
 // The entry whose numbered clients include one with the name of another entry; null without one.
 const Client* numbered_namesake(const Model& model, const std::string& name) {
   if (std::ranges::count(model.clients, name, client_name) == 0) return nullptr;
+  std::map<std::string, std::int64_t> numbered;
   for (const Client& client : model.clients) {
     for (std::int64_t i = 1; i <= client.count.greatest(); ++i) {
-      if (fmt::format("{}-{}", client_name(client), i) == name) return &client;
+      if (fmt::format("{}-{}", client_name(client), ++numbered[client_name(client)]) == name)
+        return &client;
     }
   }
   return nullptr;
@@ -52,12 +54,8 @@ void check_expected_names(const Model& model, Findings& findings) {
   std::map<std::string, std::int64_t> numbered;  // clients of one name continue its numbers
   for (const Client& client : model.clients) {
     std::int64_t count = client.count.least();
-    for (const Fault& fault : model.faults) {
-      const auto* join = fault.action.as<faults::Join>();
-      if (join != nullptr && join->group == client.group &&
-          std::ranges::count(groups.names, client.group) == 0)
-        count += join->members.least();
-    }
+    if (std::ranges::count(groups.names, client.group) == 0)
+      count += joining_members(model, client.group).least;
     groups.names.push_back(client.group);
     clients.names.push_back(client_name(client));
     for (std::int64_t i = 1; i <= count; ++i) {

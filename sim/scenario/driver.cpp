@@ -106,7 +106,10 @@ void Driver::perform(world::World& world, const Due& due) {
   } else if (const auto* end = std::get_if<End>(&due)) {
     end_running(world, end->running);
   } else if (const auto* start = std::get_if<StartNode>(&due)) {
-    world.start(start->node);
+    // The end of the power loss starts a client whose time has come meanwhile.
+    const bool off =
+        stage_ == Stage::kChaos && world.state(start->node) == world::ProcessState::kOff;
+    if (!off || world.incarnation(start->node) != Incarnation(0)) world.start(start->node);
   } else if (const auto* next = std::get_if<Give>(&due)) {
     commands_.send_next(world, next->queue);
   } else if (std::holds_alternative<Heal>(due)) {
@@ -155,6 +158,7 @@ void Driver::become_ready(world::World& world) {
   agenda_.clear();
   const Instant ready = world.now();
   const Model& model = plan_->model;
+  world.end_load_at(ready + plan_->chaos);
   for (const world::NodeIndex client : roster_->clients) {
     const Duration after = model.clients[roster_->client_of.at(client)].start.duration();
     if (!away_.contains(client)) plan_for(ready + after, StartNode{client});

@@ -56,6 +56,7 @@ struct FaultOutcome {
   std::uint64_t over_budget = 0;  // left out to keep the budget
   std::set<Idle> why_not;         // it was not applied
   std::map<Idle, std::set<std::string>> missed;  // it was applied, but not to these targets
+  bool too_late = false;                         // it was still due when chaos ended
   bool ended_at_once = false;                    // its `until` held when it began
   std::uint64_t dormant = 0;        // applied, but none of its processes ran while it lasted
   std::uint64_t needless = 0;       // applied, but AdminFault::changes_nothing()

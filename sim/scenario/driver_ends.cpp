@@ -129,7 +129,8 @@ void Driver::end(world::World& world, std::size_t key, Running running) {
   if (plan_->model.faults[running.fault].action.descriptor().span != Descriptor::Span::kDowntime)
     return;
   for (const NodeIndex node : running.hit.nodes) {
-    if (world.state(node) != world::ProcessState::kUp) realised.kept_down.push_back(node);
+    if (world.state(node) != world::ProcessState::kUp && !starts_later(world, node))
+      realised.kept_down.push_back(node);
   }
 }
 
@@ -188,6 +189,9 @@ void Driver::start_down_nodes(world::World& world, const std::set<NodeIndex>& sp
 void Driver::heal(world::World& world) {
   stage_ = Stage::kQuiesce;
   triggers_.disarm_all();
+  for (const auto& [when, due] : agenda_) {
+    if (const auto* late = std::get_if<Fire>(&due)) outcomes_[late->fault].too_late = true;
+  }
   // Requests that wait in a queue are still sent.
   std::erase_if(agenda_, [&](const auto& due) {
     const auto* start = std::get_if<StartNode>(&due.second);

@@ -23,6 +23,7 @@ enum class Idle : std::uint8_t {
   kNotRunning,
   kEndedAtOnce,
   kUnconfirmed,
+  kTooLate,
 };
 
 }  // namespace logarium::scenario

@@ -8,7 +8,7 @@
 #include "engine/config/definition.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/faults/admin.hpp"
-#include "sim/scenario/faults/members.hpp"
+#include "sim/scenario/plan.hpp"
 #include "sim/scenario/servers.hpp"
 
 namespace logarium::scenario {
@@ -34,17 +34,6 @@ std::string id_problem(std::string_view role, std::int64_t id,
   if (std::find(ids.begin(), ids.end(), id) != ids.end()) return {};
   return fmt::format("there is no {} {}; the {} {}", role, id,
                      ids.size() == 1 ? "only id is" : "ids are", ids_text(ids));
-}
-
-std::int64_t joining(const Model& model, const std::string& group) {
-  std::int64_t members = 0;
-  for (const Fault& fault : model.faults) {
-    const auto* join = fault.action.as<faults::Join>();
-    if (join == nullptr || join->group != group) continue;
-    const std::int64_t times = fault.every || !fault.after.empty() ? kJoiningMax : 1;
-    members = std::min(kJoiningMax, members + times * join->members.greatest());
-  }
-  return members;
 }
 
 }  // namespace
@@ -73,7 +62,8 @@ Names::Names(const Model& model, Naming naming)
     clients_[name] += client.count.greatest();
     if (client.group.empty()) continue;
     // Those that join later have the next numbers.
-    if (groups_.insert(client.group).second) clients_[name] += joining(model, client.group);
+    if (groups_.insert(client.group).second)
+      clients_[name] += joining_members(model, client.group).most;
     members_.insert(name);
   }
   brokers_ = broker_ids(model.cluster);

@@ -22,6 +22,7 @@
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/plan.hpp"
+#include "sim/scenario/roles.hpp"
 #include "sim/scenario/sample.hpp"
 #include "sim/scenario/selections.hpp"
 #include "sim/scenario/servers.hpp"
@@ -132,14 +133,21 @@ void add_configs_of_controllers(const Cluster& cluster, std::vector<std::string>
 }
 
 // An entry replaces all three values of its links.
-void add_replaced_links(const Network& network, std::vector<std::string>& out) {
+void add_replaced_links(const Network& network, const Roster* roster,
+                        std::vector<std::string>& out) {
   const Link unset;
+  const auto overlap = [roster](const std::vector<std::string>& a,
+                                const std::vector<std::string>& b) {
+    if (a == b || roster == nullptr) return a == b;
+    const auto nodes = static_nodes(a, *roster);
+    return std::ranges::find_first_of(nodes, static_nodes(b, *roster)) != nodes.end();
+  };
   for (std::size_t i = 0; i < network.links.size(); ++i) {
     const Link& link = network.links[i];
     const auto check = [&](const char* key, Number Link::*own, const Number& general) {
       const auto sets_it = [&](const Link& other) {
-        return &other < &link && other.from == link.from && other.to == link.to &&
-               other.*own != unset.*own;
+        return &other < &link && other.*own != unset.*own && overlap(other.from, link.from) &&
+               overlap(other.to, link.to);
       };
       if (link.*own != unset.*own ||
           (general == unset.*own && std::ranges::none_of(network.links, sets_it)))
@@ -156,13 +164,40 @@ void add_replaced_links(const Network& network, std::vector<std::string>& out) {
 }
 
 void add_unapplied_configs(const Cluster& cluster, std::vector<std::string>& out) {
-  if (cluster.config.contains("socket.request.max.bytes"))
-    out.emplace_back(
-        "simulated servers do not apply socket.request.max.bytes to simulated clients");
+  for (const char* name : {"socket.request.max.bytes", "connections.max.idle.ms"}) {
+    if (cluster.config.contains(name))
+      out.push_back(fmt::format("simulated servers do not apply {} to simulated clients", name));
+  }
+  if (cluster.config.contains("broker.rack") && !cluster.racks.empty())
+    out.emplace_back(R"(broker.rack has no effect: "racks" gives each broker its rack)");
   for (const char* name : {"queued.max.requests", "log.dir.failure.timeout.ms",
                            "log.flush.start.offset.checkpoint.interval.ms"}) {
     if (cluster.config.contains(name)) out.push_back(fmt::format("{} has no effect", name));
   }
+}
+
+// Each group protocol has its own broker configs.
+void add_other_protocol(const Model& model, std::vector<std::string>& out) {
+  std::set<std::string> protocols;  // an empty one is drawn
+  for (const Client& client : model.clients) {
+    const auto given = client.config.find("group.protocol");
+    if (!client.group.empty())
+      protocols.insert(given == client.config.end() ? "classic" : lower_case(given->second.text));
+  }
+  if (protocols.size() != 1 || protocols.contains("") || model.fuzzers > 0) return;
+  constexpr std::string_view kClassic[] = {"group.initial.rebalance.delay.ms", "group.max.size",
+                                           "group.min.session.timeout.ms",
+                                           "group.max.session.timeout.ms"};
+  std::vector<std::string> unused;
+  for (const auto& [name, value] : model.cluster.config) {
+    if (protocols.contains("classic") ? name.starts_with("group.consumer.")
+                                      : std::ranges::count(kClassic, name) > 0)
+      unused.push_back(name);
+  }
+  if (unused.empty()) return;
+  out.push_back(
+      printable(fmt::format("broker configs without effect on members with group.protocol={}: {}",
+                            *protocols.begin(), fmt::join(unused, ", "))));
 }
 
 void add_cuts(const Model& model, std::vector<std::string>& out) {
@@ -357,6 +392,8 @@ std::set<std::string> unused_properties(const Model& model) {
   };
   for (const Client& client : model.clients) {
     needs(client.config, "group.remote.assignor", "group.protocol", "consumer");
+    if (client.commit != CommitKind::kAutomatic)
+      needs(client.config, "auto.commit.interval.ms", "enable.auto.commit", "true");
     needs(client.config, "send.buffer.bytes", "acks", "0");
     needs(client.producer_config, "send.buffer.bytes", "acks", "0");
   }
@@ -365,7 +402,7 @@ std::set<std::string> unused_properties(const Model& model) {
 
 }  // namespace
 
-std::vector<std::string> notices(const Model& model) {
+std::vector<std::string> notices(const Model& model, const Roster* roster) {
   if (model.sites) return notices(*model.sites);
   std::vector<std::string> out = model.partial_settings;
   if (model.sample > 1) out.push_back(sample_notice(model));
@@ -394,7 +431,8 @@ std::vector<std::string> notices(const Model& model) {
   add_unread_by_own_assignment(model, out);
   add_limits_on_members(model, out);
   add_small_buffers(model, out);
-  add_replaced_links(model.network, out);
+  add_replaced_links(model.network, roster, out);
+  add_other_protocol(model, out);
   add_unapplied_configs(model.cluster, out);
   // A plan has a repeated fault many times.
   std::set<std::string> seen;

@@ -8,7 +8,10 @@
 
 namespace logarium::scenario {
 
+struct Roster;
+
 // One sentence each; `explain`, `validate` and reports print them.
-[[nodiscard]] std::vector<std::string> notices(const Model& model);
+// With the roster of its run, it also compares the nodes that entries of `links` name.
+[[nodiscard]] std::vector<std::string> notices(const Model& model, const Roster* roster = nullptr);
 
 }  // namespace logarium::scenario

@@ -28,8 +28,12 @@ using PlanRef = std::shared_ptr<const Plan>;
 
 // Whether chaos ends before the first interval of its `every` with any seed.
 [[nodiscard]] bool is_too_rare(const Model& model, const Fault& fault);
-// How often a fault of a plan's model fires at most: one `after` a repeated fault as often as that.
-[[nodiscard]] std::int64_t firings_of(const Model& model, const Fault& fault);
+// The fewest and the most members that `join` faults may add to a group, over all seeds. They are
+// equal in a plan's model.
+struct Joining {
+  std::int64_t least = 0, most = 0;
+};
+[[nodiscard]] Joining joining_members(const Model& model, const std::string& group);
 
 // Of what is added to a run that goes on. `every` stays as it is.
 [[nodiscard]] Fault resolve(const Fault& fault, const Random& random);

@@ -6,11 +6,14 @@
 #include "engine/base/ensure.hpp"
 #include "sim/scenario/binding.hpp"
 #include "sim/scenario/check.hpp"
+#include "sim/scenario/check_faults.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/members.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/schedule.hpp"
 #include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/plan.hpp"
+#include "sim/scenario/servers.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -22,7 +25,8 @@ constexpr std::size_t kRepeatsMax = 20'000;
 // that changing one number leaves all others as they were.
 class Resolver final : public Visitor {
  public:
-  explicit Resolver(Random random) : random_(random) {}
+  explicit Resolver(Random random, bool least_configs = false)
+      : random_(random), least_configs_(least_configs) {}
 
   void number(const Field& f, Number& member, const NumberRule& rule) override {
     const bool once =
@@ -50,8 +54,11 @@ class Resolver final : public Visitor {
     const Random random = random_.derive(f.name);
     for (auto& [name, value] : member) {
       Random stream = random.derive(name);
-      if (value.number) value.text = std::to_string(value.number->draw(stream));
-      if (!value.pick.empty()) value.text = value.pick[stream.below(value.pick.size())];
+      if (value.number)
+        value.text =
+            std::to_string(least_configs_ ? value.number->least() : value.number->draw(stream));
+      if (!value.pick.empty())
+        value.text = value.pick[least_configs_ ? 0 : stream.below(value.pick.size())];
       value.number.reset();
       value.pick.clear();
     }
@@ -85,6 +92,7 @@ class Resolver final : public Visitor {
     random_ = outer;
   }
   Random random_;
+  bool least_configs_;
 };
 
 // A fault once, or as many single ones as its interval allows within the chaos phase.
@@ -110,6 +118,41 @@ void expand(const Fault& fault, Duration chaos, const Random& random, std::vecto
     }
     out.push_back(std::move(one));
     if (!fault.every) return;
+  }
+}
+
+// Whether values that were drawn one by one exclude each other, like a heartbeat interval above the
+// session timeout.
+bool has_conflict(const Model& given, const Model& model) {
+  const auto conflicts = [](ConfigKind kind, const ConfigMap& before, const ConfigMap& config) {
+    return before != config && !check_configs(kind, config).empty() &&
+           check_configs(kind, before).empty();
+  };
+  bool any = conflicts(ConfigKind::kServer, given.cluster.config, model.cluster.config);
+  for (const BrokerOverride& own : model.cluster.per_broker) {
+    any = any || conflicts(ConfigKind::kServer, broker_config(given.cluster, own.broker),
+                           broker_config(model.cluster, own.broker));
+  }
+  for (std::size_t i = 0; i < model.clients.size(); ++i) {
+    const Client &before = given.clients[i], &client = model.clients[i];
+    const bool produces = client.kind == ClientKind::kProducer;
+    any = any ||
+          conflicts(produces ? ConfigKind::kProducer : ConfigKind::kConsumer, before.config,
+                    client.config) ||
+          conflicts(ConfigKind::kProducer, before.producer_config, client.producer_config);
+  }
+  return any;
+}
+
+// After many conflicts, configs take the least or first of their values, which read() has checked.
+Model drawn(const Model& given, const Random& random) {
+  constexpr std::size_t kAttempts = 100;
+  for (std::size_t attempt = 0;; ++attempt) {
+    Model model = given;
+    Resolver resolver(attempt == 0 ? random : random.derive("again", attempt),
+                      attempt == kAttempts);
+    model.fields(resolver);
+    if (!has_conflict(given, model)) return model;
   }
 }
 
@@ -139,15 +182,24 @@ bool is_too_rare(const Model& model, const Fault& fault) {
   return fault.every && fault.every->least() >= course_of(model).chaos.greatest();
 }
 
-std::int64_t firings_of(const Model& model, const Fault& fault) {
-  std::string after = fault.after;
-  for (std::size_t i = 0; i < model.faults.size() && !after.empty(); ++i) {
-    const auto before = std::ranges::find(model.faults, after, &Fault::label);
-    if (before == model.faults.end() || before->after.empty())
-      return std::ranges::count(model.faults, after, &Fault::label);
-    after = before->after;
+Joining joining_members(const Model& model, const std::string& group) {
+  Joining sum;
+  for (const Fault& fault : model.faults) {
+    const auto* join = fault.action.as<faults::Join>();
+    if (join == nullptr || join->group != group) continue;
+    // A fault `after` a repeated one fires as often as that. A plan lists each repetition.
+    const Fault* first = &fault;
+    for (std::size_t i = 0; i < model.faults.size() && !first->after.empty(); ++i) {
+      const auto before = std::ranges::find(model.faults, first->after, &Fault::label);
+      if (before != model.faults.end()) first = &*before;
+    }
+    const std::int64_t listed =
+        first == &fault ? 1 : std::ranges::count(model.faults, first->label, &Fault::label);
+    const std::int64_t most = first->every ? kJoiningMax : listed;
+    sum.least = std::min(kJoiningMax, sum.least + listed * join->members.least());
+    sum.most = std::min(kJoiningMax, sum.most + most * join->members.greatest());
   }
-  return 1;
+  return sum;
 }
 
 Fault resolve(const Fault& fault, const Random& random) {
@@ -190,8 +242,7 @@ Plan resolve(const Model& model, std::uint64_t seed) {
     expand(fault, plan.chaos, random.derive("fault", i), plan.model.faults);
   }
   std::vector<Fault> faults = std::exchange(plan.model.faults, {});
-  Resolver resolver(random);
-  plan.model.fields(resolver);
+  plan.model = drawn(plan.model, random);
   if (has_groups(plan.model)) add_offsets_topic(plan.model);
   if (has_transactions(plan.model)) add_transaction_topic(plan.model);
   // Over tcp nothing comes twice: a scenario that draws its network has this fault in the other

@@ -159,4 +159,13 @@ void complete_servers(Model& model, Findings& findings) {
   if (findings.problems().empty()) check_roles(cluster, findings);
 }
 
+ConfigMap broker_config(const Cluster& cluster, std::int64_t broker) {
+  ConfigMap all = cluster.config;
+  for (const BrokerOverride& own : cluster.per_broker) {
+    if (own.broker != broker) continue;
+    for (const auto& [name, value] : own.config) all[name] = value;
+  }
+  return all;
+}
+
 }  // namespace logarium::scenario

@@ -41,4 +41,7 @@ struct Server {
 // give the ids of brokers if the file says nothing else about them. Reports what does not fit.
 void complete_servers(Model& model, Findings& findings);
 
+// The cluster's config with the broker's own entries.
+[[nodiscard]] ConfigMap broker_config(const Cluster& cluster, std::int64_t broker);
+
 }  // namespace logarium::scenario

@@ -102,6 +102,8 @@ class Setter {
                      : shadow_);
   }
 
+  [[nodiscard]] bool changed() const { return changed_; }
+
  private:
   [[nodiscard]] Error wrong(const std::string& why) const {
     return Error{fmt::format("{}: {}", setting_.text, why)};
@@ -114,6 +116,7 @@ class Setter {
       return wrong(fmt::format("expected a whole number from 1 to {}", kSampleMax));
     }
     model_.sample = factor.value;
+    changed_ = true;
     return Ok{};
   }
 
@@ -380,13 +383,19 @@ Result<Model> with_settings(Model model, const std::vector<std::string>& setting
                             Naming naming) {
   if (settings.empty()) return model;
   if (model.sites) return with_settings(*model.sites, settings, same);
+  std::vector<std::string> repeated;
   for (const std::string& text : settings) {
     const Result<Setting> setting = parse_setting(text);
     if (!setting) return setting.error();
-    if (const Result<> applied = Setter(model, setting.value(), naming).apply(same); !applied) {
+    Setter setter(model, setting.value(), naming);
+    const bool last_chance = repeated.size() + 1 == settings.size();
+    if (const Result<> applied = setter.apply(last_chance ? same : SameValue::kFine); !applied)
       return applied.error();
-    }
+    if (!setter.changed()) repeated.push_back(text);
   }
+  if (same == SameValue::kRefused && !repeated.empty())
+    model.partial_settings.push_back(
+        fmt::format("already in force before --set: {}", fmt::join(repeated, ", ")));
   // What a value excludes is found as in a file.
   ReadResult again = read(write(model), model.name, naming);
   // The written model has these no more, and the report is still to name them.

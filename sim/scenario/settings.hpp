@@ -36,7 +36,8 @@ enum class SameValue : std::uint8_t { kRefused, kFine };
 // nothing: the scenario says the same, or something narrower overrides it.
 [[nodiscard]] Result<> apply_setting(Model& model, const Setting& setting,
                                      SameValue same = SameValue::kRefused);
-// All of them in order, then the whole scenario is checked again.
+// All of them in order, then the whole scenario is checked again. Values that the scenario has
+// already are refused only if no other setting changes anything.
 [[nodiscard]] Result<Model> with_settings(Model model, const std::vector<std::string>& settings,
                                           SameValue same = SameValue::kRefused,
                                           Naming naming = Naming::kClosed);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <utility>
 
 #include "engine/base/state_visitor.hpp"
 #include "sim/scenario/target.hpp"
@@ -14,6 +13,12 @@ namespace logarium::scenario {
 bool Watch::on_note(world::NodeIndex node, const Note& note) {
   if (controllers_.outdated(node.value(), note)) return false;
   controllers_.apply(node.value(), note);
+  const auto changes_broker = [this](const auto& change) {
+    cluster::Broker& broker = brokers_[change.broker];
+    const cluster::Broker before = broker;
+    broker.apply(change);
+    return broker != before;
+  };
   if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
     if (moved->role != note::Role::kLeader) return true;
     const auto found = partitions_.find(moved->partition);
@@ -32,11 +37,11 @@ bool Watch::on_note(world::NodeIndex node, const Note& note) {
     if (brokers_[registered->broker].broker_epoch == registered->epoch) return false;
     brokers_[registered->broker].apply(*registered);
   } else if (const auto* fenced = note.get_if<note::BrokerFenced>()) {
-    return !std::exchange(brokers_[fenced->broker].fenced, true);
+    return changes_broker(*fenced);
   } else if (const auto* unfenced = note.get_if<note::BrokerUnfenced>()) {
-    return std::exchange(brokers_[unfenced->broker].fenced, false);
+    return changes_broker(*unfenced);
   } else if (const auto* stops = note.get_if<note::BrokerInControlledShutdown>()) {
-    return !std::exchange(brokers_[stops->broker].in_controlled_shutdown, true);
+    return changes_broker(*stops);
   } else if (const auto* placed = note.get_if<note::ReplicaPlaced>()) {
     partitions_[placed->partition].apply(*placed);
   } else if (const auto* created = note.get_if<note::TopicCreated>()) {

@@ -75,6 +75,8 @@ class Application {
   // Whoever operates the program wants something else of it; the process runs. Passed over by
   // applications that take no such instruction.
   virtual void instructed(const Now&, const Instruction&, Calls&) {}
+  // It makes no new load from then on, by the process's monotonic clock. The process need not run.
+  virtual void end_load_at(Instant) {}
   // By the process's monotonic clock; kNever when nothing is planned.
   [[nodiscard]] virtual Instant next_deadline() const = 0;
 

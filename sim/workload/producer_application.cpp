@@ -66,9 +66,8 @@ void ProducerApplication::plan_next(Instant now) {
     const Duration mean = time_for(load_, per_call * load_.count);
     next_at_ = now + random_.exponential(mean);
   }
-  const bool late = load_.stop_after && next_at_ >= *begin_ + *load_.stop_after;
   const bool enough = load_.records_max && counter_ >= *load_.records_max;
-  if (late || enough || next_at_ >= stop_at_) next_at_ = kNever;
+  if (enough || next_at_ >= std::min(stop_at_, load_end_)) next_at_ = kNever;
 }
 
 void ProducerApplication::instructed(const Now& now, const Instruction& instruction, Calls&) {

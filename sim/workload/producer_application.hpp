@@ -25,9 +25,8 @@ struct ProducerLoad {
   std::int32_t record_bytes = 100;  // of the value, at least 8
   enum class Keys : std::uint8_t { kNone, kUniform, kZipf } keys = Keys::kNone;
   std::uint32_t key_count = 1000;
-  std::uint32_t tombstones_ppm = 0;    // share of records without a value, among those with a key
-  std::int32_t records_per_call = 1;   // given at once, at the time of the last of them
-  std::optional<Duration> stop_after;  // from the first start of the process
+  std::uint32_t tombstones_ppm = 0;   // share of records without a value, among those with a key
+  std::int32_t records_per_call = 1;  // given at once, at the time of the last of them
   std::optional<std::uint64_t> records_max;  // stops after so many
 };
 
@@ -40,6 +39,7 @@ class ProducerApplication final : public Application {
   void ended(const Now& now) override;
   [[nodiscard]] bool stop(const Now& now) override;
   void on_answer(const Now& now, CommandId id, const CommandResultRef& result, Calls& out) override;
+  void end_load_at(Instant end) override { load_end_ = end; }
   void wake(const Now& now, Calls& out) override;
   void instructed(const Now& now, const Instruction& instruction, Calls& out) override;
   [[nodiscard]] Instant next_deadline() const override { return next_at_; }
@@ -61,6 +61,7 @@ class ProducerApplication final : public Application {
   History history_;
   std::optional<Instant> begin_;
   Instant next_at_ = kNever;
+  Instant load_end_ = kNever;
   Instant stop_at_ = kNever;   // by an instruction
   std::uint64_t counter_ = 0;  // records begun
   std::uint64_t slots_ = 0;    // of the constant spacing, used so far

@@ -26,10 +26,7 @@ TransfersApplication::TransfersApplication(TransfersLoad load, Random random)
 }
 
 // Also when its work is over: that ends what the process before has left open.
-void TransfersApplication::started(const Now& now, Calls& out) {
-  if (!stop_at_) stop_at_ = load_.stop_after ? now.monotonic + *load_.stop_after : kNever;
-  initialise(out);
-}
+void TransfersApplication::started(const Now&, Calls& out) { initialise(out); }
 
 void TransfersApplication::ended(const Now& now) {
   history_.abandon_open(now.monotonic);

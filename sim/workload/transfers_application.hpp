@@ -31,7 +31,6 @@ struct TransfersLoad {
   std::int64_t aborts_ppm = 0;            // share of transfers that it aborts after both legs
   Delay restart_after;                    // being fenced
   std::size_t record_bytes = 100;
-  std::optional<Duration> stop_after;  // from the first start of the process
   std::optional<std::uint64_t> transfers_max;
 };
 
@@ -42,6 +41,7 @@ class TransfersApplication final : public Application {
   void started(const Now& now, Calls& out) override;
   void ended(const Now& now) override;
   void on_answer(const Now& now, CommandId id, const CommandResultRef& result, Calls& out) override;
+  void end_load_at(Instant end) override { stop_at_ = end; }
   void wake(const Now& now, Calls& out) override;
   [[nodiscard]] Instant next_deadline() const override { return next_at_; }
   [[nodiscard]] const History* history() const override { return &history_; }
@@ -104,9 +104,9 @@ class TransfersApplication final : public Application {
   std::map<PartitionIndex, Barrier> barriers_;
   std::optional<Audit> audit_;  // until a commit confirms it
   Transfer transfer_;
-  std::uint64_t transfers_ = 0;     // begun
-  std::optional<Instant> stop_at_;  // known from the first start on
-  Instant due_{0};                  // the next transfer
+  std::uint64_t transfers_ = 0;  // begun
+  Instant stop_at_ = kNever;
+  Instant due_{0};  // the next transfer
   Instant next_at_ = kNever;
   std::uint64_t next_command_ = 1;
 };

@@ -18,13 +18,6 @@ namespace {
   return ppm >= kAlwaysPpm || random.chance_ppm(ppm);
 }
 
-// How long `bytes` take to leave; no time at all without a limit.
-[[nodiscard]] Duration wire_time(std::int64_t bytes, std::int64_t bytes_per_second) {
-  constexpr std::int64_t kMicrosecondsPerSecond = 1'000'000;
-  if (bytes_per_second == 0) return {};
-  return microseconds(bytes * kMicrosecondsPerSecond / bytes_per_second);
-}
-
 [[nodiscard]] bool matches(const LinkFault& fault, std::int16_t api_key, Message::Direction way) {
   return (!fault.api_key || *fault.api_key == api_key) &&
          (!fault.direction || *fault.direction == way);
@@ -35,9 +28,15 @@ namespace {
   return fault.api_key || fault.selection.partitions || !fault.selection.group.empty();
 }
 
-// Such a fault keeps a request from later ones. A delay that is never spent adds to what they do.
+// A fault that selects keeps a request from later ones. A delay that is never spent adds to what
+// they do.
 [[nodiscard]] bool competes(const LinkFault& fault) {
   return selects(fault) && (fault.kind == FaultKind::kFilter || fault.messages_max);
+}
+
+[[nodiscard]] bool delays_all(const LinkFault& fault) {
+  return fault.kind == FaultKind::kDelay && !selects(fault) && !fault.direction &&
+         !fault.messages_max && fault.ppm >= kAlwaysPpm && fault.selection.nth <= 1;
 }
 
 }  // namespace
@@ -104,7 +103,7 @@ void Links::apply_faults(Link& link) {
     }
   }
   if (link.bytes_per_second > 0) any_measured_ = true;
-  link.plain = link.faults.empty() && link.bytes_per_second == 0 && link.options.loss_ppm == 0;
+  link.plain = link.faults.empty() && link.options.loss_ppm == 0;
 }
 
 Duration Links::latency(LinkIndex index) {
@@ -187,27 +186,50 @@ void Links::retire(FaultId id) {
   }
 }
 
-Passage Links::pass(LinkIndex index, Instant now, const Exchange& exchange, std::int64_t bytes,
-                    FaultCounts& counts) {
+Hindrance Links::crossing(LinkIndex index, Instant now) {
+  Hindrance out{now + latency(index)};
+  Link& link = links_[index];
+  for (const FaultId id : link.faults) {
+    Running& running = faults_.at(id);
+    if (!delays_all(running.fault)) continue;
+    out.delays.emplace_back(id, running.fault.delay.draw(link.random));
+    running.selector.count();
+  }
+  return out;
+}
+
+Duration Links::wire_time(LinkIndex link, std::int64_t bytes) const {
+  const std::int64_t rate = links_[link].bytes_per_second;
+  return rate == 0 ? Duration{} : microseconds(bytes * Sent::kPerByte / rate);
+}
+
+Duration Links::transmit(LinkIndex index, Instant now, Duration most, std::int64_t bytes,
+                         Sent& sent) {
+  Link& link = links_[index];
+  const std::int64_t rate = link.bytes_per_second;
+  const std::int64_t left = bytes * Sent::kPerByte - sent.parts;
+  const std::int64_t most_us = most.ns / microseconds(1).ns;
+  const std::int64_t needed_us = rate == 0 ? 0 : left / rate;
+  sent.all = needed_us <= most_us;
+  sent.parts += sent.all ? left : most_us * rate;
+  link.busy_until = now + microseconds(std::min(needed_us, most_us));
+  link.last_wire_time = wire_time(index, bytes);
+  return link.busy_until - now;
+}
+
+bool Links::count_limit(LinkIndex link, FaultCounts& counts) {
+  if (!links_[link].limited_by_fault) return false;
+  counts.add(FaultKind::kBandwidth);
+  count_hit(links_[link], FaultKind::kBandwidth);
+  return true;
+}
+
+Passage Links::pass(LinkIndex index, Instant now, const Exchange& exchange, FaultCounts& counts) {
   Link& link = links_[index];
   ++link.messages;
   Passage passage;
-  Instant& unhindered = passage.hindrance.unhindered;
-  unhindered = now + link.options.latency.draw(link.random);
+  passage.hindrance.unhindered = now + link.options.latency.draw(link.random);
   if (link.plain) return passage;
-  if (link.bytes_per_second > 0) {
-    link.last_wire_time = wire_time(bytes, link.bytes_per_second);
-    link.busy_until = std::max(link.busy_until, now) + link.last_wire_time;
-    const Duration wait = link.busy_until - now;
-    const Duration usual =
-        link.limited_by_fault ? wire_time(bytes, link.options.bytes_per_second) : wait;
-    unhindered = unhindered + usual;
-    if (link.limited_by_fault) {
-      passage.hindrance.delays.emplace_back(Hindrance::kBandwidth, wait - usual);
-      counts.add(FaultKind::kBandwidth);
-      count_hit(link, FaultKind::kBandwidth);
-    }
-  }
   passage.dropped = loses(link, counts);
   pass_faults(link, exchange, passage, counts);
   return passage;
@@ -238,14 +260,6 @@ std::optional<FaultId> Links::first_to_take(NodeIndex server, const Exchange& re
     if ((there || back) && running.selector.would_take(request)) return id;
   }
   return std::nullopt;
-}
-
-Links::Behind Links::most_behind(Instant now) const {
-  Behind most;
-  for (const Link& link : links_) {
-    if (link.busy_until - now > most.by) most = {link.from, link.to, link.busy_until - now};
-  }
-  return most;
 }
 
 std::vector<Traffic> Links::traffic() const {
@@ -311,11 +325,7 @@ void Links::end_fault(FaultId id) {
   const LinkFault& fault = ended.mapped().fault;
   if (selects(fault)) --selecting_;
   for (Link& link : links_) {
-    if (!covers(fault, link.from, link.to)) continue;
-    const bool limited = link.limited_by_fault;
-    apply_faults(link);
-    // What a narrow link still had to send goes out at once.
-    if (limited && !link.limited_by_fault) link.busy_until = Instant{0};
+    if (covers(fault, link.from, link.to)) apply_faults(link);
   }
 }
 

@@ -2,6 +2,7 @@
 // Links: one per direction between two nodes that ever talked, each with its options, its own
 // random stream and what the running faults make of it. A link without faults pays one branch.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -21,8 +22,7 @@ using LinkIndex = std::uint32_t;
 
 // The delays that faults add to one message. Each counts until its fault ends.
 struct Hindrance {
-  static constexpr FaultId kBandwidth{0};  // stands for all faults that limit the link
-  Instant unhindered{0};                   // its arrival without them
+  Instant unhindered{0};  // its arrival without them
   std::vector<std::pair<FaultId, Duration>> delays = {};
 };
 
@@ -34,6 +34,15 @@ struct Passage {
   bool silenced = false;      // filtered, and nobody is told
   bool duplicated = false;    // datagram: arrives twice
   bool out_of_order = false;  // datagram: does not wait for earlier messages
+};
+
+// The part of a message that a link with a bandwidth limit has sent.
+struct Sent {
+  static constexpr std::int64_t kPerByte =
+      1'000'000;  // so a rate per second is one per microsecond
+  std::int64_t parts = 0;
+  bool all = false;
+  [[nodiscard]] std::int64_t bytes() const { return parts / kPerByte; }
 };
 
 class Links {
@@ -55,22 +64,32 @@ class Links {
     const auto found = index_.find({from, to});
     if (found == index_.end()) return false;
     const Link& link = links_[found->second];
-    return link.busy_until + link.last_wire_time / 3 > now;
+    return link.bytes_per_second > 0 && link.busy_until + link.last_wire_time / 3 > now;
   }
   // With the delays of the faults that have not ended.
-  [[nodiscard]] Instant arrival(LinkIndex link, const Hindrance& hindrance) const {
+  [[nodiscard]] Instant arrival(const Hindrance& hindrance) const {
     Instant out = hindrance.unhindered;
     for (const auto& [id, by] : hindrance.delays) {
-      if (id == Hindrance::kBandwidth ? links_[link].limited_by_fault : tally(id) != nullptr)
-        out = out + by;
+      if (tally(id) != nullptr) out = out + by;
     }
     return out;
   }
-  // One latency without message faults: handshakes and resets.
+  // One latency without faults.
   [[nodiscard]] Duration latency(LinkIndex link);
-  // `bytes` is 0 unless measured(link).
+  // The way of a SYN or a retransmission, which meets the faults that delay every message.
+  [[nodiscard]] Hindrance crossing(LinkIndex link, Instant now);
   [[nodiscard]] Passage pass(LinkIndex link, Instant now, const Exchange& exchange,
-                             std::int64_t bytes, FaultCounts& counts);
+                             FaultCounts& counts);
+  // Sends more of a message of `bytes`, for no longer than `most`. Returns how long that takes.
+  [[nodiscard]] Duration transmit(LinkIndex link, Instant now, Duration most, std::int64_t bytes,
+                                  Sent& sent);
+  [[nodiscard]] Duration busy_for(LinkIndex link, Instant now) const {
+    return std::max(links_[link].busy_until, now) - now;
+  }
+  // How long `bytes` take to leave; no time at all without a limit.
+  [[nodiscard]] Duration wire_time(LinkIndex link, std::int64_t bytes) const;
+  // Counts a message for the faults that limit the link's bandwidth. False if none does.
+  [[nodiscard]] bool count_limit(LinkIndex link, FaultCounts& counts);
   // Draws whether the link loses a retransmission.
   [[nodiscard]] bool loses(LinkIndex link, FaultCounts& counts) {
     return loses(links_[link], counts);
@@ -88,12 +107,8 @@ class Links {
   }
   // The link has a bandwidth limit, so that message sizes matter.
   [[nodiscard]] bool measured(LinkIndex link) const { return links_[link].bytes_per_second > 0; }
-  // The link that a message sent now would wait for the longest, behind earlier ones, and how long.
-  struct Behind {
-    std::uint32_t from = 0, to = 0;
-    Duration by;
-  };
-  [[nodiscard]] Behind most_behind(Instant now) const;
+  [[nodiscard]] std::uint32_t from(LinkIndex link) const { return links_[link].from; }
+  [[nodiscard]] std::uint32_t to(LinkIndex link) const { return links_[link].to; }
   // What was sent so far, by link in the order in which the links were made.
   [[nodiscard]] std::vector<Traffic> traffic() const;
   // The longest that a message may be on its way as long as there is no fault; empty where links
@@ -124,11 +139,11 @@ class Links {
     Random random;
     // What the faults make of it:
     bool cut = false;
-    bool plain = true;  // no fault beside cuts
+    bool plain = true;  // no loss, and no `faults`
     std::int64_t bytes_per_second = 0;
     bool limited_by_fault = false;
     std::vector<FaultId> faults;  // beside cuts, in order
-    Instant busy_until{0};        // serialisation of earlier messages
+    Instant busy_until{0};        // the end of transmit()
     Duration last_wire_time = {};
     std::uint64_t messages = 0;  // that passed
   };

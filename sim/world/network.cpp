@@ -66,8 +66,9 @@ void Network::unbind(NetworkScope scope, std::uint32_t index, unsigned side, End
   names.erase(found);
   end.state = state;
   drop_held(scope, end);
+  if (state == EndState::kClosed) drop_unsent(scope, end);
   if (live(connection.ends[other(side)])) return;
-  drop_held(scope, connection.ends[other(side)]);
+  for (End& one : connection.ends) drop_all(scope, one);
   const std::uint32_t generation = connection.generation + 1;
   connection = Connection();
   connection.generation = generation;
@@ -125,8 +126,8 @@ void Network::connect(NetworkScope scope, std::uint32_t from, std::uint32_t inca
     links_.count_cut(there, scope.counts);
     return retry_handshake(scope, PendingKind::kConnect, index, 0);
   }
-  far.last_arrival = scope.now + links_.latency(there);
-  schedule(scope, far.last_arrival, PendingKind::kConnect, index, 1).node = to;
+  const Instant arrival = line_up(scope, far, scope.now, links_.crossing(there, scope.now));
+  schedule(scope, arrival, PendingKind::kConnect, index, 1).node = to;
 }
 
 void Network::retry_handshake(NetworkScope scope, PendingKind kind, std::uint32_t index,
@@ -164,7 +165,7 @@ std::optional<Network::Arrival> Network::on_connect(NetworkScope scope, const Pe
     retry_handshake(scope, PendingKind::kConnect, pending.connection, pending.retries);
     return std::nullopt;
   }
-  const Instant back = scope.now + links_.latency(near.link);
+  const Instant back = line_up(scope, near, scope.now, links_.crossing(near.link, scope.now));
   if (answer == Answer::kRefuse) {
     schedule(scope, back, PendingKind::kConnectFailed, pending.connection, 0);
     return std::nullopt;
@@ -176,7 +177,6 @@ std::optional<Network::Arrival> Network::on_connect(NetworkScope scope, const Pe
   far.state = EndState::kOpen;
   far.heard = scope.now;
   bind(far.node, far.id, pending.connection, 1);
-  near.last_arrival = back;
   schedule(scope, back, PendingKind::kConnected, pending.connection, 0);
   return Arrival{far.node, far.incarnation, far.id};
 }
@@ -211,7 +211,7 @@ Instant Network::line_up(NetworkScope scope, End& to, Instant earliest,
   while (!to.slowed.empty() && to.slowed.front().arrival <= scope.now) to.slowed.drop();
   // Those ahead of the first were not slowed and keep their times.
   if (to.slowed.empty()) earliest = std::max(earliest, to.last_arrival);
-  to.last_arrival = std::max({earliest, to.last_arrival, links_.arrival(to.link, hindrance)});
+  to.last_arrival = std::max({earliest, to.last_arrival, links_.arrival(hindrance)});
   if (!hindrance.delays.empty() || !to.slowed.empty())
     to.slowed.push({scope.scheduler.next_number(), to.last_arrival, earliest, hindrance});
   return to.last_arrival;
@@ -222,9 +222,7 @@ void Network::bring_forward(Instant now, End& to, std::vector<Scheduler::Move>& 
   for (Ring<UnderWay> all = std::exchange(to.slowed, {}); !all.empty(); all.drop()) {
     UnderWay& next = all.front();
     if (next.arrival <= now) continue;
-    // A new limit of the bandwidth does not delay it again.
-    when = std::min(next.arrival,
-                    std::max({when, next.earliest, links_.arrival(to.link, next.hindrance)}));
+    when = std::min(next.arrival, std::max({when, next.earliest, links_.arrival(next.hindrance)}));
     if (std::exchange(next.arrival, when) != when) moves.push_back({next.number, when});
     to.slowed.push(std::move(next));
   }
@@ -274,6 +272,11 @@ void Network::drop_held(NetworkScope scope, End& end) {
   end.overtaken = 0;
 }
 
+void Network::drop_all(NetworkScope scope, End& end) {
+  drop_held(scope, end);
+  drop_unsent(scope, end);
+}
+
 void Network::schedule_message(NetworkScope scope, Instant when, std::uint32_t index, unsigned side,
                                Held message) {
   Pending& pending = schedule(scope, when, PendingKind::kMessage, index, side);
@@ -302,10 +305,12 @@ void Network::release_held(NetworkScope scope, std::uint32_t index, unsigned sid
   End& to = connections_[index].ends[side];
   to.overtaken = 0;
   for (Held& message : std::exchange(to.held, {})) {
-    const Instant arrival =
-        line_up(scope, to, scope.now + links_.latency(to.link), message.hindrance);
+    const Hindrance again = links_.crossing(to.link, scope.now);
+    const bool later = links_.arrival(again) > links_.arrival(message.hindrance);
+    const Instant arrival = line_up(scope, to, again.unhindered, later ? again : message.hindrance);
     schedule_message(scope, arrival, index, side, std::move(message));
   }
+  take_turns(scope, index, side);
 }
 
 std::optional<NodeIndex> Network::peer(std::uint32_t from, ConnectionId id) const {
@@ -324,27 +329,42 @@ void Network::send(NetworkScope scope, std::uint32_t from, ConnectionId id,
   End& to = connections_[index].ends[side];
   const Origin origin{from, scope.event};
   if (to.state == EndState::kClosed || to.silenced) return drop(scope, to.node, frame, origin);
+  const bool stalled = links_.is_stream(to.link) && blocked(to);
+  const bool queues = bytes > 0 || !to.unsent.empty();
+  if (stalled && !queues) return hold(scope, index, side, {frame, hash, origin});
+  const Passage passage = stalled ? Passage{links_.crossing(to.link, scope.now)}
+                                  : links_.pass(to.link, scope.now, exchange, scope.counts);
+  if (queues)
+    return queue_up(scope, index, side, {{frame, hash, origin}, passage, scope.now, bytes});
+  depart(scope, index, side, {frame, hash, origin}, passage);
+}
+
+void Network::depart(NetworkScope scope, std::uint32_t index, unsigned side, Held message,
+                     const Passage& passage) {
+  End& to = connections_[index].ends[side];
   const bool stream = links_.is_stream(to.link);
-  if (stream && blocked(to)) return hold(scope, index, side, {frame, hash, origin});
-  const Passage passage = links_.pass(to.link, scope.now, exchange, bytes, scope.counts);
-  Instant arrival = links_.arrival(to.link, passage.hindrance);
+  Instant arrival = links_.arrival(passage.hindrance);
   if (passage.filtered || (passage.dropped && !stream)) {
-    drop(scope, to.node, frame, origin);
+    drop(scope, to.node, message.frame, message.origin);
     scope.lost.back().filtered = passage.filtered;
     to.silenced = passage.silenced && stream;
+    if (stream) drop_unsent(scope, to);
     if (stream && !passage.silenced) reset(scope, index, arrival);
     return;
   }
+  // As in tell_peer(), data that is lost once still arrives before the FIN.
+  const bool lost = passage.dropped && live(connections_[index].ends[other(side)]);
   // After a timeout TCP sends nothing new until its retransmission is acknowledged.
-  if (stream && (passage.dropped || !to.held.empty() || to.retries > 0)) {
-    return hold(scope, index, side, {frame, hash, origin, passage.hindrance});
+  if (stream && (lost || !to.held.empty() || to.retries > 0)) {
+    message.hindrance = passage.hindrance;
+    return hold(scope, index, side, std::move(message));
   }
   if (!passage.out_of_order) arrival = line_up(scope, to, scope.now, passage.hindrance);
-  schedule_message(scope, arrival, index, side, {frame, hash, origin});
   if (passage.duplicated) {
-    const LinkIndex link = connections_[index].ends[side].link;
-    schedule_message(scope, arrival + links_.latency(link), index, side, {frame, hash, origin});
+    schedule_message(scope, arrival, index, side, message);
+    arrival = arrival + links_.latency(to.link);
   }
+  schedule_message(scope, arrival, index, side, std::move(message));
 }
 
 std::optional<Network::Arrival> Network::on_message(NetworkScope scope, Pending& pending) {
@@ -389,12 +409,12 @@ std::optional<Network::Arrival> Network::on_retransmit(NetworkScope scope, const
   End& from = connection.ends[other(pending.side)];
   to.retransmitting = false;
   if (!live(from)) {
-    drop_held(scope, to);
+    if (!to.held.empty() || !to.takes_turns) drop_all(scope, to);
     return std::nullopt;
   }
   if (to.retries >= tcp().retries) {
     ++scope.counts.connections_reset;
-    drop_held(scope, to);
+    drop_all(scope, to);
     return lose(scope, pending.connection, other(pending.side));
   }
   if (blocked(to) || (to.unacknowledged && blocked(from)) || links_.loses(to.link, scope.counts)) {
@@ -409,7 +429,7 @@ std::optional<Network::Arrival> Network::on_retransmit(NetworkScope scope, const
     return std::nullopt;
   }
   // The machine knows nothing of this connection any more: it answers with a reset.
-  drop_held(scope, to);
+  drop_all(scope, to);
   schedule(scope, scope.now + links_.latency(from.link), PendingKind::kClose, pending.connection,
            other(pending.side));
   return std::nullopt;
@@ -430,8 +450,9 @@ void Network::tell_peer(NetworkScope scope, std::uint32_t index, unsigned closin
   End& peer = connections_[index].ends[other(closing_side)];
   if (!live(peer)) return;
   // Data that was lost once still arrives before the FIN; a stalled connection gives its data up.
-  if (blocked(peer) || peer.retries > 0) drop_held(scope, peer);
+  if (blocked(peer) || peer.retries > 0) drop_all(scope, peer);
   release_held(scope, index, other(closing_side));
+  if (peer.takes_turns) return;  // the FIN follows its last turn
   const Instant arrival = line_up(scope, peer, scope.now + links_.latency(peer.link));
   schedule(scope, arrival, PendingKind::kClose, index, other(closing_side));
 }
@@ -556,8 +577,11 @@ Obstacle Network::obstacle(std::uint32_t a, std::uint32_t b, Instant now,
     if (connection.ends[1 - name.side].node != b || (only && only->value() != name.id)) continue;
     for (const End& end : connection.ends) {
       if (end.silenced || end.state == EndState::kVanished) return Obstacle::kDeadConnection;
-      if (!end.held.empty()) worst = std::max(worst, Obstacle::kRetransmission);
-      if (end.last_arrival - now > kLongWay) worst = std::max(worst, Obstacle::kDelay);
+      if (!end.held.empty() || (!end.unsent.empty() && !end.takes_turns))
+        worst = std::max(worst, Obstacle::kRetransmission);
+      if (end.last_arrival - now > kLongWay ||
+          (end.takes_turns && backlog(end.link, bytes_left(end)) > kLongWay))
+        worst = std::max(worst, Obstacle::kDelay);
     }
   }
   return worst;

@@ -9,6 +9,7 @@
 // one the sending end is reset, and the other end learns it from its keepalive, or from sending.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -89,6 +90,7 @@ class Network {
   std::optional<Arrival> on_close(NetworkScope scope, const Pending& pending);
   std::optional<Arrival> on_keepalive(NetworkScope scope, const Pending& pending);
   std::optional<Arrival> on_retransmit(NetworkScope scope, const Pending& pending);
+  void on_transmitted(NetworkScope scope, const Pending& pending);
 
   // ---- asked for by processes and faults ----
   // A process ended and its machine runs on: its peers hear it after one latency.
@@ -103,6 +105,12 @@ class Network {
   [[nodiscard]] Obstacle obstacle(std::uint32_t a, std::uint32_t b, Instant now,
                                   std::optional<ConnectionId> only) const;
   [[nodiscard]] bool connected(std::uint32_t from, std::uint32_t to) const;
+  // The link whose bandwidth needs the longest for what it has to send, and how long.
+  struct Behind {
+    std::uint32_t from = 0, to = 0;
+    Duration by;
+  };
+  [[nodiscard]] Behind most_behind(Instant now) const;
   // Open or opening connections of one node.
   [[nodiscard]] std::size_t connections(std::uint32_t node) const {
     return ends_[node].by_id.size();
@@ -122,6 +130,21 @@ class Network {
     Origin origin;
     Hindrance hindrance = {};  // it arrives no earlier, as its link decided when it was sent
   };
+  // A message that waits for its link's bandwidth.
+  struct Unsent {
+    Held message;
+    Passage passage;  // as if it had left when it was queued
+    Instant queued;
+    std::int64_t bytes = 0;
+    Sent sent = {};
+    bool counted = false;  // by a fault that limits the link
+  };
+  // A direction's place among those that share a link.
+  struct Turn {
+    std::uint32_t connection = 0, generation = 0;
+    unsigned side = 0;
+    Duration left;
+  };
   // Something under way towards an end.
   struct UnderWay {
     std::uint64_t number = 0;  // in the scheduler
@@ -139,6 +162,7 @@ class Network {
     bool unacknowledged = false;  // a message arrived, and its acknowledgement was lost
     bool keepalive = false;       // a kKeepalive is scheduled
     bool silenced = false;        // by a filter: nothing comes through any more
+    bool takes_turns = false;     // it is in `turns_`
     std::int32_t retries = 0;     // retransmissions that were lost
     std::uint32_t overtaken = 0;  // the first so many of `held` were under way when they were lost
     Instant heard{0};             // when the end last received anything
@@ -146,6 +170,8 @@ class Network {
     Instant last_arrival{0};      // nothing on this direction arrives before it
     std::vector<Held> held;       // blocked messages, in order
     Ring<UnderWay> slowed;        // from the first on that a fault slowed; else empty
+    Ring<Unsent> unsent;
+    std::int64_t unsent_bytes = 0;
   };
   struct Connection {
     End ends[2];
@@ -185,6 +211,9 @@ class Network {
   [[nodiscard]] Instant line_up(NetworkScope scope, End& to, Instant earliest,
                                 const Hindrance& hindrance = {}) const;
   void bring_forward(Instant now, End& to, std::vector<Scheduler::Move>& moves) const;
+  // The last byte of the message leaves its sender.
+  void depart(NetworkScope scope, std::uint32_t connection, unsigned side, Held message,
+              const Passage& passage);
   void hold(NetworkScope scope, std::uint32_t connection, unsigned side, Held message);
   // Starts the direction's retransmission timer, unless it runs.
   void retransmit_later(NetworkScope scope, std::uint32_t connection, unsigned side);
@@ -200,6 +229,8 @@ class Network {
   // The message will not arrive; all that are held back for an end will not.
   static void drop(NetworkScope scope, std::uint32_t to, const Frame& frame, Origin origin);
   static void drop_held(NetworkScope scope, End& end);
+  // Those, and all that are not sent yet.
+  static void drop_all(NetworkScope scope, End& end);
   void tell_peer(NetworkScope scope, std::uint32_t connection, unsigned closing_side);
   // Both ends learn of a reset at `when`.
   void reset(NetworkScope scope, std::uint32_t connection, Instant when);
@@ -209,7 +240,19 @@ class Network {
   // The retransmission timeout after so many retransmissions.
   [[nodiscard]] Duration backoff(Duration first, std::int32_t retries) const;
 
+  // network_bandwidth.cpp
+  void queue_up(NetworkScope scope, std::uint32_t connection, unsigned side, Unsent message);
+  void take_turns(NetworkScope scope, std::uint32_t connection, unsigned side);
+  // False if the direction cannot send now. Then it waits for a retransmission, or sends its FIN.
+  [[nodiscard]] bool keeps_turn(NetworkScope scope, const Turn& turn);
+  void transmit(NetworkScope scope, LinkIndex link);
+  static void drop_unsent(NetworkScope scope, End& end);
+  [[nodiscard]] static std::int64_t bytes_left(const End& to);
+  // How long the link needs for up to so many bytes of each connection.
+  [[nodiscard]] Duration backlog(LinkIndex link, std::int64_t bytes_each) const;
+
   Links links_;
+  std::map<LinkIndex, Ring<Turn>> turns_;  // the first of each is being transmitted
   std::vector<Connection> connections_;
   std::vector<std::uint32_t> free_;
   std::vector<NodeEnds> ends_;  // by node

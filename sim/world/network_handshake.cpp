@@ -19,9 +19,12 @@ bool Network::begin_handshake(NetworkScope scope, const Pending& pending, Durati
   if (connection.handshake_begun || links_.cut(far.link) || links_.cut(back)) return false;
   connection.handshake_begun = true;
   if (delay.ns > 0) scope.counts.add(FaultKind::kSlowHandshake);
-  far.last_arrival = scope.now + links_.latency(back) + delay;
-  far.last_arrival = far.last_arrival + links_.latency(far.link);
-  schedule(scope, far.last_arrival, PendingKind::kConnect, pending.connection, 1).node = far.node;
+  Hindrance way = links_.crossing(back, scope.now);
+  const Hindrance there = links_.crossing(far.link, way.unhindered + delay);
+  way.unhindered = there.unhindered;
+  way.delays.insert(way.delays.end(), there.delays.begin(), there.delays.end());
+  const Instant arrival = line_up(scope, far, scope.now, way);
+  schedule(scope, arrival, PendingKind::kConnect, pending.connection, 1).node = far.node;
   return true;
 }
 

@@ -24,6 +24,7 @@ enum class PendingKind : std::uint8_t {
   kClose,          // the news that the peer closed or reset reaches the end `side`
   kRetransmit,     // the direction towards `side` tries again
   kKeepalive,      // the keepalive timer of the end `side` fires
+  kTransmitted,    // a link with a bandwidth limit has sent a part of a message
   kDisk,           // the oldest operation of a node's disk is done
   kDrain,          // a node that was slow or paused takes the next waiting input
 };
@@ -36,7 +37,7 @@ struct Pending {
   std::uint32_t incarnation = 0;
   std::uint32_t connection = 0;
   std::uint32_t generation = 0;  // of the connection, of the disk's queue, of the drain
-  std::uint64_t hash = 0;        // of the message
+  std::uint64_t hash = 0;        // of the message; with kTransmitted, the link
   Origin origin;                 // of the message
   Input input;
 };

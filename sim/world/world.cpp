@@ -72,8 +72,15 @@ std::optional<NodeIndex> World::find(std::string_view name) const {
   return found->second;
 }
 
+void World::end_load_at(Instant end) {
+  load_end_ = end;
+  for (Process& process : processes_) {
+    if (process.application) process.application->end_load_at(process.clock.read(end).monotonic);
+  }
+}
+
 World::Behind World::most_behind() const {
-  const Links::Behind link = network_.links().most_behind(now_);
+  const Network::Behind link = network_.most_behind(now_);
   Duration by = link.by;
   const Process* slowest = nullptr;
   for (const Process& process : processes_) {
@@ -146,6 +153,8 @@ void World::happen(Pending& pending) {
       return give_arrival<Disconnected>(pending, network_.on_retransmit(scope(), pending));
     case PendingKind::kKeepalive:
       return give_arrival<Disconnected>(pending, network_.on_keepalive(scope(), pending));
+    case PendingKind::kTransmitted:
+      return network_.on_transmitted(scope(), pending);
     case PendingKind::kDisk:
       return disk_done(NodeIndex(pending.node), pending);
     case PendingKind::kDrain:

@@ -55,6 +55,8 @@ class World {
   void set_prototype(NodeIndex node, std::shared_ptr<const Node> prototype);
   // Latency, bandwidth and loss of one direction.
   void set_link(NodeIndex from, NodeIndex to, const LinkOptions& options);
+  // All applications end their load at this true time, whatever their clocks show.
+  void end_load_at(Instant end);
   // Connections to this endpoint reach the node, as those to its name do.
   void add_address(const Endpoint& endpoint, NodeIndex node) { by_address_[endpoint] = node; }
   // From the node's next start on `to` reaches it, and a connect to `from` gets no response.
@@ -361,6 +363,7 @@ class World {
   WorldOptions options_;
   Random root_;
   Instant now_{0};
+  Instant load_end_{0};
   Scheduler scheduler_;
   Network network_;
   Answers answers_;

@@ -415,6 +415,7 @@ bool World::change_clock(NodeIndex node, std::int64_t ppm, Duration offset, Faul
   const bool was_harmed = harmed();
   if (clock.drift_ppm() != ppm) clock.set_drift(now_, ppm);
   clock.set_wall_offset(offset);
+  if (process.application && load_end_ > now_) end_load_at(load_end_);
   reschedule_wake(node);
   if (was_harmed) ended(FaultKind::kClock, process.clock_tag);
   if (harmed()) {

@@ -76,11 +76,11 @@ struct Story {
       load.rate = 500;
       load.count = count;
       load.turn = turn;
-      load.stop_after = stop_after;
       const std::string name = "p" + std::to_string(turn);
       producers.push_back(
           add_client(world, name, ProducerConfig{},
                      std::make_unique<workload::ProducerApplication>(load, random.derive(name))));
+      world.end_load_at(world.now() + stop_after);
       world.start(producers.back());
     }
   }

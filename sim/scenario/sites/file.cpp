@@ -118,17 +118,19 @@ Sites with_rules_on(Sites sites) {
 }
 
 Result<Model> with_settings(Sites sites, const std::vector<std::string>& settings, SameValue same) {
+  const std::string before = write(sites);
+  bool changed = false;
   for (const std::string& text : settings) {
     const Result<Setting> setting = parse_setting(text);
     if (!setting) return setting.error();
-    const std::string before = write(sites);
     const Result<> applied = is_mirror_setting(setting.value())
                                  ? set_in_mirrors(sites, setting.value())
                                  : set_in_sites(sites, setting.value());
     if (!applied) return applied.error();
-    if (same == SameValue::kRefused && write(sites) == before)
-      return Error{text + ": has no effect: the scenario already has this value"};
+    changed = changed || write(sites) != before;
   }
+  if (same == SameValue::kRefused && !changed && !settings.empty())
+    return Error{settings.back() + ": has no effect: the scenario already has this value"};
   ReadResult again = read(write(sites), sites.name, Naming::kSites);
   if (again.ok()) {
     Sites checked = *again.model.sites;

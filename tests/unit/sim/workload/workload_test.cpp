@@ -67,8 +67,8 @@ TEST_CASE("a Poisson producer keeps its mean rate and a stop time") {
   ProducerLoad load;
   load.rate = 1000;
   load.spacing = ProducerLoad::Spacing::kPoisson;
-  load.stop_after = seconds(20);
   ProducerApplication app(load, Random(7));
+  app.end_load_at(Instant{} + seconds(20));
   Calls calls;
   app.started(at({}), calls);
   const auto produced = run(app, seconds(100));

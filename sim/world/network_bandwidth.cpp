@@ -1,0 +1,123 @@
+// Network: links with a bandwidth limit. Their connections take turns, as TCP's share a link. Each
+// turn looks at the link anew, so a fault also affects a message that is half sent.
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/world/network.hpp"
+
+namespace logarium::world {
+namespace {
+
+constexpr Duration kTurn = milliseconds(2);
+
+}  // namespace
+
+void Network::queue_up(NetworkScope scope, std::uint32_t index, unsigned side, Unsent message) {
+  End& to = connections_[index].ends[side];
+  message.counted = links_.count_limit(to.link, scope.counts);
+  to.unsent_bytes += message.bytes;
+  to.unsent.push(std::move(message));
+  // Otherwise the connection takes turns already, or waits for a retransmission.
+  if (to.unsent.size() == 1) take_turns(scope, index, side);
+}
+
+void Network::take_turns(NetworkScope scope, std::uint32_t index, unsigned side) {
+  End& to = connections_[index].ends[side];
+  if (to.unsent.empty() || std::exchange(to.takes_turns, true)) return;
+  Ring<Turn>& turns = turns_[to.link];
+  turns.push({index, connections_[index].generation, side, kTurn});
+  if (turns.size() == 1) transmit(scope, to.link);
+}
+
+void Network::drop_unsent(NetworkScope scope, End& end) {
+  for (; !end.unsent.empty(); end.unsent.drop()) {
+    const Held& message = end.unsent.front().message;
+    drop(scope, end.node, message.frame, message.origin);
+  }
+  end.unsent.clear();
+  end.unsent_bytes = 0;
+}
+
+bool Network::keeps_turn(NetworkScope scope, const Turn& turn) {
+  Connection& connection = connections_[turn.connection];
+  if (connection.generation != turn.generation) return false;
+  End& to = connection.ends[turn.side];
+  const End& from = connection.ends[1 - turn.side];
+  const bool stalled = links_.is_stream(to.link) && (blocked(to) || to.retries > 0);
+  const bool gone = from.state == EndState::kVanished || !ends_[from.node].powered;
+  if (gone || (stalled && !live(from))) drop_unsent(scope, to);
+  if (!to.unsent.empty() && !stalled) return true;
+  to.takes_turns = false;
+  if (!to.unsent.empty()) {
+    if (links_.cut(to.link)) links_.count_cut(to.link, scope.counts);
+    retransmit_later(scope, turn.connection, turn.side);
+  } else if (from.state == EndState::kClosed) {
+    tell_peer(scope, turn.connection, 1 - turn.side);
+  }
+  return false;
+}
+
+void Network::transmit(NetworkScope scope, LinkIndex link) {
+  Ring<Turn>& turns = turns_[link];
+  while (!turns.empty() && !keeps_turn(scope, turns.front())) turns.drop();
+  if (turns.empty()) return;
+  Turn& turn = turns.front();
+  Unsent& next = connections_[turn.connection].ends[turn.side].unsent.front();
+  next.counted = next.counted || links_.count_limit(link, scope.counts);
+  const Duration takes = links_.transmit(link, scope.now, turn.left, next.bytes, next.sent);
+  turn.left = turn.left - takes;
+  schedule(scope, scope.now + takes, PendingKind::kTransmitted, turn.connection, turn.side).hash =
+      link;
+}
+
+void Network::on_transmitted(NetworkScope scope, const Pending& pending) {
+  const auto link = static_cast<LinkIndex>(pending.hash);
+  Ring<Turn>& turns = turns_[link];
+  Turn turn = turns.front();
+  if (!keeps_turn(scope, turn)) {
+    turns.drop();
+    return transmit(scope, link);
+  }
+  End& to = connections_[turn.connection].ends[turn.side];
+  if (to.unsent.front().sent.all) {
+    Unsent done = std::move(to.unsent.front());
+    to.unsent.drop();
+    to.unsent_bytes -= done.bytes;
+    Instant& arrival = done.passage.hindrance.unhindered;
+    arrival = arrival + (scope.now - done.queued);
+    depart(scope, turn.connection, turn.side, std::move(done.message), done.passage);
+  }
+  if (turn.left.ns == 0) {
+    turn.left = kTurn;
+    turns.drop();
+    turns.push(turn);
+  }
+  transmit(scope, link);
+}
+
+std::int64_t Network::bytes_left(const End& to) {
+  return to.unsent.empty() ? 0 : to.unsent_bytes - to.unsent[0].sent.bytes();
+}
+
+Duration Network::backlog(LinkIndex link, std::int64_t bytes_each) const {
+  const Ring<Turn>& turns = turns_.at(link);
+  std::int64_t bytes = 0;
+  for (std::size_t i = 0; i < turns.size(); ++i) {
+    const Connection& connection = connections_[turns[i].connection];
+    if (connection.generation == turns[i].generation)
+      bytes += std::min(bytes_each, bytes_left(connection.ends[turns[i].side]));
+  }
+  return links_.wire_time(link, bytes);
+}
+
+Network::Behind Network::most_behind(Instant now) const {
+  Behind most;
+  for (const auto& [link, turns] : turns_) {
+    const Duration by = links_.busy_for(link, now) + backlog(link, INT64_MAX);
+    if (by > most.by) most = {links_.from(link), links_.to(link), by};
+  }
+  return most;
+}
+
+}  // namespace logarium::world
