@@ -454,6 +454,13 @@ void Recovery::end_segment(StepContext& ctx, const Identity& identity) {
       sync_directory(ctx, cookie_of(identity.slot, What::kStep), identity.directory);
     }
     write_indexes(ctx, identity, log_.segments[segment_]);
+    // Once this segment is deleted, only a snapshot has its producers and open transactions.
+    if (!cutting_) {
+      const Offset next = log_.segments[segment_ + 1].base;
+      write_whole(ctx, cookie_of(identity.slot, What::kStep),
+                  file_path(identity.directory, next, kSnapshotSuffix), log_.producers.encode());
+      log_.snapshots.push_back(next);
+    }
   }
   if (!rolled) return finish(ctx, identity);
   if (rebuilding()) expected_base_ = log_.log_end;

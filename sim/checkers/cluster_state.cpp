@@ -181,6 +181,8 @@ struct ClusterState::Folder {
     ++self.counts_.truncations;
     self.counts_.records_truncated += static_cast<std::uint64_t>(n.from - n.to);
     PartitionState& partition = self.partition(n.partition);
+    if (n.partition == kMetadataPartition || metadata::is_internal(partition.promise.name))
+      self.counts_.internal_records_truncated += static_cast<std::uint64_t>(n.from - n.to);
     // A leader that had not heard of the cut may have written on, and served what it wrote.
     for (GhostCut& cut : partition.cuts) {
       if (n.to <= cut.reach) cut.reach = std::max(cut.reach, n.from);

@@ -212,7 +212,8 @@ struct Misread {
 struct TopicPromise {
   std::int64_t min_insync_replicas = 1;
   bool unclean_leader_election = false;
-  std::string name = {};  // empty while it is not known
+  std::string name = {};             // empty while it is not known
+  std::string min_isr_entries = {};  // its dynamic configs, also those that others override
 };
 
 // How far a client has handed a partition's records to its application.
@@ -426,6 +427,7 @@ struct Counts {
   std::uint64_t fenced = 0;  // brokers
   std::uint64_t truncations = 0;
   std::uint64_t records_truncated = 0;
+  std::uint64_t internal_records_truncated = 0;  // of those
   std::uint64_t votes_refused = 0;
   std::uint64_t faults = 0;  // that took effect
   std::uint64_t resets = 0;  // of consumer positions

@@ -59,9 +59,14 @@ void ClusterState::loss_on(const At& at, NodeId broker, LossEvent::Kind kind,
 void ClusterState::set_promise(Uuid topic, const TopicPromise& promise) {
   for (PartitionState& state : partitions_) {
     if (state.ref.topic != topic) continue;
-    // That also empties the ELR.
-    if (std::exchange(state.promise, promise).min_insync_replicas != promise.min_insync_replicas)
+    // As in Kafka, any change of such an entry empties the ELR, even if the value in force stays.
+    const TopicPromise before = std::exchange(state.promise, promise);
+    if (before.min_insync_replicas != promise.min_insync_replicas) {
       state.weaken("min.insync.replicas changed");
+    } else if (!before.name.empty() && before.min_isr_entries != promise.min_isr_entries &&
+               !has_zookeeper_) {
+      state.weaken("setting min.insync.replicas emptied the ELR");
+    }
   }
 }
 

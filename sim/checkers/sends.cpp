@@ -195,6 +195,14 @@ void Sends::answered(NodeIndex node, std::uint64_t event, const note::ProduceAns
   for (const NodeIndex producer : with_lost_sequences(scan, *partition)) {
     refused.push_back({event, producer});
   }
+  // A deposed leader lacks the batches that its successors have committed.
+  std::set<NodeIndex> ahead;
+  for (std::size_t i = partition->ghost.size(); i-- > 0;) {
+    const LogEntry entry = partition->ghost[i];
+    if (entry.leader_epoch <= leader->leader_epoch) break;
+    if (entry.sent != kNoContent) ahead.insert(at(note.partition, entry.sent).producer);
+  }
+  for (const NodeIndex producer : ahead) refused.push_back({event, producer});
   std::erase_if(scan.waiting,
                 [&](const auto& one) { return at(note.partition, one.second).ended(); });
   for (const auto& [base, number] : scan.waiting) {

@@ -101,8 +101,14 @@ bool Suite::learn_promise(const world::World& world, world::NodeIndex node, Uuid
   if (found == nullptr) return false;
   const TopicConfig config =
       image->topic_config(server->setup()->config.topic_defaults, found->name);
-  state_.set_promise(
-      topic, {config.min_insync_replicas, config.unclean_leader_election_enable, found->name});
+  std::string entries;
+  for (const Properties* level : {&image->config(metadata::ResourceType::kTopic, found->name),
+                                  &image->config(metadata::ResourceType::kBroker, "")}) {
+    const auto entry = level->find("min.insync.replicas");
+    entries += entry == level->end() ? "," : entry->second + ",";
+  }
+  state_.set_promise(topic, {config.min_insync_replicas, config.unclean_leader_election_enable,
+                             found->name, entries});
   return true;
 }
 

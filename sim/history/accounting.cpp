@@ -279,7 +279,10 @@ class FateFinder {
                : below(rest.from, reading_.reached, end) ? &out_.before_start
                                                          : &out_.pending;
       } else if (state == Deliveries::State::kAbandoned) {
-        fate = below(rest.from, reading_.reached, end) ? &out_.never_processed : &out_.pending;
+        // `reached` may be the position of the member that died.
+        const Offset passed =
+            std::min(reading_.reached, std::max(reading_.last_commit, reading_.last_position));
+        fate = below(rest.from, passed, end) ? &out_.never_processed : &out_.pending;
       }
       *fate += end - rest.from;
       rest.from = end;

@@ -299,6 +299,7 @@ void History::positioned(ReaderId reader, PartitionRef ref, Offset to, Skip why,
     }
   }
   move_to(reading, to, why == Skip::kCommittedEarly ? why_committed(reader, ref, to) : why);
+  reading.last_position = to;
   const bool first = !std::exchange(reading.positioned, true);
   if (first) {
     reading.first_position = to;

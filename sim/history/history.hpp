@@ -146,6 +146,7 @@ struct Reading {
   Offset end_when_wanted;          // while it has no start
   Offset reached;                  // its position or committed offset
   Offset last_commit;
+  Offset last_position;  // at which a consumer began, or to which it was moved
   std::vector<Jump> jumps;
   std::vector<Range> passed_whole;  // it had passed them when they were first compacted; ascending
   Deliveries deliveries;

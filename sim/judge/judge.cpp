@@ -203,6 +203,9 @@ std::vector<Reason> too_little(Outcome& outcome, const Run& run, const Counter& 
     if (pipeline.undecided.empty()) continue;
     out.push_back({"cannot decide the outputs of " + pipeline.name(), pipeline.undecided});
   }
+  if (outcome.sample > 1 && expect.read_back != scenario::ReadBack::kAny &&
+      outcome.counts.at("faults") > 0)
+    out.push_back({"not judged: \"read back\"", "a sample may miss a loss; run with --sample 1"});
   for (const std::string& what : expect.happened) {
     if (!run.driver().happened(what)) out.push_back({"expected to happen", what});
   }
@@ -435,6 +438,10 @@ Outcome judge(const Run& run, const Evidence& evidence) {
   outcome.topic_names[kMetadataPartition.topic] = kMetadataTopic;
   add_findings(outcome, run, evidence);
   account_for_records(outcome, run, evidence);
+  // Records with acks=0 may still be on their way.
+  for (auto& [client, sent, stored] : outcome.records.producers) {
+    if (evidence.interrupted) stored.possibly_unstored += std::exchange(stored.unstored, 0);
+  }
   const ValuesRead values = values_read(run);
   outcome.copied = copied_in(run);
   outcome.impact = impact_of(run, evidence);
@@ -449,7 +456,8 @@ Outcome judge(const Run& run, const Evidence& evidence) {
   const Counter counter(run, evidence, outcome, values);
   outcome.counts = counter.all();
   outcome.sample = plan.model.sample;
-  weigh_records(outcome);
+  weigh_records(outcome,
+                static_cast<std::int64_t>(run.suite().state().counts().internal_records_truncated));
   for (const std::string& doubt : evidence.doubts) outcome.reasons.push_back({doubt});
   add_remarks(outcome, run, evidence);
   outcome.refused = refusals_of(run);

@@ -19,6 +19,8 @@
 namespace logarium::run {
 namespace {
 
+constexpr Duration kLongRecord = milliseconds(500);
+
 void multiply(std::int64_t factor, std::initializer_list<std::int64_t*> numbers) {
   for (std::int64_t* number : numbers) *number *= factor;
 }
@@ -28,6 +30,29 @@ void multiply(std::int64_t factor, std::initializer_list<std::int64_t*> numbers)
 std::int64_t records_margin(std::int64_t seen, std::int64_t factor) {
   const std::int64_t simulated = seen / factor;
   return factor * (3 + std::llround(2 * std::sqrt(static_cast<double>(simulated))));
+}
+
+// Each producer sends whole simulated records only, so that all of them together may send fewer
+// records than in the exact run. A count lacks the same share.
+std::int64_t rounding_margin(const Outcome& outcome, const scenario::Model& model,
+                             std::int64_t seen) {
+  std::int64_t unsent = 0, sent = 0;
+  for (const scenario::Client& one : model.clients) {
+    if (one.kind == scenario::ClientKind::kProducer)
+      unsent += model.sample + one.count.value() * (one.records.value() % model.sample);
+  }
+  for (const auto& [client, own, stored] : outcome.records.producers) sent += own.sent;
+  return sent == 0 ? unsent
+                   : std::llround(static_cast<double>(seen) / static_cast<double>(sent) *
+                                  static_cast<double>(unsent));
+}
+
+// A member cannot interrupt the processing of a simulated record, so a rebalance waits for it.
+Duration longest_record(const scenario::Model& model) {
+  std::int64_t ns = 0;
+  for (const scenario::Client& one : model.clients)
+    ns = std::max(ns, one.processing.per_record.greatest() * model.sample);
+  return {ns};
 }
 
 // For how long a consumer may stall in the exact run although it does not in the sample. If a
@@ -83,9 +108,8 @@ Duration unseen_wait(const Outcome& outcome, const scenario::Model& model,
 std::int64_t partitions_summed(const scenario::Model& model, const scenario::CountName& name) {
   if (!name.count->name.starts_with("partition-seconds")) return 1;
   std::int64_t partitions = 0;
-  for (const scenario::Topic& topic : model.topics) {
-    const bool counts = name.topic.empty() || topic.name == name.topic;
-    if (counts) partitions += std::max(topic.partitions.value(), std::ssize(topic.assignment));
+  for (const auto& [topic, count] : scenario::partitions_by_topic(model)) {
+    if (name.topic.empty() || topic == name.topic) partitions += count;
   }
   return std::max<std::int64_t>(partitions, 1);
 }
@@ -128,13 +152,18 @@ bool raised_by_overtaken_batch(const Outcome& outcome, const scenario::Count& co
 }
 
 // Internal topics are not sampled.
+bool is_internal(const Outcome& outcome, const checkers::ExplainedLoss& loss) {
+  return loss.partition == kMetadataPartition ||
+         metadata::is_internal(topic_name(outcome, loss.partition.topic));
+}
+
 std::int64_t internal_losses(const Outcome& outcome, const scenario::CountName& name) {
   const bool counts = name.count->name == "lost" || name.count->name == "explained losses";
   std::int64_t out = 0;
   for (const checkers::ExplainedLoss& loss : outcome.explained) {
     const std::string topic = topic_name(outcome, loss.partition.topic);
-    const bool internal = metadata::is_internal(topic) || loss.partition == kMetadataPartition;
-    if (counts && internal && name.client.empty() && (name.topic.empty() || name.topic == topic))
+    if (counts && is_internal(outcome, loss) && name.client.empty() &&
+        (name.topic.empty() || name.topic == topic))
       out += loss.next - loss.base;
   }
   return out;
@@ -143,6 +172,15 @@ std::int64_t internal_losses(const Outcome& outcome, const scenario::CountName& 
 // A request in flight has N records in the sample where the exact run may have one.
 bool counts_requests_in_flight(const scenario::Count& count) {
   return count.name == "stored twice" || count.name == "reordered" || count.name == "unknown";
+}
+
+bool follows_rebalances(const scenario::Count& count) {
+  constexpr std::array<std::string_view, 7> kNames = {
+      "rebalances",         "longest rebalance",
+      "partitions moved",   "partition-seconds without owner",
+      "time without owner", "duplicates",
+      "delivered twice"};
+  return std::ranges::count(kNames, count.name) > 0;
 }
 
 // Why a fault may raise the count in the exact run alone; else empty.
@@ -197,6 +235,12 @@ std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario
   std::string_view limit = bottleneck_of(outcome, model);
   if (limit.empty()) limit = scenario::tight_setting(model);
   if (!limit.empty()) out.push_back(scenario::batches_notice(limit));
+  if (longest_record(model) > kLongRecord && !outcome.groups.empty()) {
+    out.push_back(
+        fmt::format("a member takes up to {} s for one simulated record, so the exact run may have "
+                    "fewer and shorter rebalances",
+                    in_seconds(longest_record(model), 1)));
+  }
   if (outcome.counts.at("lost") == 0 && outcome.counts.at("leader changes") > 0 &&
       std::ranges::any_of(model.clients, scenario::has_acks_one)) {
     out.emplace_back(
@@ -206,13 +250,19 @@ std::vector<std::string> sampling_remarks(const Outcome& outcome, const scenario
   return out;
 }
 
-void weigh_records(Outcome& outcome) {
+std::int64_t records_of(const Outcome& outcome, const checkers::ExplainedLoss& loss) {
+  return (loss.next - loss.base) * (is_internal(outcome, loss) ? 1 : outcome.sample);
+}
+
+void weigh_records(Outcome& outcome, std::int64_t internal_truncated) {
   const std::int64_t factor = outcome.sample;
   if (factor == 1) return;
   for (auto& [name, value] : outcome.counts) {
     const Result<scenario::CountName> parsed = scenario::parse_count_name(name);
     if (!parsed || !parsed.value().count->has(scenario::Count::kOfRecords)) continue;
-    const std::int64_t exact = std::min(value, internal_losses(outcome, parsed.value()));
+    const std::int64_t exact =
+        std::min(value, name == "records truncated" ? internal_truncated
+                                                    : internal_losses(outcome, parsed.value()));
     value = (value - exact) * factor + exact;
   }
   for (auto& [client, sent, stored] : outcome.records.producers) {
@@ -252,6 +302,11 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
   std::string why;
   if (count.has(Count::kOfLatency)) {
     why = "sampling changes latencies";
+  } else if (longest_record(model) > kLongRecord && !outcome.groups.empty() &&
+             follows_rebalances(count)) {
+    why =
+        fmt::format("a member takes up to {} s for one simulated record, and cannot poll meanwhile",
+                    in_seconds(longest_record(model), 1));
   } else if (reached && !happened && counts_requests_in_flight(count)) {
     why = "a sample overstates the records that are in flight";
   } else if (reached && raised_by_overtaken_batch(outcome, count)) {
@@ -271,10 +326,11 @@ std::optional<Reason> sampling_doubt(const Outcome& outcome, const scenario::Mod
   } else if (count.has(Count::kOfRequests) && !reached) {
     why = "a sampled run has fewer requests and batches";
   } else if (count.has(Count::kOfRecords | Count::kOfWaits) && !happened) {
-    const std::int64_t margin = count.has(Count::kOfRecords)
-                                    ? records_margin(seen, outcome.sample)
-                                    : wait_margin(outcome, model, parsed, seen,
-                                                  seen <= limit ? outcome.counts.at("faults") : 0);
+    const std::int64_t margin =
+        count.has(Count::kOfRecords)
+            ? std::max(records_margin(seen, outcome.sample), rounding_margin(outcome, model, seen))
+            : wait_margin(outcome, model, parsed, seen,
+                          seen <= limit ? outcome.counts.at("faults") : 0);
     const std::string_view unit = count.unit == Count::kMilliseconds ? " ms" : "";
     const Duration unseen = unseen_wait(outcome, model, count);
     const std::int64_t most =

@@ -12,8 +12,10 @@
 
 namespace logarium::run {
 
-// Multiplies every number of records by outcome.sample. REQUIRES: its counts are filled in.
-void weigh_records(Outcome& outcome);
+// Multiplies every number of records by outcome.sample. Records of internal topics count once.
+// REQUIRES: its counts are filled in.
+void weigh_records(Outcome& outcome, std::int64_t internal_truncated);
+[[nodiscard]] std::int64_t records_of(const Outcome& outcome, const checkers::ExplainedLoss& loss);
 
 // Where the exact run may differ from this one by more than usual; empty for an exact run.
 [[nodiscard]] std::vector<std::string> sampling_remarks(const Outcome& outcome,

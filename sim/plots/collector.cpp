@@ -8,6 +8,7 @@
 #include "engine/base/note_host.hpp"
 #include "engine/base/printable.hpp"
 #include "sim/judge/happenings.hpp"
+#include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/process.hpp"
 
 namespace logarium::plots {
@@ -66,7 +67,8 @@ void Collector::on_event(const world::EventView& event) {
       }
     } else if (ready_ && note.is<note::ControllerActive>()) {
       ++bins_.back().figures.controller_elections;
-    } else if (ready_ && note.is<note::ProcessStarted>()) {
+    } else if (ready_ && (note.is<note::ProcessStarted>() || note.is<note::ProcessEnded>() ||
+                          note.is<note::FaultEnded>())) {
       end_downtimes(event);
     }
   }
@@ -85,19 +87,33 @@ void Collector::follow(const checkers::PartitionState& state) {
     ++bins_.back().figures.leader_elections;
 }
 
-void Collector::end_downtimes(const world::EventView& start) {
-  const auto is_up = [this](world::NodeIndex node) {
-    return run_.world().state(node) == world::ProcessState::kUp;
-  };
+void Collector::end_downtimes(const world::EventView& event) {
+  const bool starts = std::ranges::any_of(
+      event.effects->notes, [](const Note& note) { return note.is<note::ProcessStarted>(); });
   const std::vector<scenario::Realised>& all = run_.driver().realised();
-  for (std::size_t i = 0; i < all.size() && up_again_.size() < Series::kFaultsMax; ++i) {
-    const std::vector<world::NodeIndex>& nodes = all[i].nodes;
-    const scenario::Descriptor& kind = run_.plan().model.faults[all[i].fault].action.descriptor();
-    if (kind.span == scenario::Descriptor::Span::kDowntime &&
-        std::count(nodes.begin(), nodes.end(), start.node) > 0 &&
-        std::all_of(nodes.begin(), nodes.end(), is_up)) {
-      up_again_.try_emplace(i, start.time - *ready_);
-    }
+  for (std::size_t i = 0; i < all.size() && ended_.size() < Series::kFaultsMax; ++i) {
+    const scenario::Action& action = run_.plan().model.faults[all[i].fault].action;
+    const auto is_over = [&](world::NodeIndex node) {
+      if (action.as<scenario::faults::Pause>() != nullptr) return !run_.world().paused(node);
+      return starts && action.descriptor().span == scenario::Descriptor::Span::kDowntime &&
+             run_.world().state(node) == world::ProcessState::kUp;
+    };
+    if (std::ranges::count(all[i].nodes, event.node) > 0 &&
+        std::ranges::all_of(all[i].nodes, is_over))
+      ended_.try_emplace(i, event.time - *ready_);
+  }
+}
+
+void Collector::end_spent(Instant now) {
+  const scenario::Driver& driver = run_.driver();
+  for (std::size_t i = 0; i < std::min<std::size_t>(driver.realised().size(), Series::kFaultsMax);
+       ++i) {
+    const scenario::Realised& fired = driver.realised()[i];
+    if (fired.lasted || driver.healed_at() || ended_.contains(i)) continue;
+    const auto* some =
+        run_.plan().model.faults[fired.fault].action.as<scenario::faults::MessageSelection>();
+    if (some != nullptr && some->hits_max() && !driver.progress(run_.world(), fired.fault).on)
+      ended_.emplace(i, now - *ready_);
   }
 }
 
@@ -131,6 +147,7 @@ void Collector::add_since_sample(const Totals& now, Bin& bin) const {
 }
 
 void Collector::sample(Instant now) {
+  end_spent(now);
   Totals totals_now = totals();
   add_since_sample(totals_now, bins_.back());
   sampled_ = std::move(totals_now);
@@ -168,7 +185,7 @@ void Collector::add_faults(Series& series) const {
            : outlasts_heal(fired, run_) ? series.length
                                         : healed;
     }
-    if (const auto up = up_again_.find(index); up != up_again_.end()) to = up->second;
+    if (const auto up = ended_.find(index); up != ended_.end()) to = up->second;
     series.faults.push_back({fired.at, to, printable(run::fault_text(fired, run_))});
   }
 }

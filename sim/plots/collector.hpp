@@ -41,8 +41,10 @@ class Collector final : private world::Observer {
 
   void on_event(const world::EventView& event) override;
   void follow(const checkers::PartitionState& state);
-  // A crash lasts until its processes run again, whichever fault starts them.
-  void end_downtimes(const world::EventView& start);
+  // A crash or pause lasts until its processes run again, whichever fault sees to that.
+  void end_downtimes(const world::EventView& event);
+  // A fault with a `count` is over after its last message.
+  void end_spent(Instant now);
   [[nodiscard]] Totals totals() const;
   // Adds what has happened since the last sample.
   void add_since_sample(const Totals& now, Bin& bin) const;
@@ -58,7 +60,7 @@ class Collector final : private world::Observer {
   Totals sampled_;
   std::vector<Partition> partitions_;  // by PartitionState::index
   std::int64_t under_replicated_ = 0, offline_ = 0;
-  std::map<std::size_t, Duration> up_again_;  // since ready, by the place in Driver::realised()
+  std::map<std::size_t, Duration> ended_;  // since ready, by the place in Driver::realised()
 };
 
 }  // namespace logarium::plots

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/base/digest.hpp"
+#include "sim/judge/sampled.hpp"
 #include "sim/judge/sites_outcome.hpp"
 #include "sim/report/report.hpp"
 
@@ -62,7 +63,7 @@ Json violation_json(const Outcome& outcome, const checkers::Violation& violation
 Json loss_json(const Outcome& outcome, const checkers::ExplainedLoss& loss) {
   return {{"partition", partition_name(outcome, loss.partition)},
           {"first", loss.base.value()},
-          {"records", (loss.next - loss.base) * outcome.sample},
+          {"records", run::records_of(outcome, loss)},
           {"event", loss.event},
           {"time_s", seconds_of(loss.time.ns)},
           {"explanation", loss.explanation},

@@ -7,6 +7,7 @@
 
 #include "engine/base/digest.hpp"
 #include "engine/base/time_text.hpp"
+#include "sim/judge/sampled.hpp"
 #include "sim/report/report.hpp"
 #include "sim/report/sections.hpp"
 #include "sim/scenario/library.hpp"
@@ -121,7 +122,7 @@ std::string explained_text(const Outcome& outcome) {
   static constexpr std::size_t kShown = 3;
   for (std::size_t i = 0; i < outcome.explained.size() && i < kShown; ++i) {
     const checkers::ExplainedLoss& loss = outcome.explained[i];
-    const std::int64_t records = (loss.next - loss.base) * outcome.sample;
+    const std::int64_t records = run::records_of(outcome, loss);
     // ZooKeeper has no offsets.
     const std::string what =
         loss.partition == kMetadataPartition && loss.next == loss.base

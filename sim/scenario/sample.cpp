@@ -61,12 +61,6 @@ std::int64_t partition_count_of(const Topic& topic) {
   return topic.assignment.empty() ? topic.partitions.greatest() : std::ssize(topic.assignment);
 }
 
-std::map<std::string, std::int64_t> partitions_by_topic(const Model& model) {
-  std::map<std::string, std::int64_t> out;
-  for (const Topic* topic : all_topics(model)) out.emplace(topic->name, partition_count_of(*topic));
-  return out;
-}
-
 std::string client_problem(const Client& client, std::int64_t factor) {
   const std::string name = client_name(client);
   if (client.kind == ClientKind::kTransfers || client.kind == ClientKind::kCopier) {
@@ -166,7 +160,12 @@ bool reaches_retention_bytes(const Model& model, double seconds) {
   const auto reaches = [&](std::int64_t limit, std::string_view topic) {
     return limit >= 0 && static_cast<double>(limit) < bytes_per_second(model, topic) * seconds;
   };
-  return any_topic_config(model, "retention.bytes", "log.retention.bytes", reaches);
+  const auto expires = [&](std::int64_t ms, std::string_view) {
+    return ms >= 0 && static_cast<double>(ms) < seconds * 1000;
+  };
+  return any_topic_config(model, "retention.bytes", "log.retention.bytes", reaches) ||
+         (any_topic_config(model, "retention.ms", "log.retention.ms", expires) &&
+          any_topic_config(model, "segment.bytes", "log.segment.bytes", reaches));
 }
 
 std::int64_t greatest_latency(const Model& model) {
@@ -185,7 +184,15 @@ bool bound_by_round_trips(const Model& model) {
     const Batching batching =
         batching_of(client, partitions.at(client.topic),
                     values_of(client.config, ConfigKind::kProducer, "batch.size").at(0));
-    return batching.per_second / batching.capacity * 4 * static_cast<double>(latency) > 1e9;
+    const double full_requests =
+        static_cast<double>(client.rate.value()) / 3600 *
+        static_cast<double>(client.value_size.value() + kBatchOverhead) /
+        static_cast<double>(
+            client.count.value() *
+            (values_of(client.config, ConfigKind::kProducer, "max.request.size").at(0) + 1));
+    return std::max(batching.per_second / batching.capacity, full_requests) * 4 *
+               static_cast<double>(latency) >
+           1e9;
   });
 }
 
@@ -291,10 +298,36 @@ bool keeps_disks_busy(const Model& model) {
       per_second += static_cast<double>(client.rate.value()) / 3600;
   }
   const std::int64_t latency = model.disk.write_latency.greatest();
-  return latency >= milliseconds(1).ns && per_second * static_cast<double>(latency) > 0.25e9;
+  const auto syncs_often = [&](std::int64_t records, std::string_view) {
+    return per_second * static_cast<double>(model.disk.sync_latency.greatest()) >
+           0.25e9 * static_cast<double>(records);
+  };
+  return (latency >= milliseconds(1).ns && per_second * static_cast<double>(latency) > 0.25e9) ||
+         any_topic_config(model, "flush.messages", "log.flush.interval.messages", syncs_often);
+}
+
+// Both count the headers of batches too.
+bool may_throttle(const Action& action, double rate) {
+  const auto low = [rate](const std::optional<Number>& limit) {
+    return limit && limit->greatest() > 0 && static_cast<double>(limit->least()) < 2 * rate;
+  };
+  if (const auto* quota = action.as<faults::SetQuota>())
+    return low(quota->producer_byte_rate) || low(quota->consumer_byte_rate);
+  const auto* throttle = action.as<faults::ThrottleReplication>();
+  return throttle != nullptr && low(throttle->limit);
 }
 
 }  // namespace
+
+std::map<std::string, std::int64_t> partitions_by_topic(const Model& model) {
+  std::map<std::string, std::int64_t> out;
+  for (const Topic* topic : all_topics(model)) out.emplace(topic->name, partition_count_of(*topic));
+  for (const Fault& fault : model.faults) {
+    if (const auto* adds = fault.action.as<faults::AddPartitions>())
+      out[adds->topic] = std::max(out[adds->topic], adds->partitions);
+  }
+  return out;
+}
 
 // Each batch takes batch.size of the buffer, however few records it has, and a sample has fewer.
 bool has_small_buffer(const Model& model) {
@@ -328,7 +361,11 @@ std::string_view tight_setting(const Model& model) {
   const double seconds = static_cast<double>(model.duration.greatest()) / 1e9;
   if (static_cast<double>(model.disk.capacity.least()) < rate * seconds)
     return "a disk may have filled";
-  if (reaches_retention_bytes(model, seconds)) return "a log may have reached retention.bytes";
+  if (reaches_retention_bytes(model, seconds))
+    return "a log may have reached retention.bytes, or segment.bytes under a short retention.ms";
+  if (std::ranges::any_of(model.faults,
+                          [rate](const Fault& one) { return may_throttle(one.action, rate); }))
+    return "a quota or replication throttle may have been reached";
   const auto narrow = [rate](const auto& link) {
     return link.bandwidth.least() > 0 && static_cast<double>(link.bandwidth.least()) < 2 * rate;
   };

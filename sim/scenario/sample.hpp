@@ -5,6 +5,7 @@
 // changes (docs/reference/sampling.md).
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -25,6 +26,9 @@ struct SampleLimit {
 [[nodiscard]] SampleLimit sample_limit(const Model& model);
 // Why the scenario cannot be sampled with its factor; empty when it can.
 [[nodiscard]] std::string sample_problem(const Model& model);
+
+// The most that each topic has in a run, with those that faults create or add.
+[[nodiscard]] std::map<std::string, std::int64_t> partitions_by_topic(const Model& model);
 
 // The mean time between two simulated records of a partition. A wait shows only from the first
 // record on, so it is measured up to about so much too short.
