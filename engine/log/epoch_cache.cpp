@@ -73,14 +73,6 @@ std::optional<EpochEntry> EpochCache::latest() const {
   return entries_.back();
 }
 
-std::optional<Offset> EpochCache::start_of(LeaderEpoch epoch) const {
-  const auto at =
-      std::lower_bound(entries_.begin(), entries_.end(), epoch,
-                       [](const EpochEntry& e, LeaderEpoch asked) { return e.epoch < asked; });
-  if (at == entries_.end() || at->epoch != epoch) return std::nullopt;
-  return at->start;
-}
-
 std::optional<LeaderEpoch> EpochCache::previous(LeaderEpoch epoch) const {
   const auto next =
       std::lower_bound(entries_.begin(), entries_.end(), epoch,

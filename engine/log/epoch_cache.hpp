@@ -50,7 +50,6 @@ class EpochCache {
   // The epoch in which the record at `offset` was written.
   [[nodiscard]] std::optional<LeaderEpoch> epoch_at(Offset offset) const;
   [[nodiscard]] std::optional<EpochEntry> latest() const;
-  [[nodiscard]] std::optional<Offset> start_of(LeaderEpoch epoch) const;
   // The largest epoch below `epoch` that is known.
   [[nodiscard]] std::optional<LeaderEpoch> previous(LeaderEpoch epoch) const;
   [[nodiscard]] const std::vector<EpochEntry>& entries() const { return entries_; }

@@ -233,6 +233,10 @@ void Recovery::use(const Identity& identity, const Part& part, const Bytes& data
       if (!head.ok()) break;
       Segment& segment = log_.segments[part.segment];
       segment.first_timestamp_ms = head.value().header.max_timestamp;
+      // A segment that compaction has emptied ages from then, and not from each restart.
+      if (head.value().header.record_count == 0 && *segment.first_timestamp_ms >= 0 &&
+          *segment.first_timestamp_ms < segment.created.unix_ms())
+        segment.created = wall_of_ms(*segment.first_timestamp_ms);
       if (part.segment + 1 < log_.segments.size() && head.value().header.record_count > 0)
         segment.max_timestamp_ms = std::max(segment.max_timestamp_ms, *segment.first_timestamp_ms);
       break;
@@ -435,16 +439,27 @@ void Recovery::take_batch(StepContext& ctx, const Identity& identity, const Scan
   // KAFKA-10432: an entry of epoch 0 is one like any other.
   const LeaderEpoch lowest(identity.rules.on(Rule::kKeepEpochZero) ? 0 : 1);
   if (batch.partition_leader_epoch >= lowest) {
-    // Where compaction removed an epoch's first records, only the checkpoint knows of them.
-    const Offset told =
-        told_epochs_.start_of(batch.partition_leader_epoch).value_or(batch.base_offset);
-    const bool in_gap = before <= told && told < batch.base_offset;
-    log_.epochs.assign(batch.partition_leader_epoch, in_gap ? told : batch.base_offset);
+    // Where compaction removed an epoch's first records, or all, only the checkpoint knows of them.
+    const auto& told = told_epochs_.entries();
+    for (auto one = std::ranges::lower_bound(told, before, {}, &EpochEntry::start);
+         one != told.end() && one->start < batch.base_offset; ++one) {
+      if (one->epoch <= batch.partition_leader_epoch &&
+          (!log_.epochs.latest() || one->epoch > log_.epochs.latest()->epoch))
+        log_.epochs.assign(one->epoch, one->start);
+    }
+    log_.epochs.assign(batch.partition_leader_epoch, batch.base_offset);
   }
 }
 
 void Recovery::end_segment(StepContext& ctx, const Identity& identity) {
   const bool rolled = segment_ + 1 < log_.segments.size();
+  // Once this segment is deleted, only a snapshot has its producers and open transactions.
+  if (rolled && !cutting_) {
+    const Offset next = log_.segments[segment_ + 1].base;
+    write_whole(ctx, cookie_of(identity.slot, What::kStep),
+                file_path(identity.directory, next, kSnapshotSuffix), log_.producers.encode());
+    log_.snapshots.push_back(next);
+  }
   if (rebuilding() && rolled) {
     log_.segments[segment_].finish_times();
     // The next recovery will not scan this segment unless it lacks an index.
@@ -454,13 +469,6 @@ void Recovery::end_segment(StepContext& ctx, const Identity& identity) {
       sync_directory(ctx, cookie_of(identity.slot, What::kStep), identity.directory);
     }
     write_indexes(ctx, identity, log_.segments[segment_]);
-    // Once this segment is deleted, only a snapshot has its producers and open transactions.
-    if (!cutting_) {
-      const Offset next = log_.segments[segment_ + 1].base;
-      write_whole(ctx, cookie_of(identity.slot, What::kStep),
-                  file_path(identity.directory, next, kSnapshotSuffix), log_.producers.encode());
-      log_.snapshots.push_back(next);
-    }
   }
   if (!rolled) return finish(ctx, identity);
   if (rebuilding()) expected_base_ = log_.log_end;
@@ -476,7 +484,13 @@ void Recovery::cut(StepContext& ctx, const Identity& identity, std::int64_t posi
   op.cookie = cookie_of(identity.slot, What::kStep);
   op.file = segment.file;
   op.length = position;
-  ctx.issue(std::move(op));
+  ctx.issue(op);
+  // The log may count as synced up to here, and a power loss must not bring the damage back.
+  if (!cutting_) {
+    op.kind = FileOpKind::kSync;
+    op.length = 0;
+    ctx.issue(std::move(op));
+  }
   segment.size = position;
   if (position == 0) segment.cut_index(segment.base);
   finish(ctx, identity);

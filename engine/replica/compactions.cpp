@@ -38,6 +38,7 @@ void Compactions::begin_next(Env& env) {
     const Partition& partition = env.replicas.get(slot);
     if (!partition.log().has_dirt()) continue;
     more = true;
+    if (!partition.leader_epoch()) continue;  // it may lack its topic's configs
     const auto dirt = partition.log().dirt(now);
     if (!dirt || !dirt->due || (best && dirt->millionths <= dirtiest.millionths)) continue;
     best = slot;

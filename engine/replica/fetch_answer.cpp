@@ -39,7 +39,7 @@ void count_throttled(Env& env, const protocol::FetchResponse& response) {
       const PartitionIndex index(part.partition_index);
       const auto slot = locate(env, topic.topic, topic.topic_id, index).slot;
       if (slot && env.replicas.get(*slot).topic().throttled_as_leader.lists(index)) {
-        env.throttles.leader.add(env.now(), protocol::size_bytes(*part.records),
+        env.throttles.leader.add(env.now(), *part.records,
                                  env.replicas.get(*slot).topic().record_weight);
       }
     }

@@ -209,8 +209,7 @@ void Fetchers::take_data(Env& env, Slot slot, Fetcher::Entry& entry, const Data&
   bool damaged = false;
   if (data.records) {
     if (counts_for_throttle(env, partition) && !data.records->empty()) {
-      env.throttles.follower.add(env.now(), protocol::size_bytes(*data.records),
-                                 partition.topic().record_weight);
+      env.throttles.follower.add(env.now(), *data.records, partition.topic().record_weight);
     }
     auto behind = static_cast<std::int64_t>(protocol::size_bytes(*data.records));
     for (const protocol::Batch& batch : *data.records) {

@@ -132,6 +132,9 @@ void Manager::State::retain(Env& env) {
 
 std::size_t Manager::State::retain(Env& env, Slot slot, WallTime now) {
   Partition& partition = replicas.quiet(slot);
+  // Until the controller gives it a role, it has the server's defaults in place of its topic's
+  // configs.
+  if (!partition.leader_epoch()) return 0;
   const Offset before = partition.log_start();
   const std::size_t deleted = partition.log().delete_old_segments(env.port.step, now);
   if (deleted == 0) return 0;

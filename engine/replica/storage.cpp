@@ -110,6 +110,10 @@ void Storage::on_log_event(Env& env, Slot slot, const log::Event& event) {
       ENSURE(opening_ > 0);
       --opening_;
       opened();
+      // Recovery may have truncated logs, too.
+      if (phase_ != Phase::kRunning) return;
+      for (const auto& [ref, one] : env.replicas.ordered())
+        forget_beyond(env, one, env.replicas.get(one).log_end());
     }
   } else if (std::holds_alternative<log::Synced>(event)) {
     mark(slot, kOffsets);
@@ -249,7 +253,8 @@ void Storage::refresh(const Env& env) {
       text(log::Checkpoint::kLogStart).erase(slot);
     }
     const Offset compacted = partition->log().compacted_end();
-    if (compacted > Offset(0)) text(log::Checkpoint::kCompacted).set(slot, name, compacted);
+    if (compacted > Offset(0) || saved(env, log::Checkpoint::kCompacted, slot))
+      text(log::Checkpoint::kCompacted).set(slot, name, compacted);
   }
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/metadata/image.hpp"
+#include "engine/protocol/batch.hpp"
 #include "engine/rpc/quota.hpp"
 
 namespace logarium::replica {
@@ -33,8 +34,14 @@ class Throttle {
   // Takes the rate from the dynamic config `name` of this broker, or else of the cluster.
   void configure(const metadata::Image& image, NodeId self, const std::string& name);
   [[nodiscard]] bool limits() const { return limit_.has_value(); }
-  void add(Instant now, std::size_t bytes, std::int64_t weight) {
-    rate_.add(now, static_cast<std::int64_t>(bytes) * weight);
+  // Records count `weight` times, and the headers of their batches once.
+  void add(Instant now, const protocol::Records& records, std::int64_t weight) {
+    auto bytes = static_cast<std::int64_t>(protocol::size_bytes(records));
+    if (weight > 1) {
+      for (const protocol::Batch& batch : records)
+        bytes += (weight - 1) * static_cast<std::int64_t>(batch.payload().size());
+    }
+    rate_.add(now, bytes);
   }
   [[nodiscard]] bool exceeded(Instant now) const {
     return limit_ && rate_.throttle_ms(now, *limit_) > 0;

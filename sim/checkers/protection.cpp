@@ -64,7 +64,7 @@ void ClusterState::set_promise(Uuid topic, const TopicPromise& promise) {
     if (before.min_insync_replicas != promise.min_insync_replicas) {
       state.weaken("min.insync.replicas changed");
     } else if (!before.name.empty() && before.min_isr_entries != promise.min_isr_entries &&
-               !has_zookeeper_) {
+               has_elr_ && !has_zookeeper_) {
       state.weaken("setting min.insync.replicas emptied the ELR");
     }
   }

@@ -198,9 +198,15 @@ class Compaction final : public CheckerOf<Compaction> {
  public:
   [[nodiscard]] Property property() const override { return kCompaction; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::SegmentCompacted, note::MetadataApplied>();
+    return NoteSet::of<note::SegmentCompacted, note::MetadataApplied, note::Truncated,
+                       note::ReplicaOpened>();
   }
-  void on_note(const ClusterState&, const ClusterState::At&, const Note& note, Findings&) override {
+  void on_note(const ClusterState&, const ClusterState::At& at, const Note& note,
+               Findings&) override {
+    if (const auto* cut = note.get_if<note::Truncated>())
+      forget_deletions(at.node, cut->partition, cut->to);
+    if (const auto* opened = note.get_if<note::ReplicaOpened>())
+      forget_deletions(at.node, opened->partition, opened->log_end);
     if (const auto* compacted = note.get_if<note::SegmentCompacted>())
       compacted_.push_back(*compacted);
   }
@@ -216,6 +222,7 @@ class Compaction final : public CheckerOf<Compaction> {
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
     count_missed_deletions(state, world, findings);
+    check_deletions(state, world, moment, findings);
     if (!moment.quiescent || !moment.healed_wholly) return;
     for (const PartitionState& partition : state.partitions()) {
       if (partition.compacted_below == Offset(0) || partition.deleted) continue;
@@ -422,6 +429,7 @@ class Compaction final : public CheckerOf<Compaction> {
       const std::int64_t kept_ms =
           met == met_.end() ? retention_ms : std::min(retention_ms, met->second.retention_ms);
       gone_[{one.partition, *record.key}].insert(offset);
+      deletions_[{at.node, one.partition}][*record.key] = offset;
       // Clocks go a little wrong.
       const std::int64_t least_ms = kept_ms - kept_ms / 50;
       if (age.whole_ms() >= least_ms) continue;
@@ -477,6 +485,32 @@ class Compaction final : public CheckerOf<Compaction> {
     }
     return true;
   }
+  // From `end` on the replica gets its records anew, perhaps from one that has missed a deletion.
+  void forget_deletions(NodeIndex node, PartitionRef ref, Offset end) {
+    if (const auto own = deletions_.find({node, ref}); own != deletions_.end())
+      std::erase_if(own->second, [end](const auto& one) { return one.second >= end; });
+  }
+  // A cleaner that removes a tombstone has removed the older values of its key.
+  void check_deletions(const ClusterState& state, const world::World& world, const Moment& moment,
+                       Findings& findings) const {
+    for (const auto& [place, tombstones] : deletions_) {
+      const auto& [node, ref] = place;
+      const ReplicaState* replica = state.find(ref)->replica(state.node(node).id);
+      Values values;
+      if (replica == nullptr || !read_values(state, world, *replica, ref, values)) continue;
+      for (const auto& [key, tombstone] : tombstones) {
+        const auto value = values.find(key);
+        if (value == values.end() || value->second.first > tombstone) continue;
+        report(
+            findings, moment_of(moment, node),
+            {fmt::format("a deleted key of {} has its value again on {}", name_of(ref),
+                         name_of(replica->id)),
+             fmt::format("no value before its removed tombstone at offset {}", tombstone.value()),
+             fmt::format("a value at offset {}", value->second.first.value())});
+        break;
+      }
+    }
+  }
   [[nodiscard]] Values without_deleted(Values values, PartitionRef ref) const {
     std::erase_if(values, [&](const auto& one) { return gone_.contains({ref, one.first}); });
     return values;
@@ -526,6 +560,8 @@ class Compaction final : public CheckerOf<Compaction> {
   // Keys that had a tombstone which is gone. Like a reader, a replica that was away meanwhile never
   // learns of such a deletion: Kafka's replicas differ then, too.
   std::map<Key, std::set<Offset>> gone_;
+  // The last tombstone of each key that a replica's own cleaner has removed.
+  std::map<std::pair<NodeIndex, PartitionRef>, std::map<std::uint64_t, Offset>> deletions_;
   std::map<PartitionRef, Versions> versions_;
   // When any cleaner first met a tombstone, and with which delete.retention.ms: a later, longer one
   // does not move the batch's delete horizon.

@@ -106,11 +106,8 @@ std::vector<explore::Variant> with_choices(const CompareVerb& verb,
         complain("compare: --vary " + model.error().message);
         return {};
       }
-      // This variant is the scenario itself, and `run` would refuse its settings.
-      if (!with_settings(base.value(), settings)) {
-        settings.clear();
-        model = base;
-      }
+      // `run` refuses settings that are all in force already.
+      if (!with_settings(base.value(), settings)) settings.clear();
       const std::string path =
           shell_word(scenario.path) + set_arguments(verb.settings) + set_arguments(settings);
       out.push_back({scenario.name, path, std::move(model).value(), choice});

@@ -254,6 +254,11 @@ Cause Blame::of_lookup(const Request& request) const {
       (blocker.error == protocol::ErrorCode::kNotCoordinator ||
        blocker.error == protocol::ErrorCode::kCoordinatorNotAvailable))
     return {Why::kRefused, {}, {}, blocker.error};
+  for (const NodeIndex any : scene_.driver.roster().brokers) {
+    const bool tried = asked ? asked == any : blocker.asked || !reaches_any(request.client);
+    if (tried && obstacle(request.client, any) == world::Obstacle::kDelay)
+      return {Why::kSlowNetwork, any};
+  }
   if (blocker.kind != BlockerKind::kProducerId) return {Why::kNoMetadata};
   // A broker without ids does not refuse the request, but holds it.
   if (const auto answer = clues_.id_answers.find(request.client);

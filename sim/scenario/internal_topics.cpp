@@ -60,7 +60,8 @@ Topic& internal_topic(Model& model, const InternalTopic& usual) {
 // As in Kafka, clients then find no coordinator.
 void leave_out_if_too_few_brokers(Model& model, std::string_view name) {
   std::erase_if(model.topics, [&](const Topic& topic) {
-    return topic.name == name && topic.replication_factor.value() > model.cluster.brokers.value();
+    return topic.name == name && topic.assignment.empty() &&
+           topic.replication_factor.value() > model.cluster.brokers.value();
   });
 }
 

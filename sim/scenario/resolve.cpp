@@ -121,39 +121,60 @@ void expand(const Fault& fault, Duration chaos, const Random& random, std::vecto
   }
 }
 
-// Whether values that were drawn one by one exclude each other, like a heartbeat interval above the
-// session timeout.
-bool has_conflict(const Model& given, const Model& model) {
-  const auto conflicts = [](ConfigKind kind, const ConfigMap& before, const ConfigMap& config) {
-    return before != config && !check_configs(kind, config).empty() &&
-           check_configs(kind, before).empty();
+// Why values that were drawn one by one exclude each other, like a heartbeat interval above the
+// session timeout; else empty.
+std::string conflict_in(ConfigKind kind, const ConfigMap& given, const ConfigMap& config) {
+  return given != config && check_configs(kind, given).empty() ? check_configs(kind, config) : "";
+}
+
+// Takes the configs with a conflict from `other`, and returns the last conflict.
+std::string replace_conflicts(const Model& given, Model& model, const Model& other) {
+  std::string last;
+  const auto conflicts = [&last](ConfigKind kind, const ConfigMap& before,
+                                 const ConfigMap& config) {
+    const std::string conflict = conflict_in(kind, before, config);
+    if (!conflict.empty()) last = conflict;
+    return !conflict.empty();
   };
-  bool any = conflicts(ConfigKind::kServer, given.cluster.config, model.cluster.config);
-  for (const BrokerOverride& own : model.cluster.per_broker) {
-    any = any || conflicts(ConfigKind::kServer, broker_config(given.cluster, own.broker),
-                           broker_config(model.cluster, own.broker));
+  Cluster& cluster = model.cluster;
+  const auto at_broker = [&](const BrokerOverride& own) {
+    return conflicts(ConfigKind::kServer, broker_config(given.cluster, own.broker),
+                     broker_config(cluster, own.broker));
+  };
+  if (conflicts(ConfigKind::kServer, given.cluster.config, cluster.config) ||
+      std::ranges::any_of(cluster.per_broker, at_broker)) {
+    cluster.config = other.cluster.config;
+    cluster.per_broker = other.cluster.per_broker;
   }
   for (std::size_t i = 0; i < model.clients.size(); ++i) {
-    const Client &before = given.clients[i], &client = model.clients[i];
-    const bool produces = client.kind == ClientKind::kProducer;
-    any = any ||
-          conflicts(produces ? ConfigKind::kProducer : ConfigKind::kConsumer, before.config,
-                    client.config) ||
-          conflicts(ConfigKind::kProducer, before.producer_config, client.producer_config);
+    Client& client = model.clients[i];
+    const auto kind =
+        client.kind == ClientKind::kProducer ? ConfigKind::kProducer : ConfigKind::kConsumer;
+    if (conflicts(kind, given.clients[i].config, client.config))
+      client.config = other.clients[i].config;
+    if (conflicts(ConfigKind::kProducer, given.clients[i].producer_config, client.producer_config))
+      client.producer_config = other.clients[i].producer_config;
   }
-  return any;
+  return last;
 }
 
 // After many conflicts, configs take the least or first of their values, which read() has checked.
 Model drawn(const Model& given, const Random& random) {
   constexpr std::size_t kAttempts = 100;
-  for (std::size_t attempt = 0;; ++attempt) {
+  const auto draw = [&](std::size_t attempt) {
     Model model = given;
     Resolver resolver(attempt == 0 ? random : random.derive("again", attempt),
                       attempt == kAttempts);
     model.fields(resolver);
-    if (!has_conflict(given, model)) return model;
+    return model;
+  };
+  Model model = draw(0);
+  for (std::size_t attempt = 1; attempt <= kAttempts; ++attempt) {
+    const std::string conflict = replace_conflicts(given, model, draw(attempt));
+    if (conflict.empty()) break;
+    if (attempt == 1) model.partial_settings.push_back("configs were drawn again: " + conflict);
   }
+  return model;
 }
 
 // What waits for a fault that chance left out never has its moment, and a file may not name it.

@@ -69,6 +69,25 @@ Setting in_milliseconds(Setting setting) {
   return setting;
 }
 
+// Whether something else than Kafka's default may hold where the scenario lacks this broker config.
+bool has_other_default(const Model& model, const std::string& name) {
+  const Cluster& cluster = model.cluster;
+  if (name == "log.retention.ms" || name == "log.roll.ms") {
+    const auto in_other_unit = [stem = name.substr(0, name.size() - 2)](const ConfigMap& config) {
+      return config.contains(stem + "hours") || config.contains(stem + "minutes");
+    };
+    return in_other_unit(cluster.config) ||
+           std::ranges::any_of(cluster.per_broker, in_other_unit, &BrokerOverride::config);
+  }
+  if (name == "leader.imbalance.per.broker.percentage" || name == "logarium.transaction.version")
+    return cluster.has_zookeeper();
+  if (name == "offsets.topic.replication.factor" ||
+      name == "transaction.state.log.replication.factor")
+    return cluster.brokers.least() < 3;
+  return name == "auto.create.topics.enable" || name == "transaction.state.log.min.isr" ||
+         name == "logarium.log.tail.bytes";
+}
+
 // Puts a value into force in one part of a scenario after the other, and keeps account of it.
 class Setter {
  public:
@@ -184,9 +203,10 @@ class Setter {
         std::ranges::count(model_.topics, group::kOffsetsTopic, &Topic::name) == 0;
     const bool shadowed = of_topic != nullptr && !of_groups && every_topic_sets(of_topic->name);
     const bool changed = changed_;
-    // With a kept budget the offsets topic has another default.
-    const bool two_defaults = of_groups && model_.budget == BudgetKind::kKeep;
-    put(model_.cluster.config, ConfigKind::kServer, name, two_defaults ? "" : before);
+    // With a kept budget the offsets topic has another min.insync.replicas.
+    const bool unsure =
+        has_other_default(model_, name) || (of_groups && model_.budget == BudgetKind::kKeep);
+    put(model_.cluster.config, ConfigKind::kServer, name, unsure ? "" : before);
     // Clients that the scenario does not know may have a use for anything.
     if (naming_ == Naming::kClosed) shadow_ = without_use(model_, setting_);
     for (BrokerOverride& one : model_.cluster.per_broker) {
@@ -263,9 +283,8 @@ class Setter {
       if (!setting_.of.empty() && one.name != setting_.of) continue;
       // Without a scope the server's default holds wherever no topic has its own.
       if (!all && !one.config.contains(entry->name)) continue;
-      const auto of_server = model_.cluster.config.find(entry->server_name);
-      put(one.config, ConfigKind::kTopic, entry->name,
-          of_server == model_.cluster.config.end() ? entry->default_value : of_server->second.text);
+      // An entry of its own is a metadata record, and holds whatever the brokers' defaults are.
+      put(one.config, ConfigKind::kTopic, entry->name, "");
     }
   }
 

@@ -67,7 +67,7 @@ void ProducerApplication::plan_next(Instant now) {
     next_at_ = now + random_.exponential(mean);
   }
   const bool enough = load_.records_max && counter_ >= *load_.records_max;
-  if (enough || next_at_ >= std::min(stop_at_, load_end_)) next_at_ = kNever;
+  if (enough || next_at_ >= stop_at_) next_at_ = kNever;
 }
 
 void ProducerApplication::instructed(const Now& now, const Instruction& instruction, Calls&) {
@@ -113,7 +113,7 @@ void ProducerApplication::send(const Now& now, Calls& out) {
 }
 
 void ProducerApplication::wake(const Now& now, Calls& out) {
-  if (next_at_ > now.monotonic) return;
+  if (next_deadline() > now.monotonic) return;
   send(now, out);
   plan_next(now.monotonic);
 }

@@ -42,13 +42,15 @@ class ProducerApplication final : public Application {
   void end_load_at(Instant end) override { load_end_ = end; }
   void wake(const Now& now, Calls& out) override;
   void instructed(const Now& now, const Instruction& instruction, Calls& out) override;
-  [[nodiscard]] Instant next_deadline() const override { return next_at_; }
+  [[nodiscard]] Instant next_deadline() const override {
+    return next_at_ < load_end_ ? next_at_ : kNever;
+  }
   [[nodiscard]] const History* history() const override { return &history_; }
   [[nodiscard]] std::unique_ptr<Application> clone() const override;
   void describe(StateVisitor& v) const override;
   [[nodiscard]] std::uint64_t random_fingerprint() const override { return random_.fingerprint(); }
   // Whether it will send no more.
-  [[nodiscard]] bool stopped() const { return next_at_ == kNever && begin_.has_value(); }
+  [[nodiscard]] bool stopped() const { return next_deadline() == kNever && begin_.has_value(); }
 
  private:
   void plan_next(Instant now);

@@ -36,7 +36,8 @@ namespace {
 
 [[nodiscard]] bool delays_all(const LinkFault& fault) {
   return fault.kind == FaultKind::kDelay && !selects(fault) && !fault.direction &&
-         !fault.messages_max && fault.ppm >= kAlwaysPpm && fault.selection.nth <= 1;
+         !fault.messages_max && fault.ppm >= kAlwaysPpm && fault.selection.nth <= 1 &&
+         fault.selection.version_min == 0 && fault.selection.version_max == Selection().version_max;
 }
 
 }  // namespace
@@ -186,7 +187,7 @@ void Links::retire(FaultId id) {
   }
 }
 
-Hindrance Links::crossing(LinkIndex index, Instant now) {
+Hindrance Links::crossing(LinkIndex index, Instant now, FaultCounts& counts) {
   Hindrance out{now + latency(index)};
   Link& link = links_[index];
   for (const FaultId id : link.faults) {
@@ -194,6 +195,7 @@ Hindrance Links::crossing(LinkIndex index, Instant now) {
     if (!delays_all(running.fault)) continue;
     out.delays.emplace_back(id, running.fault.delay.draw(link.random));
     running.selector.count();
+    counts.add(FaultKind::kDelay);
   }
   return out;
 }

@@ -77,7 +77,7 @@ class Links {
   // One latency without faults.
   [[nodiscard]] Duration latency(LinkIndex link);
   // The way of a SYN or a retransmission, which meets the faults that delay every message.
-  [[nodiscard]] Hindrance crossing(LinkIndex link, Instant now);
+  [[nodiscard]] Hindrance crossing(LinkIndex link, Instant now, FaultCounts& counts);
   [[nodiscard]] Passage pass(LinkIndex link, Instant now, const Exchange& exchange,
                              FaultCounts& counts);
   // Sends more of a message of `bytes`, for no longer than `most`. Returns how long that takes.

@@ -126,7 +126,8 @@ void Network::connect(NetworkScope scope, std::uint32_t from, std::uint32_t inca
     links_.count_cut(there, scope.counts);
     return retry_handshake(scope, PendingKind::kConnect, index, 0);
   }
-  const Instant arrival = line_up(scope, far, scope.now, links_.crossing(there, scope.now));
+  const Instant arrival =
+      line_up(scope, far, scope.now, links_.crossing(there, scope.now, scope.counts));
   schedule(scope, arrival, PendingKind::kConnect, index, 1).node = to;
 }
 
@@ -165,7 +166,8 @@ std::optional<Network::Arrival> Network::on_connect(NetworkScope scope, const Pe
     retry_handshake(scope, PendingKind::kConnect, pending.connection, pending.retries);
     return std::nullopt;
   }
-  const Instant back = line_up(scope, near, scope.now, links_.crossing(near.link, scope.now));
+  const Instant back =
+      line_up(scope, near, scope.now, links_.crossing(near.link, scope.now, scope.counts));
   if (answer == Answer::kRefuse) {
     schedule(scope, back, PendingKind::kConnectFailed, pending.connection, 0);
     return std::nullopt;
@@ -305,7 +307,7 @@ void Network::release_held(NetworkScope scope, std::uint32_t index, unsigned sid
   End& to = connections_[index].ends[side];
   to.overtaken = 0;
   for (Held& message : std::exchange(to.held, {})) {
-    const Hindrance again = links_.crossing(to.link, scope.now);
+    const Hindrance again = links_.crossing(to.link, scope.now, scope.counts);
     const bool later = links_.arrival(again) > links_.arrival(message.hindrance);
     const Instant arrival = line_up(scope, to, again.unhindered, later ? again : message.hindrance);
     schedule_message(scope, arrival, index, side, std::move(message));
@@ -332,8 +334,9 @@ void Network::send(NetworkScope scope, std::uint32_t from, ConnectionId id,
   const bool stalled = links_.is_stream(to.link) && blocked(to);
   const bool queues = bytes > 0 || !to.unsent.empty();
   if (stalled && !queues) return hold(scope, index, side, {frame, hash, origin});
-  const Passage passage = stalled ? Passage{links_.crossing(to.link, scope.now)}
+  const Passage passage = stalled ? Passage{links_.crossing(to.link, scope.now, scope.counts)}
                                   : links_.pass(to.link, scope.now, exchange, scope.counts);
+  if (passage.silenced) to.silenced = links_.is_stream(to.link);
   if (queues)
     return queue_up(scope, index, side, {{frame, hash, origin}, passage, scope.now, bytes});
   depart(scope, index, side, {frame, hash, origin}, passage);
@@ -347,7 +350,6 @@ void Network::depart(NetworkScope scope, std::uint32_t index, unsigned side, Hel
   if (passage.filtered || (passage.dropped && !stream)) {
     drop(scope, to.node, message.frame, message.origin);
     scope.lost.back().filtered = passage.filtered;
-    to.silenced = passage.silenced && stream;
     if (stream) drop_unsent(scope, to);
     if (stream && !passage.silenced) reset(scope, index, arrival);
     return;

@@ -43,10 +43,13 @@ bool Network::keeps_turn(NetworkScope scope, const Turn& turn) {
   Connection& connection = connections_[turn.connection];
   if (connection.generation != turn.generation) return false;
   End& to = connection.ends[turn.side];
-  const End& from = connection.ends[1 - turn.side];
+  End& from = connection.ends[1 - turn.side];
+  if (from.state == EndState::kClosed && !ends_[from.node].powered) {
+    from.state = EndState::kVanished;
+    watch_idle(scope, turn.connection, turn.side);
+  }
   const bool stalled = links_.is_stream(to.link) && (blocked(to) || to.retries > 0);
-  const bool gone = from.state == EndState::kVanished || !ends_[from.node].powered;
-  if (gone || (stalled && !live(from))) drop_unsent(scope, to);
+  if (from.state == EndState::kVanished || (stalled && !live(from))) drop_unsent(scope, to);
   if (!to.unsent.empty() && !stalled) return true;
   to.takes_turns = false;
   if (!to.unsent.empty()) {

@@ -19,8 +19,8 @@ bool Network::begin_handshake(NetworkScope scope, const Pending& pending, Durati
   if (connection.handshake_begun || links_.cut(far.link) || links_.cut(back)) return false;
   connection.handshake_begun = true;
   if (delay.ns > 0) scope.counts.add(FaultKind::kSlowHandshake);
-  Hindrance way = links_.crossing(back, scope.now);
-  const Hindrance there = links_.crossing(far.link, way.unhindered + delay);
+  Hindrance way = links_.crossing(back, scope.now, scope.counts);
+  const Hindrance there = links_.crossing(far.link, way.unhindered + delay, scope.counts);
   way.unhindered = there.unhindered;
   way.delays.insert(way.delays.end(), there.delays.begin(), there.delays.end());
   const Instant arrival = line_up(scope, far, scope.now, way);

@@ -144,6 +144,20 @@ class Pages(Case):
         self.assertAlmostEqual(float(left), json.loads(done.stdout)['simulated_s'], delta=0.1)
         self.assertEqual(paused, '8.0')
 
+    def test_a_pause_ends_with_a_resume_or_crash_and_a_filter_with_its_count(self):
+        faults = [
+            {'at': '2s', 'filter': {'api': 'Produce', 'count': 1}},
+            {'at': '5s', 'pause': 'broker(1)'},
+            {'at': '7s', 'resume': 'broker(1)'},
+            {'at': '9s', 'pause': 'broker(3)'},
+            {'at': '10s', 'crash': 'broker(3)'},
+        ]
+        (self.folder / 'ends.json').write_text(json.dumps(CRASH | {'faults': faults}))
+        self.logarium('run', 'ends.json', '--html', 'ends.html')
+        ends = dict(re.findall(r'<li>(\S+) s to (\S+) s', (self.folder / 'ends.html').read_text()))
+        self.assertEqual((ends['5.0'], ends['9.0']), ('7.0', '10.0'))
+        self.assertLess(float(ends['2.0']), 2.5)
+
     def test_each_plot_shows_its_fault(self):
         self.assertEqual(sum(self.between('acknowledged', 2, 4)), 32)
         self.assertEqual(sum(self.between('acknowledged', 5.25, 12)), 0)
@@ -224,10 +238,10 @@ class Pages(Case):
 class LongRuns(Case):
     """They would take minutes, so each ends with Ctrl-C once it has shown an estimate."""
 
-    def interrupted(self, *arguments, terminal=False):
+    def interrupted(self, *arguments, terminal=False, scenario=None):
         """Exit code, stdout and stderr."""
         (self.folder / 'all').mkdir(exist_ok=True)
-        (self.folder / 'all/a.json').write_text(json.dumps(ENDLESS))
+        (self.folder / 'all/a.json').write_text(json.dumps(scenario or ENDLESS))
         (self.folder / 'all/b.json').write_text(json.dumps(CRASH))
         reading, writing = pty.openpty() if terminal else os.pipe()
         self.addCleanup(os.close, reading)
@@ -252,6 +266,15 @@ class LongRuns(Case):
             printed = run.stdout.read()
         self.assertRegex(shown, ESTIMATE)
         return run.returncode, printed, shown
+
+    def test_records_with_acks_0_that_are_on_their_way_are_no_loss(self):
+        scenario = ENDLESS | {
+            'clients': [{'producer': {'topic': 'orders', 'rate': '1000/s', 'config': {'acks': 0}}}],
+            'network': {'latency': '20ms'},
+            'faults': [],
+            'expect': {'at most': {'not stored': 0}},
+        }
+        self.assertEqual(self.interrupted('all/a.json', scenario=scenario)[0], 2)
 
     def test_a_log_gets_plain_lines_and_every_output_the_report_so_far(self):
         code, printed, shown = self.interrupted(

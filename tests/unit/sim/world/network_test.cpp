@@ -313,6 +313,24 @@ TEST_CASE("a bandwidth limit queues messages behind each other") {
   CHECK(pair.world.most_behind().text.empty());
 }
 
+TEST_CASE("on a narrow link with losses, a disconnect still arrives after all data") {
+  NetworkPair pair;
+  auto narrow = link_fault(FaultKind::kBandwidth, {pair.a}, {pair.b});
+  narrow.bytes_per_second = 100;
+  auto loss = link_fault(FaultKind::kLoss, {pair.a}, {pair.b});
+  loss.ppm = 300'000;
+  pair.world.begin(narrow);
+  pair.world.begin(loss);
+  std::string expected = "accepted 1;";
+  for (int i = 0; i < 20; ++i) {
+    pair.send(pair.a, 2, std::to_string(i));
+    expected += "received " + std::to_string(i) + ";";
+  }
+  pair.act(pair.a, {Disconnect{ConnectionId(2)}});
+  pair.run(seconds(10));
+  CHECK(joined(pair.story(pair.b)) == expected + "closed 1;");
+}
+
 TEST_CASE("what a fault slowed arrives as without it once the fault has ended") {
   NetworkPair pair;
   auto narrow = link_fault(FaultKind::kBandwidth, {pair.a}, {pair.b});
@@ -326,8 +344,10 @@ TEST_CASE("what a fault slowed arrives as without it once the fault has ended") 
     pair.send(pair.a, 2, "two");
     pair.world.end(id);
     pair.run({});
-    CHECK(pair.story(pair.b).back() == "received one");
+    // The rest of it has yet to cross a narrow link.
+    if (fault.kind == FaultKind::kDelay) CHECK(pair.story(pair.b).back() == "received one");
     pair.run(milliseconds(10));
+    CHECK(pair.story(pair.b).rbegin()[1] == "received one");
     CHECK(pair.story(pair.b).back() == "received two");
   }
   const FaultId first = pair.world.begin(slow);

@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""Expectations on which a sample would disagree with the exact run are not judged."""
+
+import unittest
+
+from verdict_test import member, producer, run
+
+KEYS = {'uniform': [0, 999]}
+FAST = {'at most': {'longest write latency': '1s'}}
+
+
+def load(rate, size='100B', **more):
+    return producer(rate=f'{rate}/s', **{'value size': size}, **more)
+
+
+class Doubts(unittest.TestCase):
+    def doubted(self, factor, met, **case):
+        case = {'duration': '30s', **case}
+        self.assertEqual(run(**case)['as_expected'], met)
+        sampled = run('--sample', str(factor), **case)
+        self.assertEqual(sampled['verdict'], 'inconclusive')
+        self.assertIn('not judged', str(sampled['reasons']))
+
+    def test_read_back(self):
+        cut = {'from': 'leader(t-0)', 'to': 'brokers'}
+        self.doubted(100, False, expect={'read back': 'all acked'},
+                     clients=[load(1000, config={'acks': 1}),
+                              {'consumer': {'assign': 't', 'start': '20s'}}],
+                     faults=[{'at': '5030ms', 'for': '1s', 'cut': cut},
+                             {'at': '5090ms', 'crash': 'leader(t-0)'}])
+
+    def test_a_quota_that_only_headers_exceed(self):
+        quota = {'client.id': '<default>', 'producer_byte_rate': '12KB/s'}
+        self.doubted(20, False, expect=FAST, clients=[load(200, '30B', config={'linger.ms': 0})],
+                     faults=[{'at': '0s', 'set quota': quota}])
+
+    def test_a_sync_for_each_batch(self):
+        self.doubted(100, False, expect=FAST, clients=[load(2000, '1000B')],
+                     topics=[{'name': 't', 'config': {'flush.messages': 1}}],
+                     disk={'sync latency': '10ms'})
+
+    def test_added_partitions(self):
+        self.doubted(100, False, expect={'at most': {'partition-seconds without writes': 200}},
+                     clients=[load(500, keys=KEYS, config={'metadata.max.age.ms': 1000})],
+                     faults=[{'at': '1s', 'add partitions': {'topic': 't', 'partitions': 48}},
+                             {'at': '8s', 'for': '11s', 'crash': 'broker(1)'}])
+
+    def test_the_rounding_of_many_producers(self):
+        self.doubted(100, False, expect={'at most': {'acked': 15000}}, clients=[load(10)] * 100)
+
+    def test_small_requests(self):
+        self.doubted(50, False, expect={'at most': {'longest write latency': '6s'}},
+                     topics=[{'name': 't', 'partitions': 48}], network={'latency': '30ms'},
+                     clients=[load(1000, '1000B', keys=KEYS, config={'max.request.size': 4096})])
+
+    def test_a_simulated_record_that_outlasts_the_poll_interval(self):
+        self.doubted(100, True, expect={'at most': {'rebalances': 3}},
+                     topics=[{'name': 't', 'partitions': 4}],
+                     clients=[load(20, keys=KEYS),
+                              member(count=2, processing={'per record': '30ms'},
+                                     config={'max.poll.interval.ms': 2500})])
+
+
+class Weights(unittest.TestCase):
+    def sampled(self, fault):
+        return run('--sample', '100', duration='30s', disk={'torn': False}, faults=[fault],
+                   clients=[load(1000), member(commit='after processing')])
+
+    def test_lost_offset_commits_count_once(self):
+        result = self.sampled({'at': '15s', 'for': '2s', 'power loss': 'brokers'})
+        lost = sum(one['records'] for one in result['explained_losses']
+                   if one['partition'].startswith('__consumer_offsets'))
+        # At most one commit for each of 150 simulated records, and the group's own records.
+        self.assertTrue(0 < lost < 160, lost)
+
+    def test_truncated_metadata_counts_once(self):
+        result = self.sampled({'at': '8s', 'for': '5s', 'cut': {'from': 'controller'}})
+        self.assertTrue(0 < result['counts']['records truncated'] < 20, result['counts'])
+
+    def test_a_replication_throttle_does_not_weigh_headers(self):
+        result = run('--sample', '100', duration='50s', clients=[load(5000, '30B')],
+                     topics=[{'name': 't', 'replication.factor': 2}],
+                     faults=[{'at': '1s', 'throttle replication': {'topic': 't',
+                                                                   'limit': '300KB/s'}},
+                             {'at': '2s', 'for': '10s', 'stop': 'follower(t-0)'}])
+        self.assertEqual(result['counts']['seconds without writes'], 0)
+
+
+if __name__ == '__main__':
+    unittest.main()
