@@ -37,6 +37,11 @@ class Seeds(unittest.TestCase):
         self.assertEqual(found['verdict'], 'pass')
         self.assertIn('expelled-member', found['properties']['G1']['excuses'])
 
+    def test_a_deposed_leader_refuses_a_retry(self):
+        found = result('zookeeper-commands', 5055)
+        self.assertEqual(found['verdict'], 'pass')
+        self.assertIn('sent-in-new-epoch', found['properties']['R15']['excuses'])
+
     def test_a_group_that_is_served_a_corrupt_batch_does_not_converge(self):
         found = run(
             duration='130s', cluster={'config': {'logarium.log.tail.bytes': 0}},

@@ -122,5 +122,16 @@ class Compaction(Case):
             self.assertNotIn('compaction refused', notes)
 
 
+class EligibleReplicas(unittest.TestCase):
+    def test_repeating_the_brokers_min_isr_for_a_topic_empties_the_elr(self):
+        again = {'at': '6s', 'change config': {'topic': 't', 'config': {'min.insync.replicas': 2}}}
+        for change, lost in ([], 0), ([again], 10):
+            result = run(cluster={'config': QUICK | {'min.insync.replicas': 2}},
+                         topics=[topic([1, 2])], clients=[producer(records=10)],
+                         faults=[down(2, 'stop', 2, 15), *change, down(8, 'wipe', 1)])
+            self.assertEqual((result['counts']['lost'], result['violations']), (lost, []))
+        self.assertIn('emptied the ELR', str(result['explained_losses']))
+
+
 if __name__ == '__main__':
     unittest.main()
