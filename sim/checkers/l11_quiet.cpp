@@ -8,6 +8,7 @@
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_group.hpp"
+#include "engine/base/note_host.hpp"
 #include "sim/checkers/group_bounds.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
@@ -23,7 +24,8 @@ class QuietTail final : public CheckerOf<QuietTail> {
   [[nodiscard]] Property property() const override { return kQuietTail; }
   [[nodiscard]] NoteSet interests() const override {
     return NoteSet::of<note::QuorumRoleChanged, note::ControllerKnown, note::PartitionCommitted,
-                       note::PositionReset, note::BrokerFenced, note::RebalanceCompleted>();
+                       note::PositionReset, note::BrokerFenced, note::RebalanceCompleted,
+                       note::ProcessStarted>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings&) override {
@@ -40,6 +42,9 @@ class QuietTail final : public CheckerOf<QuietTail> {
       if (!begins || state.groups().group_of(at.node) == nullptr) {
         resets_[{at.node, reset->partition}].push_back(at.time);
       }
+    } else if (note.is<note::ProcessStarted>()) {
+      // A mirror seeks at each start. No other client is restarted after the heal.
+      std::erase_if(resets_, [&at](const auto& one) { return one.first.first == at.node; });
     } else if (note.is<note::RebalanceCompleted>()) {
       times_[kRebalances].push_back(at.time);
     } else {

@@ -11,6 +11,7 @@
 #include "sim/observers/blame.hpp"
 #include "sim/scenario/roles.hpp"
 #include "sim/workload/group_consumer_application.hpp"
+#include "sim/workload/relay_application.hpp"
 #include "sim/workload/transaction_history.hpp"
 
 namespace logarium::run {
@@ -454,6 +455,10 @@ Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
   const PartitionState& partition = *scene_.state.find(ref);
   const std::optional<NodeIndex> owner = owner_of(reader, ref);
   Cause cause = owner ? of_consumer(id, *owner, partition) : of_group(reader, partition);
+  if (owner && cause.why == Why::kNoMetadata) {
+    auto* relay = dynamic_cast<const workload::RelayApplication*>(scene_.world.application(*owner));
+    if (relay != nullptr && !relay->has_called()) return {Why::kMirrorStarting};
+  }
   if (!reader.joins) return cause;
   const auto could_take_over = [&](history::ClientId other) {
     return runs(NodeIndex(other)) && !cut_off(reader, NodeIndex(other));

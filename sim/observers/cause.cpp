@@ -51,6 +51,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kOutOfSequence, "out of sequence",
      "{node} refuses the producer's oldest batch with {error}", kHides},
     {Why::kNoMetadata, "no metadata", "the client has not learned which broker to ask", kAdds},
+    {Why::kMirrorStarting, "mirror starting",
+     "the mirror is starting, and waits for its topics or its target cluster", kAdds},
     {Why::kNoProducerId, "no producer id", "the producer waits for its producer id", kAdds},
     {Why::kLinger, "linger", "the producer waits for its batch to fill", kAdds},
     {Why::kFetchWait, "fetch wait", "{node} holds the client's fetch until it has enough data",

@@ -100,6 +100,7 @@ enum class Why : std::uint8_t {
   kFollowerCutOff,
   kFollowerRetransmission,
   kFollowerCutOffThenTcp,
+  kMirrorStarting,
 };
 
 struct WhyRow {

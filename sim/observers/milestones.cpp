@@ -95,6 +95,9 @@ void Milestones::on_event(const Scene& scene, const world::EventView& event) {
   for (const Note& note : event.effects->notes) {
     any = any || note.is<note::PartitionCommitted>();
     if (kOfEndings.has(note.index())) add_endings(scene, event, note);
+    if (const auto* expired = note.get_if<note::SessionExpired>();
+        expired != nullptr && std::get_if<CommandInput>(event.input) != nullptr)
+      expired_early_.insert(expired->broker);
     if (!kOfBrokers.has(note.index())) continue;
     if (note.is<note::ControllerActive>())
       add(scene, {event.time, Entry::Kind::kController, event.node});
@@ -103,11 +106,12 @@ void Milestones::on_event(const Scene& scene, const world::EventView& event) {
       const checkers::NodeState& state = scene.state.node(broker);
       if (fenced_[broker.value()] == state.fenced) continue;
       fenced_[broker.value()] = state.fenced;
+      const bool early = state.fenced && expired_early_.erase(scene.world.node_id(broker)) > 0;
       add(scene, {event.time,
                   state.fenced ? Entry::Kind::kFenced : Entry::Kind::kUnfenced,
                   broker,
                   {},
-                  state.silent});
+                  state.silent && !early});
     }
   }
   if (!any) return;

@@ -33,7 +33,7 @@ class Milestones {
     Kind kind = Kind::kFenced;
     std::optional<NodeIndex> node = {};
     std::set<PartitionRef> partitions = {};
-    bool silent = false;      // of kFenced: its session has expired
+    bool silent = false;      // of kFenced: its session has timed out
     std::string detail = {};  // of kExited: the reason; of kOffsetsExpired: the group
   };
 
@@ -55,6 +55,7 @@ class Milestones {
   std::vector<Entry> entries_;
   std::vector<Before> partitions_;  // by PartitionState::index
   std::vector<bool> fenced_;        // by node
+  std::set<NodeId> expired_early_;  // by a command, and not fenced yet
   std::uint64_t left_out_ = 0;
 };
 

@@ -4,6 +4,7 @@
 
 #include "engine/client/client_node.hpp"
 #include "sim/checkers/liveness.hpp"
+#include "sim/workload/relay_application.hpp"
 
 namespace logarium::run {
 
@@ -18,7 +19,10 @@ Duration patience_of(const world::World& world) {
   for (std::uint32_t i = 0; i < world.size(); ++i) {
     const auto* node = dynamic_cast<const client::ClientNode*>(world.node(world::NodeIndex(i)));
     if (node == nullptr || node->setup() == nullptr) continue;
-    if (const ProducerConfig* producer = node->setup()->producer_config()) {
+    // A mirror's producer never gives up, so there is no timeout to wait for.
+    const workload::Application* application = world.application(world::NodeIndex(i));
+    const bool mirrors = dynamic_cast<const workload::RelayApplication*>(application) != nullptr;
+    if (const ProducerConfig* producer = mirrors ? nullptr : node->setup()->producer_config()) {
       const bool transactional = !producer->transactional_id.empty();
       longest_ms = std::max({longest_ms, producer->max_block_ms + producer->delivery_timeout_ms,
                              transactional ? producer->transaction_timeout_ms : 0});

@@ -64,7 +64,8 @@ Run::State::State(const State& other)
       over(other.over),
       judged(other.judged),
       patient(other.patient),
-      events_max(other.events_max) {
+      events_max(other.events_max),
+      patience_min(other.patience_min) {
   watch();
 }
 
@@ -210,7 +211,7 @@ bool Run::extend() {
   if (state.awaited.empty() &&
       RestWatch(state.rest).look(state.world, state.driver, state.suite.state(), history()))
     return false;
-  state.driver.prolong(patience_of(state.world));
+  state.driver.prolong(std::max(patience_of(state.world), state.patience_min));
   state.events_max = events_allowed(state.world.events());
   return true;
 }

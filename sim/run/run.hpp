@@ -10,6 +10,7 @@
 //
 // What it does not do: write (sim/trace), print, measure time.
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -63,6 +64,8 @@ class Run {
   void look_at_waits();
   // While this is not empty the run has not converged, for that reason (sim/sites).
   void wait_for(std::string missing) { state_->awaited = std::move(missing); }
+  // If the run goes on beyond its duration, then for at least so long.
+  void raise_patience(Duration to) { state_->patience_min = std::max(state_->patience_min, to); }
   // Ends the run as it stands; `unrest`: what keeps it from being at rest, if anything.
   void conclude(std::string unrest);
 
@@ -120,6 +123,7 @@ class Run {
     bool judged = false;
     bool patient = false;          // it may go on beyond the end of its duration
     std::uint64_t events_max = 0;  // while it does
+    Duration patience_min;
   };
   [[nodiscard]] bool extend();
   void finish();

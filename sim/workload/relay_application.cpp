@@ -7,6 +7,7 @@
 namespace logarium::workload {
 
 void RelayApplication::instructed(const Now& now, const Instruction& instruction, Calls& out) {
+  has_called_ = true;
   if (instruction.call.command == nullptr) return;
   if (const auto* produce = dynamic_cast<const client::Produce*>(instruction.call.command.get())) {
     for (const client::ProduceRecord& record : produce->records) {

@@ -14,7 +14,7 @@ class RelayApplication final : public Application {
   // `application` is 0 for one that sends no records.
   explicit RelayApplication(std::uint16_t application) : application_(application) {}
 
-  void started(const Now&, Calls&) override {}
+  void started(const Now&, Calls&) override { has_called_ = false; }
   void ended(const Now& now) override { history_.abandon_open(now.monotonic); }
   void on_answer(const Now& now, CommandId id, const CommandResultRef& result, Calls& out) override;
   void wake(const Now&, Calls&) override {}
@@ -27,10 +27,13 @@ class RelayApplication final : public Application {
   [[nodiscard]] std::uint64_t random_fingerprint() const override { return 0; }
 
   [[nodiscard]] Uid next_uid() const { return make_uid(application_, history_.begun()); }
+  // Since its process started.
+  [[nodiscard]] bool has_called() const { return has_called_; }
 
  private:
   std::uint16_t application_;
   History history_;
+  bool has_called_ = false;
 };
 
 }  // namespace logarium::workload
