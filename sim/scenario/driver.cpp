@@ -109,7 +109,8 @@ void Driver::perform(world::World& world, const Due& due) {
     // The end of the power loss starts a client whose time has come meanwhile.
     const bool off =
         stage_ == Stage::kChaos && world.state(start->node) == world::ProcessState::kOff;
-    if (!off || world.incarnation(start->node) != Incarnation(0)) world.start(start->node);
+    if (!off || world.incarnation(start->node) != Incarnation(0))
+      shutdowns_.start(world, start->node);
   } else if (const auto* next = std::get_if<Give>(&due)) {
     commands_.send_next(world, next->queue);
   } else if (std::holds_alternative<Heal>(due)) {

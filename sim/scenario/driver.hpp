@@ -131,9 +131,9 @@ class Driver final : public world::Observer {
   // They become the plan's last faults. Times count from now; without a trigger a fault strikes
   // now. REQUIRES: the stage is chaos, and they were checked.
   void add_faults(const world::World& world, const std::vector<Fault>& faults);
-  // The fault ends, and strikes no more.
+  // The fault ends, and fires no more. Servers that its failing disk has stopped start again.
   void withdraw(world::World& world, std::size_t index);
-  // Those that are down or stopping.
+  // Those that are down, stopping or unregistered.
   void start_servers(world::World& world);
   // For failovers. The client shuts down gracefully, and the heal does not start it.
   void send_away(world::World& world, world::NodeIndex client);
@@ -142,6 +142,9 @@ class Driver final : public world::Observer {
   // A new node stands for a real client. Faults that go on and name it hit it from now on.
   void add_foreign_client(world::World& world, const std::string& client_id, world::NodeIndex node);
   void add_foreign_member(const std::string& group, world::NodeIndex node);
+  // A real client is in no group any more; it is in one again.
+  void foreign_member_left(world::NodeIndex node) { away_.insert(node); }
+  void foreign_member_joined(world::NodeIndex node) { away_.erase(node); }
   [[nodiscard]] Progress progress(const world::World& world, std::size_t index) const;
   // The last time that a fault with the label was applied; null when none was.
   [[nodiscard]] const Realised* last_realised(const std::string& label) const;
@@ -166,6 +169,8 @@ class Driver final : public world::Observer {
   // By the plan's faults.
   [[nodiscard]] const std::vector<FaultOutcome>& outcomes() const { return outcomes_; }
   [[nodiscard]] std::uint64_t faults_applied() const { return realised_.size(); }
+  // Whether the plan keeps the fault budget, and no power loss of the whole site has exceeded it.
+  [[nodiscard]] bool kept_budget() const;
   // Faults whose trigger has fired, one that is being applied included.
   [[nodiscard]] std::uint64_t strikes() const { return strikes_; }
   // How often a note of this kind came (by its index), for expect.happened.
@@ -212,6 +217,7 @@ class Driver final : public world::Observer {
   void hear_answers(const world::EventView& event);
   void revive(world::NodeIndex node, Instant now);
   void readmit(world::World& world);
+  void stop_readmitting();
   void plan_for(Instant when, Due due);
   [[nodiscard]] Instant next_due() const {
     return agenda_.empty() ? kNever : agenda_.begin()->first.first;

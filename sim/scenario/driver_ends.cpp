@@ -134,19 +134,23 @@ void Driver::end(world::World& world, std::size_t key, Running running) {
   }
 }
 
-// A fault of messages ends as a whole. Any other goes on at its other nodes.
+// A fault of messages ends as a whole, and a site outage not at all. Any other goes on at its other
+// nodes.
 bool Driver::end_at(world::World& world, const std::vector<NodeIndex>& nodes) {
   const auto action_of = [this](const Running& running) -> const Action& {
     return plan_->model.faults[running.fault].action;
   };
   bool any = end_those(world, [&](const Running& running) {
+    if (plan_->model.faults[running.fault].site_outage) return false;
     const Action& action = action_of(running);
     if (action.descriptor().hits_messages())
       return is_healed(action, running.hit, nodes, roster_->brokers);
     return !running.hit.nodes.empty() && without(running.hit.nodes, nodes).empty();
   });
   for (auto& [key, running] : running_) {
-    if (action_of(running).descriptor().hits_messages()) continue;
+    if (action_of(running).descriptor().hits_messages() ||
+        plan_->model.faults[running.fault].site_outage)
+      continue;
     Hit part = split_off(running.hit, nodes);
     if (part.nodes.empty()) continue;
     running.began_down = running.began_down && none_started(world, part);
@@ -162,6 +166,22 @@ void Driver::withdraw(world::World& world, std::size_t index) {
   outcome.occurrences = triggers_.seen(key_of_fault(index)).value_or(outcome.occurrences);
   triggers_.disarm(key_of_fault(index));
   end_those(world, [index](const Running& running) { return running.fault == index; });
+  const auto fails_disk = [this](std::size_t fault) {
+    return plan_->model.faults[fault].action.descriptor().harm == Descriptor::Harm::kFailingDisk;
+  };
+  for (const Realised& one : realised_) {
+    if (one.fault != index || !fails_disk(index)) continue;
+    std::vector<NodeIndex> nodes = one.nodes;
+    for (const auto& [key, other] : running_) {
+      const Descriptor& kind = plan_->model.faults[other.fault].action.descriptor();
+      if (fails_disk(other.fault) ||
+          (kind.span == Descriptor::Span::kDowntime && none_started(world, other.hit)))
+        nodes = without(nodes, other.hit.nodes);
+    }
+    for (const NodeIndex node : nodes) {
+      if (!world.gave_up(node).empty()) plan_for(world.now(), StartNode{node});
+    }
+  }
 }
 
 // ---- the heal between chaos and quiesce ---------------------------------------------------------
@@ -189,6 +209,7 @@ void Driver::start_down_nodes(world::World& world, const std::set<NodeIndex>& sp
 void Driver::heal(world::World& world) {
   stage_ = Stage::kQuiesce;
   triggers_.disarm_all();
+  shutdowns_.site_outages = 0;
   for (const auto& [when, due] : agenda_) {
     if (const auto* late = std::get_if<Fire>(&due)) outcomes_[late->fault].too_late = true;
   }
@@ -206,10 +227,7 @@ void Driver::heal(world::World& world) {
   if (plan_->heal == HealKind::kAll) {
     world.end_all_faults();
     start_down_nodes(world, {});
-    const auto removes = [this](const Realised& one) {
-      return plan_->model.faults[one.fault].action.as<faults::RemoveBroker>() != nullptr;
-    };
-    if (std::ranges::any_of(realised_, removes)) readmit(world);
+    readmit(world);
   } else {
     heal_quorum(world);
   }
@@ -221,6 +239,11 @@ void Driver::heal(world::World& world) {
 // As in Kafka, a broker that was unregistered while it ran registers again only after a restart.
 // The request may take effect after the heal, so this is repeated.
 void Driver::readmit(world::World& world) {
+  const auto removes = [this](const Realised& one) {
+    return plan_->model.faults[one.fault].action.as<faults::RemoveBroker>() != nullptr;
+  };
+  if (std::ranges::none_of(realised_, removes)) return;
+  stop_readmitting();
   for (const NodeIndex node : roster_->brokers) {
     const server::ServerNode* server = checkers::server_at(world, node);
     const server::BrokerLifecycle* lifecycle = server == nullptr ? nullptr : server->lifecycle();
@@ -233,6 +256,11 @@ void Driver::readmit(world::World& world) {
     world.start(node);
   }
   plan_for(world.now() + seconds(1), Readmit{});
+}
+
+void Driver::stop_readmitting() {
+  std::erase_if(agenda_,
+                [](const auto& due) { return std::holds_alternative<Readmit>(due.second); });
 }
 
 void Driver::heal_quorum(world::World& world) {

@@ -78,6 +78,14 @@ void Driver::add(world::Tally& sum, const world::Tally& more) {
   sum.hits += more.hits;
 }
 
+bool Driver::kept_budget() const {
+  const auto exceeds = [this](const Realised& one) {
+    const Fault& fault = plan_->model.faults[one.fault];
+    return fault.site_outage && fault.action.as<faults::PowerLoss>() != nullptr;
+  };
+  return plan_->model.budget == BudgetKind::kKeep && std::ranges::none_of(realised_, exceeds);
+}
+
 void Driver::keep_budget(std::size_t index, Hit& hit) {
   const Action& action = plan_->model.faults[index].action;
   const bool stops =
@@ -132,7 +140,7 @@ void Driver::fire(world::World& world, std::size_t index) {
   }
   const bool named = !hit.nodes.empty();
   const std::vector<NodeIndex> aimed = hit.nodes;
-  keep_budget(index, hit);
+  if (!fault.site_outage) keep_budget(index, hit);
   const std::vector<NodeIndex> allowed = hit.nodes;
   if ((named && hit.nodes.empty()) || !budget_.allows_replicas_of(fault.action, watch_)) {
     ++outcome.over_budget;
@@ -142,7 +150,8 @@ void Driver::fire(world::World& world, std::size_t index) {
   // An operation that is under way may change the state first.
   const bool needless = commands_.empty() && is_needless(fault.action, hit, world, watch_);
   // In an open run, a fault of messages with an empty side waits for a real client that it names.
-  const bool done = injector.apply() || (kind.hits_messages() && openness_ != Openness::kClosed);
+  const bool waits = kind.hits_messages() && openness_ != Openness::kClosed;
+  const bool done = injector.apply() || waits;
   outcome.commands.insert(outcome.commands.end(), injector.requests().begin(),
                           injector.requests().end());
   if (!done) {
@@ -152,7 +161,10 @@ void Driver::fire(world::World& world, std::size_t index) {
   }
   for (const NodeIndex node : hit.nodes) budget_.struck(kind, node, *roster_, watch_);
   if (needless) ++outcome.needless;
-  for (const std::string& target : hit.unmatched) outcome.missed[Idle::kNoTarget].insert(target);
+  for (const std::string& target : hit.unmatched) {
+    if (!waits || !names_foreign({target}, std::nullopt))
+      outcome.missed[Idle::kNoTarget].insert(target);
+  }
   for (const NodeIndex node : aimed) {
     if (std::ranges::count(allowed, node) == 0) {
       outcome.missed[Idle::kOverBudget].insert(world.name(node));
@@ -167,6 +179,7 @@ void Driver::fire(world::World& world, std::size_t index) {
 void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
   const Fault& fault = plan_->model.faults[index];
   ++outcomes_[index].applied;
+  if (fault.action.as<faults::RemoveBroker>() != nullptr) stop_readmitting();
   const Duration since = world.now() - *ready_at_;
   realised_.push_back(
       {index, world.events(), since, hit.nodes, hit.from, hit.to, std::nullopt, strikes_});
@@ -174,7 +187,9 @@ void Driver::applied(const world::World& world, std::size_t index, Hit hit) {
     std::vector<NodeIndex>& nodes = labels_[fault.label] = hit.nodes;
     if (fault.action.descriptor().is_link()) {
       nodes = fault.action->from.empty() && !fault.action->receivers().empty() ? hit.to : hit.from;
-      std::erase_if(nodes, [this](NodeIndex node) { return away_.contains(node); });
+      std::erase_if(nodes, [this](NodeIndex node) {
+        return away_.contains(node) && roster_->client_of.contains(node);
+      });
     }
     for (std::size_t i = 0; i < plan_->model.faults.size(); ++i) {
       const Fault& other = plan_->model.faults[i];

@@ -55,6 +55,7 @@ const Realised* Driver::last_realised(const std::string& label) const {
 void Driver::start_servers(world::World& world) {
   std::set<NodeIndex> spared(roster_->clients.begin(), roster_->clients.end());
   start_down_nodes(world, spared);
+  readmit(world);
 }
 
 void Driver::send_away(world::World& world, NodeIndex client) {
@@ -129,7 +130,7 @@ Progress Driver::progress(const world::World& world, std::size_t index) const {
     const world::Tally tally = tally_of(world, running);
     add(out.tally, tally);
     const auto& nodes = running.hit.nodes;
-    const bool is_back = kind.span == Descriptor::Span::kDowntime &&
+    const bool is_back = kind.span == Descriptor::Span::kDowntime && !fault.site_outage &&
                          std::none_of(nodes.begin(), nodes.end(), [&](auto n) {
                            return is_down(world, n) || shutdowns_.stopping.contains(n);
                          });

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/scenario/driver.hpp"
@@ -10,13 +11,14 @@
 
 namespace logarium::scenario {
 
-// Whether `for`, `until` or an `end` ends the fault.
+// Whether `for`, `until`, an `end` or the return of its site ends the fault.
 [[nodiscard]] inline bool has_end(const Fault& fault, const Model& model) {
   const auto ends_it = [&fault](const Fault& other) {
     const auto* end = other.action.as<faults::End>();
     return end != nullptr && end->label == fault.label;
   };
-  return fault.lasts || fault.until || std::ranges::any_of(model.faults, ends_it);
+  return fault.lasts || fault.until || fault.site_outage ||
+         std::ranges::any_of(model.faults, ends_it);
 }
 
 // What one fault acts on: the world, and this driver's schedule.
@@ -41,10 +43,18 @@ class Driver::Injector final : public Schedule {
       for (const world::NodeIndex node : injection_.hit.nodes)
         driver_.shutdowns_.to_restart.erase(node);
     }
-    return fault_.action->apply(injection_);
+    if (fault_.site_outage) ++driver_.shutdowns_.site_outages;
+    return fault_.action->apply(injection_) || fault_.site_outage;
   }
   void undo(std::size_t realised) {
     ending_ = realised;
+    if (fault_.site_outage) {
+      --driver_.shutdowns_.site_outages;
+      for (const world::NodeIndex node : std::exchange(driver_.shutdowns_.deferred, {})) {
+        if (injection_.hit.incarnations.emplace(node, world_.incarnation(node)).second)
+          injection_.hit.nodes.push_back(node);
+      }
+    }
     fault_.action->undo(injection_);
   }
   [[nodiscard]] const std::vector<CommandId>& requests() const { return backend_.requests(); }

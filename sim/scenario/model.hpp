@@ -277,6 +277,7 @@ struct Fault {
   Action action;
   std::size_t origin = 0;    // in a plan: its place among the scenario's faults; not a key
   bool needed_once = false;  // in a plan: it repeats an `every` that is not optional; not a key
+  bool site_outage = false;  // no server starts while it lasts, and no budget limits it; not a key
   void fields(Visitor& v);
 };
 

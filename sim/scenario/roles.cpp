@@ -92,11 +92,12 @@ Nodes members_of(const Target& target, const Situation& situation) {
   const Roster& roster = situation.roster;
   Nodes out;
   const auto own = roster.members.find(target.name);
-  if (own != roster.members.end()) out = present(own->second, situation);
+  if (own != roster.members.end()) out = own->second;
   const auto foreign = roster.foreign_members.find(target.name);
   if (foreign != roster.foreign_members.end()) {
     out.insert(out.end(), foreign->second.begin(), foreign->second.end());
   }
+  out = present(std::move(out), situation);
   if (!target.index) return out;
   return *target.index < out.size() ? Nodes{out[*target.index]} : Nodes{};
 }

@@ -47,11 +47,12 @@ bool is_in_state(const When& when, const note::GroupStateChanged& group) {
          (!when.members || when.members->value() == group.members);
 }
 
+}  // namespace
+
 bool is_state(const When& when) {
   return when.what == when_isr() || when.what == when_high_watermark() || when.what == when_group();
 }
 
-// Of a state predicate.
 bool holds(const When& when, const Watch& watch) {
   if (when.what == when_group()) {
     const note::GroupStateChanged* group = watch.group(group_ref(when.of));
@@ -65,8 +66,6 @@ bool holds(const When& when, const Watch& watch) {
   }
   return partition->high_watermark && partition->high_watermark->value() >= when.at_least.value();
 }
-
-}  // namespace
 
 NoteSubjects subjects_of(std::size_t note) {
   const Occurrence found = occurrence_of({}, empty_note(note));

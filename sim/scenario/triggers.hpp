@@ -42,6 +42,10 @@ struct Occurrence {
 // Whether it counts for the condition; never for a state predicate.
 [[nodiscard]] bool counts_for(const When& when, const Situation& situation,
                               const Occurrence& occurrence);
+// Whether the condition is a state predicate, and not an event.
+[[nodiscard]] bool is_state(const When& when);
+// REQUIRES: is_state(when).
+[[nodiscard]] bool holds(const When& when, const Watch& watch);
 
 class Triggers {
  public:

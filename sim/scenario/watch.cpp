@@ -43,7 +43,10 @@ bool Watch::on_note(world::NodeIndex node, const Note& note) {
   } else if (const auto* stops = note.get_if<note::BrokerInControlledShutdown>()) {
     return changes_broker(*stops);
   } else if (const auto* placed = note.get_if<note::ReplicaPlaced>()) {
-    partitions_[placed->partition].apply(*placed);
+    Partition& partition = partitions_[placed->partition];
+    const std::vector<NodeId> before = partition.replicas;
+    partition.apply(*placed);
+    return partition.leader_epoch.value() < 0 || partition.replicas != before;
   } else if (const auto* created = note.get_if<note::TopicCreated>()) {
     const bool known =
         name_of(created->topic) != nullptr || std::ranges::count(unnamed_, created->topic) > 0;

@@ -15,6 +15,12 @@
 
 namespace logarium::scenario {
 
+bool Shutdowns::start(world::World& world, NodeIndex node) {
+  if (site_outages == 0 || world.kind(node) == world::NodeKind::kClient) return world.start(node);
+  deferred.insert(node);
+  return false;
+}
+
 bool WorldBackend::shut_down(NodeIndex node, std::set<NodeIndex>& noted) {
   if (!world_.request_shutdown(node)) return false;
   noted.insert(node);
@@ -22,7 +28,7 @@ bool WorldBackend::shut_down(NodeIndex node, std::set<NodeIndex>& noted) {
 }
 
 void WorldBackend::start_when_stopped(NodeIndex node) {
-  world_.start(node);
+  start(node);
   if (shutdowns_.stopping.contains(node)) shutdowns_.to_restart.insert(node);
 }
 

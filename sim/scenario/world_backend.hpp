@@ -14,10 +14,15 @@
 
 namespace logarium::scenario {
 
-// Controlled shutdowns that are under way.
+// Controlled shutdowns and site outages that are under way.
 struct Shutdowns {
   std::set<world::NodeIndex> stopping;
   std::set<world::NodeIndex> to_restart;  // when they have stopped
+  int site_outages = 0;
+  std::set<world::NodeIndex> deferred;  // servers that start when the site is back
+
+  // As World::start, but a site outage defers the start of a server.
+  bool start(world::World& world, world::NodeIndex node);
 };
 
 class WorldBackend final : public Backend {
@@ -42,7 +47,7 @@ class WorldBackend final : public Backend {
     return shutdowns_.stopping.contains(node) && !shutdowns_.to_restart.contains(node);
   }
   [[nodiscard]] NodeId id(NodeIndex node) const override { return world_.node_id(node); }
-  bool start(NodeIndex node) override { return world_.start(node); }
+  bool start(NodeIndex node) override { return shutdowns_.start(world_, node); }
   bool stop(NodeIndex node) override { return shut_down(node, shutdowns_.stopping); }
   void start_when_stopped(NodeIndex node) override;
   bool restart(NodeIndex node) override { return shut_down(node, shutdowns_.to_restart); }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/base/digest.hpp"
+#include "sim/run/patience.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/process.hpp"
 
@@ -17,6 +18,7 @@ void inject(Site& site, const scenario::FaultType& type, const scenario::SiteFau
   fault.action = scenario::Action(type);
   fault.lasts = cause.lasts;
   fault.optional = true;
+  fault.site_outage = cause.kind != Kind::kCut;
   site.run().driver().add_faults(site.world(), {fault});
 }
 
@@ -157,7 +159,14 @@ void SitesRun::look() {
     const std::string& own = site.run().rest().missing();
     if (missing.empty() && !own.empty()) missing = site.name() + ": " + own;
   }
-  for (Site& site : sites_) site.run().wait_for(missing);
+  // Mirrors stop when the first site ends, so all sites wait equally long.
+  Duration patience;
+  for (const Site& site : sites_)
+    patience = std::max(patience, run::patience_of(site.run().world()));
+  for (Site& site : sites_) {
+    site.run().wait_for(missing);
+    site.run().raise_patience(patience);
+  }
   agenda_.after(run::RestWatch::kInterval, [this] { look(); });
 }
 

@@ -127,9 +127,11 @@ void add_unmet_limits(const Outcome& site, Outcome& out) {
   }
 }
 
-// Adds the limits that are not met, or cannot be decided, to the reasons.
-void check_limits(const scenario::SitesExpect& expect, const run::SitesOutcome& across,
-                  const Unfinished& left, Outcome& out) {
+// Adds the limits that are not met, or cannot be decided, to the reasons. Returns how many of them
+// are upper limits that were exceeded.
+std::size_t check_limits(const scenario::SitesExpect& expect, const run::SitesOutcome& across,
+                         const Unfinished& left, Outcome& out) {
+  std::size_t exceeded = 0;
   const bool converged = left.unrest.empty();
   for (const auto& [bound, limits] :
        {std::pair{"at least", &expect.at_least}, {"at most", &expect.at_most}}) {
@@ -141,6 +143,7 @@ void check_limits(const scenario::SitesExpect& expect, const run::SitesOutcome& 
         out.reasons.push_back(
             {fmt::format("cannot decide \"{}\"", wanted), std::string(unmeasured(name, out.lab))});
       } else if (upper ? seen->second > limit : seen->second < limit) {
+        if (upper) ++exceeded;
         const bool definite =
             upper && (converged || !scenario::find_count(name)->has(scenario::Count::kMayFall));
         out.expectation_failed = out.expectation_failed || definite;
@@ -158,18 +161,15 @@ void check_limits(const scenario::SitesExpect& expect, const run::SitesOutcome& 
       }
     }
   }
+  return exceeded;
 }
 
 // REQUIRES: the reasons are doubts, each of which makes the run inconclusive.
 void give_verdict(const scenario::SitesExpect& expect, const run::SitesOutcome& across,
                   const Unfinished& left, Outcome& out) {
   const std::size_t doubts = out.reasons.size();
-  check_limits(expect, across, left, out);
-  const auto exceeded = [](const run::Reason& one) {
-    return one.what.starts_with("expected at most");
-  };
-  bool undecided =
-      doubts > 0 || !std::ranges::all_of(out.reasons, exceeded) || !left.unrest.empty();
+  const std::size_t exceeded = check_limits(expect, across, left, out);
+  bool undecided = out.reasons.size() > exceeded || !left.unrest.empty();
   bool fails = out.violation_count > 0, lost = false;
   for (const Outcome& site : across.sites) {
     fails = fails || site.verdict == Verdict::kFail;

@@ -86,6 +86,7 @@ class Planner {
       one.label = fault.label;
       one.at = scenario::Number::of(at);
       one.lasts = fault.lasts;
+      one.site_outage = fault.kind != Kind::kCut;
       one.action = scenario::Action(type);
     };
     scenario::faults::Crash crash;
