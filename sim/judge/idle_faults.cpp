@@ -31,7 +31,8 @@ bool waits_for_idle_fault(const Run& run, const scenario::Fault& fault) {
   return false;
 }
 
-// A fault that fired several times may have had several reasons.
+}  // namespace
+
 std::set<Idle> why_idle(const Run& run, std::size_t fault) {
   if (const std::optional<Idle> not_done = never_done(run, fault)) return {*not_done};
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
@@ -43,7 +44,6 @@ std::set<Idle> why_idle(const Run& run, std::size_t fault) {
   return {run.plan().model.faults[fault].action->idle_after(effects).value_or(Idle::kHitNothing)};
 }
 
-// What a fault that had an effect has left undone.
 void add_incomplete(const Run& run, std::size_t fault, std::vector<IdleFault>& out) {
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];
   // As with `every`, one repetition is enough.
@@ -58,8 +58,6 @@ void add_incomplete(const Run& run, std::size_t fault, std::vector<IdleFault>& o
   if (outcome.ended_at_once) add("", Idle::kEndedAtOnce);
   if (is_unconfirmed(run, fault)) add("", Idle::kUnconfirmed);
 }
-
-}  // namespace
 
 bool had_effect(const Run& run, std::size_t fault) {
   const scenario::FaultOutcome& outcome = run.driver().outcomes()[fault];

@@ -1,6 +1,7 @@
 #pragma once
-// Faults of a simulated run that had no effect, or were incomplete.
+// Faults of a run that had no effect, or were incomplete.
 
+#include <set>
 #include <vector>
 
 #include "sim/judge/outcome.hpp"
@@ -12,6 +13,10 @@ namespace logarium::run {
 [[nodiscard]] std::vector<IdleFault> idle_faults_of(const Run& run);
 // `fault` is an index into the plan's faults.
 [[nodiscard]] bool had_effect(const Run& run, std::size_t fault);
+// A fault that fired several times may have had several reasons. REQUIRES: it had no effect.
+[[nodiscard]] std::set<scenario::Idle> why_idle(const Run& run, std::size_t fault);
+// Adds what a fault that had an effect has left undone.
+void add_incomplete(const Run& run, std::size_t fault, std::vector<IdleFault>& out);
 // Its label, else its action.
 [[nodiscard]] std::string name_of(const scenario::Fault& fault);
 

@@ -49,6 +49,7 @@ Client::Membership& Clients::membership(Client& client, const std::string& group
     at->second.since = run_.world().now();
     run_.add_foreign_member(group, client.node);
   }
+  run_.driver().foreign_member_joined(client.node);
   return at->second;
 }
 

@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "engine/base/printable.hpp"
+#include "sim/judge/idle_faults.hpp"
 #include "sim/judge/refusals.hpp"
 #include "sim/lab/misses.hpp"
-#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/clock.hpp"
 #include "sim/scenario/faults/network.hpp"
 
@@ -163,11 +163,19 @@ FaultStatus FaultBook::status(const std::string& id) const {
   out.action = action_text(run_.plan().model.faults[last].action);
   out.tally.hits = fired(id);
   out.targets = targets_struck(run_, last);
-  if (out.tally.hits == 0) out.nearest = nearest_miss(run_, clients_, last);
-  // Every name has a coordinator, a misspelt one too.
-  const auto* moves = run_.plan().model.faults[last].action.as<scenario::faults::MoveCoordinator>();
-  if (out.tally.hits > 0 && moves != nullptr)
-    out.nearest = printable(missing_group(run_, moves->group));
+  const auto is_effective = [this](std::size_t index) {
+    return why_without_effect(run_, index).empty();
+  };
+  if (out.tally.hits == 0) {
+    out.nearest = nearest_miss(run_, clients_, last);
+  } else if (std::ranges::none_of(parts, is_effective)) {
+    out.nearest = why_without_effect(run_, last);
+  } else if (parts.size() == 1 && run_.driver().outcomes()[last].fired == 1) {
+    std::vector<run::IdleFault> undone;
+    run::add_incomplete(run_, last, undone);
+    for (const run::IdleFault& one : undone) out.incomplete.push_back(printable(to_string(one)));
+    out.remarks = out.incomplete;
+  }
   add_remarks_of(run_, last, out);
   return out;
 }

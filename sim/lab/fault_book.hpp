@@ -23,7 +23,8 @@ struct FaultStatus {
   bool wanted = true;                // a run in which it never fires shows too little
   std::string nearest;               // why it has not fired, or in vain; else empty
   std::vector<std::string> remarks;
-  bool expires = false;  // it is an `expire`
+  std::vector<std::string> incomplete;  // the remarks on what its only firing left undone
+  bool expires = false;                 // it is an `expire`
 };
 
 class FaultBook {

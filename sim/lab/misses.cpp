@@ -9,6 +9,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/config/definition.hpp"
 #include "engine/protocol/api_table.hpp"
+#include "sim/judge/idle_faults.hpp"
 #include "sim/judge/refusals.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
@@ -219,6 +220,23 @@ std::string reason_for_miss(const run::Run& run, const Clients& clients, std::si
 std::string nearest_miss(const run::Run& run, const Clients& clients, std::size_t index) {
   return printable(reason_for_miss(run, clients, index) +
                    hint_at_names(run, clients, run.plan().model.faults[index]));
+}
+
+std::string why_without_effect(const run::Run& run, std::size_t index) {
+  if (!run::had_effect(run, index))
+    return std::string(run::to_string(*run::why_idle(run, index).begin()));
+  // Every name has a coordinator, a misspelt one too.
+  const scenario::Action& action = run.plan().model.faults[index].action;
+  const auto* moves = action.as<scenario::faults::MoveCoordinator>();
+  std::string missing = moves == nullptr ? "" : missing_group(run, moves->group);
+  for (const auto* side : {&action->target, &action->from, &action->to}) {
+    for (const std::string& text : *side) {
+      const scenario::Target target = *scenario::parse_target(text).target;
+      if (missing.empty() && target.kind == TargetKind::kCoordinator)
+        missing = missing_group(run, target.name);
+    }
+  }
+  return printable(missing);
 }
 
 std::string missing_topic(const run::Run& run, const std::string& topic) {

@@ -1,5 +1,7 @@
 #include "sim/lab/owners.hpp"
 
+#include <algorithm>
+
 #include "engine/base/note_group.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
@@ -62,6 +64,7 @@ void Owners::hear_heartbeat(NodeIndex node, const Message& request, const Messag
 void Owners::join(Key key, NodeIndex node, Generation generation) {
   Member& member = members_[key];
   member.node = node;
+  run_.driver().foreign_member_joined(node);
   if (std::exchange(member.generation, generation) == generation) return;
   tell(node, note::MemberJoined{key.first, key.second, generation});
 }
@@ -96,7 +99,11 @@ void Owners::leave(Key key) {
   for (const PartitionRef one : std::set(member->second.partitions)) {
     revoke(key, one, note::RevokeCause::kClosed);
   }
+  const NodeIndex node = member->second.node;
   members_.erase(member);
+  if (std::ranges::none_of(members_,
+                           [node](const auto& other) { return other.second.node == node; }))
+    run_.driver().foreign_member_left(node);
 }
 
 }  // namespace logarium::lab

@@ -6,6 +6,7 @@
 
 #include "engine/base/note_group.hpp"
 #include "engine/base/printable.hpp"
+#include "engine/group/coordinator.hpp"
 #include "engine/metadata/partition.hpp"
 #include "engine/protocol/api_key.hpp"
 #include "sim/lab/lab.hpp"
@@ -89,6 +90,26 @@ void add_open_transactions(const run::Run& run, const std::vector<std::string>& 
 
 std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group) {
   return summed_lag(run, nullptr, group, {});
+}
+
+std::int64_t unreplicated_of(const run::Run& run, const std::string& group) {
+  std::int64_t records = 0;
+  for (const auto& [ref, lag] : run::lags_of(run.suite().state(), run.history(), nullptr, group)) {
+    const checkers::PartitionState* partition = run.suite().state().find(ref);
+    if (partition == nullptr || partition->deleted || !partition->leader) continue;
+    if (const checkers::ReplicaState* leader = partition->replica(*partition->leader))
+      records += std::max<std::int64_t>(leader->log_end - partition->ghost_end, 0);
+  }
+  return records;
+}
+
+bool lacks_coordinator(const run::Run& run, const std::string& group) {
+  const auto ref = scenario::home_of(group::kOffsetsTopic, group, run.driver().watch());
+  const checkers::PartitionState* home = ref ? run.suite().state().find(*ref) : nullptr;
+  if (home == nullptr) return false;
+  const checkers::ReplicaState* leader = home->leader ? home->replica(*home->leader) : nullptr;
+  return leader == nullptr || !home->legitimate(*leader) ||
+         !run.suite().state().node(leader->node).up;
 }
 
 void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence& evidence) {

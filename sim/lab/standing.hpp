@@ -16,6 +16,10 @@ class Lab;
 // Records beyond what the group has committed. Empty while it has no partition. The offsets of a
 // deleted group do not count, because a test may delete it to read everything again.
 [[nodiscard]] std::optional<std::int64_t> lag_of(const run::Run& run, const std::string& group);
+// Records of the group's partitions above the high watermark, which it cannot read yet.
+[[nodiscard]] std::int64_t unreplicated_of(const run::Run& run, const std::string& group);
+// Whether the group's partition of the offsets topic has no running leader.
+[[nodiscard]] bool lacks_coordinator(const run::Run& run, const std::string& group);
 
 // Clients that never got a record acknowledged, or never got past their first request.
 void add_silence(const Lab& lab, const Fates& fates, bool wanted, run::Evidence& evidence);

@@ -83,6 +83,9 @@ void add_faults(const FaultBook& faults, const Judging& judging, run::Evidence& 
     if (!run::fits_any(judging.labels, id)) continue;
     const FaultStatus status = faults.status(id);
     if (status.tally.hits > 0 && status.nearest.empty()) {
+      if (status.wanted)
+        evidence.doubts.insert(evidence.doubts.end(), status.incomplete.begin(),
+                               status.incomplete.end());
       if (!status.expires) continue;
       evidence.remarks.insert(evidence.remarks.end(), status.remarks.begin(), status.remarks.end());
     } else if (status.wanted) {

@@ -27,9 +27,11 @@ void Waits::remember(const scenario::Occurrence& occurrence) {
 
 void Waits::on_event(const world::EventView& event) {
   const bool remembers = run_.driver().strikes() > 0;
-  if (!remembers && unmet_.empty()) return;
+  bool changed = false;  // a state that conditions ask about
   const scenario::Situation situation = run_.driver().situation();
   for (const Note& note : event.effects->notes) {
+    if (!known_.on_note(event.node, note)) continue;
+    changed = changed || note.is<note::PartitionCommitted>() || note.is<note::GroupStateChanged>();
     if (remembers) remember(scenario::occurrence_of(event.node, note));
     triggers_.on_note(situation, event.node, note, fired_);
   }
@@ -42,7 +44,9 @@ void Waits::on_event(const world::EventView& event) {
   }
   triggers_.on_marks(situation, event, fired_);
   for (const scenario::Triggers::Key key : fired_) unmet_.erase(key);
+  if (!changed && fired_.empty()) return;
   fired_.clear();
+  for (auto& [id, wait] : waits_) wait.met = is_met(id);
 }
 
 Waits::Id Waits::add(WaitRequest request) {
@@ -57,12 +61,16 @@ Waits::Id Waits::add(WaitRequest request) {
 }
 
 void Waits::arm(const Wait& wait, std::optional<std::uint64_t> since) {
+  // A member may have left since its request.
+  const std::set<NodeIndex> nobody;
+  const scenario::Situation now = run_.driver().situation();
+  const scenario::Situation situation{now.roster, now.watch, now.labels, nobody};
   for (const auto& [when, key, lag] : wait.conditions) {
     if (when.what == scenario::when_fault()) continue;
     std::uint64_t seen = 0;
     auto at = since ? history_.lower_bound({.what = when.what}) : history_.end();
     for (; at != history_.end() && at->first.what == when.what; ++at) {
-      if (!counts_for(when, run_.driver().situation(), at->first)) continue;
+      if (!counts_for(when, situation, at->first)) continue;
       for (const Stretch& stretch : at->second)
         seen += stretch.strike >= *since ? stretch.times : 0;
     }
@@ -74,11 +82,13 @@ bool Waits::is_met(const Condition& condition) const {
   const scenario::When& when = condition.when;
   if (condition.lag) {
     const std::optional<std::int64_t> lag = lag_of(run_, when.of);
-    if (!lag || *lag > *condition.lag) return false;
+    if (!lag || *lag + unreplicated_of(run_, when.of) > *condition.lag) return false;
     // A group that nobody has joined has offsets, but no state.
     if (when.state == scenario::GroupWish::kAny && !when.members && when.generation.value() == 0)
       return true;
   }
+  if (is_state(when) && !holds(when, run_.driver().watch())) return false;
+  if (when.what == scenario::when_group() && lacks_coordinator(run_, when.of)) return false;
   if (when.what != scenario::when_fault()) return !unmet_.contains(condition.key);
   return faults_.fired(when.of) >= static_cast<std::uint64_t>(when.fired.value());
 }
@@ -91,8 +101,8 @@ bool Waits::is_met(Id id) {
     wait.after.clear();
     arm(wait, struck->strike);
   }
-  return std::all_of(wait.conditions.begin(), wait.conditions.end(),
-                     [this](const Condition& condition) { return is_met(condition); });
+  return wait.met || std::all_of(wait.conditions.begin(), wait.conditions.end(),
+                                 [this](const Condition& condition) { return is_met(condition); });
 }
 
 std::string Waits::instead(const Condition& condition) const {
@@ -106,6 +116,12 @@ std::string Waits::instead(const Condition& condition) const {
   if (when.what == scenario::when_group()) {
     const note::GroupStateChanged* group = watch.group(group_ref(when.of));
     const std::optional<std::int64_t> lag = lag_of(run_, when.of);
+    if (group != nullptr && lacks_coordinator(run_, when.of)) return "it has no coordinator";
+    if (condition.lag && lag && *lag <= *condition.lag) {
+      if (const std::int64_t more = unreplicated_of(run_, when.of); *lag + more > *condition.lag)
+        return fmt::format("its lag is {}, and {} more records are above the high watermark", *lag,
+                           more);
+    }
     if (group == nullptr) {
       std::string missing = missing_group(run_, when.of);
       if (!missing.empty()) return missing;

@@ -1,6 +1,7 @@
 #pragma once
-// Waits: conditions that tests wait for. Each is met once it has been true, so that a short state
-// is not missed; events may count from a fault's strike on, before the wait began.
+// Waits: conditions that tests wait for. A wait is met from the first moment at which its events
+// have occurred and its states hold together, so that a short state is not missed. Events may count
+// from a fault's injection on, before the wait began.
 
 #include <cstdint>
 #include <map>
@@ -19,7 +20,8 @@ class Waits {
   using Id = std::uint64_t;
 
   // REQUIRES: both outlive it.
-  Waits(const run::Run& run, const FaultBook& faults) : run_(run), faults_(faults) {}
+  Waits(const run::Run& run, const FaultBook& faults)
+      : run_(run), faults_(faults), known_(run.driver().watch()) {}
 
   // REQUIRES: the run's driver has seen the event.
   void on_event(const world::EventView& event);
@@ -40,6 +42,7 @@ class Waits {
   struct Wait {
     std::vector<Condition> conditions;
     std::string after;  // until that has struck
+    bool met = false;
   };
   // How often something occurred between a strike and the next.
   struct Stretch {
@@ -53,6 +56,7 @@ class Waits {
 
   const run::Run& run_;
   const FaultBook& faults_;
+  scenario::Watch known_;  // recognises the notes that a new controller repeats
   std::map<Id, Wait> waits_;
   scenario::Triggers triggers_;
   std::set<scenario::Triggers::Key> unmet_;
