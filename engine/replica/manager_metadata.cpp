@@ -122,6 +122,7 @@ void Manager::State::place(Env& env, const metadata::Topic& topic, PartitionRef 
 }
 
 void Manager::State::remove(Env& env, Slot slot) {
+  const bool was_compacting = replicas.get(slot).log().compacting();
   storage.erase(env, slot);
   produces.on_removed(env, slot);
   fetches.on_removed(env, slot);
@@ -129,6 +130,10 @@ void Manager::State::remove(Env& env, Slot slot) {
   deletes.on_removed(env, slot);
   internal_partitions.on_removed(env, slot);
   fetchers.on_removed(slot);
+  // Its compaction will never finish, and other logs may be waiting for the cleaner.
+  if (!was_compacting) return;
+  for (const auto& [ref, other] : replicas.ordered())
+    compactions.on_change(env, replicas.get(other));
 }
 
 void Manager::State::apply_broker_configs() {

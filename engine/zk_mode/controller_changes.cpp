@@ -126,8 +126,12 @@ void Controller::adopt(Env& env, const metadata::Applied& change, const std::set
     }
     begin_deletion(env, topic.before->name, replicas);
   }
-  // A config may allow an unclean election.
-  if (!delta.configs.empty() && !term.index.leaderless().empty()) {
+  // A config may allow an unclean election, and an election may complete a reassignment.
+  const bool elected = std::ranges::any_of(delta.partitions, [](const auto& one) {
+    return one.before && one.after && one.after->reassigning() && one.after->leader &&
+           one.before->leader != one.after->leader;
+  });
+  if (elected || (!delta.configs.empty() && !term.index.leaderless().empty())) {
     tasks_.push_back({Kind::kReconcile});
   }
   if (term.index.reassigning().empty() && std::exchange(term.reassigns_listed, false)) {

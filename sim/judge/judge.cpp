@@ -51,7 +51,7 @@ void add_ensure(Outcome& outcome, const Run& run) {
 // Partitions that nobody may lead for an explained reason. The budget leaves out the faults that
 // could do it, so under one there is no excuse.
 void add_unavailable(Outcome& outcome, const Run& run) {
-  if (run.plan().model.budget == scenario::BudgetKind::kKeep) return;
+  if (run.driver().kept_budget()) return;
   const checkers::ClusterState& state = run.suite().state();
   for (const checkers::PartitionState& partition : state.partitions()) {
     if (auto found = checkers::explained_unavailability(state, run.world(), partition)) {
@@ -73,8 +73,8 @@ constexpr std::string_view kPassOrExplainedLoss = "pass or explained loss";
 
 // A run in which records are lost fails, also when the loss is explained: whoever runs it wanted
 // to keep them. Under a budget only acks=1 may lose: within it the protocol promises the rest.
-bool fails_for_losses(const Outcome& outcome, const scenario::Model& model) {
-  const bool keeps = model.budget == scenario::BudgetKind::kKeep;
+bool fails_for_losses(const Outcome& outcome, const Run& run) {
+  const bool keeps = run.driver().kept_budget();
   return std::any_of(outcome.explained.begin(), outcome.explained.end(),
                      [keeps](const auto& loss) { return !keeps || !loss.acks_one; });
 }
@@ -322,12 +322,12 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
   std::vector<Reason> little = std::exchange(outcome.reasons, {});
   for (Reason& reason : too_little(outcome, run, counter)) little.push_back(std::move(reason));
   const Excess much = too_much(outcome, run, counter);
-  const bool lost = fails_for_losses(outcome, run.plan().model) || !outcome.unavailable.empty();
+  const bool lost = fails_for_losses(outcome, run) || !outcome.unavailable.empty();
   const std::optional<Reason> unread = not_read_back(outcome, run.plan().model, values);
   const std::vector<Reason> unjudged = not_judged(outcome);
   if (outcome.violation_count > 0 || lost) {
     outcome.verdict = Verdict::kFail;
-    if (lost && run.plan().model.budget == scenario::BudgetKind::kKeep) {
+    if (lost && run.driver().kept_budget()) {
       outcome.reasons.push_back(
           {"data loss within the fault budget", outcome.explained[0].explanation});
     } else {
@@ -379,7 +379,7 @@ void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
 
 // Only what has happened counts; what is missing might still have come.
 void give_verdict_so_far(Outcome& outcome, const Run& run, const Counter& counter) {
-  const bool lost = fails_for_losses(outcome, run.plan().model) || !outcome.unavailable.empty();
+  const bool lost = fails_for_losses(outcome, run) || !outcome.unavailable.empty();
   outcome.verdict = outcome.violation_count > 0 || lost ? Verdict::kFail : Verdict::kInconclusive;
   outcome.interrupted = true;
   outcome.reasons = too_much(outcome, run, counter).definite;

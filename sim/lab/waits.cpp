@@ -53,8 +53,11 @@ Waits::Id Waits::add(WaitRequest request) {
   const Id id = next_++;
   Wait& wait = waits_[id];
   wait.after = std::move(request.after);
-  for (scenario::When& when : request.until)
+  for (scenario::When& when : request.until) {
+    for (Condition& earlier : wait.conditions)
+      earlier.may_pass |= earlier.when.what == when.what && earlier.when.of == when.of;
     wait.conditions.push_back({std::move(when), next_++, {}});
+  }
   for (const auto& [number, lag] : request.lags) wait.conditions[number].lag = lag;
   if (wait.after.empty()) arm(wait, std::nullopt);
   return id;
@@ -65,7 +68,7 @@ void Waits::arm(const Wait& wait, std::optional<std::uint64_t> since) {
   const std::set<NodeIndex> nobody;
   const scenario::Situation now = run_.driver().situation();
   const scenario::Situation situation{now.roster, now.watch, now.labels, nobody};
-  for (const auto& [when, key, lag] : wait.conditions) {
+  for (const auto& [when, key, lag, may_pass] : wait.conditions) {
     if (when.what == scenario::when_fault()) continue;
     std::uint64_t seen = 0;
     auto at = since ? history_.lower_bound({.what = when.what}) : history_.end();
@@ -87,7 +90,7 @@ bool Waits::is_met(const Condition& condition) const {
     if (when.state == scenario::GroupWish::kAny && !when.members && when.generation.value() == 0)
       return true;
   }
-  if (is_state(when) && !holds(when, run_.driver().watch())) return false;
+  if (is_state(when) && !condition.may_pass && !holds(when, run_.driver().watch())) return false;
   if (when.what == scenario::when_group() && lacks_coordinator(run_, when.of)) return false;
   if (when.what != scenario::when_fault()) return !unmet_.contains(condition.key);
   return faults_.fired(when.of) >= static_cast<std::uint64_t>(when.fired.value());

@@ -38,6 +38,8 @@ class Waits {
     scenario::When when;
     scenario::Triggers::Key key = 0;
     std::optional<std::int64_t> lag;
+    bool may_pass =
+        false;  // a later condition of the wait asks for another state of the same thing
   };
   struct Wait {
     std::vector<Condition> conditions;

@@ -193,6 +193,15 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
 Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
   Cause cause{.why = Why::kNoLeader, .recovering = all_replicas_run(partition)};
   const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  // A broker can lead once it has recovered its logs.
+  for (const NodeId id : partition.replicas) {
+    const checkers::ReplicaState* replica = partition.replica(id);
+    const bool eligible = partition.in(partition.isr, id) || partition.in(partition.elr, id) ||
+                          partition.replicas.size() == 1;
+    if (eligible && replica != nullptr && !replica->open && runs(replica->node) &&
+        scene_.world.disk_slowed(replica->node))
+      return {Why::kSlowDisk, replica->node};
+  }
   if (scene_.state.has_zookeeper()) return cause;
   if (successor) {
     // Enabling unclean elections starts none: the controller looks for them periodically.

@@ -90,8 +90,17 @@ std::vector<AlikeWaits> grouped(const std::vector<Impact::Wait>& waits,
   return out;
 }
 
+bool is_notable(Duration part, const Impact::Wait& wait) {
+  return part > history::kStall * 3 && part * 10 > wait.total;
+}
+
 std::string reasons_of(const Impact::Wait& wait) {
-  const std::vector<const Impact::Reason*> shown = main_reasons(wait);
+  std::vector<const Impact::Reason*> shown = main_reasons(wait);
+  // The only other cause needs no more room than the line that would stand for it.
+  if (shown.size() + 1 == wait.reasons.size() &&
+      std::ranges::count(shown, &wait.reasons.back()) == 0 &&
+      is_notable(wait.reasons.back().lasted, wait))
+    shown.push_back(&wait.reasons.back());
   Duration rest = wait.total;
   std::string out;
   for (const Impact::Reason* reason : shown) {
@@ -105,8 +114,7 @@ std::string reasons_of(const Impact::Wait& wait) {
             : fmt::format(" ({}={})", advice.setting, value_text(advice, advice.value)));
     rest = rest - reason->lasted;
   }
-  if ((shown.size() > 1 && rest > shown.back()->lasted) ||
-      (rest > history::kStall * 3 && rest * 10 > wait.total))
+  if ((shown.size() > 1 && rest > shown.back()->lasted) || is_notable(rest, wait))
     out += fmt::format("{:13}{}: other causes; --json lists them\n", "", brief(rest));
   return out;
 }

@@ -11,6 +11,7 @@
 #include "engine/zookeeper/node.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/security.hpp"
 #include "sim/workload/admin_application.hpp"
 
@@ -107,9 +108,13 @@ void Driver::perform(world::World& world, const Due& due) {
     end_running(world, end->running);
   } else if (const auto* start = std::get_if<StartNode>(&due)) {
     // The end of the power loss starts a client whose time has come meanwhile.
-    const bool off =
-        stage_ == Stage::kChaos && world.state(start->node) == world::ProcessState::kOff;
-    if (!off || world.incarnation(start->node) != Incarnation(0))
+    const auto has_no_power = [&](const auto& running) {
+      return plan_->model.faults[running.second.fault].action.template as<faults::PowerLoss>() !=
+                 nullptr &&
+             std::ranges::count(running.second.hit.nodes, start->node) > 0;
+    };
+    if (world.incarnation(start->node) != Incarnation(0) ||
+        std::ranges::none_of(running_, has_no_power))
       shutdowns_.start(world, start->node);
   } else if (const auto* next = std::get_if<Give>(&due)) {
     commands_.send_next(world, next->queue);

@@ -96,6 +96,8 @@ class Links {
   }
   // A message or an attempt to connect did not get through the link's cut.
   void count_cut(LinkIndex link, FaultCounts& counts);
+  // Nor did a retransmission; its messages are counted already.
+  void count_cut_again(LinkIndex link) { count_hit(links_[link], FaultKind::kCut); }
   // A filter or delay runs that chooses among the messages.
   [[nodiscard]] bool any_selects() const { return selecting_ > 0; }
   // The first of them that would take the request, or the response to it, if that left now.

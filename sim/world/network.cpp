@@ -420,6 +420,7 @@ std::optional<Network::Arrival> Network::on_retransmit(NetworkScope scope, const
     return lose(scope, pending.connection, other(pending.side));
   }
   if (blocked(to) || (to.unacknowledged && blocked(from)) || links_.loses(to.link, scope.counts)) {
+    links_.count_cut_again(to.link);
     ++to.retries;
     retransmit_later(scope, pending.connection, pending.side);
     return std::nullopt;

@@ -93,6 +93,8 @@ class Network {
   void on_transmitted(NetworkScope scope, const Pending& pending);
 
   // ---- asked for by processes and faults ----
+  // A process crashes: only what fits into its sockets' buffers still leaves a narrow link.
+  void keep_socket_buffers(NetworkScope scope, std::uint32_t node);
   // A process ended and its machine runs on: its peers hear it after one latency.
   void process_ended(NetworkScope scope, std::uint32_t node);
   // The machine lost its power: silence.

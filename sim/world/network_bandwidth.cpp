@@ -10,6 +10,8 @@ namespace logarium::world {
 namespace {
 
 constexpr Duration kTurn = milliseconds(2);
+// The default of a Java client's send.buffer.bytes; that of brokers is a little lower.
+constexpr std::int64_t kSocketBufferBytes = 128 << 10;
 
 }  // namespace
 
@@ -39,6 +41,23 @@ void Network::drop_unsent(NetworkScope scope, End& end) {
   end.unsent_bytes = 0;
 }
 
+void Network::keep_socket_buffers(NetworkScope scope, std::uint32_t node) {
+  for (const Name& name : ends_[node].by_id) {
+    End& to = connections_[name.connection].ends[1 - name.side];
+    if (bytes_left(to) <= kSocketBufferBytes) continue;
+    const std::int64_t most = to.unsent.front().sent.bytes() + kSocketBufferBytes;
+    Ring<Unsent> kept;
+    std::int64_t bytes = 0;
+    for (; bytes + to.unsent.front().bytes <= most; to.unsent.drop()) {
+      bytes += to.unsent.front().bytes;
+      kept.push(std::move(to.unsent.front()));
+    }
+    drop_unsent(scope, to);
+    to.unsent = std::move(kept);
+    to.unsent_bytes = bytes;
+  }
+}
+
 bool Network::keeps_turn(NetworkScope scope, const Turn& turn) {
   Connection& connection = connections_[turn.connection];
   if (connection.generation != turn.generation) return false;
@@ -48,12 +67,16 @@ bool Network::keeps_turn(NetworkScope scope, const Turn& turn) {
     from.state = EndState::kVanished;
     watch_idle(scope, turn.connection, turn.side);
   }
-  const bool stalled = links_.is_stream(to.link) && (blocked(to) || to.retries > 0);
+  // Without acknowledgements no more than a socket buffer leaves.
+  const bool unanswered = links_.cut(from.link) && bytes_left(to) > kSocketBufferBytes;
+  const bool stalled = links_.is_stream(to.link) && (blocked(to) || unanswered || to.retries > 0);
   if (from.state == EndState::kVanished || (stalled && !live(from))) drop_unsent(scope, to);
   if (!to.unsent.empty() && !stalled) return true;
   to.takes_turns = false;
   if (!to.unsent.empty()) {
-    if (links_.cut(to.link)) links_.count_cut(to.link, scope.counts);
+    if (links_.cut(to.link) || unanswered)
+      links_.count_cut(links_.cut(to.link) ? to.link : from.link, scope.counts);
+    to.unacknowledged = to.unacknowledged || unanswered;
     retransmit_later(scope, turn.connection, turn.side);
   } else if (from.state == EndState::kClosed) {
     tell_peer(scope, turn.connection, 1 - turn.side);

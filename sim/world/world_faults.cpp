@@ -171,6 +171,7 @@ void World::forget_process(NodeIndex node, note::EndCause cause) {
 void World::end_process(NodeIndex node, note::EndCause cause) {
   forget_process(node, cause);
   fault_counts_.bytes_torn += at(node).disk.crash(now_);
+  if (cause != note::EndCause::kClean) network_.keep_socket_buffers(scope(), node.value());
   network_.process_ended(scope(), node.value());
   publish_host_notes(node);
 }

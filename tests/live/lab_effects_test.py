@@ -54,6 +54,12 @@ def test_states_of_a_wait_hold_together():
         lab.wait(both, after='kill')
 
 
+def test_states_of_one_partition_may_follow_each_other():
+    with Lab() as lab:
+        lab.fault({'label': 'away', 'at': '300ms', 'for': '2s', 'stop': LEADER})
+        lab.wait([{'isr': 'orders-0', 'size': 2}, FULL_ISR])
+
+
 def test_lag_includes_records_above_the_high_watermark():
     with Lab() as lab:
         shop, billing = lab.client(), lab.client('billing-1')

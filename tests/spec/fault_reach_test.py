@@ -53,7 +53,7 @@ class Targets(unittest.TestCase):
 
     def test_only_its_own_name_starts_a_client_early(self):
         for early, acked in (({'heal': 'all'}, 0), ({'restart': 'clients'}, 0),
-                             ({'restart': 'client(producer-1)'}, 99)):
+                             ({'restart': 'client(producer-1)'}, 260)):
             result = case({'at': '3s'} | early, {'at': '29s', 'delete topic': 't'}, strict=False,
                           clients=[producer(rate='10/s', start='30s')],
                           cluster={'config': {'auto.create.topics.enable': False}})

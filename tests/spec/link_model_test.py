@@ -38,19 +38,26 @@ class Bandwidth(unittest.TestCase):
 
     def test_nothing_is_sent_during_a_network_partition(self):
         # TCP retransmits after 0.2, 0.6, 1.4 and 3 s.
-        for at, waits in ('6s', 3), ('4900ms', 3):
-            cut = {'at': at, 'for': '2s', 'cut': UPLINK}
-            self.assertAlmostEqual(latency(cut, network=NARROW), 9 + waits, delta=0.1)
+        back = {'from': 'brokers', 'to': 'clients', 'ways': 'one way'}
+        for at, way in ('6s', UPLINK), ('4900ms', UPLINK), ('6s', back):
+            cut = {'at': at, 'for': '2s', 'cut': way}
+            self.assertAlmostEqual(latency(cut, network=NARROW), 9 + 3, delta=0.1)
+
+    def test_a_partition_that_stops_only_retransmissions_has_an_effect(self):
+        cuts = [{'at': at, 'for': '2s', 'cut': UPLINK} for at in ('6s', '7500ms')]
+        self.assertAlmostEqual(latency(*cuts, network=NARROW, strict=True), 9 + 6.2, delta=0.1)
 
     def test_a_connection_that_was_reset_leaves_the_link_free(self):
         reset = {'at': '5500ms', 'reset': UPLINK}
         self.assertAlmostEqual(latency(reset, network=NARROW), 0.5 + 9, delta=0.3)
 
-    def test_a_machine_without_power_stops_sending(self):
+    def test_a_dead_broker_stops_sending(self):
         network = {'links': [{'from': 'brokers', 'to': 'brokers', 'bandwidth': '200KB/s'}]}
-        for at, lost in ('5100ms', 1), ('10s', 0):
+        # The transfer ends at 9.5 s, and a socket buffer lasts for 0.65 s.
+        for how, at, lost in (('power loss', '9200ms', 1), ('power loss', '10s', 0),
+                              ('crash', '8s', 1), ('crash', '9200ms', 0)):
             result = run(topics=TOPICS, network=network, clients=[large_record(config={'acks': 1})],
-                         faults=[{'at': at, 'for': '20s', 'power loss': 'broker(1)'}])
+                         faults=[{'at': at, 'for': '20s', how: 'broker(1)'}])
             self.assertEqual(result['counts']['lost'], lost)
 
     def test_heartbeats_do_not_wait_for_a_fetch_on_another_connection(self):

@@ -111,6 +111,16 @@ class Compaction(Case):
             faults=[down(0.1, 'stop', 2, 10), down(8, 'stop', 1, 6), down(22, 'stop', 1)])
         self.assertLessEqual({'truncated', 'segment compacted'}, notes)
 
+    def test_the_cleaner_goes_on_when_the_topic_that_it_compacts_is_deleted(self):
+        config = COMPACTED | {'segment.bytes': 1000}
+        slow = {'at': '4s', 'for': '4s', 'disk slow': {'target': 'broker(2)', 'by': '200ms'}}
+        for names in 'ut', 'tu':
+            notes = self.notes(40, SLOW_CLEANER, '--metadata', 'zookeeper',
+                               topics=[topic([2], config, name) for name in names],
+                               clients=[keyed(topic=one, rate='50/s', records=60) for one in names],
+                               faults=[slow, {'at': '6s', 'delete topic': 'u'}])
+            self.assertIn('segment compacted', notes)
+
     def test_a_torn_tail_does_not_come_back_with_the_next_power_loss(self):
         for seed in range(1, 9):
             notes = self.notes(
@@ -122,7 +132,23 @@ class Compaction(Case):
             self.assertNotIn('compaction refused', notes)
 
 
-class EligibleReplicas(unittest.TestCase):
+class Elections(unittest.TestCase):
+    def test_an_election_completes_a_reassignment_in_zookeeper_mode(self):
+        move = {'at': '25s', 'reassign': {'partition': 't-0', 'replicas': [3]}}
+        done = {'when': {'reassignment completed': 't-0'}, 'for': '1ms', 'pause': 'broker(1)'}
+        result = run('--metadata', 'zookeeper', strict=True, clients=[producer(records=3)],
+                     topics=[topic([2, 3], {'unclean.leader.election.enable': True})],
+                     faults=[down(1, 'stop', 3, 27), down(3, 'crash', 2, 50), move, done])
+        self.assertEqual(result['verdict'], 'pass', result['reasons'])
+
+    def test_a_slow_disk_is_named_while_the_only_replica_recovers(self):
+        slow = {'at': '5s', 'for': '30s', 'disk slow': {'target': 'broker(1)', 'by': '100ms'}}
+        result = run(topics=[topic([1], {'segment.bytes': 2000})], cluster={'config': QUICK},
+                     clients=[producer(config={'batch.size': 1000})],
+                     faults=[down(4, 'crash', 1, 3), slow])
+        wait = result['availability']['without_writes'][0]
+        self.assertEqual(wait['causes'][0]['why'], 'slow disk', wait)
+
     def test_repeating_the_brokers_min_isr_for_a_topic_empties_the_elr(self):
         again = {'at': '6s', 'change config': {'topic': 't', 'config': {'min.insync.replicas': 2}}}
         for change, lost in ([], 0), ([again], 10):
