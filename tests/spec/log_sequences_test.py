@@ -138,7 +138,8 @@ class Elections(unittest.TestCase):
         done = {'when': {'reassignment completed': 't-0'}, 'for': '1ms', 'pause': 'broker(1)'}
         result = run('--metadata', 'zookeeper', strict=True, clients=[producer(records=3)],
                      topics=[topic([2, 3], {'unclean.leader.election.enable': True})],
-                     faults=[down(1, 'stop', 3, 27), down(3, 'crash', 2, 50), move, done])
+                     faults=[down(1, 'stop', 3, 27), {'at': '3s', 'crash': 'broker(2)'}, move,
+                             done])
         self.assertEqual(result['verdict'], 'pass', result['reasons'])
 
     def test_a_slow_disk_is_named_while_the_only_replica_recovers(self):
