@@ -188,6 +188,13 @@ void Coordinator::loaded(StepContext& step, const Loaded& read) {
     events_.push_back(event::Read{read.partition, read.epoch, read.next});
     return;
   }
+  // An empty group that changes its protocol has only a tombstone until its first assignment.
+  for (const auto& [id, offsets] : shard.offsets().all()) {
+    const auto has_value = [](const auto& one) { return one.second.latest != nullptr; };
+    if (shard.find(id) == nullptr && shard.find_consumers(id) == nullptr &&
+        std::ranges::any_of(offsets, has_value))
+      shard.make(id, std::exchange(next_group_, next_group_.next()), WallTime{});
+  }
   shard.loaded(scene(step, read.partition), read.log_end);
   flush(step, shard);
 }

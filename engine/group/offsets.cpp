@@ -28,7 +28,20 @@ std::vector<OffsetTable::Settled> OffsetTable::committed_to(Offset end) {
     Entry& entry = groups_[change.group][change.partition];
     entry.committed = change.value;
     entry.committed_at = change.at;
-    if (!change.value) erase_if_empty(change);
+    if (change.value) continue;
+    // A tombstone also removes the pending offsets before it, so readers do not wait for them.
+    for (auto& [producer, changes] : pending_) {
+      if (entry.pending == 0) break;
+      for (std::size_t left = changes.size(); left > 0; --left) {
+        Change one = changes.pop_front();
+        if (one.at < change.at && one.group == change.group && one.partition == change.partition) {
+          --entry.pending;
+        } else {
+          changes.push_back(std::move(one));
+        }
+      }
+    }
+    erase_if_empty(change);
   }
   std::vector<Settled> settled;
   while (!markers_.empty() && markers_.begin()->first < end) {

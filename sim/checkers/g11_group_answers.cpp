@@ -62,7 +62,9 @@ struct LoggedOffsets {
     stable[key] = std::move(value);
     for (auto& [producer, records] : pending) {
       const auto older = records.find(key);
-      if (older != records.end() && older->second.first < at) older->second.second.reset();
+      if (older == records.end() || older->second.first >= at) continue;
+      older->second.second.reset();
+      if (!stable[key]) records.erase(older);  // as in Kafka, a tombstone ends the wait for it
     }
   }
   [[nodiscard]] const group::OffsetCommitValue* find(const Key& key) const {

@@ -41,6 +41,9 @@ class Mix:
         for name in self.names:
             self.draw = random.Random(f'{number} {name}')
             ADDITIONS[name](self)
+        # With a new copy of its compacted log, this would be loss/epoch-lost-to-compaction.json.
+        if base.stem == 'repeated-recovery' and {'reassignments', 'wiped_disks'} & set(self.names):
+            self.remove_faults('"alone"')
 
     def fault(self, kind, value, every='5s', up_to=None):
         self.scenario['faults'].append(

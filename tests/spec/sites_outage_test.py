@@ -33,7 +33,8 @@ class Outage(Case):
     def test_servers_start_when_the_last_outage_ends(self):
         faults = [{"at": "4s", "for": "2s", "crash": "site(east)"}, {**EARLY, "for": "10s"}]
         out = self.result(two_sites(faults, {"clients": [SHOP]}))
-        self.assertAlmostEqual(out["sites"]["east"]["counts"]["seconds without writes"], 22, delta=4)
+        counts = out["sites"]["east"]["counts"]
+        self.assertAlmostEqual(counts["seconds without writes"], 22, delta=4)
 
 
 class RestartingMirror(Case):
