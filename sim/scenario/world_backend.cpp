@@ -15,7 +15,7 @@
 
 namespace logarium::scenario {
 
-bool Shutdowns::start(world::World& world, NodeIndex node) {
+bool Shutdowns::start(world::World& world, world::NodeIndex node) {
   if (site_outages == 0 || world.kind(node) == world::NodeKind::kClient) return world.start(node);
   deferred.insert(node);
   return false;
