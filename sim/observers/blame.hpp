@@ -68,7 +68,11 @@ struct Clues {
     std::int64_t transaction_timeout_ms = 0;
   };
   std::map<NodeIndex, End> ends;  // of each client's last process
-  std::map<NodeIndex, std::map<NodeIndex, Instant>> throttled_until;  // by client, then broker
+  struct Throttle {
+    NodeIndex broker;
+    Instant until{0};
+  };
+  std::map<NodeIndex, std::map<ConnectionId, Throttle>> throttles;  // by client
   // A setback that has come twice in a row explains a wait until the third is overdue.
   struct Recurring {
     std::optional<Instant> last;

@@ -83,9 +83,9 @@ Cause Blame::follow(const Request& request) const {
   }
   if (auto cause = locked_out(request, broker)) return *cause;
   if (auto cause = stranded(request)) return *cause;
-  if (clues_.throttled_until.contains(request.client)) {
-    for (const auto& [by, until] : clues_.throttled_until.at(request.client)) {
-      if (broker.value_or(by) == by && until + kUnusual > scene_.world.now())
+  if (clues_.throttles.contains(request.client)) {
+    for (const auto& [connection, one] : clues_.throttles.at(request.client)) {
+      if (broker.value_or(one.broker) == one.broker && one.until + kUnusual > scene_.world.now())
         return {Why::kThrottled};
     }
   }

@@ -210,13 +210,25 @@ void CauseLog::on_secured(const world::EventView& event, const Received& receive
   }
 }
 
+// A broker throttles a connection, so the throttle ends with it.
+void CauseLog::follow_throttles(const world::EventView& event) {
+  if (const auto* received = std::get_if<Received>(event.input)) {
+    const Message* message = received->frame.body.get();
+    if (message == nullptr || message->throttle_ms() <= 0) return;
+    auto& [broker, until] = clues_.throttles[event.node][received->connection];
+    broker = NodeIndex(event.origin.node);
+    until = std::max(until, event.time + milliseconds(message->throttle_ms()));
+  } else if (const auto* closed = std::get_if<Disconnected>(event.input)) {
+    clues_.throttles[event.node].erase(closed->connection);
+  } else if (std::get_if<Started>(event.input) != nullptr) {
+    clues_.throttles.erase(event.node);
+  }
+}
+
 void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool quotas) {
+  if (quotas) follow_throttles(event);
   const auto* received = std::get_if<Received>(event.input);
   if (const Message* message = received == nullptr ? nullptr : received->frame.body.get()) {
-    if (const Duration pause = milliseconds(quotas ? message->throttle_ms() : 0); pause.ns > 0) {
-      Instant& until = clues_.throttled_until[event.node][NodeIndex(event.origin.node)];
-      until = std::max(until, event.time + pause);
-    }
     const auto api = static_cast<protocol::ApiKey>(message->api_key());
     if (api != protocol::ApiKey::kFetch && api != protocol::ApiKey::kProduce)
       on_response(event.node, *message, event.time);

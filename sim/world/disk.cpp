@@ -54,10 +54,25 @@ std::int64_t Disk::weight_of(FileId file) const {
   return slot < open_.size() ? files_.weight(open_[slot].inode) : 1;
 }
 
-std::int64_t Disk::writes_for(Duration latency) {
+Duration Disk::multiplied(Duration healthy) const {
+  constexpr std::int64_t kMostNs = 1'000'000'000'000'000;  // 11 days, far from an overflow
   for (const auto& [id, fault] : faults_) {
-    if (fault.kind == FaultKind::kDiskSlow) latency = latency * fault.factor + fault.extra;
+    if (fault.kind == FaultKind::kDiskSlow)
+      healthy = Duration{std::min(healthy.ns, kMostNs / fault.factor)} * fault.factor;
   }
+  return healthy;
+}
+
+Duration Disk::added() const {
+  Duration sum;
+  for (const auto& [id, fault] : faults_) {
+    if (fault.kind == FaultKind::kDiskSlow) sum = sum + fault.extra;
+  }
+  return sum;
+}
+
+std::int64_t Disk::writes_for(Duration latency) {
+  latency = multiplied(latency) + added();
   const auto& [usual, full, time, queued] = options_.write_weight;
   const std::int64_t writes =
       std::clamp(queued + (time - behind_).ns / std::max<std::int64_t>(latency.ns, 1), full, usual);
@@ -102,6 +117,9 @@ void Disk::write_back(Instant now) {
   files_.set_time(now);
   const Duration interval = options_.writeback_interval;
   if (now < next_writeback_ || interval.ns == 0) return;
+  // On a slow disk each round takes as long as a sync.
+  if (slowed()) now = now - (multiplied(options_.sync_latency.max()) + added());
+  if (now < next_writeback_) return;
   const Instant last{now.ns - now.ns % interval.ns};
   files_.write_back(last - options_.writeback_after);
   next_writeback_ = last + interval;
@@ -123,15 +141,14 @@ Instant Disk::begin(Instant now, FaultCounts& counts) {
   write_back(now);
   // The one before ended just now, or there was none.
   if (done_at_ != now) busy_since_ = now;
-  Duration took = duration_of(queue_.front());
+  work_ = multiplied(duration_of(queue_.front()));
   slowed_by_.clear();
   for (const auto& [id, fault] : faults_) {
     if (fault.kind != FaultKind::kDiskSlow) continue;
-    took = took * fault.factor + fault.extra * stands_for_;
     slowed_by_.push_back(id);
     count(id, counts);
   }
-  done_at_ = now + took;
+  done_at_ = now + added() * stands_for_ + work_;
   return done_at_;
 }
 
@@ -142,7 +159,10 @@ std::optional<Instant> Disk::end_fault(FaultId id, Instant now) {
   const Duration extra = fault->second.extra;
   faults_.erase(fault);
   if (idle() || std::erase(slowed_by_, id) == 0) return std::nullopt;
-  done_at_ = now + std::max(done_at_ - now - extra * stands_for_, Duration{}) / factor;
+  work_ = std::min(work_, done_at_ - now);
+  const Duration delay = std::max(done_at_ - now - work_ - extra * stands_for_, Duration{});
+  work_ = work_ / factor;
+  done_at_ = now + delay + work_;
   ++generation_;
   return done_at_;
 }
@@ -189,6 +209,9 @@ void Disk::perform_write(FileOp& op, FileSystem::Inode inode, IoDone& done, Faul
   const std::int64_t grows =
       std::max<std::int64_t>(op.position + wanted - files_.file(inode).size(), 0);
   const bool full_by_fault = full();
+  // Before it reports a full disk, a file system commits its journal, which frees deleted files.
+  if (grows * files_.weight(inode) > options_.capacity_bytes - files_.used_bytes())
+    files_.sync_directories();
   const std::int64_t free_bytes = options_.capacity_bytes - files_.used_bytes();
   if (grows > 0 && (full_by_fault || grows * files_.weight(inode) > free_bytes)) {
     if (full_by_fault) count_full(counts);
@@ -206,16 +229,13 @@ void Disk::perform_write(FileOp& op, FileSystem::Inode inode, IoDone& done, Faul
 
 void Disk::perform(FileOp& op, IoDone& done, FaultCounts& counts) {
   done.status = IoStatus::kOk;
-  if (op.kind == FileOpKind::kRename && spoiled_.contains(op.file)) {
+  if ((op.kind != FileOpKind::kClose && !faults_.empty() && fails(op, counts)) ||
+      (op.kind == FileOpKind::kRename && spoiled_.contains(op.file))) {
     done.status = IoStatus::kIoError;
   } else {
     perform_sound(op, done, counts);
   }
-  if (done.status != IoStatus::kOk) spoil(op);
-}
-
-void Disk::spoil(const FileOp& op) {
-  if (op.file != FileId{}) spoiled_.insert(op.file);
+  if (done.status != IoStatus::kOk && op.file != FileId{}) spoiled_.insert(op.file);
 }
 
 void Disk::perform_sound(FileOp& op, IoDone& done, FaultCounts& counts) {
@@ -237,16 +257,10 @@ void Disk::finish(Instant now, IoDone& done, FaultCounts& counts, Counters& coun
   done.id = op.id;
   done.cookie = op.cookie;
   done.kind = op.kind;
-  done.status = IoStatus::kOk;
   done.length = 0;
   done.data = {};
   done.names.clear();
-  if (op.kind != FileOpKind::kClose && !faults_.empty() && fails(op, counts)) {
-    done.status = IoStatus::kIoError;
-    spoil(op);
-  } else {
-    perform(op, done, counts);
-  }
+  perform(op, done, counts);
   ++counters.file_operations;
   if (op.kind == FileOpKind::kWrite) counters.bytes_written += done.length;
   if (op.kind == FileOpKind::kRead) counters.bytes_read += done.length;
@@ -260,6 +274,8 @@ std::int64_t Disk::apply_unfinished() {
     IoDone done;
     std::size_t keep = random_.below(queue_.size() + 1);
     for (; keep > 0; --keep) {
+      const FileOpKind kind = queue_.front().kind;
+      if (slowed() && (kind == FileOpKind::kSync || kind == FileOpKind::kSyncDir)) break;
       perform(queue_.front(), done, uncounted);
       queue_.drop();
     }

@@ -68,7 +68,10 @@ class Disk {
   // All of them since the disk was last empty, in order.
   [[nodiscard]] const std::vector<Rot>& rotten() const { return rotten_; }
 
-  void begin_fault(FaultId id, const DiskFault& fault) { faults_.emplace(id, fault); }
+  void begin_fault(FaultId id, const DiskFault& fault, Instant now) {
+    write_back(now);
+    faults_.emplace(id, fault);
+  }
   // What is left to do of an operation that the fault slowed goes on without it: returns when the
   // operation is done now, under a new generation.
   [[nodiscard]] std::optional<Instant> end_fault(FaultId id, Instant now);
@@ -102,12 +105,14 @@ class Disk {
   // Catches up with the kernel's periodic writeback. Only operations and a power loss can tell
   // whether it has happened, so it needs no events.
   void write_back(Instant now);
+  // `disk slow` multiplies an operation's own time by all factors, and adds all delays.
+  [[nodiscard]] Duration multiplied(Duration healthy) const;
+  [[nodiscard]] Duration added() const;
   // How many writes of this latency a sampled one stands for.
   [[nodiscard]] std::int64_t writes_for(Duration latency);
   // How long the operation takes on a healthy disk.
   [[nodiscard]] Duration duration_of(const FileOp& op);
   void perform(FileOp& op, IoDone& done, FaultCounts& counts);
-  void spoil(const FileOp& op);
   void perform_sound(FileOp& op, IoDone& done, FaultCounts& counts);
   void perform_open(const FileOp& op, IoDone& done, FaultCounts& counts);
   void perform_write(FileOp& op, FileSystem::Inode inode, IoDone& done, FaultCounts& counts);
@@ -129,6 +134,7 @@ class Disk {
   std::set<FileId> spoiled_;             // an operation on them failed: no rename may name them
   std::map<FaultId, DiskFault> faults_;
   Instant done_at_{0};           // of the oldest operation, once begun
+  Duration work_;                // the last part of its time, to which the factors apply
   std::int64_t stands_for_ = 1;  // so many operations, for the one in progress
   Duration behind_;  // an estimate of the sampled writes that wait in producers and connections
   Instant busy_since_{0};           // of use while there are operations

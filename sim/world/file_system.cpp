@@ -334,6 +334,12 @@ void FileSystem::write_back(Instant until) {
   }
 }
 
+void FileSystem::sync_directories() {
+  for (Inode inode = 0; inode < nodes_.size(); ++inode) {
+    if (nodes_[inode].refs > 0 && nodes_[inode].directory) forget_undos(inode);
+  }
+}
+
 // Takes back the changes from number `keep` on, the latest first. Returns how many.
 std::int64_t FileSystem::undo_from(Inode directory, std::size_t keep) {
   std::int64_t undone = 0;

@@ -60,6 +60,7 @@ class FileSystem {
   void set_time(Instant now) { now_ = now; }
   // Syncs each file and directory whose oldest unsynced change was made at `until` or before.
   void write_back(Instant until);
+  void sync_directories();
 
   // Performs one operation of a node: on `file`, the inode that its open gave (kNone: none is open,
   // which answers kNotFound), or on the names it names. Fills in status, length, data and names of

@@ -87,6 +87,7 @@ struct Process {
 
   bool tried_old_address = false;  // in its last attempt to connect
   bool paused = false;
+  Instant paused_at{0};
   FaultTag pause_tag, slow_tag, clock_tag;
   std::int64_t slow_factor = 1;
   Instant busy_until{0};       // a slow node handles its last input until then

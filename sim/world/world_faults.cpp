@@ -214,6 +214,7 @@ bool World::pause(NodeIndex node, FaultTag tag) {
   Process& process = at(node);
   if (process.state != ProcessState::kUp || process.paused) return false;
   process.paused = true;
+  process.paused_at = now_;
   process.pause_tag = tag;
   fault_counts_.add(FaultKind::kPause);
   reschedule_wake(node);
@@ -227,6 +228,8 @@ bool World::resume(NodeIndex node) {
   Process& process = at(node);
   if (!process.paused) return false;
   process.paused = false;
+  if (process.busy_until > process.paused_at)
+    process.busy_until = now_ + (process.busy_until - process.paused_at);
   reschedule_wake(node);
   // Its deadline has passed meanwhile: that timer fires late.
   if (scheduler_.wake(node.value()) == now_) ++fault_counts_.wakes_held;
@@ -344,7 +347,7 @@ const Tally* World::tally(FaultId fault) const {
 FaultId World::begin(NodeIndex node, const DiskFault& fault, FaultTag tag) {
   ENSURE(!in_observer_);
   ENSURE(fault.factor >= 1);
-  at(node).disk.begin_fault(next_fault_, fault);
+  at(node).disk.begin_fault(next_fault_, fault, now_);
   return remember({fault.kind, node, {node}, tag});
 }
 
@@ -438,7 +441,8 @@ bool World::set_wall_offset(NodeIndex node, Duration offset, FaultTag tag) {
 
 bool World::step_wall(NodeIndex node, Duration by, FaultTag tag) {
   const Duration offset = at(node).clock.wall_offset() - at(node).stepped;
-  at(node).stepped = at(node).stepped + by;
+  constexpr Duration kMost = seconds(std::int64_t{50} * 365 * 86'400);
+  at(node).stepped = std::clamp(at(node).stepped + by, Duration{} - kMost, kMost);
   return set_wall_offset(node, offset, tag);
 }
 

@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+"""What a slow or full disk does, and what survives on it. The figures follow from the faults."""
+
+import unittest
+
+from client_sequences_test import longest
+from verdict_test import producer, run
+
+BROKER = 'broker(1)'
+
+
+def topic(name='t', config=None):
+    return {'name': name, 'assignment': [[1]], 'config': config or {}}
+
+
+def slow(at, lasts, **how):
+    return {'at': f'{at}s', 'for': f'{lasts}s', 'disk slow': {'target': BROKER, **how}}
+
+
+def outage(*faults, **more):
+    return longest(run(topics=[topic()], clients=[producer(rate='20/s')], faults=faults, **more),
+                   'writes')
+
+
+def lost(power_loss_at, faults, config=None, seed=1):
+    power_loss = {'at': f'{power_loss_at}s', 'for': '2s', 'power loss': BROKER}
+    result = run(seed=seed, topics=[topic('t', config)], duration='90s', disk={'torn': False},
+                 clients=[producer(rate='20/s', records=150)], faults=[*faults, power_loss])
+    return result['records']['producers'][0]['lost']
+
+
+class Disks(unittest.TestCase):
+    def test_a_delay_ends_with_its_fault_beside_a_factor(self):
+        faults = [slow(5, 2, by='600s'), slow(5, 10, factor=2)]
+        for order in (faults, faults[::-1]):
+            self.assertAlmostEqual(outage(*order), 2, delta=0.2)
+
+    def test_the_end_of_a_factor_does_not_shorten_a_delay(self):
+        self.assertAlmostEqual(outage(slow(5, 1, factor=1000), slow(5, 10, by='60s')), 10, delta=.2)
+
+    def test_a_stalled_disk_writes_nothing_back(self):
+        self.assertEqual(lost(50, [slow(10, 41, by='600s')]), 150)
+        self.assertEqual(lost(50, [slow(10, 30, by='600s')]), 0)
+        self.assertEqual(lost(50, [slow(45, 6, by='600s')]), 0)
+
+    def test_a_power_loss_does_not_complete_a_stalled_sync(self):
+        for seed in range(1, 5):
+            self.assertEqual(lost(15, [slow(9, 7, by='600s')], {'flush.ms': 10000}, seed), 150)
+        self.assertEqual(lost(15, [], {'flush.ms': 10000}), 0)
+
+    def test_deleted_segments_make_room(self):
+        load = {'rate': '50/s', 'value size': '10KiB', 'records': 700}
+        config = {'segment.bytes': 1 << 20, 'file.delete.delay.ms': 1000}
+        case = {'topics': [topic('t', config), topic('u')], 'duration': '100s',
+                'clients': [producer(**load), producer('u', start='50s', **load)],
+                'disk': {'capacity': '10MiB'}, 'cluster': {'config': {
+                    'log.retention.check.interval.ms': 1000, 'log.initial.task.delay.ms': 0}}}
+        self.assertGreater(longest(run(**case), 'writes'), 1)
+        deletion = {'at': '40s', 'delete records': {'partition': 't-0'}}
+        self.assertEqual(longest(run(**case, faults=[deletion]), 'writes'), 0)
+
+    def test_a_throttle_of_a_closed_connection_does_not_hide_the_disk(self):
+        quotas = [{'at': at, 'set quota': {'client.id': 'p-1', 'producer_byte_rate': rate}}
+                  for at, rate in (('0s', '1KB/s'), ('3s', '0B/s'))]
+        crash = {'at': '4s', 'for': '1s', 'crash': 'client(p-1)'}
+        result = run(topics=[topic()], faults=[*quotas, crash, slow(20, 8, by='8s')],
+                     clients=[producer(name='p', rate='1/s', **{'value size': '100KB'})])
+        self.assertIn('disk', result['availability']['without_writes'][0]['causes'][0]['why'])
+
+    def test_a_pause_holds_up_a_start(self):
+        down = outage({'at': '5s', 'for': '1s', 'crash': BROKER},
+                      {'at': '7s', 'for': '10s', 'pause': BROKER}, cluster={'start time': '15s'})
+        self.assertTrue(26 <= down <= 28, down)
+
+
+if __name__ == '__main__':
+    unittest.main()
