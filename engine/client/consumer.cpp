@@ -340,7 +340,7 @@ bool Consumer::take_batch(Context& c, Fetched& fetched, PollResult& result) {
     // is.
     const bool whole = batch.record_count > batch.last_offset_delta;
     const std::int64_t room = config_.max_poll_records - result.records;
-    if (whole) next = std::min(next, from + room);
+    if (whole && next - from > room) next = from + room;
     result.records += whole ? static_cast<std::int32_t>(next - from) : batch.record_count;
     const PartitionRef ref{p.topic_id, p.name.partition};
     result.batches.push_back({p.name, ref, from, next, batch});

@@ -4,6 +4,7 @@
 
 #include "engine/base/note_values.hpp"
 #include "engine/client/consumer.hpp"
+#include "engine/config/narrow.hpp"
 #include "engine/config/rules.hpp"
 
 namespace logarium::client {
@@ -118,7 +119,7 @@ void Consumer::add_to_fetch(FetchRequest& request, Partition& p) const {
   partition.partition = p.name.partition.value();
   partition.current_leader_epoch = p.leader_epoch ? p.leader_epoch->value() : -1;
   partition.fetch_offset = p.position->value();
-  partition.partition_max_bytes = static_cast<std::int32_t>(config_.max_partition_fetch_bytes);
+  partition.partition_max_bytes = capped_int32(config_.max_partition_fetch_bytes);
   topic->partitions.push_back(partition);
   p.asked_offset = p.position;
   p.asked_generation = p.generation;
@@ -128,9 +129,9 @@ void Consumer::add_to_fetch(FetchRequest& request, Partition& p) const {
 
 void Consumer::send_fetch(Context& c, FetchSession& session) {
   auto request = std::make_shared<FetchRequest>();
-  request->max_wait_ms = static_cast<std::int32_t>(config_.fetch_max_wait_ms);
-  request->min_bytes = static_cast<std::int32_t>(config_.fetch_min_bytes);
-  request->max_bytes = static_cast<std::int32_t>(config_.fetch_max_bytes);
+  request->max_wait_ms = capped_int32(config_.fetch_max_wait_ms);
+  request->min_bytes = capped_int32(config_.fetch_min_bytes);
+  request->max_bytes = capped_int32(config_.fetch_max_bytes);
   request->isolation_level = read_committed() ? 1 : 0;
   request->session_id = session.id;
   request->session_epoch = session.epoch;
@@ -201,6 +202,13 @@ void Consumer::fetch_answered(Context& c, const rpc::Reply& reply) {
     return;
   }
   session.answered(response.session_id);
+  // The response leaves out idle partitions, whose preferred replica expires, too.
+  if (!config_.client_rack.empty()) {
+    for (std::uint32_t slot = 0; slot < partitions_.size(); ++slot) {
+      const Partition& p = partitions_[slot];
+      if (p.preferred == node && p.preferred_until <= c.now()) mark(slot);
+    }
+  }
   c.metadata.learn_endpoints(c.port, response);
   for (const auto& topic : response.responses) {
     const TopicInfo* by_name = topic.topic_id.is_zero() ? c.metadata.find(topic.topic) : nullptr;
@@ -235,7 +243,8 @@ void Consumer::partition_answered(Context& c, FetchSession& session,
   if (data.preferred_read_replica >= 0) {
     // KIP-392: the leader names a replica in our rack; it holds until metadata.max.age.ms.
     p.preferred = NodeId(data.preferred_read_replica);
-    p.preferred_until = c.now() + milliseconds(config_.client.metadata_max_age_ms);
+    p.preferred_until =
+        c.now() + std::max(milliseconds(config_.client.metadata_max_age_ms), milliseconds(1));
     mark(slot);
     return;
   }

@@ -86,6 +86,9 @@ void Consumer::subscribe(Context& c, CommandId id, const Subscribe& call) {
   ENSURE(group_.has_value());
   GroupSide& g = *group_;
   g.pattern = call.pattern;
+  for (const std::string& topic : g.member().topics()) {
+    if (std::ranges::count(call.topics, topic) == 0) c.metadata.drop(topic);
+  }
   if (g.pattern) {
     c.metadata.want_all(c.port);
     match_topics(c);
@@ -326,6 +329,8 @@ void Consumer::committed_answered(Context& c, const rpc::Reply& reply) {
       target.value = told->offset;
       if (told->leader_epoch >= 0) target.offset_epoch = LeaderEpoch(told->leader_epoch);
     }
+    if (target.offset_epoch)
+      c.metadata.learn_epoch(name.topic, name.partition, *target.offset_epoch);
     move(c, about.slot, target, note::ResetCause::kNoPosition);
   }
 }

@@ -5,6 +5,7 @@
 #include "engine/base/mark.hpp"
 #include "engine/base/note_client.hpp"
 #include "engine/client/consumer.hpp"
+#include "engine/config/narrow.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/offset_for_leader_epoch.hpp"
@@ -118,6 +119,7 @@ void Consumer::check_leader(Context& c, std::uint32_t slot) {
   Partition& p = partitions_[slot];
   const PartitionInfo* info = c.metadata.find(p.name.topic, p.name.partition);
   if (info == nullptr || !info->leader) {
+    if (p.state == State::kFetching) c.metadata.request_update(c.port);
     mark(slot);
     return;
   }
@@ -197,7 +199,7 @@ void Consumer::ask_offsets(Context& c, NodeId leader, const std::vector<std::uin
   auto request = std::make_shared<ListOffsetsRequest>();
   request->replica_id = kConsumerReplica;
   request->isolation_level = read_committed() ? 1 : 0;
-  request->timeout_ms = static_cast<std::int32_t>(config_.client.request_timeout_ms);
+  request->timeout_ms = capped_int32(config_.client.request_timeout_ms);
   Question question;
   question.number = next_question_++;
   for (const std::uint32_t slot : slots) {

@@ -6,6 +6,7 @@
 
 #include "engine/base/note_group.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/narrow.hpp"
 
 namespace logarium::client {
 namespace {
@@ -70,7 +71,7 @@ void HeartbeatMembership::send_heartbeat(Context& c, CoordinatorLink& link) {
   request->member_epoch = generation_ < 0 ? kJoins : generation_;
   request->instance_id = instance_id();
   if (all_due_) {
-    request->rebalance_timeout_ms = static_cast<std::int32_t>(config_.max_poll_interval_ms);
+    request->rebalance_timeout_ms = capped_int32(config_.max_poll_interval_ms);
     if (!config_.client_rack.empty()) request->rack_id = config_.client_rack;
     if (!config_.group_remote_assignor.empty()) {
       request->server_assignor = config_.group_remote_assignor;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/config/narrow.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/protocol/messages/heartbeat.hpp"
 #include "engine/protocol/messages/leave_group.hpp"
@@ -112,8 +113,8 @@ void Membership::join(Context& c, CoordinatorLink& link, const OwnedPartitions& 
   if (!link.known() || retry_at_ > c.now()) return;
   auto request = std::make_shared<protocol::JoinGroupRequest>();
   request->group_id = link.group();
-  request->session_timeout_ms = static_cast<std::int32_t>(config_.session_timeout_ms);
-  request->rebalance_timeout_ms = static_cast<std::int32_t>(config_.max_poll_interval_ms);
+  request->session_timeout_ms = capped_int32(config_.session_timeout_ms);
+  request->rebalance_timeout_ms = capped_int32(config_.max_poll_interval_ms);
   request->member_id = member_id_;
   request->group_instance_id = instance_id();
   request->protocol_type = protocol::kConsumerProtocolType;

@@ -115,13 +115,7 @@ void Membership::admitted(Context& c, CoordinatorLink& link,
   }
   std::sort(group_topics_.begin(), group_topics_.end());
   group_topics_.erase(std::unique(group_topics_.begin(), group_topics_.end()), group_topics_.end());
-  if (response.skip_assignment) {
-    MARK("client: a static leader skips the assignment");
-    // A static leader came back: the group has its assignment (KIP-814).
-    assigned_for_ = counts(c.metadata);
-    send_sync(c, link, {});
-    return;
-  }
+  MARK_IF(response.skip_assignment, "client: a static leader skips the assignment");
   state_ = State::kAssigning;
   for (const std::string& topic : group_topics_) c.metadata.want(c.port, topic);
   assign_if_known(c, link);
@@ -129,15 +123,18 @@ void Membership::admitted(Context& c, CoordinatorLink& link,
 
 void Membership::assign_if_known(Context& c, CoordinatorLink& link) {
   auto known = counts(c.metadata);
-  if (!known || !link.known()) return;
+  if (!known) return;
   const auto kind = find_assignor(protocol_);
   if (!kind) {
     failed(c, link, ErrorCode::kInconsistentGroupProtocol);
     return;
   }
   std::vector<std::pair<std::string, Bytes>> assignments;
-  for (const auto& [member, assignment] : assign(*kind, members_, *known, rules_)) {
-    assignments.emplace_back(member, protocol::encode_assignment(assignment));
+  // When a static leader comes back, the group has its assignment (KIP-814).
+  if (!skipped_assignment_) {
+    for (const auto& [member, assignment] : assign(*kind, members_, *known, rules_)) {
+      assignments.emplace_back(member, protocol::encode_assignment(assignment));
+    }
   }
   assigned_for_ = std::move(known);
   members_.clear();
@@ -185,6 +182,7 @@ void Membership::sync_answered(Context& c, CoordinatorLink& link, const rpc::Rep
   state_ = State::kMember;
   failures_ = 0;
   if (topics_ != joined_topics_) rejoin("the subscription has changed");
+  on_metadata(c, link);
 }
 
 void Membership::heartbeat_answered(Context& c, CoordinatorLink& link, const rpc::Reply& reply) {

@@ -397,6 +397,13 @@ void Metadata::learn_leader(const std::string& topic, PartitionIndex partition, 
   ++version_;
 }
 
+void Metadata::learn_epoch(const std::string& topic, PartitionIndex partition, LeaderEpoch epoch) {
+  const PartitionInfo* known = find(topic, partition);
+  if (known == nullptr || !known->leader_epoch || epoch <= *known->leader_epoch) return;
+  entry(topic).partitions[static_cast<std::size_t>(partition.value())] = {std::nullopt, epoch};
+  ++version_;
+}
+
 void PartitionInfo::describe(StateVisitor& v) const {
   visit(v, "leader", leader);
   visit(v, "leader epoch", leader_epoch);

@@ -71,6 +71,10 @@ class Metadata {
   void start(rpc::Port& port);
   // From now on the topic is part of every request; asks at once when it is new.
   void want(rpc::Port& port, const std::string& topic);
+  // Ends that, so that a request does not create the topic again. What is known of it stays.
+  void drop(const std::string& topic) {
+    if (find(topic) != nullptr) std::erase(wanted_, topic);
+  }
   // From now on all topics are asked for.
   void want_all(rpc::Port& port);
   // All topics but Kafka's own, ascending, since the first answer after want_all().
@@ -99,6 +103,8 @@ class Metadata {
   // A leader hint. It counts if its epoch is newer and the leader's endpoint is known.
   void learn_leader(const std::string& topic, PartitionIndex partition, NodeId leader,
                     LeaderEpoch epoch);
+  // The epoch of a committed offset. If it is newer, the known leader is a deposed one (KIP-320).
+  void learn_epoch(const std::string& topic, PartitionIndex partition, LeaderEpoch epoch);
   [[nodiscard]] std::optional<NodeId> controller() const { return controller_; }
   // The broker with the unanswered request; negative for a bootstrap server.
   [[nodiscard]] std::optional<NodeId> asked_broker() const { return in_flight_; }

@@ -130,7 +130,9 @@ void OffsetCommits::on_reply(Context& c, CoordinatorLink& link, Member& member,
       error == ErrorCode::kCoordinatorNotAvailable || error == ErrorCode::kRequestTimedOut) {
     link.lose(c, error);
   }
-  if (first.what.generation >= 0) member.refused(c, error);
+  // An error of an earlier generation must not cancel the join for the next one.
+  if (first.what.generation >= 0 && first.what.generation == member.generation())
+    member.refused(c, error);
   // A heartbeat brings the newest epoch, which the next attempt has (KIP-848).
   const bool again = protocol::is_retriable(error) || error == ErrorCode::kStaleMemberEpoch;
   const bool deleted = error == ErrorCode::kUnknownTopicOrPartition &&

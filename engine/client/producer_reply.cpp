@@ -219,6 +219,7 @@ void Producer::split(Context& c, std::uint32_t slot, OutBatch batch) {
       part.command = batch.command;
       part.created = batch.created;
       part.attempts = batch.attempts;
+      part.maybe_in_log = batch.maybe_in_log;
       part.topic = batch.topic;
       part.full = true;
       part.builder = new_builder();

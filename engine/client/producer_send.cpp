@@ -5,6 +5,7 @@
 
 #include "engine/base/note_client.hpp"
 #include "engine/client/producer.hpp"
+#include "engine/config/narrow.hpp"
 #include "engine/config/rules.hpp"
 
 namespace logarium::client {
@@ -239,7 +240,7 @@ void Producer::prepare(PartitionQueue& queue, OutBatch& batch) {
 void Producer::send_request(Context& c, NodeId node, std::vector<SentBatch> batches) {
   auto request = std::make_shared<protocol::ProduceRequest>();
   request->acks = acks_;
-  request->timeout_ms = static_cast<std::int32_t>(config_.client.request_timeout_ms);
+  request->timeout_ms = capped_int32(config_.client.request_timeout_ms);
   rpc::SendOptions options{.timeout = milliseconds(config_.client.request_timeout_ms)};
   if (acks_ == 0) options.response = rpc::SendOptions::Response::kNone;
   for (SentBatch& sent : batches) {

@@ -5,6 +5,7 @@
 #include "engine/base/mark.hpp"
 #include "engine/base/note_client.hpp"
 #include "engine/client/transaction_manager.hpp"
+#include "engine/config/narrow.hpp"
 #include "engine/protocol/messages/add_offsets_to_txn.hpp"
 #include "engine/protocol/messages/add_partitions_to_txn.hpp"
 #include "engine/protocol/messages/end_txn.hpp"
@@ -126,7 +127,7 @@ MessageRef TransactionManager::make(Request request) const {
   if (request == Request::kCommitOffsets) return commit_offsets_request(id, identity_, *offsets_);
   if (request == Request::kInit) {
     auto init = request_of<protocol::InitProducerIdRequest>(id, identity_);
-    init->transaction_timeout_ms = static_cast<std::int32_t>(config_.transaction_timeout_ms);
+    init->transaction_timeout_ms = capped_int32(config_.transaction_timeout_ms);
     return init;
   }
   if (request == Request::kAddOffsets) {

@@ -28,7 +28,7 @@ constexpr Row<K> kClient[] = {
      "1..", "How long the first attempt to connect may take."},
     {"socket.connection.setup.timeout.max.ms", &K::socket_connection_setup_timeout_max_ms, kLong,
      "30000", "1..", "How long an attempt to connect may take after repeated failures."},
-    {"metadata.max.age.ms", &K::metadata_max_age_ms, kLong, "300000", "1..",
+    {"metadata.max.age.ms", &K::metadata_max_age_ms, kLong, "300000", "0..",
      "Age at which metadata is refreshed even if nothing has changed."},
     {"metadata.recovery.strategy", &K::metadata_recovery_strategy, kString, "rebootstrap", "",
      "What a client does when it reaches no known broker: rebootstrap (it returns to the bootstrap "

@@ -1,0 +1,127 @@
+#!/usr/bin/env python3
+"""Sequences after which a client must not stall, go back or misreport a record."""
+
+import unittest
+
+from verdict_test import member, producer, reader_in, run
+
+FRESH = {'metadata.max.age.ms': 2000}
+IMPATIENT = FRESH | {'request.timeout.ms': 2000}
+OFFSETS = {'name': '__consumer_offsets', 'assignment': [[3, 2, 1]]}
+T, U = ({'name': name, 'assignment': [[1, 2, 3]]} for name in 'tu')
+TWO = {'name': 't', 'partitions': 2}
+
+
+def writer(topic='t', rate='10/s', **more):
+    return producer(topic, rate=rate, keys={'uniform': [0, 999]}, **more)
+
+
+def late(at, client, api, by):
+    return {'at': at, 'latency': {'from': f'client({client})', 'api': api, 'messages': 'response',
+                                  'count': 1, 'by': by}}
+
+
+def refused(client, api, error, **more):
+    return {'error code': {'from': f'client({client})', 'api': api, 'error': error, **more}}
+
+
+def grown(at, topic, partitions):
+    return {'at': at, 'add partitions': {'topic': topic, 'partitions': partitions}}
+
+
+def play(topics, clients, faults, chaos=60, **cluster):
+    return run(seed=1, cluster={'controllers': 1, **cluster}, topics=[*topics, OFFSETS],
+               clients=clients, faults=faults, duration=f'{chaos + 300}s',
+               phases=[{'chaos': f'{chaos}s'}])
+
+
+def longest(result, kind):
+    return max((one['to_s'] - one['from_s'] for wait in result['availability']['without_' + kind]
+                for one in wait['stretches']), default=0)
+
+
+class Consumers(unittest.TestCase):
+    def stalls(self, least, most, *case, **more):
+        result = play(*case, **more)
+        self.assertEqual(result['verdict'], 'pass', result['violations'])
+        self.assertTrue(least <= longest(result, 'reads') <= most, result['availability'])
+        return result
+
+    def test_a_committed_epoch_tells_that_the_known_leader_is_deposed(self):
+        others = ['broker(2)', 'broker(3)', 'controllers', 'client(a-1)']
+        result = self.stalls(0, 15, [T], [
+            writer(config=IMPATIENT), member(name='a', commit='after processing', config=IMPATIENT),
+            member(name='b', commit='after processing')],
+            [{'at': '10s', 'cut': {'from': 'broker(1)', 'to': others}},
+             {'at': '40s', 'leave': 'client(a-1)'}])
+        self.assertEqual(reader_in(result)['delivered_twice'], 0)
+
+    def test_a_member_inherits_a_partition_that_it_has_not_heard_of(self):
+        members = member(name='w', count=2, config={'group.protocol': 'consumer'})
+        self.stalls(0, 6, [TWO], [writer(config=FRESH), members],
+                    [grown('15s', 't', 3), {'at': '40s', 'leave': 'client(w-1)'}])
+
+    def test_a_late_commit_error_does_not_cancel_the_join(self):
+        self.stalls(0, 6, [TWO], [writer(), member(name='w', count=2)], [
+            {'at': '12.5s', 'expire': 'client(w-1)'}, late('12.5s', 'w-1', 'Heartbeat', '2s'),
+            late('12.5s', 'w-1', 'OffsetCommit', '1.5s')])
+
+    def test_a_leader_loses_its_coordinator_while_it_waits_for_metadata(self):
+        members = [member(name='a'), member(name='b', topics='u', start='10s')]
+        self.stalls(5, 10, [T, U], [writer(), *members], [
+            late('9s', 'a-1', 'Metadata', '4s'),
+            {'at': '13s', **refused('a-1', 'Heartbeat', 'NOT_COORDINATOR', count=1)},
+            {'at': '13s', 'for': '5s',
+             **refused('a-1', 'FindCoordinator', 'COORDINATOR_NOT_AVAILABLE')}])
+
+    def test_a_static_leader_watches_the_topics_of_others_after_its_restart(self):
+        members = [member(name='a', static=True, config=FRESH),
+                   member(name='b', topics='u', start='5s', static=True, config=FRESH)]
+        self.stalls(0, 7, [T, U], [writer('u', config=FRESH), *members],
+                    [{'at': '15s', 'crash': 'client(a-1)', 'for': '1s'}, grown('30s', 'u', 2)])
+
+    def test_a_leader_learns_of_a_partition_during_its_sync(self):
+        members = [member(name='a', config={'metadata.max.age.ms': 60000}),
+                   member(name='b', start='55s')]
+        self.stalls(10, 17, [T], [writer(config=FRESH), *members],
+                    [grown('50s', 't', 2), late('54s', 'a-1', 'SyncGroup', '5s')], 150)
+
+    def test_an_idle_preferred_replica_expires(self):
+        selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
+        near = member(name='a', config={'client.rack': 'b', 'metadata.max.age.ms': 60000})
+        self.stalls(10, 30, [T], [writer(), near],
+                    [{'at': '5s', 'cut': {'from': 'broker(2)', 'to': 'broker(1)'}}], 150,
+                    racks=['a', 'b', 'c'], config={'replica.selector.class': selector})
+
+    def test_a_former_subscription_does_not_create_its_topic_again(self):
+        result = play([T, U], [writer('u'), member(topics=['t', 'u'], config=FRESH)], [
+            {'at': '10s', 'subscribe': {'target': 'members(g)', 'topics': ['u']}},
+            {'at': '20s', 'delete topic': 't'}, {'at': '40s', 'create topic': {'name': 't'}}],
+            config={'auto.create.topics.enable': True})
+        self.assertNotIn('in that state already', str(result))
+
+
+class SplitRetry(unittest.TestCase):
+    """A batch of 20 records is stored, its response is lost, and its retry is too large."""
+
+    def play(self, limit, in_flight, *readers):
+        config = {'linger.ms': 200, 'request.timeout.ms': 3000,
+                  'max.in.flight.requests.per.connection': in_flight}
+        lost = {'api': 'Produce', 'messages': 'response', 'silent': True, 'count': 1}
+        limits = [{'at': at, 'change config': {'topic': 't', 'config': {'max.message.bytes': size}}}
+                  for at, size in (('6s', limit), ('14s', 100000))]
+        return play([T], [writer(rate='100/s', config=config), *readers],
+                    [{'at': '5s', 'filter': lost}, *limits], 20)
+
+    def test_parts_that_fail_have_an_unknown_outcome(self):
+        result = self.play(80, 5, {'consumer': {'assign': 't'}})
+        self.assertEqual(result['violations'], [])
+        self.assertGreaterEqual(result['records']['producers'][0]['unknown'], 20)
+
+    def test_parts_that_are_stored_are_duplicates(self):
+        result = self.play(1500, 1)
+        self.assertEqual((result['verdict'], result['counts']['stored twice']), ('fail', 20))
+
+
+if __name__ == '__main__':
+    unittest.main()
