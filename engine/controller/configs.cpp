@@ -125,7 +125,7 @@ Refusal check_topic_resource(const View& view, const std::string& name) {
 Refusal check_broker_resource(const View& view, const std::string& name) {
   if (name.empty()) return {};
   // A broker looks for its configs under one spelling of its id.
-  const bool number = name.size() < 10 &&
+  const bool number = (name.size() < 10 || (name.size() == 10 && name <= "2147483647")) &&
                       name.find_first_not_of("0123456789") == std::string::npos &&
                       std::to_string(std::stoi(name)) == name;
   if (!number) return {ErrorCode::kInvalidRequest, "'" + name + "' is no id of a broker."};

@@ -175,7 +175,9 @@ void Controller::append(rpc::Port& port, const std::vector<Record>& records, InF
     event.records.push_back(metadata::encode_record(record));
     bytes += event.records.back().size();
   }
-  if (bytes > kAppendBytesMax) {
+  // The quorum's batch also holds a header for each record.
+  constexpr std::size_t kRecordHeaderMax = 32, kBatchBytesMax = 8 * 1024 * 1024;
+  if (bytes > kAppendBytesMax || bytes + records.size() * kRecordHeaderMax > kBatchBytesMax) {
     for (const Answer& answer : flight.answers) {
       port.answer(answer.id, refuse(*answer.request, ErrorCode::kPolicyViolation,
                                     "The request would write more metadata than fits a batch."));

@@ -399,6 +399,10 @@ void Recovery::scan_segment(StepContext& ctx, const Identity& identity) {
 void Recovery::scanned(StepContext& ctx, const Identity& identity, const Bytes& data) {
   for (const Scanner::Found& found : scanner_.feed(data)) {
     if (found.batch.next_offset() > end_limit_) return cut(ctx, identity, found.position);
+    // No checksum covers a base offset, but the metadata log is never compacted and has no gaps.
+    if (identity.slot == kMetadataLogSlot && phase_ == Phase::kScanning && rebuilding() &&
+        !cutting_ && found.batch.base_offset > log_.log_end)
+      return cut(ctx, identity, found.position);
     take_batch(ctx, identity, found);
   }
   if (!scanner_.finished()) {

@@ -90,6 +90,8 @@ void Quorum::on_signal(rpc::Port& port, Store::Signal signal) {
   } else if (auto* follower = std::get_if<Follower>(&role_)) {
     // Installed, or not: either way the next fetch tells how to go on.
     follower->download.reset();
+    if (std::holds_alternative<Store::NotInstalled>(signal))
+      fetching_.retry_at = port.step.now() + fetch_timeout() / 4;
   }
 }
 

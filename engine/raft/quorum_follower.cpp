@@ -72,6 +72,7 @@ std::optional<NodeId> Quorum::other_voter(rpc::Port& port) const {
   for (const ReplicaKey& voter : options_.voters.all()) {
     if (voter.id != options_.self.id) others.push_back(voter.id);
   }
+  if (const auto* follower = std::get_if<Follower>(&role_)) std::erase(others, follower->leader);
   if (others.empty()) return std::nullopt;
   return others[port.step.random().below(others.size())];
 }

@@ -177,10 +177,11 @@ void Quorum::on_fetch(rpc::Port& port, const rpc::Request& request) {
 
 bool Quorum::serve(rpc::Port& port, Leader& leader, WaitingFetch& fetch, Patience patience) {
   FetchAnswer fields;
-  fields.high_watermark = store_.high_watermark();
   fields.log_start = store_.log_start();
   const bool at_once = patience == Patience::kAnswerNow;
   if (leader.epoch_start) {
+    // Without validation a follower would take its divergent records for committed.
+    fields.high_watermark = store_.high_watermark();
     const Store::Verdict verdict = store_.validate(fetch.offset, fetch.last_epoch);
     if (const auto* diverging = std::get_if<Store::Diverging>(&verdict)) {
       fields.diverging = diverging->end;
@@ -197,8 +198,8 @@ bool Quorum::serve(rpc::Port& port, Leader& leader, WaitingFetch& fetch, Patienc
       }
     }
   }
-  const bool news = fetch.high_watermark && store_.high_watermark() &&
-                    *fetch.high_watermark < *store_.high_watermark();
+  const bool news = fetch.high_watermark && fields.high_watermark &&
+                    *fetch.high_watermark < *fields.high_watermark;
   if (fields.records.empty() && !fields.diverging && !fields.snapshot && !news && !at_once) {
     return false;
   }

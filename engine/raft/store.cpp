@@ -157,13 +157,18 @@ void Store::on_snapshot(StepContext& ctx, Snapshots::Event event) {
   }
 }
 
-// A snapshot beyond the log's end was being installed when the process died: finish that. One
-// before the log's start was to go with the records that it ends; as the earliest one it would tell
-// followers of another start than the log has (Kafka: KafkaMetadataLog.recoverSnapshots).
+// A snapshot that the log does not continue was being installed when the process died: finish that.
+// One before the log's start was to go with the records that it ends; as the earliest one it would
+// tell followers of another start than the log has (Kafka: KafkaMetadataLog.recoverSnapshots).
 void Store::log_opened(StepContext& ctx) {
   const auto latest = snapshots_.latest();
   if (latest && latest->offset >= log_.log_start()) snapshots_.remove_before(ctx, log_.log_start());
-  if (latest && *latest > end()) {
+  const auto diverges = [this](const LogPosition& snapshot) {
+    if (snapshot.offset <= log_.log_start()) return false;
+    const auto epoch = log_.epochs().epoch_at(snapshot.offset - 1);
+    return snapshot.offset > end().offset || (epoch && quorum_epoch(*epoch) != snapshot.epoch);
+  };
+  if (latest && (*latest > end() || diverges(*latest))) {
     phase_ = Phase::kCutting;
     log_.truncate_fully_and_start_at(ctx, latest->offset, note::TruncateCause::kSnapshot);
     snapshots_.remove_before(ctx, latest->offset);
@@ -304,7 +309,9 @@ void Store::publish(StepContext& ctx) {
 }
 
 void Store::give_out(const protocol::Batch& batch) {
-  if (batch.next_offset() <= next_) return;
+  if (batch.next_offset() <= next_ || phase_ == Phase::kFailed) return;
+  if (batch.base_offset > next_)
+    return fail("the metadata log is damaged at offset " + std::to_string(next_.value()));
   next_ = batch.next_offset();
   events_.emplace_back(event::Committed{batch});
 }
@@ -324,6 +331,7 @@ void Store::write_snapshot(StepContext& ctx, Offset end, const std::vector<Bytes
 
 void Store::install(StepContext& ctx, const LogPosition& id, Bytes file) {
   auto batches = decode_snapshot(file);
+  if (!batches) ctx.warn("the leader's metadata snapshot is damaged: " + batches.error().message);
   const auto latest = snapshots_.latest();
   if (!batches || snapshots_.writing() || (latest && latest->offset >= id.offset)) {
     signals_.emplace_back(NotInstalled{});

@@ -91,8 +91,8 @@ std::optional<Loader::Publication> Loader::publish(StepContext& ctx, const raft:
 
 std::optional<std::vector<Bytes>> Loader::snapshot_due(StepContext& ctx) {
   const bool full = bytes_since_snapshot_ >= snapshot_bytes_;
-  const bool old =
-      first_since_snapshot_ && ctx.now() - *first_since_snapshot_ >= snapshot_interval_;
+  const bool old = snapshot_interval_.ns > 0 && first_since_snapshot_ &&
+                   ctx.now() - *first_since_snapshot_ >= snapshot_interval_;
   if ((!full && !old) || replay_.in_transaction()) return std::nullopt;
   bytes_since_snapshot_ = 0;
   first_since_snapshot_ = std::nullopt;

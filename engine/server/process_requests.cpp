@@ -78,7 +78,14 @@ void Process::handle(rpc::Port& port, rpc::Request& request) {
       client_quotas_.admit(port, *in_force, request);
     }
   }
-  if (setup_->security && !authorization_.admit(port, context_for(request), owner, request)) return;
+  if (setup_->security) {
+    const HandlerContext own = context_for(request);
+    // A combined node's controller has the ACLs before its broker has registered.
+    const metadata::ImageRef image =
+        !own.image && owner == ApiOwner::kController ? plane_->committed_image() : own.image;
+    const HandlerContext context{own.setup, image, own.controller, own.serves, own.listener};
+    if (!authorization_.admit(port, context, owner, request)) return;
+  }
   if (owner == ApiOwner::kHandlers && protocol::is<protocol::EnvelopeRequest>(*request.body)) {
     open_envelope(port, request);
     return;

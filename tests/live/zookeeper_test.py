@@ -3,6 +3,8 @@
 
 import contextlib
 import pathlib
+import signal
+import socket
 import struct
 import subprocess
 import sys
@@ -175,9 +177,39 @@ def an_ensemble_survives_the_kill_of_its_leader_and_of_all():
             check(retried(client.exists, '/mine'), 'the session')
 
 
+def a_read_waits_for_the_write_of_its_sessions_last_connection():
+    def sized(data):
+        return struct.pack('>i', len(data)) + data
+
+    with scratch() as folder, contextlib.ExitStack() as stack:
+        files = ensemble_files(folder, *PATIENT, '4lw.commands.whitelist=*')
+        servers = {address: stack.enter_context(ZooKeeper(path)) for address, path in files.items()}
+        leader = eventually(lambda: next(
+            (a for a in files if 'zk_synced_followers\t2' in word(a, 'mntr')), None), 'a leader')
+        with connect(leader) as first, connect(leader) as second:
+            granted = greet(first)
+            with contextlib.ExitStack() as paused:
+                for address in files.keys() - {leader}:
+                    servers[address].process.send_signal(signal.SIGSTOP)
+                    paused.callback(servers[address].process.send_signal, signal.SIGCONT)
+                acl = struct.pack('>ii', 1, 31) + sized(b'world') + sized(b'anyone')
+                create = struct.pack('>ii', 1, 1) + sized(b'/lock') + sized(b'') + acl + bytes(4)
+                first.sendall(sized(create))
+                first.shutdown(socket.SHUT_WR)
+                while first.recv(100):
+                    pass
+                greet(second, *granted)
+                second.sendall(sized(struct.pack('>ii', 2, 3) + sized(b'/lock') + b'\0'))
+                word(leader, 'srvr')
+            with second.makefile('rb') as stream:
+                error, = struct.unpack('>16xi', stream.read(20))
+            check(error == 0, f'exists: {error}')
+
+
 if __name__ == '__main__':
     sys.exit(main([kafkas_stock_file_serves_kazoo_in_any_encoding, all_errors_of_a_file_are_named,
                    data_and_sessions_survive_kill_9_and_damage_is_named,
                    sessions_expire_and_need_their_password,
                    limits_close_only_the_offending_connection,
+                   a_read_waits_for_the_write_of_its_sessions_last_connection,
                    an_ensemble_survives_the_kill_of_its_leader_and_of_all]))

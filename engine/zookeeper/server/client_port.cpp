@@ -52,6 +52,8 @@ void ClientPort::forget(ConnectionId connection) {
   const auto line = lines_.extract(connection);
   if (!line || line.mapped().stage != Stage::kOpen) return;
   sessions_.erase(line.mapped().session);
+  if (const auto write = line.mapped().last_write; write && tickets_.contains(*write))
+    left_writes_[line.mapped().session] = *write;
   data_watches_.remove_all(connection);
   child_watches_.remove_all(connection);
 }
@@ -74,7 +76,7 @@ void ClientPort::stop_serving(const Scope& scope) {
     const auto& [connection, line] = *at++;
     if (line.stage != Stage::kNew) close(scope, connection);
   }
-  tickets_.clear(), for_leader_.clear(), heard_.clear();
+  tickets_.clear(), left_writes_.clear(), for_leader_.clear(), heard_.clear();
 }
 
 void ClientPort::received(const Scope& scope, ConnectionId connection, const Frame& frame) {
@@ -167,9 +169,10 @@ void ClientPort::advance(const Scope& scope, ConnectionId connection) {
   for (; line.seen < line.calls.size(); ++line.seen) {
     const Request& request = call_in(line.calls[line.seen]).request;
     if (!is_write(request)) continue;
-    for_leader_.push_back(
-        Transaction{line.session, request, scope.setup.id, new_ticket(connection)});
+    line.last_write = new_ticket(connection);
+    for_leader_.push_back(Transaction{line.session, request, scope.setup.id, *line.last_write});
   }
+  if (left_writes_.contains(line.session)) return;
   while (!line.calls.empty() && !is_write(call_in(line.calls.front()).request)) {
     Response response = answer(scope, connection, call_in(line.calls.front()).request);
     const bool refused = response.error == Code::kAuthFailed;
@@ -236,6 +239,11 @@ Executed ClientPort::commit_next(const Scope& scope) {
   }
   const auto ended = sessions_.find(done.session);
   if (op == Op::kCloseSession && ended != sessions_.end()) close(scope, ended->second);
+  const auto left = left_writes_.find(transaction.session);
+  if (left != left_writes_.end() && !tickets_.contains(left->second)) {
+    left_writes_.erase(left);
+    if (sessions_.contains(transaction.session)) advance(scope, sessions_.at(transaction.session));
+  }
   return done;
 }
 

@@ -71,6 +71,7 @@ class ClientPort {
     bool has_read_only = true;
     Ring<Frame> calls = {};  // unanswered
     std::size_t seen = 0;    // the writes among the first so many have gone to the leader
+    std::optional<std::int64_t> last_write = {};  // its ticket
   };
   struct Outgoing {
     Instant due;
@@ -102,6 +103,8 @@ class ClientPort {
   Watches data_watches_, child_watches_;
   std::int64_t next_ticket_;
   std::map<std::int64_t, ConnectionId> tickets_;
+  // The last ticket that a closed connection has left open. The session's reads wait for it.
+  std::map<SessionId, std::int64_t> left_writes_;
   Ring<ForLeader> for_leader_;
   std::set<SessionId> heard_;
   Ring<Outgoing> outbox_;

@@ -79,6 +79,9 @@ Result<> Recovery::open_log(StepContext& ctx) {
     return Error{fmt::format("{} is damaged or missing, and {} is missing",
                              file_name(kSnapshotPrefix, newest()), name_)};
   }
+  // A crash right after the snapshot leaves none, either.
+  if (generation_ > 0 && !logs_.contains(generation_))
+    ctx.warn(fmt::format("{} is missing; if it was deleted, its transactions are lost", name_));
   file_ = ctx.new_file();
   script_.add(FileOpKind::kOpen, name_, file_);
   return Ok{};
