@@ -22,7 +22,7 @@ std::set<std::string_view> applying(const ClusterState& state, const world::Worl
   const bool kraft = !state.has_zookeeper();
   if (state.counts().elections > 0) ids.insert("F1");
   if (state.counts().elections > 0 && kraft) ids.insert({"Q1", "Q3"});
-  if (state.counts().acked > 0 && !kraft) ids.insert("Z1");
+  if (state.counts().acked > 0 && !kraft) ids.insert({"Z1", "Q3"});
   if (state.counts().acked > 0) ids.insert("R3");
   if (state.counts().acked > 0 && kraft && !world.options().security.super_user.empty()) {
     ids.insert("A1");

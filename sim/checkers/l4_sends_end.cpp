@@ -52,7 +52,7 @@ class SendsEnd final : public CheckerOf<SendsEnd> {
       if (config == nullptr) continue;
       // A record waits at most max.block.ms for metadata and memory before its delivery begins.
       const Duration bound =
-          milliseconds(config->delivery_timeout_ms + config->max_block_ms) + kSlack;
+          milliseconds(config->delivery_timeout_ms) + milliseconds(config->max_block_ms) + kSlack;
       check(*history, world, bound, moment_of(moment, node), findings);
     }
   }

@@ -82,9 +82,9 @@ LivenessBounds LivenessBounds::of(const world::World& world) {
       config = &server->setup()->config.broker;
     }
     // The ensemble comes after the brokers.
-    const auto* member = dynamic_cast<const zookeeper::ServerNode*>(world.node(NodeIndex(i)));
-    if (member != nullptr && member->setup() != nullptr) {
-      return bounds_with_zookeeper(config == nullptr ? defaults : *config, *member->setup());
+    if (const auto* setup =
+            dynamic_cast<const zookeeper::Setup*>(world.setup(NodeIndex(i)).get())) {
+      return bounds_with_zookeeper(config == nullptr ? defaults : *config, *setup);
     }
   }
   return of(config == nullptr ? defaults : *config);

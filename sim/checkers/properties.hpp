@@ -63,7 +63,8 @@ inline constexpr Property kIdempotence{
     "No batch of an idempotent producer is stored twice in a partition."};
 inline constexpr Property kJustifiedOutOfRange{
     "R16", "OFFSET_OUT_OF_RANGE has a cause",
-    "A consumer's position is rejected or reset only when it is outside the log."};
+    "A consumer's position is rejected or reset only when it is outside the log, or the record "
+    "before it was truncated."};
 inline constexpr Property kRetention{
     "R17", "retention deletes committed records only",
     "Retention deletes a segment only below the high watermark, and only when the topic's configs "
@@ -110,12 +111,11 @@ inline constexpr Property kOneVote{
 inline constexpr Property kQuorumLogKept{
     "Q3", "committed metadata is never truncated",
     "Nothing below the quorum's high watermark is truncated, and a restarted leader does not lead "
-    "the same epoch again."};
-inline constexpr Property kQuorumDurability{"Q4",
-                                            "committed metadata is on a majority's stable storage",
-                                            "Committed metadata is synced to disk by a majority of "
-                                            "the voters, and every new leader has it. The "
-                                            "controller answers brokers from committed metadata."};
+    "the same epoch again. ZooKeeper servers commit the same transactions in the same order."};
+inline constexpr Property kQuorumDurability{
+    "Q4", "committed metadata is on a majority's stable storage",
+    "Committed metadata is synced to disk by a majority of the voters, and every new leader has "
+    "it. A log continues its snapshot. The controller answers brokers from committed metadata."};
 inline constexpr Property kEqualImages{
     "Q5", "equal metadata at equal offsets",
     "Nodes that applied the metadata log up to the same offset have the same metadata."};
@@ -135,12 +135,13 @@ inline constexpr Property kSafeShutdown{"C4", "a broker that may stop leads noth
                                         "no partition and every active broker knows that."};
 inline constexpr Property kNewestControllerRules{
     "Z1", "only the newest controller changes the cluster",
-    "ZooKeeper stores no write of a controller after a newer one was elected. Brokers act only on "
+    "ZooKeeper stores no partition state of a controller after a newer one was elected. Brokers "
+    "act only on "
     "what ZooKeeper has stored, and on no command that a newer one has replaced."};
 inline constexpr Property kRegistrationsAgree{
     "Z2", "registrations follow sessions",
     "In a healed cluster each running broker owns its znode under /brokers/ids, and the controller "
-    "knows exactly these registrations."};
+    "knows these registrations."};
 
 inline constexpr Property kOneOwner{"G1", "one member owns a partition",
                                     "In a group's newest generation, one member owns a partition. "

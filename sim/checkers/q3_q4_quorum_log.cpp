@@ -5,6 +5,7 @@
 
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/base/note_zookeeper.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
 
@@ -18,10 +19,12 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
  public:
   [[nodiscard]] Property property() const override { return kQuorumLogKept; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::Truncated, note::QuorumRoleChanged>();
+    return NoteSet::of<note::Truncated, note::QuorumRoleChanged, note::ZooKeeperCommitted>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
+    if (const auto* committed = note.get_if<note::ZooKeeperCommitted>())
+      return check_history(at, *committed, findings);
     if (const auto* truncated = note.get_if<note::Truncated>()) {
       if (truncated->partition != kMetadataPartition) return;
       if (truncated->cause == note::TruncateCause::kSnapshot ||
@@ -52,7 +55,24 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
   }
 
  private:
+  // Each transaction has the same successor on all servers, so none is lost, skipped or replaced.
+  void check_history(const ClusterState::At& at, const note::ZooKeeperCommitted& now,
+                     Findings& findings) {
+    findings.checked(kQuorumLogKept);
+    const note::ZooKeeperCommitted& first =
+        successors_.try_emplace(now.previous, now).first->second;
+    if (first.zxid == now.zxid && first.hash == now.hash) return;
+    const auto text = [](const note::ZooKeeperCommitted& one) {
+      return fmt::format("zxid {:#x} with hash {:016x}", one.zxid, one.hash);
+    };
+    report(findings, at,
+           {fmt::format("ZooKeeper committed two different transactions after zxid {:#x}",
+                        now.previous),
+            text(first), text(now)});
+  }
+
   std::map<std::pair<NodeIndex, QuorumEpoch>, Incarnation> led_;
+  std::map<std::uint64_t, note::ZooKeeperCommitted> successors_;  // by the zxid before
 };
 
 // Property Q4; Raft's Leader Completeness with stable storage.
@@ -60,7 +80,7 @@ class QuorumDurability final : public CheckerOf<QuorumDurability> {
  public:
   [[nodiscard]] Property property() const override { return kQuorumDurability; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::HighWatermarkMoved, note::QuorumRoleChanged>();
+    return NoteSet::of<note::HighWatermarkMoved, note::QuorumRoleChanged, note::SnapshotLoaded>();
   }
   [[nodiscard]] NoteSet of_leaders_only() const override {
     return NoteSet::of<note::HighWatermarkMoved>();
@@ -71,6 +91,15 @@ class QuorumDurability final : public CheckerOf<QuorumDurability> {
     if (moved != nullptr && moved->partition != kMetadataPartition) return;
     const PartitionState* log = state.metadata_log();
     if (log == nullptr) return;
+    if (const auto* snapshot = note.get_if<note::SnapshotLoaded>()) {
+      const ReplicaState* own = log->replica(state.node(at.node).id);
+      if (own == nullptr || own->log_end >= snapshot->end) return;
+      return report(
+          findings, at,
+          {fmt::format("the metadata log of {} ends before its snapshot", name_of(own->id)),
+           fmt::format("a log end of {} or more", snapshot->end.value()),
+           fmt::format("log end {}", own->log_end.value())});
+    }
     if (moved != nullptr) {
       committed_in_ = std::max(committed_in_, QuorumEpoch(moved->leader_epoch.value()));
       check_majority(state, *log, at, moved->high_watermark, findings);

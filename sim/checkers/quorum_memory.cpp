@@ -50,25 +50,40 @@ ExplainedLoss QuorumMemory::forget(const ClusterState::At& at, Offset knew, std:
   return loss;
 }
 
+// A wiped server is forgetful until it serves again.
+std::optional<ExplainedLoss> QuorumMemory::hear_zookeeper(const ClusterState& state,
+                                                          const ClusterState::At& at,
+                                                          const Note& note) {
+  const auto same = [&at](const Forgetful& one) { return one.cause.node == at.node; };
+  if (const auto* committed = note.get_if<note::ZooKeeperCommitted>()) {
+    committed_zxid_ = std::max(committed_zxid_, committed->zxid);
+  } else if (const auto* role = note.get_if<note::ZooKeeperRoleChanged>()) {
+    if (role->role == note::ZooKeeperRole::kLeader && role->zxid < committed_zxid_ &&
+        !forgetful_.empty()) {
+      return forget(at, Offset(0),
+                    "a ZooKeeper server whose disk had been wiped helped elect a leader that lacks "
+                    "committed metadata");
+    }
+    if (role->role != note::ZooKeeperRole::kLooking) std::erase_if(forgetful_, same);
+  } else if (note.is<note::DiskWiped>()) {
+    std::erase_if(forgetful_, same);
+    forgetful_.push_back({Offset(0), {at.event, at.time, at.node, "its disk was wiped"}});
+    const auto servers =
+        std::ranges::count(state.nodes(), world::NodeKind::kZooKeeper, &NodeState::kind);
+    if (std::cmp_greater(forgetful_.size() * 2, servers)) {
+      return forget(at, Offset(0),
+                    "the disks of a majority of the ZooKeeper servers were wiped, so the ensemble "
+                    "lost its durable state");
+    }
+  }
+  return std::nullopt;
+}
+
 std::optional<ExplainedLoss> QuorumMemory::hear(const ClusterState& state,
                                                 const ClusterState::At& at, const Note& note) {
   const PartitionState* metadata = state.metadata_log();
   const NodeState& node = state.node(at.node);
-  if (!lost_ && node.kind == world::NodeKind::kZooKeeper && note.is<note::DiskWiped>()) {
-    std::size_t servers = 0;
-    forgetful_.clear();
-    for (const NodeState& one : state.nodes()) {
-      if (one.kind != world::NodeKind::kZooKeeper) continue;
-      ++servers;
-      if (!one.emptied) continue;
-      forgetful_.push_back({Offset(0), *one.emptied});
-      forgetful_.back().cause.text = "its disk was wiped";
-    }
-    if (forgetful_.size() * 2 <= servers) return std::nullopt;
-    return forget(at, Offset(0),
-                  "the disks of a majority of the ZooKeeper servers were wiped, so the ensemble "
-                  "lost its durable state");
-  }
+  if (!lost_ && node.kind == world::NodeKind::kZooKeeper) return hear_zookeeper(state, at, note);
   if (lost_ || metadata == nullptr || !node.votes()) return std::nullopt;
   if (const auto* role = note.get_if<note::QuorumRoleChanged>()) {
     if (forgetful_.empty() || role->role != note::QuorumRole::kLeader) return std::nullopt;

@@ -14,6 +14,7 @@
 #include "engine/base/note_host.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/base/note_set.hpp"
+#include "engine/base/note_zookeeper.hpp"
 #include "sim/checkers/cluster_state.hpp"
 
 namespace logarium::checkers {
@@ -22,7 +23,8 @@ class QuorumMemory {
  public:
   // What hear() wants to see.
   static constexpr NoteSet kInterests =
-      NoteSet::of<note::DiskWiped, note::Synced, note::QuorumRoleChanged>();
+      NoteSet::of<note::DiskWiped, note::Synced, note::QuorumRoleChanged, note::ZooKeeperCommitted,
+                  note::ZooKeeperRoleChanged>();
 
   // Takes a note that `state` has folded already. Returns the loss when this is the wipe, or the
   // election, by which the quorum forgets; once.
@@ -37,8 +39,12 @@ class QuorumMemory {
   };
 
   [[nodiscard]] ExplainedLoss forget(const ClusterState::At& at, Offset knew, std::string why);
+  [[nodiscard]] std::optional<ExplainedLoss> hear_zookeeper(const ClusterState& state,
+                                                            const ClusterState::At& at,
+                                                            const Note& note);
 
   std::vector<Forgetful> forgetful_;  // one per voter
+  std::uint64_t committed_zxid_ = 0;
   bool lost_ = false;
 };
 

@@ -148,11 +148,13 @@ class Idempotence final : public ProducerChecker<Idempotence> {
     if (seen.before.size() <= c.entry.sent) seen.before.resize(std::size_t{c.entry.sent} + 64);
     std::size_t at = seen.places.size();
     seen.places.push_back({c.entry.sent, c.entry.base, c.at.event});
-    if (!seen.before[c.entry.sent]) {
+    if (seen.before[c.entry.sent]) {
+      while (seen.places[at - 1].batch != c.entry.sent) --at;
+    } else {
       seen.before[c.entry.sent] = true;
-      return;
+      at = c.batch.is_part ? after_whole(c, seen) : 0;
+      if (at == 0) return;
     }
-    while (seen.places[at - 1].batch != c.entry.sent) --at;
     const Place before = seen.places[at - 1];
     // The first one may be gone: a cut took it.
     const bool gone = std::any_of(
@@ -182,6 +184,18 @@ class Idempotence final : public ProducerChecker<Idempotence> {
     std::vector<bool> before;             // by LogEntry::sent
     archive::PackedVector<Place> places;  // in order of their events
   };
+  // The place after that of the batch from which this one was split; 0 if it is not stored.
+  static std::size_t after_whole(const Case& c, const Seen& seen) {
+    for (std::size_t at = seen.places.size(); at > 0 && seen.places[at - 1].event > c.batch.event;
+         --at) {
+      const SentBatch one = c.state.sends().at(c.partition.ref, seen.places[at - 1].batch);
+      if (one.producer == c.batch.producer && one.order == c.batch.order && !one.is_part &&
+          !one.ended())
+        return at;
+    }
+    return 0;
+  }
+
   std::vector<Seen> seen_;  // by PartitionState::index
 };
 

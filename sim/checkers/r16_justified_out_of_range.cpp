@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "engine/base/note_client.hpp"
@@ -48,7 +49,11 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
     const PartitionState* partition = state.find(reset.partition);
     if (partition == nullptr) return;
     const std::uint64_t since = std::exchange(last_resets_[{at.node, reset.partition}], at.event);
-    if (reset.cause != note::ResetCause::kOutOfRange) return;
+    if (reset.cause == note::ResetCause::kRecreated) has_foreign_positions_.insert(reset.partition);
+    const bool truncation = reset.cause == note::ResetCause::kTruncation &&
+                            reset.from > partition->ghost_start &&
+                            !has_foreign_positions_.contains(reset.partition);
+    if (reset.cause != note::ResetCause::kOutOfRange && !truncation) return;
     findings.checked(kJustifiedOutOfRange);
     if (reset.from < partition->ghost_start || reset.from > partition->ghost_end) return;
     // The log may have grown between the broker's answer and the reset.
@@ -74,6 +79,8 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
   // The last event in which a broker refused an offset above the committed end.
   std::map<std::pair<PartitionRef, Offset>, std::uint64_t> refused_;
   std::map<std::pair<NodeIndex, PartitionRef>, std::uint64_t> last_resets_;  // events
+  // A consumer kept its offset and epoch from an earlier topic of that name.
+  std::set<PartitionRef> has_foreign_positions_;
 };
 
 }  // namespace

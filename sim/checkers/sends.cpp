@@ -83,12 +83,14 @@ void Sends::sent(NodeIndex node, Incarnation life, std::uint64_t event,
         ref.partition == note.partition.partition ? earlier.number_of(note.content) : kNoContent;
     if (number == kNoContent) continue;
     batch.order = earlier.at(number).order;
+    batch.is_part = earlier.at(number).is_part;
     return here.add(batch);
   }
   here.add(batch);
   const ContentNumber part = here.recent_number_of(note.content);
   const SentBatch whole = whole_of(here, part);
   // Its records were first sent with the whole.
+  here.edit(part).is_part = true;
   here.edit(part).order = whole.order;
   here.edit(part).event = whole.event;
 }

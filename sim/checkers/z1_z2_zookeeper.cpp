@@ -99,7 +99,9 @@ class NewestControllerRules final : public CheckerOf<NewestControllerRules> {
     findings.checked(kNewestControllerRules);
     const std::int64_t epoch = number_after("", newest->text());
     tree.each([&](const std::string& path, const zookeeper::Znode& znode) {
-      if (!path.ends_with("/state") || znode.stat.mzxid < newest->stat.mzxid) return;
+      // /brokers/topics/TOPIC/partitions/N/state; a topic may be named "state", too.
+      const bool is_state = path.ends_with("/state") && std::ranges::count(path, '/') == 6;
+      if (!is_state || znode.stat.mzxid < newest->stat.mzxid) return;
       const std::int64_t writer = number_after("\"controller_epoch\":", znode.text());
       if (writer >= epoch || !reported_.insert(znode.stat.mzxid).second) return;
       report(findings, at,
@@ -176,18 +178,22 @@ class RegistrationsAgree final : public CheckerOf<RegistrationsAgree> {
       const NodeState& node = state.node(NodeIndex(i));
       const server::ServerNode* server = server_at(world, NodeIndex(i));
       if (server == nullptr || server->zookeeper_mode() == nullptr) continue;
-      findings.checked(kRegistrationsAgree);
-      if (!overdue(moment, node.started, bound)) continue;
-      const std::string lasted = lasted_text(moment, node.started, bound);
       const zookeeper::Znode* znode = tree->find(fmt::format("/brokers/ids/{}", node.id.value()));
       const metadata::Broker* broker = known == nullptr ? nullptr : known->broker(node.id);
-      if (znode == nullptr ||
-          znode->stat.ephemeral_owner != server->zookeeper_mode()->client().session_id()) {
+      const bool owns = znode != nullptr && znode->stat.ephemeral_owner ==
+                                                server->zookeeper_mode()->client().session_id();
+      const bool agrees =
+          owns &&
+          (known == nullptr || (broker != nullptr && broker->epoch.value() == znode->stat.czxid));
+      if (!agrees && !overdue(moment, node.started, bound)) continue;
+      findings.checked(kRegistrationsAgree);
+      if (agrees) continue;
+      const std::string lasted = lasted_text(moment, node.started, bound);
+      if (!owns) {
         report(findings, moment_of(moment, NodeIndex(i)),
                {name_of(node.id) + " is running, but is not registered in ZooKeeper",
                 "a znode that its session owns", "none " + lasted});
-      } else if (known != nullptr &&
-                 (broker == nullptr || broker->epoch.value() != znode->stat.czxid)) {
+      } else {
         report(findings, moment_of(moment, NodeIndex(i)),
                {"the controller has missed the registration of " + name_of(node.id),
                 fmt::format("broker epoch {}", znode->stat.czxid),

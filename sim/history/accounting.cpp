@@ -28,6 +28,7 @@ class Matcher {
     }
     if (!unplaced.empty()) place_by_identity(std::move(unplaced));
     find_copies();
+    find_split_copies();
     find_reordered();
     gather_runs();
   }
@@ -152,6 +153,21 @@ class Matcher {
     if (owned.size() == 1) std::swap(owners_[entries.front()], owners_[owned.front()]);
   }
 
+  // A batch was stored, and its retry was refused as too large. No Write owns it, since its parts
+  // took its place.
+  void find_split_copies() {
+    std::set<std::pair<WriterId, std::uint64_t>> wholes;
+    for (std::size_t i = 0; i < owners_.size(); ++i) {
+      const Stored& one = log_.stored[i];
+      if (!one.writer || !counts(i) || copies_.contains(i)) continue;
+      const std::pair key(*one.writer, one.order);
+      if (!one.is_part && owners_[i] == nullptr) wholes.insert(key);
+      if (!one.is_part || !wholes.contains(key)) continue;
+      split_copies_.insert(i);
+      out_.writers[*one.writer].stored_twice += size_of(one);
+    }
+  }
+
   void find_reordered() {
     struct Newest {
       std::uint64_t order = 0;
@@ -163,7 +179,7 @@ class Matcher {
     const bool all_owned = std::ranges::count(owners_, nullptr) == 0;
     for (std::size_t i = 0; i < owners_.size(); ++i) {
       const Write* write = owners_[i];
-      if (!counts(i)) continue;
+      if (!counts(i) || split_copies_.contains(i)) continue;
       if (const Stored& one = log_.stored[i];
           !all_owned && one.writer && one.order > 0 && !copies_.contains(i)) {
         std::size_t& last = last_sent.try_emplace({*one.writer, one.process}, i).first->second;
@@ -207,6 +223,7 @@ class Matcher {
   std::vector<Write> writes_;
   std::vector<const Write*> owners_;  // by entry of the log
   std::set<std::size_t> copies_;      // entries that repeat an earlier one
+  std::set<std::size_t> split_copies_;
   std::size_t guess_ = 0;
   std::set<std::tuple<Anomaly::Kind, WriterId, Promise>> noted_;
 };

@@ -29,6 +29,7 @@ struct Stored {
   std::optional<WriterId> writer = {};  // where it is known without a Write
   // Then also its writer's process, and the order in which that sent it first.
   std::uint32_t process = 0;
+  bool is_part = false;  // of a batch that its producer split; it has that batch's order
   std::uint64_t order = 0;
 };
 

@@ -6,6 +6,7 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/base/note_zookeeper.hpp"
 #include "tests/unit/sim/checkers/stream.hpp"
 
 using namespace logarium;
@@ -121,6 +122,33 @@ const PropertyCase kQuorumCases[] = {
     {"Q3", "a voter truncates committed metadata of which it has not heard since its start",
      [](Stream& s) { truncated_after_restart(s, 1); },
      [](Stream& s) { truncated_after_restart(s, 0); }},
+    {"Q3", "ZooKeeper servers commit different transactions under one zxid",
+     [](Stream& s) {
+       s.tell(3, note::ZooKeeperCommitted{2, 1, 7});
+       s.tell(4, note::ZooKeeperCommitted{2, 1, 7});
+     },
+     [](Stream& s) {
+       s.tell(3, note::ZooKeeperCommitted{2, 1, 7});
+       s.tell(4, note::ZooKeeperCommitted{2, 1, 8});
+     }},
+    {"Q3", "a ZooKeeper server skips a transaction",
+     [](Stream& s) {
+       s.tell(3, note::ZooKeeperCommitted{2, 1, 7});
+       s.tell(4, note::ZooKeeperCommitted{3, 2, 7});
+     },
+     [](Stream& s) {
+       s.tell(3, note::ZooKeeperCommitted{2, 1, 7});
+       s.tell(4, note::ZooKeeperCommitted{3, 1, 7});
+     }},
+    {"Q4", "a log ends before its snapshot",
+     [](Stream& s) {
+       committed_record(s, 3);
+       s.tell(4, note::SnapshotLoaded{Offset(1), QuorumEpoch(1)});
+     },
+     [](Stream& s) {
+       committed_record(s, 3);
+       s.tell(4, note::SnapshotLoaded{Offset(2), QuorumEpoch(1)});
+     }},
     {"Q3", "a restarted leader leads its old epoch",
      [](Stream& s) {
        s.tell(3, leads(1, 1001));

@@ -342,9 +342,9 @@ TEST_CASE("R16: a cut excuses the reset of a consumer that had read what it took
     watch.appended(1, base, note::Role::kLeader, 1);
   }
   watch.raises(1, 4, 1);
+  const auto cause = GENERATE(note::ResetCause::kOutOfRange, note::ResetCause::kTruncation);
   const auto reset = [&](std::int64_t from) {
-    watch.tell(kProducer, note::PositionReset{kOrders, Offset(from), Offset(0),
-                                              note::ResetCause::kOutOfRange});
+    watch.tell(kProducer, note::PositionReset{kOrders, Offset(from), Offset(0), cause});
   };
   reset(2);
   CHECK(watch.violations() == 0);
