@@ -8,7 +8,7 @@
 
 namespace logarium::group {
 
-protocol::Batch batch_of(const std::vector<Change>& changes,
+protocol::Batch batch_of(const std::vector<Change>& changes, WallTime now,
                          std::optional<InTransaction> transaction) {
   ENSURE(!changes.empty());
   protocol::BatchOptions options;
@@ -23,8 +23,7 @@ protocol::Batch batch_of(const std::vector<Change>& changes,
     const RecordBytes record =
         std::visit([](const auto& one) { return encode_record(one); }, change);
     protocol::NewRecord out;
-    // Tools tell a hanging transaction by the time of its last record.
-    if (transaction) out.timestamp = std::get<OffsetCommitRecord>(change).value->commit_timestamp;
+    out.timestamp = now.unix_ms();
     out.key = record.key.view();
     if (record.value) out.value = record.value->view();
     builder.append(out);

@@ -15,7 +15,7 @@
 namespace logarium::group {
 
 // One record each. REQUIRES: there are some.
-[[nodiscard]] protocol::Batch batch_of(const std::vector<Change>& changes,
+[[nodiscard]] protocol::Batch batch_of(const std::vector<Change>& changes, WallTime now,
                                        std::optional<InTransaction> transaction = std::nullopt);
 // With their offsets. What cannot be read, and records of kinds that are not known here, are left
 // out.

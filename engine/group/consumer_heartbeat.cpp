@@ -9,6 +9,7 @@
 
 #include "engine/base/mark.hpp"
 #include "engine/base/note_group.hpp"
+#include "engine/config/narrow.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/group/consumer_draft.hpp"
 #include "engine/group/consumer_group.hpp"
@@ -86,8 +87,7 @@ void ConsumerGroup::answer(const Scene& scene, const Call& call, const Heartbeat
   auto response = std::make_shared<ConsumerGroupHeartbeatResponse>();
   response->member_id = draft.id;
   response->member_epoch = draft.reading.epoch;
-  response->heartbeat_interval_ms =
-      static_cast<std::int32_t>(config(scene).consumer_heartbeat_interval_ms);
+  response->heartbeat_interval_ms = capped_int32(config(scene).consumer_heartbeat_interval_ms);
   const bool subscribes = request.subscribed_topic_names || request.subscribed_topic_regex;
   const bool complete = request.member_epoch == 0 || (request.rebalance_timeout_ms != -1 &&
                                                       subscribes && request.topic_partitions);

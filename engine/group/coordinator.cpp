@@ -86,7 +86,7 @@ void Coordinator::flush(StepContext& step, Shard& shard) {
     if (write.changes.empty()) {
       shard.follow(scene(step, shard.partition()), std::move(write.follows));
     } else {
-      shard.send(std::move(write), events_);
+      shard.send(std::move(write), step.wall(), events_);
     }
   }
   flush();
@@ -123,7 +123,8 @@ void Coordinator::on_timer(StepContext& step, Cookie cookie) {
 
 // ---- partitions ---------------------------------------------------------------------------------
 
-void Coordinator::metadata_applied(const std::shared_ptr<const metadata::Image>& image,
+void Coordinator::metadata_applied(WallTime now,
+                                   const std::shared_ptr<const metadata::Image>& image,
                                    const metadata::Delta& delta) {
   std::map<std::string, Uuid> gone;
   for (const auto& change : delta.topics) {
@@ -132,7 +133,7 @@ void Coordinator::metadata_applied(const std::shared_ptr<const metadata::Image>&
   image_ = image;
   const metadata::Topic* offsets = image->topic(std::string(kOffsetsTopic));
   partitions_ = offsets == nullptr ? 0 : static_cast<std::int32_t>(offsets->partitions.size());
-  if (!gone.empty()) drop_topics(gone);
+  if (!gone.empty()) drop_topics(now, gone);
   const bool grew = std::any_of(delta.partitions.begin(), delta.partitions.end(),
                                 [](const auto& change) { return change.created(); });
   if (delta.topics.empty() && !grew) return;

@@ -43,7 +43,7 @@ class Coordinator {
   void handle(StepContext& step, const Call& call);
   void on_timer(StepContext& step, Cookie cookie);
   // Committed metadata: which partition a group lives in, and which topics are gone.
-  void metadata_applied(const std::shared_ptr<const metadata::Image>& image,
+  void metadata_applied(WallTime now, const std::shared_ptr<const metadata::Image>& image,
                         const metadata::Delta& delta);
 
   // ---- sessions that end early: sessions.cpp ---------------------------------------------------
@@ -131,7 +131,7 @@ class Coordinator {
   void expire_offsets(StepContext& step);
   template <class Expires>
   void expire_group(Shard& shard, const std::string& id, bool idle, const Expires& expires);
-  void drop_topics(const std::map<std::string, Uuid>& topics);
+  void drop_topics(WallTime now, const std::map<std::string, Uuid>& topics);
   // Adds the removal of a group's offset to the write.
   void forget(Write& write, const std::string& group, const TopicPartition& partition,
               note::ForgetCause cause) const;

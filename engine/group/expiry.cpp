@@ -101,7 +101,7 @@ void Coordinator::expire_offsets(StepContext& step) {
   }
 }
 
-void Coordinator::drop_topics(const std::map<std::string, Uuid>& topics) {
+void Coordinator::drop_topics(WallTime now, const std::map<std::string, Uuid>& topics) {
   for (auto& [partition, shard] : shards_) {
     if (shard.loading()) continue;
     for (const auto& [id, offsets] : shard.offsets().all()) {
@@ -117,7 +117,7 @@ void Coordinator::drop_topics(const std::map<std::string, Uuid>& topics) {
       }
       if (!write.changes.empty()) out_.writes.push_back(std::move(write));
     }
-    for (Write& write : std::exchange(out_.writes, {})) shard.send(std::move(write), events_);
+    for (Write& write : std::exchange(out_.writes, {})) shard.send(std::move(write), now, events_);
   }
 }
 

@@ -137,8 +137,9 @@ void Shard::erase(const std::string& id) {
 
 // ---- writes -------------------------------------------------------------------------------------
 
-void Shard::send(Write write, Ring<Event>& events) {
-  events.push_back(event::Append{partition(), epoch_, batch_of(write.changes, write.transaction)});
+void Shard::send(Write write, WallTime now, Ring<Event>& events) {
+  events.push_back(
+      event::Append{partition(), epoch_, batch_of(write.changes, now, write.transaction)});
   sent_.push_back(std::move(write));
 }
 

@@ -57,7 +57,7 @@ class Shard {
 
   // ---- writes ----------------------------------------------------------------------------------
   // Everything asked for in the scene becomes one Append each, in order.
-  void send(Write write, Ring<Event>& events);
+  void send(Write write, WallTime now, Ring<Event>& events);
   // What waits only for the writes before it.
   void follow(const Scene& scene, Follows follows);
   // The outcome of the oldest Append. `base` is empty when it was refused.

@@ -284,9 +284,10 @@ void Log::sync(StepContext& ctx) {
 void Log::flush_if_due(StepContext& ctx) {
   const Config& config = *identity_.config;
   if (log_end_ - flusher_.synced_end() >= config.flush_messages) return sync(ctx);
-  if (config.flush_ms > kFlushMsMax || ctx.timers().armed(flusher_.timer())) return;
-  flusher_.timer() =
-      ctx.arm(milliseconds(config.flush_ms), cookie_of(identity_.slot, What::kFlushTimer));
+  if (config.flush_ms > kFlushMsMax || log_end_ <= flusher_.synced_end()) return;
+  const Duration wait = milliseconds(config.flush_ms);
+  if (ctx.timers().deadline(flusher_.timer()) > ctx.now() + wait)
+    ctx.rearm(flusher_.timer(), wait, cookie_of(identity_.slot, What::kFlushTimer));
 }
 
 // ---- offsets ------------------------------------------------------------------------------------

@@ -189,6 +189,8 @@ class Log {
   // Makes everything appended so far durable; ends in Synced{end} with end >= pending_end() of
   // now, unless it is truncated before. Nothing happens when that is under way or done already.
   void sync(StepContext& ctx);
+  // Applies flush.messages and flush.ms; also call it when they change. REQUIRES: ready().
+  void flush_if_due(StepContext& ctx);
   // Deletes old segments by retention.ms, retention.bytes and log start; returns how many. Bounded
   // by the high watermark (rule kRetentionBelowHighWatermark).
   std::size_t delete_old_segments(StepContext& ctx, WallTime now);
@@ -247,7 +249,6 @@ class Log {
   void update_stable_offset(StepContext& ctx);
   void end_truncation(StepContext& ctx);
   void trim_tail();
-  void flush_if_due(StepContext& ctx);
   void report_end(Offset end);
   void persist_epochs(StepContext& ctx);
   void persist_snapshot(StepContext& ctx);

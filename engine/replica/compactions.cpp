@@ -1,5 +1,6 @@
 #include "engine/replica/compactions.hpp"
 
+#include <algorithm>
 #include "engine/base/state_visitor.hpp"
 
 namespace logarium::replica {
@@ -16,8 +17,9 @@ bool Compactions::busy(const Env& env) const {
 
 void Compactions::look_later(Env& env) {
   if (!env.setup.config->log_cleaner_enable) return;
-  timer_ = env.port.step.arm(milliseconds(env.setup.config->log_cleaner_backoff_ms),
-                             cookie(What::kCompaction));
+  timer_ = env.port.step.arm(
+      std::max(milliseconds(env.setup.config->log_cleaner_backoff_ms), milliseconds(1)),
+      cookie(What::kCompaction));
 }
 
 void Compactions::on_timer(Env& env) {

@@ -4,6 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/state_visitor.hpp"
+#include "engine/config/narrow.hpp"
 #include "engine/config/rules.hpp"
 
 namespace logarium::replica {
@@ -68,9 +69,9 @@ std::shared_ptr<protocol::FetchRequest> Fetcher::next_request(const Env& env) {
   auto request = std::make_shared<protocol::FetchRequest>();
   request->replica_state.replica_id = env.setup.self.value();
   request->replica_state.replica_epoch = env.broker_epoch ? env.broker_epoch->value() : -1;
-  request->max_wait_ms = static_cast<std::int32_t>(config.replica_fetch_wait_max_ms);
-  request->min_bytes = static_cast<std::int32_t>(config.replica_fetch_min_bytes);
-  request->max_bytes = static_cast<std::int32_t>(config.replica_fetch_response_max_bytes);
+  request->max_wait_ms = capped_int32(config.replica_fetch_wait_max_ms);
+  request->min_bytes = capped_int32(config.replica_fetch_min_bytes);
+  request->max_bytes = capped_int32(config.replica_fetch_response_max_bytes);
   request->session_id = session_id_;
   request->session_epoch = session_epoch_;
   if (session_epoch_ == 0) {
@@ -116,7 +117,7 @@ void Fetcher::name(const Env& env, protocol::FetchRequest& request, Slot slot, E
   named.current_leader_epoch = follower->epoch.value();
   named.fetch_offset = partition->log_end().value();
   named.log_start_offset = partition->log_start().value();
-  named.partition_max_bytes = static_cast<std::int32_t>(env.setup.config->replica_fetch_max_bytes);
+  named.partition_max_bytes = capped_int32(env.setup.config->replica_fetch_max_bytes);
   // KIP-595's way of truncation: the leader compares the end of our last epoch with its own.
   if (const auto latest = partition->log().latest_epoch();
       latest && env.setup.rules.on(Rule::kTruncateByLeaderEpoch)) {

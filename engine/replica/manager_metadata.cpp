@@ -170,6 +170,7 @@ void Manager::State::apply_topic_configs(Env& env, const metadata::Delta& delta)
       Partition& partition = replicas.touch(*slot);
       partition.set_topic(info);
       compactions.on_change(env, partition);
+      if (partition.log().ready()) partition.log().flush_if_due(env.port.step);
       // min.insync.replicas may have moved.
       partition.advance_high_watermark(env.scene());
     }

@@ -98,13 +98,12 @@ void BrokerLifecycle::logs_recovered(rpc::Port& port) {
 void BrokerLifecycle::request_shutdown(rpc::Port& port) {
   if (shutdown_wanted_) return;
   shutdown_wanted_ = true;
-  if (controlled_shutdown_ &&
-      (state_ == BrokerState::kRunning || state_ == BrokerState::kRecovery)) {
+  if (controlled_shutdown_ && state_ == BrokerState::kRunning) {
     move_to(port, BrokerState::kPendingControlledShutdown);
     schedule(port, Duration{});
     return;
   }
-  // It is not registered yet, or leaves its partitions to the end of its session.
+  // It does not run yet, or leaves its partitions to the end of its session.
   move_to(port, BrokerState::kShuttingDown);
   push(Event::kShutdownGranted);
 }

@@ -24,8 +24,11 @@ Duration patience_of(const world::World& world) {
     const bool mirrors = dynamic_cast<const workload::RelayApplication*>(application) != nullptr;
     if (const ProducerConfig* producer = mirrors ? nullptr : node->setup()->producer_config()) {
       const bool transactional = !producer->transactional_id.empty();
-      longest_ms = std::max({longest_ms, producer->max_block_ms + producer->delivery_timeout_ms,
-                             transactional ? producer->transaction_timeout_ms : 0});
+      longest_ms = std::max(
+          {longest_ms,
+           (milliseconds(producer->max_block_ms) + milliseconds(producer->delivery_timeout_ms))
+               .whole_ms(),
+           transactional ? producer->transaction_timeout_ms : 0});
     }
     if (const auto* consumer = std::get_if<ConsumerConfig>(&node->setup()->config)) {
       const std::int64_t member_ms = consumer->session_timeout_ms + consumer->max_poll_interval_ms;

@@ -6,6 +6,7 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/txn/records.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/servers.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -28,7 +29,7 @@ ConfigMap config_of_creator(const Cluster& cluster, const InternalTopic& usual) 
   std::vector<ConfigMap> all;
   if (std::ssize(cluster.per_broker) < cluster.brokers.value()) all.push_back(cluster.config);
   for (const BrokerOverride& one : cluster.per_broker)
-    all.emplace_back(one.config).insert(cluster.config.begin(), cluster.config.end());
+    all.push_back(broker_config(cluster, one.broker));
   if (all.empty()) return cluster.config;
   return *std::ranges::min_element(all, {}, [&usual](const ConfigMap& config) {
     return config_number(config, usual.configs + "replication.factor", usual.replicas);

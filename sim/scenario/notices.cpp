@@ -127,6 +127,10 @@ void add_configs_of_controllers(const Cluster& cluster, std::vector<std::string>
         out.push_back(
             fmt::format("the controllers decide by {}, and do not get it from \"per broker\"",
                         printable(name)));
+      } else if (name == "min.insync.replicas" && cluster.elr) {
+        out.emplace_back(
+            "the controllers keep the ELR by the cluster's min.insync.replicas, so a lower one in "
+            "\"per broker\" can lose records; Kafka 4.1 ignores it there");
       }
     }
   }

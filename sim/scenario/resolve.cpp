@@ -127,8 +127,11 @@ std::string conflict_in(ConfigKind kind, const ConfigMap& given, const ConfigMap
   return given != config && check_configs(kind, given).empty() ? check_configs(kind, config) : "";
 }
 
-// Takes the configs with a conflict from `other`, and returns the last conflict.
-std::string replace_conflicts(const Model& given, Model& model, const Model& other) {
+// Takes the configs with a conflict from another draw, and returns the last conflict.
+template <class Draw>
+std::string replace_conflicts(const Model& given, Model& model, const Draw& draw) {
+  std::optional<Model> again;
+  const auto other = [&]() -> const Model& { return again ? *again : again.emplace(draw()); };
   std::string last;
   const auto conflicts = [&last](ConfigKind kind, const ConfigMap& before,
                                  const ConfigMap& config) {
@@ -143,17 +146,17 @@ std::string replace_conflicts(const Model& given, Model& model, const Model& oth
   };
   if (conflicts(ConfigKind::kServer, given.cluster.config, cluster.config) ||
       std::ranges::any_of(cluster.per_broker, at_broker)) {
-    cluster.config = other.cluster.config;
-    cluster.per_broker = other.cluster.per_broker;
+    cluster.config = other().cluster.config;
+    cluster.per_broker = other().cluster.per_broker;
   }
   for (std::size_t i = 0; i < model.clients.size(); ++i) {
     Client& client = model.clients[i];
     const auto kind =
         client.kind == ClientKind::kProducer ? ConfigKind::kProducer : ConfigKind::kConsumer;
     if (conflicts(kind, given.clients[i].config, client.config))
-      client.config = other.clients[i].config;
+      client.config = other().clients[i].config;
     if (conflicts(ConfigKind::kProducer, given.clients[i].producer_config, client.producer_config))
-      client.producer_config = other.clients[i].producer_config;
+      client.producer_config = other().clients[i].producer_config;
   }
   return last;
 }
@@ -170,7 +173,7 @@ Model drawn(const Model& given, const Random& random) {
   };
   Model model = draw(0);
   for (std::size_t attempt = 1; attempt <= kAttempts; ++attempt) {
-    const std::string conflict = replace_conflicts(given, model, draw(attempt));
+    const std::string conflict = replace_conflicts(given, model, [&] { return draw(attempt); });
     if (conflict.empty()) break;
     if (attempt == 1) model.partial_settings.push_back("configs were drawn again: " + conflict);
   }

@@ -49,7 +49,7 @@ void House::tell(const std::vector<metadata::Record>& records) {
   const auto applied = metadata::apply_records(image_, records, {});
   REQUIRE(applied);
   image_ = applied.value().next;
-  coordinator_.metadata_applied(image_, *applied.value().delta);
+  coordinator_.metadata_applied(now_.wall, image_, *applied.value().delta);
 }
 
 void House::grow(const std::string& topic, std::int32_t partitions) {
@@ -255,7 +255,7 @@ void House::mark(ProducerId producer, protocol::ControlType type) {
 void House::fail_over() {
   core_.timers = {};
   coordinator_ = Coordinator(config_);
-  coordinator_.metadata_applied(image_, {});
+  coordinator_.metadata_applied(now_.wall, image_, {});
   epoch_ = epoch_.next();
   step([&](StepContext& s) {
     coordinator_.leadership_gained(s, {topic_id(std::string(kOffsetsTopic)), kPartition}, epoch_);

@@ -108,7 +108,7 @@ TEST_CASE("an offset of a deleted topic is none of the next topic of its name") 
   }
   const auto applied = metadata::apply_records(metadata::Image::empty(), records, {});
   REQUIRE(applied);
-  house.coordinator().metadata_applied(applied.value().next, {});
+  house.coordinator().metadata_applied({}, applied.value().next, {});
   CHECK(offset_by_id(house, kNow) == -1);
   CHECK(house.offset() == 42);
 }
