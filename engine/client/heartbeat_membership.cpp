@@ -168,10 +168,12 @@ void HeartbeatMembership::accepted(Context& c, const ConsumerGroupHeartbeatRespo
                                      Generation(generation_)});
   }
   if (!response.assignment) return;
-  target_ = response.assignment->topic_partitions;
+  const Partitions before = std::exchange(target_, response.assignment->topic_partitions);
   for (auto& topic : target_) std::sort(topic.partitions.begin(), topic.partitions.end());
   std::sort(target_.begin(), target_.end(),
             [](const auto& a, const auto& b) { return a.topic_id < b.topic_id; });
+  // The coordinator also awaits the revocation of a partition that no poll has taken up.
+  reconciling_ = reconciling_ || target_ != before;
   news_ = true;
 }
 

@@ -68,9 +68,10 @@ struct OutBatch {
 struct PartitionQueue {
   std::string topic;
   PartitionIndex partition;
-  Ring<OutBatch> waiting;         // sent ones first; only the last may still be filling
-  std::vector<OutBatch> on_wire;  // in the order of sending
-  bool listed = false;            // in a lane's ready list, or among the strays
+  Ring<OutBatch> waiting;            // sent ones first; only the last may still be filling
+  std::vector<OutBatch> on_wire;     // in the order of sending
+  std::optional<NodeId> lingers_at;  // in that lane's lingering list
+  bool listed = false;               // in a lane's ready list, or among the strays
 
   protocol::ErrorCode last_error = protocol::ErrorCode::kNone;  // for Blocker alone
 

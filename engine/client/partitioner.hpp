@@ -38,6 +38,10 @@ class KeylessPartitioner {
   // complete, and at twice of that in any case.
   enum class BatchState : std::uint8_t { kFilling, kComplete };
   void appended(std::int64_t bytes, std::int64_t switch_bytes, BatchState state);
+  // The sticky partition, if a switch waits only for its batch.
+  [[nodiscard]] std::optional<PartitionIndex> overdue(std::int64_t switch_bytes) const {
+    return produced_bytes_ >= switch_bytes ? sticky_ : std::nullopt;
+  }
   void describe(StateVisitor& v) const;
 
  private:

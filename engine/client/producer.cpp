@@ -217,6 +217,14 @@ std::optional<PartitionIndex> Producer::choose(Context& c, const InLine& from,
     return partition_of_key(record.key->view(), count);
   }
   TopicState& state = topics_[from.topic];
+  // Kafka: RecordAccumulator.partitionChanged.
+  const std::int64_t switch_bytes = std::max<std::int64_t>(config_.batch_size, 1);
+  if (const auto sticky = state.partitioner.overdue(switch_bytes)) {
+    const std::uint32_t slot = slot_of(from.topic, *sticky);
+    const auto& waiting = partitions_[slot].waiting;
+    if (waiting.empty() || waiting.back().full || waiting.back().built)
+      state.partitioner.appended(0, switch_bytes, KeylessPartitioner::BatchState::kComplete);
+  }
   loads_.clear();
   if (config_.partitioner_adaptive_partitioning_enable && state.partitioner.will_draw(topic)) {
     measure_loads(c.now(), state, topic);
@@ -336,7 +344,11 @@ OutBatch* Producer::open_batch(Context& c, std::uint32_t slot, CommandId command
   add_due(c.now() + milliseconds(config_.linger_ms), slot, batch.number);
   expiry_.push_back({delivery_deadline(batch), slot, batch.number});
   queue.waiting.push_back(std::move(batch));
-  if (config_.linger_ms == 0 || hurried()) list(c, slot);
+  if (config_.linger_ms == 0 || hurried()) {
+    list(c, slot);
+  } else if (const auto leader = leader_of(c, queue)) {
+    let_linger(lane_of(*leader), slot);
+  }
   return &queue.waiting.back();
 }
 

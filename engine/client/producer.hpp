@@ -89,6 +89,7 @@ class Producer {
   struct Lane {
     NodeId node;
     Ring<std::uint32_t> ready;
+    std::vector<std::uint32_t> lingering;  // their batches join the next request
     std::int64_t in_flight = 0;
     bool request_full = false;  // max.request.size kept a batch out of the last request
     // With acks=0: the bytes that the broker may not have read, and those after the last probe.
@@ -171,8 +172,10 @@ class Producer {
   Lane& lane_of(NodeId node);
   [[nodiscard]] std::optional<NodeId> leader_of(const Context& c,
                                                 const PartitionQueue& queue) const;
-  [[nodiscard]] bool sendable(const PartitionQueue& queue, const PartitionInfo& info,
-                              Instant now) const;
+  void let_linger(Lane& lane, std::uint32_t slot);
+  [[nodiscard]] bool gather(Context& c, Lane& lane);
+  [[nodiscard]] bool has_lingered(const PartitionQueue& queue, Instant now) const;
+  [[nodiscard]] bool sendable(std::uint32_t slot, const PartitionInfo& info, Instant now) const;
   [[nodiscard]] bool sequences_allow(const PartitionQueue& queue) const;
   void drain(Context& c);
   bool send_one(Context& c, std::size_t lane);

@@ -80,16 +80,48 @@ bool Producer::sequences_allow(const PartitionQueue& queue) const {
   return !unsettled || *unsettled == first.built->base_sequence;
 }
 
-bool Producer::sendable(const PartitionQueue& queue, const PartitionInfo& info, Instant now) const {
+bool Producer::sendable(std::uint32_t slot, const PartitionInfo& info, Instant now) const {
+  const PartitionQueue& queue = partitions_[slot];
   if (queue.waiting.empty()) return false;
   const OutBatch& first = queue.waiting.front();
   if (first.retry_at > now && info.leader_epoch <= first.leader_epoch) return false;
   // With one request in flight order is kept without sequences, also across a change of leader.
   if (config_.max_in_flight_requests_per_connection == 1 && !queue.on_wire.empty()) return false;
   if (config_.enable_idempotence && !sequences_allow(queue)) return false;
+  return !transactions_ || transactions_->may_send(slot);
+}
+
+bool Producer::has_lingered(const PartitionQueue& queue, Instant now) const {
+  const OutBatch& first = queue.waiting.front();
   const bool lingered = now >= first.created + milliseconds(config_.linger_ms);
   const bool pressed = hurried() || !line_.empty();
   return first.full || first.attempts > 0 || queue.waiting.size() > 1 || lingered || pressed;
+}
+
+void Producer::let_linger(Lane& lane, std::uint32_t slot) {
+  if (std::exchange(partitions_[slot].lingers_at, lane.node) != lane.node)
+    lane.lingering.push_back(slot);
+}
+
+// Whether a request is due. If one batch is, the broker's other batches go along, however young
+// they are (Kafka: RecordAccumulator.drainBatchesForOneNode).
+bool Producer::gather(Context& c, Lane& lane) {
+  bool due = false;
+  for (std::size_t i = 0; i < lane.ready.size() && !due; ++i) {
+    const PartitionQueue& queue = partitions_[lane.ready[i]];
+    const PartitionInfo* info = c.metadata.find(queue.topic, queue.partition);
+    due = info != nullptr && info->leader == lane.node && sendable(lane.ready[i], *info, c.now()) &&
+          has_lingered(queue, c.now());
+  }
+  if (!due) return false;
+  for (const std::uint32_t slot : lane.lingering) {
+    PartitionQueue& queue = partitions_[slot];
+    if (queue.lingers_at != lane.node) continue;
+    queue.lingers_at.reset();
+    if (!queue.waiting.empty() && !std::exchange(queue.listed, true)) lane.ready.push_back(slot);
+  }
+  lane.lingering.clear();
+  return true;
 }
 
 void Producer::drain(Context& c) {
@@ -115,6 +147,7 @@ bool Producer::send_one(Context& c, std::size_t index) {
   if (!has_room(c, lane) || !connected(c, lane)) return false;
   lane.stalled_since = kNever;
   lane.request_full = false;
+  const bool due = gather(c, lane);
   std::vector<SentBatch> chosen;
   std::vector<std::uint32_t> moved;
   std::int64_t bytes = 0;
@@ -127,7 +160,8 @@ bool Producer::send_one(Context& c, std::size_t index) {
       moved.push_back(slot);
       continue;
     }
-    if (!sendable(queue, *info, now) || (transactions_ && !transactions_->may_send(slot))) {
+    if (const bool may = sendable(slot, *info, now); !may || !due) {
+      if (may) let_linger(lane, slot);
       queue.listed = false;
       continue;
     }

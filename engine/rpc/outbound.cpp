@@ -102,7 +102,7 @@ void Outbound::send(StepContext& ctx, Inbound& loopback, Peer to, MessageRef req
     return;
   }
   const Instant deadline = pending.deadline;
-  link.request_timeout = options.timeout;
+  link.request_timeout = std::min(options.timeout, options_.handshake_timeout_max);
   if (link.loopback) {
     send_local(loopback, link, std::move(pending));
   } else if (link.state == State::kReady && may_send(ctx, link)) {

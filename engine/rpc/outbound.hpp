@@ -98,8 +98,10 @@ struct OutboundOptions {
   std::string client_id;
   Backoff reconnect_backoff{milliseconds(50), milliseconds(1000)};
   // How long the network may take to connect; doubles from the first to the second while that keeps
-  // failing (KIP-601). The ApiVersions exchange after it has the timeout of the requests that wait.
+  // failing (KIP-601). The ApiVersions exchange after it has the timeout of the requests that wait,
+  // up to `handshake_timeout_max`.
   Backoff connection_setup_timeout{seconds(10), seconds(30)};
+  Duration handshake_timeout_max = kCentury;
   // Whether the owner drains next_change(). If so, it calls send_queued() after each kUp; what it
   // sends before that goes first.
   bool reports_changes = false;
