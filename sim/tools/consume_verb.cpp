@@ -129,9 +129,10 @@ class Consuming {
     host_ = admin::connect(loop_, log_, target_, config_, std::move(callbacks));
     static_cast<void>(host_->call(verb_.group ? subscription() : assignment()));
     const ExitCode code = poll();
-    if (verb_.group && host_->reach().denied.empty()) leave(*host_);
+    const bool member = verb_.group && host_->reach().denied.empty();
+    const ExitCode left = member ? leave(*host_) : ExitCode::kAsExpected;
     output_.say_total();
-    return code;
+    return code == ExitCode::kAsExpected ? left : code;
   }
 
  private:
@@ -154,22 +155,34 @@ class Consuming {
 
   // Commits what was printed, and tells the group, so that others read on at once. Where nobody
   // answers, that ends after kGoodbye, or by a second signal.
-  void leave(live::ClientHost& host) {
+  ExitCode leave(live::ClientHost& host) {
     interrupted_ = false;
     live::LoopTimer patience(loop_);
     patience.arm(Clock::now() + kGoodbye, [this] {
       interrupted_ = true;
       loop_.stop();
     });
-    if (config_.enable_auto_commit)
-      static_cast<void>(host.call(std::make_shared<client::Commit>()));
+    const ExitCode code = config_.enable_auto_commit ? commit(host) : ExitCode::kAsExpected;
     if (!interrupted_) host.close();
     if (!interrupted_ && !ended_) host.run();  // who owes its group nothing has ended at once
-    if (ended_) return;
+    if (ended_) return code;
     complain(
         fmt::format("consume: group {} does not respond: the last offsets may not be committed, "
                     "and other members take over after the session timeout",
                     config_.group_id));
+    return code;
+  }
+
+  // Fails when the group refuses the positions.
+  ExitCode commit(live::ClientHost& host) const {
+    if (host.positions().empty()) return ExitCode::kAsExpected;
+    const CommandResultRef answer = host.call(std::make_shared<client::Commit>());
+    if (answer == nullptr) return ExitCode::kAsExpected;
+    const protocol::ErrorCode error = static_cast<const client::CommitResult&>(*answer).error;
+    if (error == protocol::ErrorCode::kNone) return ExitCode::kAsExpected;
+    return refused(
+        fmt::format("cannot commit the offsets of group {}: {}; it may read the last records again",
+                    config_.group_id, name_of(error)));
   }
 
   std::optional<std::string> look_up() {
@@ -204,7 +217,7 @@ class Consuming {
   ExitCode poll() {
     auto idle_since = Clock::now();
     auto idle_ms = verb_.idle_timeout_ms;
-    if (!idle_ms && verb_.exit_at_end && !verb_.group) idle_ms = verb_.cluster.timeout_ms;
+    if (!idle_ms && verb_.exit_at_end) idle_ms = verb_.cluster.timeout_ms;
     while (!interrupted_) {
       if (output_.full() || at_end()) return ExitCode::kAsExpected;
       auto command = std::make_shared<client::Poll>();
@@ -219,10 +232,10 @@ class Consuming {
                                    name_of(result.group_error), advice(result.group_error)));
       }
       for (const OwnershipChange& change : result.changes) take(change);
-      const bool moved = !verb_.group && has_moved();
-      const bool shown = !result.batches.empty() || !result.changes.empty();
-      if (shown || (moved && !verb_.idle_timeout_ms)) idle_since = Clock::now();
       if (const auto code = print(result)) return *code;
+      const bool busy = has_moved() || (verb_.group && !joined_);
+      const bool shown = !result.batches.empty() || !result.changes.empty();
+      if (shown || (busy && !verb_.idle_timeout_ms)) idle_since = Clock::now();
       if (!result.errors.empty()) return refused(poll_error_text(result.errors.front()));
       if (idle_ms && Clock::now() - idle_since >= std::chrono::milliseconds(*idle_ms)) {
         return idle(*idle_ms);
@@ -231,18 +244,17 @@ class Consuming {
     return ExitCode::kAsExpected;
   }
 
-  // What --max-messages leaves is for the group's next reader: the position goes back to it.
+  // Records that were not printed are for the group's next reader: the positions go back to them.
   std::optional<ExitCode> print(const client::PollResult& result) {
-    for (const client::PolledBatch& batch : result.batches) {
-      if (const auto code = output_.take(batch)) return code;
-      if (!verb_.group) continue;
-      if (output_.next() >= batch.next || !returned_.insert(batch.partition).second) continue;
+    const std::optional<ExitCode> code = output_.write(result.batches);
+    if (!verb_.group) return code;
+    for (const auto& [partition, offset] : output_.unprinted()) {
       auto seek = std::make_shared<client::Seek>();
-      seek->partition = batch.partition;
-      seek->to = {client::SeekTarget::Kind::kOffset, output_.next().value(), std::nullopt};
+      seek->partition = partition;
+      seek->to = {client::SeekTarget::Kind::kOffset, offset.value(), std::nullopt};
       static_cast<void>(host_->call(std::move(seek)));
     }
-    return output_.flush();
+    return code;
   }
 
   void take(const OwnershipChange& change) {
@@ -253,8 +265,8 @@ class Consuming {
         owned_.erase(partition);
       }
     }
-    if (change.kind != OwnershipChange::Kind::kAssigned) return;
-    joined_ = true;
+    joined_ = change.kind == OwnershipChange::Kind::kAssigned;
+    if (!joined_) return;
     complain(owned_.empty()
                  ? fmt::format("consume: group {} has no partition for this member (generation {})",
                                config_.group_id, change.generation)
@@ -311,8 +323,7 @@ class Consuming {
   std::map<PartitionIndex, Offset> ends_;                   // with exit_at_end
   std::vector<std::pair<PartitionRef, Offset>> positions_;  // after the last poll
   std::set<TopicPartition> owned_;
-  std::set<TopicPartition> returned_;  // with records that were not printed
-  bool joined_ = false;
+  bool joined_ = false;  // it has an assignment, and does not wait for the next one
   bool interrupted_ = false;
   bool ended_ = false;  // the client
 };

@@ -36,11 +36,32 @@ std::string poll_error_text(const client::PollError& error) {
   return where;
 }
 
+std::optional<ExitCode> RecordOutput::write(const std::vector<client::PolledBatch>& batches) {
+  progress_.clear();
+  for (const client::PolledBatch& batch : batches) {
+    const Progress start{batch.from, batch.from, batch.from};
+    progress_.try_emplace(batch.partition, start).first->second.polled = batch.next;
+  }
+  for (const client::PolledBatch& batch : batches) {
+    if (full()) break;
+    if (const auto code = take(batch)) return code;
+  }
+  return flush();
+}
+
+std::map<TopicPartition, Offset> RecordOutput::unprinted() const {
+  std::map<TopicPartition, Offset> out;
+  for (const auto& [partition, progress] : progress_) {
+    if (progress.written < progress.polled) out[partition] = progress.written;
+  }
+  return out;
+}
+
 std::optional<ExitCode> RecordOutput::take(const client::PolledBatch& batch) {
   RecordText text{.topic = batch.partition.topic,
                   .partition = batch.partition.partition,
                   .timestamp_type = batch.batch.timestamp_type()};
-  next_ = batch.from;
+  Offset& buffered = progress_.at(batch.partition).buffered;
   protocol::RecordReader reader(batch.batch);
   protocol::RecordView record;
   while (!full() && reader.next(record)) {
@@ -52,12 +73,12 @@ std::optional<ExitCode> RecordOutput::take(const client::PolledBatch& batch) {
       append_text(text, record, columns_, out_);
     }
     ++printed_;
-    next_ = record.offset + 1;
+    buffered = record.offset + 1;
     if (out_.size() < kPrintedBytes) continue;
     if (const auto code = flush()) return code;
   }
   if (!reader.error()) {
-    if (!full()) next_ = batch.next;
+    if (!full()) buffered = batch.next;
     return std::nullopt;
   }
   static_cast<void>(flush());
@@ -70,9 +91,12 @@ std::optional<ExitCode> RecordOutput::take(const client::PolledBatch& batch) {
 std::optional<ExitCode> RecordOutput::flush() {
   const bool written = out_.empty() || print(out_);
   out_.clear();
-  if (written) return std::nullopt;
-  complain("consume: cannot write to stdout");
-  return ExitCode::kOwnFailure;
+  if (!written) {
+    complain("consume: cannot write to stdout");
+    return ExitCode::kOwnFailure;
+  }
+  for (auto& [partition, progress] : progress_) progress.written = progress.buffered;
+  return std::nullopt;
 }
 
 void RecordOutput::say_total() const {

@@ -2,8 +2,10 @@
 // RecordOutput: the records of polls on stdout, as `consume` was told to print them.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/client/command.hpp"
 #include "sim/tools/client_verbs.hpp"
@@ -27,21 +29,27 @@ class RecordOutput {
                  .offset = verb.print_offset,
                  .key = verb.print_key} {}
 
-  // Prints the batch's records, up to --max-messages. Set: the verb is over.
-  [[nodiscard]] std::optional<ExitCode> take(const client::PolledBatch& batch);
-  // Writes what is kept back. Set: stdout takes no more.
-  [[nodiscard]] std::optional<ExitCode> flush();
+  // Prints the records of one poll, up to --max-messages. Set: the verb has failed.
+  [[nodiscard]] std::optional<ExitCode> write(const std::vector<client::PolledBatch>& batches);
   [[nodiscard]] bool full() const { return verb_.max_messages && printed_ >= *verb_.max_messages; }
-  // The first offset of the last batch that was not printed.
-  [[nodiscard]] Offset next() const { return next_; }
+  // The first offset that the last write() did not print, for each partition that has one. All
+  // records of a failed write to stdout count as not printed.
+  [[nodiscard]] std::map<TopicPartition, Offset> unprinted() const;
   void say_total() const;
 
  private:
+  // How far a partition's records of one poll have come: written <= buffered <= polled.
+  struct Progress {
+    Offset written, buffered, polled;
+  };
+  [[nodiscard]] std::optional<ExitCode> take(const client::PolledBatch& batch);
+  [[nodiscard]] std::optional<ExitCode> flush();
+
   const ConsumeVerb& verb_;
   RecordColumns columns_;
   std::string out_;
   std::int64_t printed_ = 0;
-  Offset next_;
+  std::map<TopicPartition, Progress> progress_;
 };
 
 }  // namespace logarium::cli
