@@ -18,6 +18,11 @@ void add_cluster(CLI::App& app, ClusterOptions& cluster) {
 
 namespace {
 
+// An unset shell variable must not mean "all", 0, or that the option was not given.
+std::string refuse_empty(const std::string& given) {
+  return given.empty() ? "must not be empty" : "";
+}
+
 // A subcommand of `parent` that carries out `verb` as `what`.
 template <class Verb>
 CLI::App& add_action(CLI::App& parent, ChosenVerb& chosen, Verb& verb, ExitCode (*run)(const Verb&),
@@ -53,7 +58,7 @@ void add_topics(CLI::App& app, ClientVerbs& verbs) {
   add("list", "Print the names of all topics", TopicsVerb::What::kList);
   CLI::App& describe = add("describe", "Print leaders, replicas and ISR of a topic's partitions",
                            TopicsVerb::What::kDescribe);
-  describe.add_option("NAME", verbs.topics.topic, "Topic; by default all");
+  describe.add_option("NAME", verbs.topics.topic, "Topic; by default all")->check(refuse_empty);
   describe.add_flag("--if-exists", verbs.topics.if_exists, "Succeed if the topic does not exist");
   CLI::App& remove = add("delete", "Delete a topic", TopicsVerb::What::kDelete);
   remove.add_option("NAME", verbs.topics.topic, "Topic")->required();
@@ -71,12 +76,13 @@ void add_reset_targets(CLI::App& reset, GroupsVerb& verb) {
   };
   const auto number = [&](const char* name, To target, const char* help) {
     to.add_option_function<std::int64_t>(
-        name,
-        [&verb, target](std::int64_t given) {
-          verb.to = target;
-          verb.number = given;
-        },
-        help);
+          name,
+          [&verb, target](std::int64_t given) {
+            verb.to = target;
+            verb.number = given;
+          },
+          help)
+        ->check(refuse_empty);
   };
   flag("--to-earliest", To::kEarliest, "The earliest offset");
   flag("--to-latest", To::kLatest, "The latest offset");
@@ -84,13 +90,14 @@ void add_reset_targets(CLI::App& reset, GroupsVerb& verb) {
   number("--to-offset", To::kOffset, "This offset, or the nearest valid one");
   number("--shift-by", To::kShift, "Move forward by this many offsets, or back if negative");
   to.add_option_function<std::string>(
-      "--to-datetime",
-      [&verb](const std::string& given) {
-        verb.to = To::kTime;
-        verb.time = given;
-      },
-      "The first record at or after this time: YYYY-MM-DDTHH:mm:SS, UTC unless it ends with "
-      "+HH:mm");
+        "--to-datetime",
+        [&verb](const std::string& given) {
+          verb.to = To::kTime;
+          verb.time = given;
+        },
+        "The first record at or after this time: YYYY-MM-DDTHH:mm:SS, UTC unless it ends with "
+        "+HH:mm")
+      ->check(refuse_empty);
 }
 
 void add_groups(CLI::App& app, ClientVerbs& verbs) {
@@ -103,7 +110,7 @@ void add_groups(CLI::App& app, ClientVerbs& verbs) {
   add("list", "Print the names of all groups", GroupsVerb::What::kList);
   CLI::App& describe =
       add("describe", "Print a group's offsets, lag and consumers", GroupsVerb::What::kDescribe);
-  describe.add_option("GROUP", verbs.groups.group, "Group; by default all");
+  describe.add_option("GROUP", verbs.groups.group, "Group; by default all")->check(refuse_empty);
   const auto show = [&](const char* name, GroupsVerb::Show what, const char* help) {
     return describe.add_flag_callback(
         name, [&verbs, what] { verbs.groups.show = what; }, help);
@@ -114,8 +121,10 @@ void add_groups(CLI::App& app, ClientVerbs& verbs) {
   CLI::App& reset = add("reset-offsets", "Reset the offsets of a group that has no active members",
                         GroupsVerb::What::kResetOffsets);
   reset.add_option("GROUP", verbs.groups.group, "Group")->required();
-  reset.add_option("--topic", verbs.groups.topic,
-                   "TOPIC or TOPIC:PARTITION[,PARTITION]; by default all with committed offsets");
+  reset
+      .add_option("--topic", verbs.groups.topic,
+                  "TOPIC or TOPIC:PARTITION[,PARTITION]; by default all with committed offsets")
+      ->check(refuse_empty);
   reset.add_flag("--execute", verbs.groups.execute, "Apply the reset; by default it is a dry run");
   add_reset_targets(reset, verbs.groups);
   CLI::App& remove = add("delete", "Delete a group and its offsets", GroupsVerb::What::kDelete);
@@ -204,8 +213,10 @@ void add_produce(CLI::App& app, ClientVerbs& verbs) {
       .add_option("--partition", verb.partition,
                   "Partition to write to; by default chosen by key, or sticky")
       ->check(CLI::Range(0, 2'147'483'647));
-  produce.add_option("--key-separator", verb.key_separator,
-                     "Separator between key and value; by default there are no keys");
+  produce
+      .add_option("--key-separator", verb.key_separator,
+                  "Separator between key and value; by default there are no keys")
+      ->check(refuse_empty);
   produce.add_flag("--raw", verb.raw, "Split at line feeds, and send all other bytes unchanged");
   produce.add_option("--acks", verb.acks, "all, 1 or 0")
       ->check(CLI::IsMember({"all", "-1", "1", "0"}))
@@ -232,11 +243,14 @@ void add_consume(CLI::App& app, ClientVerbs& verbs) {
   CLI::App& consume = *app.add_subcommand("consume", "Print the records of a topic");
   add_cluster(consume, verb.cluster);
   consume.add_option("TOPIC", verb.topic, "Topic");
-  consume.add_option(
-      "--include", verb.include,
-      "With --group, instead of TOPIC: all topics that match this regular expression");
-  consume.add_option("--group", verb.group,
-                     "Read as a member of this consumer group, from its committed offsets");
+  consume
+      .add_option("--include", verb.include,
+                  "With --group, instead of TOPIC: all topics that match this regular expression")
+      ->check(refuse_empty);
+  consume
+      .add_option("--group", verb.group,
+                  "Read as a member of this consumer group, from its committed offsets")
+      ->check(refuse_empty);
   consume.add_option("--partition", verb.partition, "Partition to read; by default all")
       ->check(CLI::Range(0, 2'147'483'647));
   CLI::Option& offset =
