@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <charconv>
 #include <csignal>
 #include <deque>
 #include <memory>
@@ -27,31 +28,42 @@ constexpr std::size_t kOutstandingBytesMax = std::size_t{8} * 1024 * 1024;
 constexpr std::size_t kLineBytesMax = std::size_t{64} * 1024 * 1024;
 constexpr std::int64_t kComplaintsMax = 10;
 
+// Fills in what the user has not set, so that it fits what the user has set: delivery.timeout.ms
+// must be at least linger.ms + request.timeout.ms. The config's parser reports invalid values.
+void add_derived_defaults(Properties& properties, std::int64_t timeout_ms) {
+  constexpr std::int64_t kLingerMs = 5, kRequestMsMax = 30'000;
+  const auto given_or = [&](const char* name, std::int64_t value) {
+    if (const auto at = properties.find(name); at != properties.end())
+      std::from_chars(at->second.data(), at->second.data() + at->second.size(), value);
+    return std::clamp<std::int64_t>(value, 0, INT32_MAX);
+  };
+  const std::int64_t limit = given_or("delivery.timeout.ms", INT32_MAX);
+  const std::int64_t linger =
+      given_or("linger.ms", std::min(limit, timeout_ms) > kLingerMs ? kLingerMs : 0);
+  const std::int64_t room = std::min({timeout_ms - kLingerMs, limit - linger, kRequestMsMax});
+  const std::int64_t request = given_or("request.timeout.ms", std::max<std::int64_t>(room, 1));
+  properties.emplace("linger.ms", std::to_string(linger));
+  properties.emplace("request.timeout.ms", std::to_string(request));
+  properties.emplace("delivery.timeout.ms", std::to_string(std::max(timeout_ms, linger + request)));
+  properties.emplace("max.block.ms", std::to_string(timeout_ms));
+  if (properties["acks"] == "0" || properties["acks"] == "1")
+    properties.emplace("enable.idempotence", "false");
+}
+
 // Defaults, then --command-config, the verb's options and --set.
 Result<ProducerConfig> config_of(const ProduceVerb& verb, const admin::Target& target) {
   const auto settings = admin::parse_settings(verb.settings, "--set");
   if (!settings) return settings.error();
-  const std::string timeout = std::to_string(verb.cluster.timeout_ms);
-  // Room for linger.ms within delivery.timeout.ms.
-  const std::int64_t request_ms = std::clamp<std::int64_t>(verb.cluster.timeout_ms - 5, 1, 30'000);
-  Properties properties{
-      {"client.id", "logarium-produce"},
-      {"acks", "all"},
-      {"linger.ms", verb.cluster.timeout_ms > 5 ? "5" : "0"},
-      {"request.timeout.ms", std::to_string(request_ms)},
-      {"delivery.timeout.ms", timeout},
-      {"max.block.ms", timeout},
-  };
+  Properties properties{{"client.id", "logarium-produce"}, {"acks", "all"}};
   for (const auto& [name, value] : target.config.among(config_entries(ProducerConfig{}))) {
     properties[name] = value;
   }
   if (verb.acks) properties["acks"] = *verb.acks;
   if (verb.compression) properties["compression.type"] = *verb.compression;
   if (verb.idempotence) properties["enable.idempotence"] = *verb.idempotence ? "true" : "false";
-  const bool all = properties["acks"] == "all" || properties["acks"] == "-1";
-  properties.emplace("enable.idempotence", all ? "true" : "false");
   if (verb.transactional_id) properties["transactional.id"] = *verb.transactional_id;
   for (const auto& [name, value] : settings.value()) properties[name] = value;
+  add_derived_defaults(properties, verb.cluster.timeout_ms);
   if (const auto id = properties.find("transactional.id"); id != properties.end()) {
     if (auto wrong = transactional_id_problem(id->second); !wrong.empty()) return Error{wrong};
   }
@@ -356,9 +368,6 @@ ExitCode produce(const ProduceVerb& verb) {
   if (!target) return bad_input("produce", target.error().message);
   auto config = config_of(verb, target.value());
   if (!config) return bad_input("produce", config.error().message);
-  if (verb.key_separator && verb.key_separator->empty()) {
-    return bad_input("produce", "--key-separator must not be empty");
-  }
   return Producing(verb, std::move(target).value(), std::move(config).value()).run();
 }
 
