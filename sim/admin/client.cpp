@@ -39,6 +39,21 @@ std::string left_out(const MessageRef& response) {
   return out;
 }
 
+MessageRef list_offsets_request(std::int64_t time, const std::set<TopicPartition>& partitions,
+                                std::int8_t isolation_level) {
+  auto request = std::make_shared<ListOffsetsRequest>();
+  request->replica_id = -1;
+  request->isolation_level = isolation_level;
+  auto& topics = request->topics;
+  for (const TopicPartition& one : partitions) {
+    if (topics.empty() || topics.back().name != one.topic) topics.push_back({one.topic, {}});
+    auto& asked = topics.back().partitions.emplace_back();
+    asked.partition_index = one.partition.value();
+    asked.timestamp = time;
+  }
+  return request;
+}
+
 }  // namespace
 
 CommandRef command_of(Call call) {
@@ -96,8 +111,10 @@ void Client::on_answer(CommandId id, const CommandResultRef& result) {
 }
 
 std::shared_ptr<const client::AdminResult> Client::wait_for(Call call) {
-  return std::static_pointer_cast<const client::AdminResult>(
-      host_->call(command_of(std::move(call))));
+  auto result =
+      std::static_pointer_cast<const client::AdminResult>(host_->call(command_of(std::move(call))));
+  unsupported_ = result != nullptr && result->error == ErrorCode::kUnsupportedVersion;
+  return result;
 }
 
 Result<MessageRef> Client::ask(MessageRef request, std::optional<NodeId> broker) {
@@ -130,7 +147,6 @@ Result<> Client::retry(Clock::time_point until, const std::function<Attempt()>& 
 
 Result<MessageRef> Client::response_of(protocol::ApiKey key, const client::AdminResult* result) {
   if (result == nullptr) return Error{interruption(reach(), target_)};
-  unsupported_ = result->error == ErrorCode::kUnsupportedVersion;
   if (result->error == ErrorCode::kRequestTimedOut)
     return Error{no_response(key, result->response)};
   if (unsupported_) {
@@ -260,17 +276,9 @@ std::string Client::why_not_created(const std::string& topic) {
 Result<std::vector<Offset>> Client::offsets_at(std::int64_t time, const std::string& topic,
                                                const std::vector<PartitionIndex>& partitions,
                                                std::int8_t isolation_level) {
-  auto request = std::make_shared<ListOffsetsRequest>();
-  request->replica_id = -1;
-  request->isolation_level = isolation_level;
-  ListOffsetsRequest::ListOffsetsTopic asked{topic, {}};
-  for (const PartitionIndex partition : partitions) {
-    asked.partitions.emplace_back();
-    asked.partitions.back().partition_index = partition.value();
-    asked.partitions.back().timestamp = time;
-  }
-  request->topics.push_back(std::move(asked));
-  const auto answer = ask(std::move(request));
+  std::set<TopicPartition> asked;
+  for (const PartitionIndex partition : partitions) asked.insert({topic, partition});
+  const auto answer = ask(list_offsets_request(time, asked, isolation_level));
   if (!answer) return answer.error();
   std::vector<Offset> offsets(partitions.size());
   bool some_at_end = false;
@@ -295,6 +303,27 @@ Result<std::vector<Offset>> Client::offsets_at(std::int64_t time, const std::str
     if (offsets[i] < Offset(0)) offsets[i] = ends.value()[i];
   }
   return offsets;
+}
+
+Result<Client::Ends> Client::ends_of(const std::set<TopicPartition>& partitions) {
+  Ends ends;
+  if (partitions.empty()) return ends;
+  const auto result = wait_for({list_offsets_request(kAtEnd, partitions, 0), std::nullopt, left()});
+  if (result == nullptr) return Error{interruption(reach(), target_)};
+  // The client merges the leaders' responses into one with every partition, also after a timeout.
+  for (const auto& topic : protocol::as<ListOffsetsResponse>(result->response).topics) {
+    for (const auto& one : topic.partitions) {
+      const TopicPartition partition{topic.name, PartitionIndex(one.partition_index)};
+      if (one.error_code == ErrorCode::kNone) {
+        ends.emplace(partition, Offset(one.offset));
+      } else if (one.error_code == ErrorCode::kRequestTimedOut) {
+        ends.emplace(partition, Error{"no leader responded " + within_timeout(target_)});
+      } else {
+        ends.emplace(partition, Error{std::string(name_of(one.error_code))});
+      }
+    }
+  }
+  return ends;
 }
 
 }  // namespace logarium::admin

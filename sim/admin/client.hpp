@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -91,6 +92,10 @@ class Client {
   [[nodiscard]] Result<std::vector<Offset>> offsets_at(
       std::int64_t time, const std::string& topic, const std::vector<PartitionIndex>& partitions,
       std::int8_t isolation_level = 0);
+  // The end of each partition, or why it is not known. One partition that has no leader uses up the
+  // time until the deadline, and does not affect the results of the others.
+  using Ends = std::map<TopicPartition, Result<Offset>>;
+  [[nodiscard]] Result<Ends> ends_of(const std::set<TopicPartition>& partitions);
 
  private:
   [[nodiscard]] Result<MessageRef> metadata(std::shared_ptr<protocol::MetadataRequest> request);

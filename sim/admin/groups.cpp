@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_describe.hpp"
 #include "engine/protocol/messages/delete_groups.hpp"
+#include "engine/protocol/messages/list_groups.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 
@@ -125,6 +127,34 @@ Result<MessageRef> ask_coordinator(Client& admin, const std::string& group,
   return response;
 }
 
+// Each broker knows the groups that it coordinates. A retry asks all again, as groups may have
+// moved.
+Result<std::vector<std::string>> list_groups(Client& admin) {
+  std::set<std::string> names;
+  const auto ask_broker = [&](NodeId broker) -> Attempt {
+    const auto answer = admin.ask(std::make_shared<protocol::ListGroupsRequest>(), broker);
+    if (!answer) return answer.error();
+    const auto& listed = protocol::as<protocol::ListGroupsResponse>(answer.value());
+    for (const auto& group : listed.groups) names.insert(group.group_id);
+    if (listed.error_code == ErrorCode::kNone) return Ok{};
+    const std::string text = fmt::format("broker {} cannot list its groups: {}", broker.value(),
+                                         name_of(listed.error_code));
+    if (moves(listed.error_code)) return Retry{text};
+    return Error{text};
+  };
+  const auto done = admin.retry(admin.deadline() - Client::kPause, [&]() -> Attempt {
+    const auto brokers = admin.brokers();
+    if (!brokers) return brokers.error();
+    names.clear();
+    for (const NodeId broker : brokers.value()) {
+      if (Attempt made = ask_broker(broker); !std::holds_alternative<Ok>(made)) return made;
+    }
+    return Ok{};
+  });
+  if (!done) return done.error();
+  return std::vector<std::string>(names.begin(), names.end());
+}
+
 Result<std::optional<GroupFacts>> describe_group(Client& admin, const std::string& id) {
   auto request = std::make_shared<protocol::DescribeGroupsRequest>();
   request->groups = {id};
@@ -138,7 +168,8 @@ Result<std::optional<GroupFacts>> describe_group(Client& admin, const std::strin
   again->group_ids = {id};
   const auto newer = ask_coordinator(admin, id, std::move(again));
   // A cluster that does not support KIP-848 has no such groups.
-  if (!newer) return std::optional<GroupFacts>();
+  if (!newer && admin.unsupported()) return std::optional<GroupFacts>();
+  if (!newer) return newer.error();
   error = group_error(*newer.value());
   if (error != ErrorCode::kNone && error != ErrorCode::kGroupIdNotFound)
     return told_error(id, error);

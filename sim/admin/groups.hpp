@@ -34,6 +34,9 @@ struct GroupFacts : protocol::DescribeGroupsResponse::DescribedGroup {
 // From a response to DescribeGroups or ConsumerGroupDescribe; empty when it describes no group.
 [[nodiscard]] std::optional<GroupFacts> group_facts(const Message& response);
 
+// The names of all groups, sorted. Asks again while a broker loads its groups.
+[[nodiscard]] Result<std::vector<std::string>> list_groups(Client& admin);
+
 // Empty: there is no such group.
 [[nodiscard]] Result<std::optional<GroupFacts>> describe_group(Client& admin,
                                                                const std::string& id);

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "engine/base/printable.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/delete_groups.hpp"
 #include "engine/protocol/messages/describe_groups.hpp"
-#include "engine/protocol/messages/list_groups.hpp"
 #include "engine/protocol/messages/offset_commit.hpp"
 #include "engine/protocol/messages/offset_fetch.hpp"
 #include "sim/admin/groups.hpp"
@@ -33,6 +33,8 @@ constexpr std::string_view kNothing = "-";
 
 // Where a group is in one partition; empty: it has no offset there.
 using Offsets = std::map<TopicPartition, std::optional<Offset>>;
+// One for each group.
+using Tables = std::vector<std::string>;
 
 // NAME or NAME:PARTITION[,PARTITION].
 struct Chosen {
@@ -87,27 +89,8 @@ class GroupsTool {
                        group);
   }
 
-  // Each broker knows the groups that it coordinates.
-  Result<std::vector<std::string>> names() {
-    const auto brokers = admin_.brokers();
-    if (!brokers) return brokers.error();
-    std::vector<std::string> names;
-    for (const NodeId broker : brokers.value()) {
-      const auto answer = admin_.ask(std::make_shared<protocol::ListGroupsRequest>(), broker);
-      if (!answer) return answer.error();
-      const auto& told = protocol::as<protocol::ListGroupsResponse>(answer.value());
-      if (told.error_code != ErrorCode::kNone) {
-        return Error{fmt::format("broker {} cannot list its groups: {}", broker.value(),
-                                 name_of(told.error_code))};
-      }
-      for (const auto& group : told.groups) names.push_back(group.group_id);
-    }
-    std::sort(names.begin(), names.end());
-    return names;
-  }
-
   ExitCode list() {
-    const auto all = names();
+    const auto all = admin::list_groups(admin_);
     if (!all) return refused(all.error().message);
     std::string text;
     for (const std::string& name : all.value()) text += printable(name) + "\n";
@@ -115,13 +98,6 @@ class GroupsTool {
   }
 
   // ---- describing -------------------------------------------------------------------------------
-
-  Result<GroupFacts> group(const std::string& id) {
-    auto found = admin::describe_group(admin_, id);
-    if (!found) return found.error();
-    if (!found.value()) return Error{missing(id)};
-    return *std::move(found).value();
-  }
 
   Result<Offsets> committed(const std::string& id) {
     const MessageRef request = admin::offset_fetch_request(id);
@@ -165,37 +141,17 @@ class GroupsTool {
     return owners;
   }
 
-  // The log's end where a topic can be asked; it may be gone.
-  std::map<TopicPartition, Offset> ends_of(const Offsets& offsets) {
-    std::map<std::string, std::vector<PartitionIndex>> topics;
-    for (const auto& [partition, offset] : offsets) {
-      topics[partition.topic].push_back(partition.partition);
-    }
-    std::map<TopicPartition, Offset> ends;
-    for (const auto& [topic, partitions] : topics) {
-      const auto found = admin_.offsets_at(admin::Client::kAtEnd, topic, partitions);
-      if (!found) continue;
-      for (std::size_t i = 0; i < partitions.size(); ++i) {
-        ends[{topic, partitions[i]}] = found.value()[i];
-      }
-    }
-    return ends;
-  }
-
-  Result<std::string> offsets_text(const DescribedGroup& group) {
-    auto offsets = committed(group.group_id);
-    if (!offsets) return offsets.error();
+  static std::string offsets_text(const DescribedGroup& group, const Offsets& offsets,
+                                  const admin::Client::Ends& ends) {
     const auto owned = owners(group);
-    for (const auto& [partition, member] : owned) offsets.value().try_emplace(partition);
-    const auto ends = ends_of(offsets.value());
     TextTable table({"GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG",
                      "CONSUMER-ID", "HOST", "CLIENT-ID"});
     const auto text = [](const auto& offset) {
       return offset ? std::to_string(offset->value()) : std::string(kNothing);
     };
-    for (const auto& [partition, offset] : offsets.value()) {
-      const auto end = ends.find(partition);
-      const auto known = end == ends.end() ? std::nullopt : std::optional(end->second);
+    for (const auto& [partition, offset] : offsets) {
+      const Result<Offset>& end = ends.at(partition);
+      const auto known = end ? std::optional(end.value()) : std::nullopt;
       const auto owner = owned.find(partition);
       const Member* member = owner == owned.end() ? nullptr : owner->second;
       const auto of_member = [&](const std::string& value) {
@@ -234,47 +190,84 @@ class GroupsTool {
     return table.text();
   }
 
-  Result<std::string> described(const std::string& id) {
-    const auto found = group(id);
-    if (!found) return found.error();
-    switch (verb_.show) {
-      case GroupsVerb::Show::kMembers:
-        return members_text(found.value());
-      case GroupsVerb::Show::kState: {
-        const auto coordinator = admin_.coordinator_of(id);
-        if (!coordinator) return coordinator.error();
-        return state_text(found.value(), coordinator.value());
-      }
-      case GroupsVerb::Show::kOffsets:
-        break;
-    }
-    if (found.value().members.empty()) {
+  static void mention_state(const GroupFacts& group) {
+    const std::string& id = group.group_id;
+    const std::string& state = group.group_state;
+    if (group.members.empty()) {
       complain(fmt::format("groups: group '{}' has no active members", id));
-    }
-    const std::string& state = found.value().group_state;
-    if (!found.value().members.empty() && state != "Stable") {
+    } else if (state != "Stable") {
       const bool one_by_one = state == "Assigning" || state == "Reconciling";
       complain(fmt::format("groups: group '{}' is rebalancing ({}): {}", printable(id), state,
                            one_by_one
                                ? "its members hand partitions over one by one"
                                : "its members have no partitions until the rebalance completes"));
     }
-    return offsets_text(found.value());
+  }
+
+  // The ends come last and in one call, which a partition without a leader holds until the
+  // deadline.
+  Result<Tables> offset_tables(const std::vector<GroupFacts>& groups) {
+    std::vector<Offsets> offsets;
+    std::set<TopicPartition> partitions;
+    for (const GroupFacts& one : groups) {
+      mention_state(one);
+      auto found = committed(one.group_id);
+      if (!found) return found.error();
+      for (const auto& [partition, member] : owners(one)) found.value().try_emplace(partition);
+      for (const auto& [partition, offset] : found.value()) partitions.insert(partition);
+      offsets.push_back(std::move(found).value());
+    }
+    const auto ends = admin_.ends_of(partitions);
+    if (!ends) return ends.error();
+    for (const auto& [partition, end] : ends.value()) {
+      if (end) continue;
+      complain(fmt::format("groups: the end and lag of {} are unknown: {}",
+                           printable(to_string(partition)), end.error().message));
+    }
+    Tables out;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      out.push_back(offsets_text(groups[i], offsets[i], ends.value()));
+    }
+    return out;
+  }
+
+  Result<Tables> tables(const std::vector<GroupFacts>& groups) {
+    Tables out;
+    switch (verb_.show) {
+      case GroupsVerb::Show::kOffsets:
+        return offset_tables(groups);
+      case GroupsVerb::Show::kMembers:
+        for (const GroupFacts& one : groups) out.push_back(members_text(one));
+        break;
+      case GroupsVerb::Show::kState:
+        for (const GroupFacts& one : groups) {
+          const auto coordinator = admin_.coordinator_of(one.group_id);
+          if (!coordinator) return coordinator.error();
+          out.push_back(state_text(one, coordinator.value()));
+        }
+        break;
+    }
+    return out;
   }
 
   ExitCode describe() {
     std::vector<std::string> wanted{verb_.group};
     if (verb_.group.empty()) {
-      auto all = names();
+      auto all = admin::list_groups(admin_);
       if (!all) return refused(all.error().message);
       wanted = std::move(all).value();
     }
-    std::string text;
+    std::vector<GroupFacts> groups;
     for (const std::string& id : wanted) {
-      const auto one = described(id);
-      if (!one) return refused(one.error().message);
-      text += (text.empty() ? "" : "\n") + one.value();
+      auto found = admin::describe_group(admin_, id);
+      if (!found) return refused(found.error().message);
+      if (!found.value()) return refused(missing(id));
+      groups.push_back(*std::move(found).value());
     }
+    const auto made = tables(groups);
+    if (!made) return refused(made.error().message);
+    std::string text;
+    for (const std::string& table : made.value()) text += (text.empty() ? "" : "\n") + table;
     return printed(text);
   }
 
@@ -338,7 +331,9 @@ class GroupsTool {
   }
 
   ExitCode reset() {
-    const auto found = group(verb_.group);
+    const auto described = admin::describe_group(admin_, verb_.group);
+    if (!described) return refused(described.error().message);
+    const std::optional<GroupFacts>& found = described.value();
     if (found && found.value().group_state != "Empty") {
       const std::size_t members = found.value().members.size();
       return refused(
@@ -347,7 +342,7 @@ class GroupsTool {
                       verb_.group, found.value().group_state, members, members == 1 ? "" : "s"));
     }
     if (!found && !verb_.execute) {
-      complain("groups: " + found.error().message + "; --execute creates it");
+      complain("groups: " + missing(verb_.group) + "; --execute creates it");
     }
     const auto now = chosen();
     if (!now) return refused(now.error().message);
