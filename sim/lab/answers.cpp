@@ -12,6 +12,7 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/lab/fates.hpp"
+#include "sim/lab/standing.hpp"
 #include "sim/report/report.hpp"
 
 namespace logarium::lab {
@@ -132,6 +133,7 @@ Json groups_json(const run::Run& run) {
                     {"generation", told.generation.value()},
                     {"members", told.members},
                     {"coordinator", coordinator ? Json(coordinator->value()) : Json()},
+                    {"coordinator_available", coordinator && !lacks_coordinator(run, group.name)},
                     {"offsets", offsets_json(run, group)}});
   }
   return list;
