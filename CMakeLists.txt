@@ -271,7 +271,7 @@ logarium_folder(sim/checkers WITH cold_sim LINKS sim_world sim_cluster sim_fuzz 
     r0[1236-9]* r1[034]* r2[23]* sends sent_batches stored_batch suite transaction_ledger)
 logarium_folder(sim/scenario WITH cold_sim LINKS sim_checkers PRIVATE nlohmann_json::nlohmann_json
   HOT hot_sim driver)
-logarium_folder(sim/trace WITH cold_sim LINKS engine_protocol sim_cluster
+logarium_folder(sim/trace WITH cold_sim LINKS engine_group sim_cluster
   PRIVATE SQLite::SQLite3 nlohmann_json::nlohmann_json HOT hot_sim chunk_* event view)
 logarium_folder(sim/history WITH hot_sim LINKS engine_protocol sim_archive)
 logarium_folder(sim/observers WITH cold_sim LINKS sim_scenario sim_history

@@ -14,6 +14,7 @@
 #include "engine/group/coordinator.hpp"
 #include "sim/observers/note_word.hpp"
 #include "sim/scenario/scenario_file.hpp"
+#include "sim/trace/group_coordinators.hpp"
 
 namespace logarium::cli {
 namespace {
@@ -23,9 +24,23 @@ using checkers::GroupPartition;
 using checkers::GroupState;
 using checkers::GroupStates;
 
-void fold(GroupStates& states, const trace::Event& event) {
+std::string name_of_group(const GroupsAt& groups, GroupRef ref) {
+  const auto name = groups.names.find(ref);
+  return name == groups.names.end() ? fmt::format("{:x}", ref.value()) : name->second;
+}
+
+// `broker` is the id of the event's node.
+void fold(GroupsAt& groups, trace::GroupCoordinators& coordinators, NodeId broker,
+          const trace::Event& event) {
+  GroupStates& states = groups.states;
   const GroupStates::At at{event.number, event.time, world::NodeIndex(event.node)};
   for (const Note& note : event.notes) {
+    if (const auto* committed = note.get_if<note::PartitionCommitted>())
+      coordinators.apply(*committed);
+    if (const auto* changed = note.get_if<note::GroupStateChanged>()) {
+      const std::string name = name_of_group(groups, changed->group);
+      if (!coordinators.coordinates(broker, changed->group, name)) continue;
+    }
     visit_note(
         [&](const auto& n) {
           if constexpr (requires { states.apply(at, n); }) {
@@ -36,15 +51,6 @@ void fold(GroupStates& states, const trace::Event& event) {
         },
         note);
   }
-}
-
-// How far a partition is committed: what members can read.
-std::optional<Offset> end_of(const trace::View& view, PartitionRef ref) {
-  const trace::PartitionView* partition = view.find(ref);
-  if (partition == nullptr || partition->deleted || partition->logs.empty()) return std::nullopt;
-  Offset end;
-  for (const trace::LogView& log : partition->logs) end = std::max(end, log.high_watermark);
-  return end;
 }
 
 // One group in words, for both ways of printing.
@@ -77,8 +83,7 @@ std::string name_of_partition(const trace::RunInfo& info, PartitionRef ref) {
 Told told(const GroupsAt& groups, const GroupState& group, const trace::RunInfo& info,
           const trace::View& view) {
   Told out;
-  const auto name = groups.names.find(group.ref);
-  out.name = name == groups.names.end() ? fmt::format("{:x}", group.ref.value()) : name->second;
+  out.name = name_of_group(groups, group.ref);
   out.state = run::word_of(note::GroupStateChanged{{}, group.state, {}, 0}, "state");
   std::replace(out.state.begin(), out.state.end(), '-', ' ');
   std::vector<const GroupPartition*> partitions;
@@ -99,9 +104,10 @@ Told told(const GroupsAt& groups, const GroupState& group, const trace::RunInfo&
   }
   for (const GroupPartition* partition : partitions) {
     const auto& committed = partition->last_written;
+    const trace::PartitionView* logs = view.find(partition->ref);
     out.partitions.push_back({name_of_partition(info, partition->ref),
                               committed ? std::optional(committed->offset) : std::nullopt,
-                              end_of(view, partition->ref)});
+                              logs == nullptr ? std::nullopt : logs->committed_end()});
   }
   return out;
 }
@@ -134,12 +140,14 @@ Result<GroupsAt> groups_at(const trace::RunFileReader& run, std::uint64_t event)
   for (const scenario::Client& client : scenario.model.clients) {
     if (!client.group.empty()) out.names[group_ref(client.group)] = client.group;
   }
+  for (const std::string& name : run.info().groups) out.names[group_ref(name)] = name;
+  trace::GroupCoordinators coordinators(topics);
   for (std::size_t chunk = 0; chunk < run.chunks() && run.first_event(chunk) <= event; ++chunk) {
     const Result<std::vector<trace::Event>> events = run.events(chunk);
     if (!events) return events.error();
     for (const trace::Event& one : events.value()) {
       if (one.number > event) break;
-      fold(out.states, one);
+      fold(out, coordinators, run.info().nodes[one.node].id, one);
     }
   }
   return out;

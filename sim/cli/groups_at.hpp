@@ -13,7 +13,7 @@ namespace logarium::cli {
 
 struct GroupsAt {
   checkers::GroupStates states;
-  std::map<GroupRef, std::string> names;  // by the scenario; notes have hashes
+  std::map<GroupRef, std::string> names;  // notes have hashes
 };
 // After that many events. It folds the run from its beginning; a run without groups costs nothing.
 [[nodiscard]] Result<GroupsAt> groups_at(const trace::RunFileReader& run, std::uint64_t event);

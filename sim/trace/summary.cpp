@@ -67,18 +67,12 @@ struct ReadingsTaker {
     } else if (static_cast<std::size_t>(std::popcount(one.isr.value())) < one.replicas.size()) {
       ++of(Reading::kUnderReplicated);
     }
-    const LogView* leader = leading(one);
+    const LogView* leader = one.leader_log();
     if (leader == nullptr) return;
     add(Reading::kUncommitted, ahead(leader->log_end, leader->high_watermark));
     for (const LogView& log : one.logs) {
       if (log.open) most(Reading::kReplicaLag, ahead(leader->log_end, log.log_end));
     }
-  }
-  static const LogView* leading(const PartitionView& one) {
-    for (const LogView& log : one.logs) {
-      if (log.leading && log.open) return &log;
-    }
-    return nullptr;
   }
   void node(std::uint32_t index) {
     const NodeView& one = view.nodes()[index];
@@ -88,7 +82,7 @@ struct ReadingsTaker {
     add(Reading::kRecordsRead, whole(one.delivered));
     for (const PositionView& position : one.positions) {
       const PartitionView* of_position = view.find(position.partition);
-      const LogView* leader = of_position == nullptr ? nullptr : leading(*of_position);
+      const LogView* leader = of_position == nullptr ? nullptr : of_position->leader_log();
       if (leader == nullptr) continue;
       most(Reading::kConsumerLag, ahead(leader->high_watermark, position.next));
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <tuple>
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/note_list.hpp"
@@ -35,6 +36,39 @@ void trim_cleaned(LogView& log) {
   log.cleaned->from = std::max(log.cleaned->from, log.log_start);
   log.cleaned->to = std::min(log.cleaned->to, log.log_end);
   if (log.cleaned->from >= log.cleaned->to) log.cleaned.reset();
+}
+
+// The log that leads or holds records in the highest epoch; among equals the leader's, else the
+// longest. The metadata log has epochs in its records only.
+const LogView* newest_log(const std::vector<LogView>& logs) {
+  const auto rank = [](const LogView& log) {
+    const LeaderEpoch written = log.epochs.empty() ? LeaderEpoch(-1) : log.epochs.back().epoch;
+    return std::tuple(log.leading ? std::max(log.leader_epoch, written) : written, log.leading,
+                      log.log_end);
+  };
+  return logs.empty() ? nullptr : &*std::ranges::max_element(logs, {}, rank);
+}
+
+// The offset below which both logs have the same records.
+Offset common_end(const LogView& leader, const LogView& follower) {
+  const Offset start = std::max(leader.log_start, follower.log_start);
+  const Offset both = std::min(leader.log_end, follower.log_end);
+  const auto epoch_at = [](const LogView& log, Offset offset) {
+    auto after = std::find_if(log.epochs.begin(), log.epochs.end(),
+                              [offset](const EpochRange& range) { return range.start > offset; });
+    return after == log.epochs.begin() ? LeaderEpoch(-1) : std::prev(after)->epoch;
+  };
+  std::vector<Offset> borders{start};
+  for (const LogView* log : {&leader, &follower}) {
+    for (const EpochRange& range : log->epochs) {
+      if (range.start > start) borders.push_back(range.start);
+    }
+  }
+  std::sort(borders.begin(), borders.end());
+  for (const Offset border : borders) {
+    if (border < both && epoch_at(leader, border) != epoch_at(follower, border)) return border;
+  }
+  return both;
 }
 
 }  // namespace
@@ -71,31 +105,26 @@ const LogView* PartitionView::log(std::uint32_t node) const {
   return at == logs.end() ? nullptr : &*at;
 }
 
+const LogView* PartitionView::leader_log() const {
+  const LogView* newest = newest_log(logs);
+  return newest != nullptr && newest->leading && newest->open ? newest : nullptr;
+}
+
+std::optional<Offset> PartitionView::committed_end() const {
+  const LogView* newest = newest_log(logs);
+  if (deleted || newest == nullptr) return std::nullopt;
+  Offset end = std::max(Offset(0), newest->high_watermark);
+  for (const LogView& other : logs) {
+    if (other.high_watermark <= end) continue;
+    end = std::max(end, std::min(other.high_watermark, common_end(*newest, other)));
+  }
+  return end;
+}
+
 std::optional<Divergence> divergence(const PartitionView& partition, const LogView& follower) {
-  const auto leader = std::find_if(partition.logs.begin(), partition.logs.end(),
-                                   [](const LogView& log) { return log.leading && log.open; });
-  if (leader == partition.logs.end() || leader->node == follower.node) return std::nullopt;
-  const Offset start = std::max(leader->log_start, follower.log_start);
-  const Offset both = std::min(leader->log_end, follower.log_end);
-  const auto epoch_at = [](const LogView& log, Offset offset) {
-    auto after = std::find_if(log.epochs.begin(), log.epochs.end(),
-                              [offset](const EpochRange& range) { return range.start > offset; });
-    return after == log.epochs.begin() ? LeaderEpoch(-1) : std::prev(after)->epoch;
-  };
-  std::vector<Offset> borders{start};
-  for (const LogView* log : {&*leader, &follower}) {
-    for (const EpochRange& range : log->epochs) {
-      if (range.start > start) borders.push_back(range.start);
-    }
-  }
-  std::sort(borders.begin(), borders.end());
-  Offset agreed = both;
-  for (const Offset border : borders) {
-    if (border >= both) break;
-    if (epoch_at(*leader, border) == epoch_at(follower, border)) continue;
-    agreed = border;
-    break;
-  }
+  const LogView* leader = partition.leader_log();
+  if (leader == nullptr || leader->node == follower.node) return std::nullopt;
+  const Offset agreed = common_end(*leader, follower);
   if (agreed >= follower.log_end) return std::nullopt;
   return Divergence{agreed, follower.log_end};
 }
@@ -230,9 +259,8 @@ struct View::Folder {
       return;
     }
     one.log_end = n.next;
-    const auto leader = std::find_if(partition.logs.begin(), partition.logs.end(),
-                                     [](const LogView& other) { return other.leading; });
-    if (leader != partition.logs.end() && leader->log_end <= n.next) one.caught_up = self.time_;
+    const LogView* leader = partition.leader_log();
+    if (leader != nullptr && leader->log_end <= n.next) one.caught_up = self.time_;
   }
   // A damaged run file may say anything.
   static std::uint64_t distance(Offset from, Offset to) {

@@ -90,6 +90,12 @@ struct PartitionView : cluster::Partition {
   std::vector<LogView> logs;  // in the order of nodes
 
   [[nodiscard]] const LogView* log(std::uint32_t node) const;
+  // The log that leads in the highest epoch. Null when none leads, or when another log has records
+  // of a later epoch: a deposed leader may not know of its successor.
+  [[nodiscard]] const LogView* leader_log() const;
+  // The highest high watermark, without the records that an unclean election has lost. Empty when
+  // the partition is deleted or has no log.
+  [[nodiscard]] std::optional<Offset> committed_end() const;
   void describe(StateVisitor& v) const;
 };
 

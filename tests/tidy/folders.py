@@ -38,7 +38,7 @@ FOLDERS = {
     'sim/cluster': (['engine/base'], set()),
     'sim/checkers': (['sim/world', 'sim/cluster', 'sim/fuzz'], set()),
     'sim/scenario': (['sim/checkers'], {'json'}),
-    'sim/trace': (['engine/protocol', 'sim/cluster'], {'sqlite', 'json'}),
+    'sim/trace': (['engine/group', 'sim/cluster'], {'sqlite', 'json'}),
     'sim/history': (['engine/protocol', 'sim/archive'], set()),
     'sim/observers': (['sim/scenario', 'sim/history'], set()),
     'sim/run': (['sim/observers'], set()),

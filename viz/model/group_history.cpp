@@ -8,8 +8,7 @@
 #include <variant>
 
 #include "engine/base/note_list.hpp"
-#include "engine/group/changes.hpp"
-#include "engine/group/coordinator.hpp"
+#include "sim/trace/group_coordinators.hpp"
 #include "sim/world/types.hpp"
 #include "viz/model/group_words.hpp"
 
@@ -18,11 +17,7 @@ namespace {
 
 class GroupHistorian {
  public:
-  explicit GroupHistorian(const Labels& labels) : labels_(labels) {
-    for (const auto& [id, name] : labels.topics()) {
-      if (name == group::kOffsetsTopic) offsets_topics_.insert(id);
-    }
-  }
+  explicit GroupHistorian(const Labels& labels) : labels_(labels), coordinators_(labels.topics()) {}
 
   void add(const trace::Event& event) {
     event_ = &event;
@@ -30,16 +25,14 @@ class GroupHistorian {
   }
   std::vector<GroupHistory> take() {
     for (GroupHistory& one : out_) {
-      one.home = home_of(one);
+      one.home = coordinators_.home_of(one.ref, one.name);
       one.silences = silences_;
     }
     return std::move(out_);
   }
 
   // ---- the coordinator
-  void operator()(const note::PartitionCommitted& n) {
-    if (offsets_topics_.contains(n.partition.topic)) leaders_[n.partition] = n.leader;
-  }
+  void operator()(const note::PartitionCommitted& n) { coordinators_.apply(n); }
   void operator()(const note::GroupStateChanged& n) {
     GroupHistory& one = group(n.group);
     if (!coordinates(one)) return;
@@ -157,17 +150,8 @@ class GroupHistorian {
     return out_[found->second];
   }
 
-  [[nodiscard]] std::optional<PartitionRef> home_of(const GroupHistory& one) const {
-    if (leaders_.empty() || group_ref(one.name) != one.ref) return std::nullopt;
-    const Uuid& topic = leaders_.begin()->first.topic;
-    const auto count = static_cast<std::int32_t>(leaders_.size());
-    return PartitionRef{topic, group::partition_for(one.name, count)};
-  }
-  // Another broker may believe that it still coordinates the group.
   [[nodiscard]] bool coordinates(const GroupHistory& one) const {
-    const std::optional<PartitionRef> home = home_of(one);
-    const auto leader = home ? leaders_.find(*home) : leaders_.end();
-    return leader == leaders_.end() || leader->second == labels_.nodes()[event_->node].id;
+    return coordinators_.coordinates(labels_.nodes()[event_->node].id, one.ref, one.name);
   }
 
   static Membership* member_at(GroupHistory& of, std::uint32_t node) {
@@ -222,8 +206,7 @@ class GroupHistorian {
   const trace::Event* event_ = nullptr;
   std::vector<GroupHistory> out_;
   std::map<GroupRef, std::size_t> places_;
-  std::set<Uuid> offsets_topics_;
-  std::map<PartitionRef, NodeId> leaders_;  // of the offsets topic, as committed
+  trace::GroupCoordinators coordinators_;
   std::vector<Silence> silences_;
   std::map<std::uint32_t, int> pauses_;  // that go on, by node
   std::map<MemberRef, run::Rebalances::At> announced_;

@@ -14,15 +14,6 @@ namespace {
 // A partition that waited less has no story unless it is asked for.
 constexpr Duration kWorthAWord = milliseconds(500);
 
-// How far a partition is committed: what members can read.
-std::optional<Offset> end_of(const trace::View& view, PartitionRef ref) {
-  const trace::PartitionView* partition = view.find(ref);
-  if (partition == nullptr || partition->deleted || partition->logs.empty()) return std::nullopt;
-  Offset end;
-  for (const trace::LogView& log : partition->logs) end = std::max(end, log.high_watermark);
-  return end;
-}
-
 std::optional<Offset> position_of(const trace::NodeView& node, PartitionRef ref) {
   const auto at = std::lower_bound(
       node.positions.begin(), node.positions.end(), ref,
@@ -204,7 +195,7 @@ class GroupMaker {
     one.name = labels_.partition(ref);
     one.owner_name = "nobody";
     one.committed = now_.view.committed(group_.ref, ref);
-    one.end = end_of(now_.view, ref);
+    if (const trace::PartitionView* logs = now_.view.find(ref)) one.end = logs->committed_end();
     if (one.committed && one.end) one.lag = std::max<std::int64_t>(*one.end - *one.committed, 0);
     return one;
   }
