@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/base/note_list.hpp"
 #include "engine/base/note_values.hpp"
+#include "sim/observers/note_word.hpp"
 #include "viz/model/flight.hpp"
 
 namespace logarium::viz {
@@ -16,6 +18,38 @@ std::string role_of(const ReplicaLane& lane, const trace::NodeView& node, const 
   if (lane.leads) return "leader";
   if (lane.in_isr) return node.fenced ? "in sync, " + labels.fenced() : "in sync";
   return node.fenced ? labels.fenced() : "out of sync";
+}
+
+// The leader of the latest epoch that has had one, while it still leads.
+std::optional<std::uint32_t> quorum_leader_of(const trace::View& view) {
+  const trace::QuorumView* latest = nullptr;
+  for (const trace::NodeView& node : view.nodes()) {
+    if (!node.quorum || !node.quorum->leader) continue;
+    if (latest == nullptr || latest->epoch < node.quorum->epoch) latest = &*node.quorum;
+  }
+  const auto leader = latest == nullptr ? std::nullopt : view.server(*latest->leader);
+  if (!leader) return std::nullopt;
+  const auto& own = view.nodes()[*leader].quorum;
+  return own && own->role == note::QuorumRole::kLeader ? leader : std::nullopt;
+}
+
+// The metadata log has no ISR and no fencing: its replicas have their roles in the KRaft quorum.
+void fill_quorum_role(ReplicaLane& lane, const trace::View& view) {
+  using Role = note::QuorumRole;
+  const auto& quorum = view.nodes()[lane.node].quorum;
+  const Role role = quorum ? quorum->role : Role::kUnattached;
+  lane.leads = quorum_leader_of(view) == lane.node;
+  lane.in_isr = lane.leads || role == Role::kFollower || role == Role::kObserver;
+  lane.role = role == Role::kLeader && !lane.leads
+                  ? "deposed"
+                  : run::word_of(note::QuorumRoleChanged{role, {}, {}}, "role");
+}
+
+std::string quorum_headline(const trace::View& view, const Labels& labels) {
+  const auto leader = quorum_leader_of(view);
+  if (!leader) return "no leader";
+  return fmt::format("leader {}, quorum epoch {}", labels.brief(*leader),
+                     view.nodes()[*leader].quorum->epoch.value());
 }
 
 // Cuts [from, to) at the borders of epochs, of the high watermark and of where it diverges.
@@ -44,11 +78,8 @@ std::vector<RecordSpan> spans_of(const trace::LogView& log, Offset committed,
 // Below where the replica's records are committed: where it does not tell, what the leader says.
 Offset committed_for(const trace::PartitionView& partition, const trace::LogView& log) {
   if (log.high_watermark >= Offset(0)) return log.high_watermark;
-  Offset out = log.high_watermark;
-  for (const trace::LogView& other : partition.logs) {
-    if (other.leading) out = std::max(out, other.high_watermark);
-  }
-  return out;
+  const trace::LogView* leader = partition.leader_log();
+  return leader == nullptr ? log.high_watermark : leader->high_watermark;
 }
 
 void fill_log(ReplicaLane& lane, const trace::PartitionView& partition, const trace::LogView& log) {
@@ -86,6 +117,7 @@ ReplicaLane make_lane(const trace::View& view, const Labels& labels,
   lane.in_isr = partition.in(partition.isr, id);
   lane.down = !state.up;
   lane.role = role_of(lane, state, labels);
+  if (partition.ref == kMetadataPartition && !lane.down) fill_quorum_role(lane, view);
   const trace::LogView* log = partition.log(node);
   if (log == nullptr) return lane;
   fill_log(lane, partition, *log);
@@ -154,7 +186,8 @@ std::optional<ReplicasModel> make_replicas(const trace::View& view, const Labels
   if (partition == nullptr) return std::nullopt;
   ReplicasModel model;
   model.partition = labels.partition(ref);
-  model.headline = headline(*partition, labels);
+  model.headline =
+      ref == kMetadataPartition ? quorum_headline(view, labels) : headline(*partition, labels);
   for (const std::uint32_t node : nodes_of(view, *partition)) {
     model.lanes.push_back(make_lane(view, labels, *partition, node));
   }

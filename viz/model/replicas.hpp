@@ -31,7 +31,7 @@ struct ReplicaLane {
   std::string name;  // "b2"
   std::string role;  // "leader", "in sync", "out of sync", "down", "fenced", "no replica"
   bool leads = false;
-  bool in_isr = false;
+  bool in_isr = false;  // in the metadata log: it leads, follows or observes
   bool down = false;
   bool known = false;                                     // its log was ever told of
   Offset log_start, high_watermark, log_end, synced_end;  // below 0: not known

@@ -70,6 +70,9 @@ std::optional<Part> part_of(const Shown& shown, std::uint32_t node) {
     if (lane.node != node) continue;
     const std::string& name = shown.replicas->partition;
     if (lane.leads) return Part{"\u2605 leads " + name, "\u2605 leads", colour::kSky, true};
+    if (shown.partition == kMetadataPartition)
+      return Part{name + ": " + lane.role, lane.role,
+                  lane.in_isr ? colour::kText : colour::kOrange};
     if (lane.in_isr) return Part{"\u25CF in sync in " + name, "\u25CF in sync", colour::kText};
     return Part{"\u25CB out of sync in " + name, "\u25CB out of sync", colour::kOrange};
   }

@@ -43,14 +43,15 @@ void draw_name_and_role(Ui& ui, Rect left, const ReplicaLane& lane) {
   const bool beside = ui.brush.width("out of sync", small) <= left.width() - ui.px(54);
   const bool below = !beside && left.height() >= ui.px(32);
   Rect role = left;
-  cut_left(role, ui.px(below ? 5 : 54));
+  const float name_width = std::max(ui.px(34), ui.brush.width(lane.name) + ui.px(5));
+  cut_left(role, below ? ui.px(5) : ui.px(20) + name_width);
   if (below) {
     const float middle = std::round(left.centre().y);
     role = {{role.min.x, middle}, {role.max.x, middle + ui.px(16)}};
     left = {{left.min.x, middle - ui.px(16)}, {left.max.x, middle}};
   }
   ui.brush.text(cut_left(left, ui.px(20)), role_glyph(lane), role_colour(lane), Align::kCentre);
-  ui.text(cut_left(left, ui.px(34)), lane.name, colour::kText);
+  ui.text(cut_left(left, name_width), lane.name, colour::kText);
   const std::string_view whole = lane.role;
   const std::string_view text =
       ui.brush.fitting({whole, whole.substr(0, whole.find(',')), ""}, role.width(), small);
