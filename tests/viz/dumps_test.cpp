@@ -61,7 +61,7 @@ std::string everything_at(const RunIndex& index, std::uint64_t event, const Snap
   if (ref) {
     out += title("replicas") + dump(*make_replicas(view, index.labels(), *ref));
   }
-  out += title("topics") + dump(make_topics(view, index.labels(), index.min_isr()));
+  out += title("topics") + dump(make_topics(view, index.labels(), index.min_isr(view.time())));
   EventsRequest around;
   around.anchor = event;
   around.before = around.after = 4;
@@ -105,7 +105,8 @@ std::string transactions(const RunIndex& index, const std::string& /*story*/) {
   std::string out = "== timeline of the whole run\n" + dump(timeline);
   for (const std::uint64_t event : {index.first_look(), index.events()}) {
     const SnapshotRef now = value_of(index.at(event));
-    const TopicsModel topics = make_topics(now->view, index.labels(), index.min_isr());
+    const TopicsModel topics =
+        make_topics(now->view, index.labels(), index.min_isr(now->view.time()));
     out += fmt::format("\n== topics and replicas at {}\n", event) + dump(topics);
     out += dump(*make_replicas(now->view, index.labels(), topics.rows.at(0).ref));
   }

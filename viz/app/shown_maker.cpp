@@ -130,7 +130,8 @@ void ShownMaker::make_instant(const RunIndex& index, const UiState& state) {
   if (!take(index.at(event), snapshot_)) return;
   shown_.cluster =
       make_cluster(snapshot_->view, index.labels(), snapshot_->under_way, index.felt());
-  shown_.topics = make_topics(snapshot_->view, index.labels(), index.min_isr(), index.felt());
+  shown_.topics = make_topics(snapshot_->view, index.labels(),
+                              index.min_isr(snapshot_->view.time()), index.felt());
 }
 
 void ShownMaker::make_partition(const RunIndex& index, const UiState& state) {

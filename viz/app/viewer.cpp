@@ -92,8 +92,8 @@ void Viewer::show_used_partition() {
   if (state_.pinned || state_.selection.partition || state_.partition) return;
   const Result<SnapshotRef> now = index_->at(state_.event);
   if (!now) return;
-  const TopicsModel topics =
-      make_topics(now.value()->view, index_->labels(), index_->min_isr(), index_->felt());
+  const TopicsModel topics = make_topics(now.value()->view, index_->labels(),
+                                         index_->min_isr(now.value()->view.time()), index_->felt());
   const auto used = std::ranges::find_if(topics.rows, [this](const PartitionRow& row) {
     const std::string topic = row.name.substr(0, row.name.rfind('-'));
     return row.log_end > Offset(0) && (state_.sites == 0 || !scenario::is_housekeeping(topic));

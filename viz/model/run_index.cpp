@@ -61,7 +61,6 @@ struct RunIndex::State {
   plots::Series series;
   Story story;
   Labels labels;
-  std::map<Uuid, int> min_isr;
   History history;
   Felt felt;
   std::vector<Notable> notables;
@@ -158,10 +157,6 @@ void RunIndex::State::read_story() {
       if (changed != nullptr) labels.name_producer(changed->producer, changed->transaction);
     }
   }
-  for (const auto& [id, name] : info.topics) {
-    const auto found = story.min_isr.find(name);
-    min_isr[id] = found == story.min_isr.end() ? story.default_min_isr : found->second;
-  }
 }
 
 // When the cluster was ready according to the first fault that was planned for an instant.
@@ -251,7 +246,15 @@ const std::string& RunIndex::remark() const { return state_->remark; }
 const Story& RunIndex::story() const { return state_->story; }
 std::optional<Instant> RunIndex::ready() const { return labels().clock().ready(); }
 Instant RunIndex::end() const { return state_->summary->end; }
-const std::map<Uuid, int>& RunIndex::min_isr() const { return state_->min_isr; }
+std::map<Uuid, int> RunIndex::min_isr(Instant time) const {
+  const std::optional<Instant> ready = labels().clock().ready();
+  const auto since_ready = ready ? std::optional(time - *ready) : std::nullopt;
+  std::map<Uuid, int> out;
+  for (const auto& [id, name] : labels().topics()) {
+    out[id] = least_min_isr(state_->story, name, since_ready);
+  }
+  return out;
+}
 const std::vector<Notable>& RunIndex::notables() const { return state_->notables; }
 bool RunIndex::knows_groups() const { return state_->knows_groups; }
 const History& RunIndex::history() const { return state_->history; }

@@ -60,8 +60,8 @@ class RunIndex {
   [[nodiscard]] const Story& story() const;
   // True time at which the story's own time began ("ready"), as far as it can be told.
   [[nodiscard]] std::optional<Instant> ready() const;
-  // min.insync.replicas by topic, as the scenario sets it.
-  [[nodiscard]] const std::map<Uuid, int>& min_isr() const;
+  // The lowest min.insync.replicas that each topic can have at that time.
+  [[nodiscard]] std::map<Uuid, int> min_isr(Instant time) const;
 
   // False: an older version made the file, which did not record consumer groups, or not whole.
   [[nodiscard]] bool knows_groups() const;

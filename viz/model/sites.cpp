@@ -60,8 +60,9 @@ Result<SiteCard> card_of_site(const SiteRuns& runs, std::size_t site, Duration n
   std::erase_if(cluster.servers, [](const ServerBox& box) { return !box.broker; });
   const bool down = std::ranges::all_of(
       cluster.servers, [](const ServerBox& box) { return box.state == ServerState::kDown; });
-  return SiteCard{runs.name_of(site), cluster.headline, down, std::move(cluster.servers),
-                  high_watermarks_text(make_topics(view, index.labels(), index.min_isr()))};
+  return SiteCard{
+      runs.name_of(site), cluster.headline, down, std::move(cluster.servers),
+      high_watermarks_text(make_topics(view, index.labels(), index.min_isr(view.time())))};
 }
 
 MirrorLag lag_of_mirror(const run::SitesOutcome::Mirror& mirror, Duration now) {

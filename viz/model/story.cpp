@@ -10,7 +10,9 @@
 
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/txn/records.hpp"
 #include "sim/scenario/clients.hpp"
+#include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"
@@ -48,14 +50,49 @@ std::string link_label(const Action& action) {
   return std::string(action.descriptor().name) + share;
 }
 
-int min_isr_of(const scenario::ConfigMap& config, int otherwise) {
-  const auto found = config.find("min.insync.replicas");
+constexpr const char* kMinIsr = "min.insync.replicas";
+
+int min_isr_of(const scenario::ConfigMap& config, int otherwise, const char* name = kMinIsr) {
+  const auto found = config.find(name);
   if (found == config.end()) return otherwise;
   const scenario::ConfigValue& value = found->second;
   if (value.number && value.number->is_constant()) return static_cast<int>(value.number->value());
   int read = otherwise;
   std::from_chars(value.text.data(), value.text.data() + value.text.size(), read);
   return read;
+}
+
+int least_among_brokers(const scenario::Model& model, const char* name) {
+  int least = min_isr_of(model.cluster.config, 1, name);
+  for (const scenario::BrokerOverride& one : model.cluster.per_broker) {
+    least = std::min(least, min_isr_of(one.config, least, name));
+  }
+  return least;
+}
+
+std::optional<Duration> planned_time(const scenario::Fault& fault) {
+  return fault.at && fault.at->is_constant() ? std::optional(fault.at->duration()) : std::nullopt;
+}
+
+void read_min_isr(const scenario::Model& model, Story& out) {
+  out.default_min_isr = least_among_brokers(model, kMinIsr);
+  out.min_isr[std::string(txn::kStateTopic)] =
+      least_among_brokers(model, "transaction.state.log.min.isr");
+  for (const scenario::Topic& topic : model.topics) {
+    out.min_isr[topic.name] = min_isr_of(topic.config, out.default_min_isr);
+  }
+  for (const scenario::Fault& fault : model.faults) {
+    const auto add = [&](const std::string& topic, const scenario::ConfigMap& config) {
+      out.min_isr_requests.push_back(
+          {topic, min_isr_of(config, out.default_min_isr), planned_time(fault)});
+    };
+    const auto* change = fault.action.as<faults::ChangeConfig>();
+    if (change != nullptr && change->config.contains(kMinIsr)) add(change->topic, change->config);
+    if (const auto* create = fault.action.as<faults::CreateTopic>())
+      add(create->topic.name, create->topic.config);
+    // A client may auto-create the topic again.
+    if (const auto* deletion = fault.action.as<faults::DeleteTopic>()) add(deletion->topic, {});
+  }
 }
 
 std::optional<Duration> outcome_seconds(const nlohmann::json& json, const char* key) {
@@ -115,7 +152,6 @@ Story read_story(const trace::RunInfo& info) {
   if (!read.ok()) return out;
   const scenario::Plan plan = scenario::resolve(read.model, info.seed);
   out.text = plan.model.story;
-  out.default_min_isr = min_isr_of(plan.model.cluster.config, 1);
   out.transactional_ids = scenario::transactional_ids(plan.model);
   out.settings = settings_of(plan.model);
   for (const scenario::Server& server : scenario::servers_of(plan.model.cluster)) {
@@ -124,9 +160,7 @@ Story read_story(const trace::RunInfo& info) {
   const auto is_client = [](const trace::NodeInfo& node) { return node.kind == "client"; };
   out.real_clients = plan.model.clients.empty() &&
                      std::count_if(info.nodes.begin(), info.nodes.end(), is_client) > 1;
-  for (const scenario::Topic& topic : plan.model.topics) {
-    out.min_isr[topic.name] = min_isr_of(topic.config, out.default_min_isr);
-  }
+  read_min_isr(plan.model, out);
   for (const scenario::Client& client : plan.model.clients) {
     if (!client.name.empty()) out.clients[client.name] = scenario::kind_name(client.kind);
     if (client.group.empty()) continue;
@@ -140,11 +174,23 @@ Story read_story(const trace::RunInfo& info) {
   for (const scenario::Fault& fault : plan.model.faults) {
     FaultWords words{scenario::action_text(fault.action), link_label(fault.action), {}, {}};
     if (!fault.label.empty()) words.text = fmt::format("{} ({})", words.text, fault.label);
-    if (fault.at && fault.at->is_constant()) words.at = fault.at->duration();
+    words.at = planned_time(fault);
     if (fault.lasts && fault.lasts->is_constant()) words.lasts = fault.lasts->duration();
     out.faults.push_back(std::move(words));
   }
   return out;
+}
+
+int least_min_isr(const Story& story, const std::string& topic,
+                  std::optional<Duration> since_ready) {
+  if (story.real_clients) return 1;
+  const auto created = story.min_isr.find(topic);
+  int least = created == story.min_isr.end() ? story.default_min_isr : created->second;
+  for (const MinIsrRequest& request : story.min_isr_requests) {
+    const bool later = request.at && since_ready && *request.at > *since_ready;
+    if (request.topic == topic && !later) least = std::min(least, request.value);
+  }
+  return least;
 }
 
 }  // namespace logarium::viz

@@ -26,11 +26,19 @@ struct FaultWords {
   std::optional<Duration> lasts;
 };
 
+// A value of min.insync.replicas that a fault of the schedule requests.
+struct MinIsrRequest {
+  std::string topic;
+  int value = 1;
+  std::optional<Duration> at;  // since ready; empty: at any time
+};
+
 struct Story {
   std::string text;  // one or two sentences
   std::vector<FaultWords> faults;
   std::map<std::string, int> min_isr;  // by topic, as the scenario creates it
-  int default_min_isr = 1;
+  int default_min_isr = 1;             // the lowest among the brokers
+  std::vector<MinIsrRequest> min_isr_requests;
   std::map<NodeId, std::string> racks;  // of the servers that have one
   std::vector<std::string> groups;      // that its consumers are members of
   // Configs of their members as the scenario sets them, by group and name.
@@ -47,5 +55,9 @@ struct Story {
   std::optional<Duration> simulated;
 };
 [[nodiscard]] Story read_story(const trace::RunInfo& info);
+// The lowest min.insync.replicas that the topic can have at that time; without a time, ever. A run
+// does not record whether or when a config change took effect, nor what real clients have set.
+[[nodiscard]] int least_min_isr(const Story& story, const std::string& topic,
+                                std::optional<Duration> since_ready);
 
 }  // namespace logarium::viz

@@ -17,7 +17,9 @@ Health health_of(const trace::View& view, const trace::PartitionView& partition,
                  const PartitionRow& row, int min_isr) {
   if (!partition.leader) return Health::kLeaderless;
   if (row.leader && !view.nodes()[*row.leader].up) return Health::kLeaderDown;
-  if (row.in_sync < std::min(min_isr, row.assigned)) return Health::kUnderMinIsr;
+  // The controller keeps an ELR only while the ISR is below min.insync.replicas (KIP-966).
+  if (row.eligible > 0 || row.in_sync < std::min(min_isr, row.assigned))
+    return Health::kUnderMinIsr;
   if (row.in_sync < row.assigned) return Health::kUnderReplicated;
   if (!partition.replicas.empty() && partition.replicas.front() != *partition.leader) {
     return Health::kNotPreferred;

@@ -49,7 +49,7 @@ struct TopicsModel {
   std::vector<PartitionRow> rows;
 };
 
-// `min_isr` tells a partition's min.insync.replicas; without it, 1.
+// `min_isr` has a lower bound of each topic's min.insync.replicas; without it, 1.
 [[nodiscard]] TopicsModel make_topics(const trace::View& view, const Labels& labels,
                                       const std::map<Uuid, int>& min_isr, const Felt& felt = {});
 [[nodiscard]] std::string dump(const TopicsModel& model);

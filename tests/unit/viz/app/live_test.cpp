@@ -23,7 +23,8 @@ std::string cluster_at(const RunIndex& index, std::uint64_t event) {
   const Result<SnapshotRef> snapshot = index.at(event);
   if (!snapshot) throw std::runtime_error(snapshot.error().message);
   return dump(make_cluster(snapshot.value()->view, index.labels())) +
-         dump(make_topics(snapshot.value()->view, index.labels(), index.min_isr()));
+         dump(make_topics(snapshot.value()->view, index.labels(),
+                          index.min_isr(snapshot.value()->view.time())));
 }
 
 }  // namespace
