@@ -1,0 +1,122 @@
+"""`produce`, `consume` and `groups` with injected errors, a full stdout and empty arguments."""
+
+import contextlib
+import shlex
+import subprocess
+import sys
+
+import labs
+from labs import Lab, has, same, says, with_each
+from serving import PATIENCE_S, PROGRAM, check, eventually
+
+READ = 'consume orders --group billing --from-beginning --exit-at-end'
+LINES = 'a\nb\nc\n'
+LOADING = 'COORDINATOR_LOAD_IN_PROGRESS'
+
+
+def tool(lab, line, code=0, stdout=subprocess.PIPE):
+    done = subprocess.run([PROGRAM, *shlex.split(line), '--bootstrap-server', lab.bootstrap],
+                          input=LINES, text=True, stdout=stdout, stderr=subprocess.PIPE,
+                          timeout=2 * PATIENCE_S)
+    check(done.returncode == code, f'{line}: {done.returncode}: {done.stderr}')
+    return done
+
+
+@contextlib.contextmanager
+def filled_lab(join_ms=0):
+    with Lab('--topic', 'orders', '--set', f'group.initial.rebalance.delay.ms={join_ms}') as lab:
+        tool(lab, 'produce orders --partition 0')
+        yield lab
+
+
+def refuse(lab, api, error, **selection):
+    lab.fault({'error code': {'api': api, 'error': error, **selection}})
+
+
+@with_each('classic', 'consumer')
+def test_records_that_were_not_printed_are_not_committed(protocol):
+    read = f'{READ} --set group.protocol={protocol}'
+    with filled_lab() as lab, open('/dev/full', 'wb') as full:
+        same(tool(lab, f'{read} --max-messages 1').stdout, 'a\n')
+        tool(lab, read, code=4, stdout=full)
+        same(tool(lab, read).stdout, 'b\nc\n')
+
+
+def test_a_refused_final_commit_fails():
+    with filled_lab() as lab:
+        refuse(lab, 'OffsetCommit', 'GROUP_AUTHORIZATION_FAILED')
+        says(tool(lab, READ, code=1).stderr, 'cannot commit', 'GROUP_AUTHORIZATION_FAILED')
+
+
+def test_a_member_times_out_only_after_it_has_joined():
+    with filled_lab(join_ms=7000) as lab:
+        refuse(lab, 'Fetch', 'NOT_LEADER_OR_FOLLOWER', **{'from': 'client(logarium-consume)'})
+        says(tool(lab, f'{READ} --timeout-ms 5000', code=1).stderr,
+             'reads orders-0', 'no record arrived')
+
+
+def test_a_rebalance_is_not_the_end_of_the_topic():
+    with filled_lab() as lab:
+        refuse(lab, 'Fetch', 'NOT_LEADER_OR_FOLLOWER', **{'from': 'client(logarium-consume)'})
+        refuse(lab, 'Heartbeat', 'REBALANCE_IN_PROGRESS', count=1)
+        done = tool(lab, f'{READ} --timeout-ms 5000 --set heartbeat.interval.ms=100', code=1)
+        says(done.stderr, 'no record arrived')
+
+
+def test_empty_arguments_are_refused():
+    reset = 'groups reset-offsets billing --execute'
+    with Lab() as lab:
+        for line in (f'{reset} --to-latest --topic', f'{reset} --to-offset', f'{reset} --shift-by',
+                     f'{reset} --to-datetime', 'groups describe', 'topics describe',
+                     'consume orders --group', 'consume orders --include',
+                     'produce orders --key-separator'):
+            says(tool(lab, f"{line} ''", code=3).stderr, 'must not be empty')
+
+
+def test_defaults_of_produce_fit_the_settings():
+    with Lab() as lab:
+        for setting in ('linger.ms=100', 'acks=1', 'retries=0', 'delivery.timeout.ms=20000',
+                        'request.timeout.ms=60000'):
+            says(tool(lab, f'produce orders --json --set {setting}').stdout, '"delivered":3')
+        tool(lab, 'produce orders --idempotence --set acks=1', code=3)
+
+
+def test_a_leaderless_partition_hides_only_its_own_lag():
+    with Lab() as lab:
+        tool(lab, 'topics create single --partitions 3 --replication-factor 1')
+        tool(lab, 'groups reset-offsets billing --topic single --to-latest --execute')
+        index = int(lab.leader('single', 0) == lab.group()['coordinator'])
+        lab.fault({'crash': f'leader(single-{index})'})
+        done = tool(lab, 'groups describe billing --timeout-ms 5000')
+        same([row.split()[5] for row in done.stdout.splitlines()[1:]],
+             ['-' if one == index else '0' for one in range(3)])
+        says(done.stderr, f'single-{index} are unknown')
+
+
+def test_a_loading_coordinator_does_not_mean_that_the_group_is_missing():
+    with filled_lab() as lab:
+        tool(lab, f'{READ} --set group.protocol=consumer')
+        refuse(lab, 'ConsumerGroupDescribe', LOADING)
+        for line in 'describe billing', 'reset-offsets billing --to-latest':
+            errors = tool(lab, f'groups {line} --timeout-ms 2000', code=1).stderr
+            check('does not exist' not in errors, errors)
+
+
+def test_groups_list_waits_for_a_loading_coordinator():
+    with filled_lab() as lab:
+        tool(lab, READ)
+        refuse(lab, 'ListGroups', LOADING, count=1)
+        same(tool(lab, 'groups list').stdout, 'billing\n')
+
+
+def test_the_state_of_the_lab_says_that_a_coordinator_is_down():
+    with filled_lab() as lab:
+        tool(lab, READ)
+        has(lab.group(), coordinator_available=True)
+        for broker in lab.ports:
+            lab.fault({'crash': f'broker({broker})'})
+        eventually(lambda: lab.group()['coordinator_available'] is False, 'no coordinator')
+
+
+if __name__ == '__main__':
+    sys.exit(labs.main(globals(), side_by_side=3))
