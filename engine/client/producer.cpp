@@ -204,7 +204,7 @@ std::uint32_t Producer::slot_of(std::uint32_t topic, PartitionIndex partition) {
 }
 
 std::optional<PartitionIndex> Producer::choose(Context& c, const InLine& from,
-                                               const ProduceRecord& record,
+                                               const protocol::NewRecord& record,
                                                const TopicInfo& topic) {
   const auto count = static_cast<std::int32_t>(topic.partitions.size());
   if (from.call->partition) {
@@ -214,15 +214,13 @@ std::optional<PartitionIndex> Producer::choose(Context& c, const InLine& from,
     return std::nullopt;
   }
   if (record.key && !config_.partitioner_ignore_keys) {
-    return partition_of_key(record.key->view(), count);
+    return partition_of_key(*record.key, count);
   }
   TopicState& state = topics_[from.topic];
   // Kafka: RecordAccumulator.partitionChanged.
   const std::int64_t switch_bytes = std::max<std::int64_t>(config_.batch_size, 1);
   if (const auto sticky = state.partitioner.overdue(switch_bytes)) {
-    const std::uint32_t slot = slot_of(from.topic, *sticky);
-    const auto& waiting = partitions_[slot].waiting;
-    if (waiting.empty() || waiting.back().full || waiting.back().built)
+    if (batch_with_room(c, slot_of(from.topic, *sticky), record) == nullptr)
       state.partitioner.appended(0, switch_bytes, KeylessPartitioner::BatchState::kComplete);
   }
   loads_.clear();
@@ -284,10 +282,11 @@ Producer::Admitted Producer::append(Context& c, const InLine& from, const Produc
     reject(c, from, record.tag, ErrorCode::kMessageTooLarge);
     return Admitted::kRefused;
   }
-  const auto partition = choose(c, from, record, *topic);
+  const auto partition = choose(c, from, encoded, *topic);
   if (!partition) return Admitted::kWait;
   const std::uint32_t slot = slot_of(from.topic, *partition);
-  OutBatch* batch = open_batch(c, slot, from.command, bytes);
+  OutBatch* batch = batch_with_room(c, slot, encoded);
+  if (batch == nullptr) batch = open_batch(c, slot, from.command, bytes);
   if (batch == nullptr) {
     // Memory is short: what waits may go at once, linger or not.
     list_all(c);
@@ -311,21 +310,23 @@ Producer::Admitted Producer::append(Context& c, const InLine& from, const Produc
   return Admitted::kYes;
 }
 
-// The batch that takes the record; null when there is no memory for a new one.
+// The partition's last batch, if the record fits. Otherwise that batch is full, and this is null.
+OutBatch* Producer::batch_with_room(Context& c, std::uint32_t slot,
+                                    const protocol::NewRecord& record) {
+  if (partitions_[slot].waiting.empty()) return nullptr;
+  OutBatch& last = partitions_[slot].waiting.back();
+  if (last.built || last.full) return nullptr;
+  if (weighed(static_cast<std::int64_t>(last.builder.size_with(record))) <= config_.batch_size)
+    return &last;
+  last.full = true;
+  list(c, slot);
+  return nullptr;
+}
+
+// Null when there is no memory for a new batch.
 OutBatch* Producer::open_batch(Context& c, std::uint32_t slot, CommandId command,
                                std::size_t record_bytes) {
   PartitionQueue& queue = partitions_[slot];
-  if (!queue.waiting.empty()) {
-    OutBatch& last = queue.waiting.back();
-    const bool fits =
-        weighed(static_cast<std::int64_t>(last.builder.size_bytes() + record_bytes)) <=
-        config_.batch_size;
-    if (!last.built && !last.full && fits) return &last;
-    if (!last.built && !last.full) {
-      last.full = true;
-      list(c, slot);
-    }
-  }
   const std::int64_t alone =
       weighed(static_cast<std::int64_t>(record_bytes + protocol::kBatchHeaderBytes));
   std::int64_t reserve = std::max(config_.batch_size, alone);

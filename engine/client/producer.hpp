@@ -142,10 +142,11 @@ class Producer {
   void admit(Context& c);
   Admitted append(Context& c, const InLine& from, const ProduceRecord& record);
   [[nodiscard]] std::optional<PartitionIndex> choose(Context& c, const InLine& from,
-                                                     const ProduceRecord& record,
+                                                     const protocol::NewRecord& record,
                                                      const TopicInfo& topic);
   void measure_loads(Instant now, const TopicState& state, const TopicInfo& topic);
   OutBatch* open_batch(Context& c, std::uint32_t slot, CommandId command, std::size_t record_bytes);
+  OutBatch* batch_with_room(Context& c, std::uint32_t slot, const protocol::NewRecord& record);
   void refuse(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error);
   // For a record that was taken: its transaction fails with it.
   void reject(Context& c, const InLine& from, std::uint64_t tag, ErrorCode error);

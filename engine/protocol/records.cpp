@@ -125,6 +125,11 @@ void BatchBuilder::append_at(std::int32_t offset_delta, const NewRecord& record)
   ++count_;
 }
 
+std::size_t BatchBuilder::size_with(const NewRecord& record) const {
+  const std::int64_t timestamp_delta = subtract_wrapping(record.timestamp, base_timestamp_);
+  return size_bytes() + blob_size(body_size(timestamp_delta, last_delta_ + 1, record));
+}
+
 std::size_t BatchBuilder::upper_bound(const NewRecord& record) {
   constexpr std::size_t kDeltas = kVarlongBytesMax + kVarintBytesMax;
   return kVarintBytesMax + kDeltas + body_size(0, 0, record);

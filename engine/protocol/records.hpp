@@ -55,6 +55,8 @@ class BatchBuilder {
   [[nodiscard]] bool empty() const { return count_ == 0; }
   // Bytes of the batch if it were built now without compression.
   [[nodiscard]] std::size_t size_bytes() const { return kBatchHeaderBytes + records_.size(); }
+  // The same after append(record). REQUIRES: !empty().
+  [[nodiscard]] std::size_t size_with(const NewRecord& record) const;
   // Bytes that the record would add at most.
   [[nodiscard]] static std::size_t upper_bound(const NewRecord& record);
 

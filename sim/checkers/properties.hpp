@@ -63,8 +63,8 @@ inline constexpr Property kIdempotence{
     "No batch of an idempotent producer is stored twice in a partition."};
 inline constexpr Property kJustifiedOutOfRange{
     "R16", "OFFSET_OUT_OF_RANGE has a cause",
-    "A consumer's position is rejected or reset only when it is outside the log, or the record "
-    "before it was truncated."};
+    "A consumer's position is rejected or reset only when it is outside the log. A consumer that "
+    "starts from a committed offset detects no truncation where there was none."};
 inline constexpr Property kRetention{
     "R17", "retention deletes committed records only",
     "Retention deletes a segment only below the high watermark, and only when the topic's configs "

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/note_client.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/properties.hpp"
@@ -18,7 +19,7 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
  public:
   [[nodiscard]] Property property() const override { return kJustifiedOutOfRange; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::OutOfRange, note::PositionReset>();
+    return NoteSet::of<note::OutOfRange, note::PositionReset, note::PositionFromCommit>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
@@ -45,15 +46,16 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
               "OFFSET_OUT_OF_RANGE", partition != nullptr ? records_of(*partition) : Origin{}});
       return;
     }
+    if (const auto* read = note.get_if<note::PositionFromCommit>()) {
+      from_commits_.emplace(at.node, read->partition);
+      return;
+    }
     const auto& reset = note.get<note::PositionReset>();
     const PartitionState* partition = state.find(reset.partition);
     if (partition == nullptr) return;
     const std::uint64_t since = std::exchange(last_resets_[{at.node, reset.partition}], at.event);
-    if (reset.cause == note::ResetCause::kRecreated) has_foreign_positions_.insert(reset.partition);
-    const bool truncation = reset.cause == note::ResetCause::kTruncation &&
-                            reset.from > partition->ghost_start &&
-                            !has_foreign_positions_.contains(reset.partition);
-    if (reset.cause != note::ResetCause::kOutOfRange && !truncation) return;
+    if (reset.cause != note::ResetCause::kOutOfRange && !claims_truncation(state, at.node, reset))
+      return;
     findings.checked(kJustifiedOutOfRange);
     if (reset.from < partition->ghost_start || reset.from > partition->ghost_end) return;
     // The log may have grown between the broker's answer and the reset.
@@ -76,11 +78,24 @@ class JustifiedOutOfRange final : public CheckerOf<JustifiedOutOfRange> {
   }
 
  private:
+  // As in Kafka, a position that an application has stored may be validated at a deposed leader,
+  // and one in a re-created topic may have an epoch of the old topic.
+  [[nodiscard]] bool claims_truncation(const ClusterState& state, NodeIndex node,
+                                       const note::PositionReset& reset) const {
+    const PartitionState& partition = *state.find(reset.partition);
+    if (reset.cause != note::ResetCause::kTruncation || reset.from <= partition.ghost_start ||
+        !from_commits_.contains({node, reset.partition}))
+      return false;
+    return std::none_of(state.partitions().begin(), state.partitions().end(),
+                        [&](const PartitionState& one) {
+                          return one.deleted && one.promise.name == partition.promise.name;
+                        });
+  }
+
   // The last event in which a broker refused an offset above the committed end.
   std::map<std::pair<PartitionRef, Offset>, std::uint64_t> refused_;
   std::map<std::pair<NodeIndex, PartitionRef>, std::uint64_t> last_resets_;  // events
-  // A consumer kept its offset and epoch from an earlier topic of that name.
-  std::set<PartitionRef> has_foreign_positions_;
+  std::set<std::pair<NodeIndex, PartitionRef>> from_commits_;
 };
 
 }  // namespace

@@ -123,7 +123,7 @@ Json groups_json(const run::Run& run) {
   Json list = Json::array();
   for (const checkers::GroupState& group : run.suite().state().groups().all()) {
     if (group.name.empty() || run.suite().state().is_fuzzed(group.ref)) continue;
-    const note::GroupStateChanged* known = watch.group(group.ref);
+    const note::GroupStateChanged* known = watch.group(group.name);
     const note::GroupStateChanged told = known == nullptr ? note::GroupStateChanged{} : *known;
     const auto home = scenario::home_of(group::kOffsetsTopic, group.name, watch);
     const std::optional<NodeId> coordinator =

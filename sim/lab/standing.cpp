@@ -44,7 +44,7 @@ void add_groups(const run::Run& run, const std::vector<std::string>& topics,
                 std::vector<std::string>& out) {
   const std::size_t enough = out.size() + kToldMax;
   for (const auto& [name, members] : run.driver().roster().foreign_members) {
-    const note::GroupStateChanged* group = run.driver().watch().group(group_ref(name));
+    const note::GroupStateChanged* group = run.driver().watch().group(name);
     const std::optional<std::int64_t> lag = summed_lag(run, &run.group_costs(), name, topics);
     const bool unsettled = group != nullptr && group->members > 0 && topics.empty() &&
                            group->state != note::GroupState::kStable;

@@ -117,7 +117,7 @@ std::string Waits::instead(const Condition& condition) const {
                        status.nearest.empty() ? "" : "; nearest: ", status.nearest);
   }
   if (when.what == scenario::when_group()) {
-    const note::GroupStateChanged* group = watch.group(group_ref(when.of));
+    const note::GroupStateChanged* group = watch.group(when.of);
     const std::optional<std::int64_t> lag = lag_of(run_, when.of);
     if (group != nullptr && lacks_coordinator(run_, when.of)) return "it has no coordinator";
     if (condition.lag && lag && *lag <= *condition.lag) {

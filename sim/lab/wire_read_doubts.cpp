@@ -245,7 +245,7 @@ void ReadDoubts::add_to(run::Evidence& evidence) const {
   unread.look();
   unread.add_to(evidence, [this](history::ReaderId reader) {
     const note::GroupStateChanged* group =
-        run_.driver().watch().group(group_ref(run_.history().readers()[reader].group));
+        run_.driver().watch().group(run_.history().readers()[reader].group);
     return attended_.contains(reader) && attended_.at(reader).back().to != kNever &&
            (group == nullptr || group->members == 0);
   });

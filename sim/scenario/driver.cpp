@@ -282,7 +282,13 @@ void Driver::hear_answers(const world::EventView& event) {
 }
 
 void Driver::heed(const world::EventView& event, const Note& note) {
-  const bool is_new = watch_.on_note(event.node, note);
+  NodeId coordinator;
+  if (note.is<note::GroupStateChanged>()) {
+    for (const auto& [id, node] : roster_->by_id) {
+      if (node == event.node) coordinator = id;
+    }
+  }
+  const bool is_new = watch_.on_note(event.node, note, coordinator);
   budget_.on_note(event.node, note, *roster_, watch_);
   if (const auto* ended = note.get_if<note::ProcessEnded>()) {
     shutdowns_.stopping.erase(event.node);

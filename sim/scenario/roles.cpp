@@ -110,14 +110,6 @@ Nodes sorted(Nodes nodes) {
 
 }  // namespace
 
-std::optional<PartitionRef> home_of(std::string_view topic, const std::string& key,
-                                    const Watch& watch) {
-  const std::optional<Uuid> id = watch.topic_id(std::string(topic));
-  const std::int32_t partitions = id ? watch.partition_count(*id) : 0;
-  if (!id || partitions == 0) return std::nullopt;
-  return PartitionRef{*id, group::partition_for(key, partitions)};
-}
-
 Nodes nodes_of(const Target& target, const Situation& situation, Random& random) {
   const Roster& roster = situation.roster;
   Nodes out;

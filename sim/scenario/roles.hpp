@@ -14,10 +14,6 @@
 
 namespace logarium::scenario {
 
-// The partition of an internal topic that holds the group or transactional id; empty before the
-// topic is there.
-[[nodiscard]] std::optional<PartitionRef> home_of(std::string_view topic, const std::string& key,
-                                                  const Watch& watch);
 [[nodiscard]] workload::TopicSpec topic_spec(const Topic& topic);
 
 // What roles are filled from.

@@ -55,7 +55,7 @@ bool is_state(const When& when) {
 
 bool holds(const When& when, const Watch& watch) {
   if (when.what == when_group()) {
-    const note::GroupStateChanged* group = watch.group(group_ref(when.of));
+    const note::GroupStateChanged* group = watch.group(when.of);
     return group != nullptr && is_in_state(when, *group);
   }
   const auto named = parse_partition(when.of);

@@ -6,11 +6,12 @@
 #include <cstdint>
 
 #include "engine/base/state_visitor.hpp"
+#include "engine/coordinator/state_topic.hpp"
 #include "sim/scenario/target.hpp"
 
 namespace logarium::scenario {
 
-bool Watch::on_note(world::NodeIndex node, const Note& note) {
+bool Watch::on_note(world::NodeIndex node, const Note& note, NodeId id) {
   if (controllers_.outdated(node.value(), note)) return false;
   controllers_.apply(node.value(), note);
   const auto changes_broker = [this](const auto& change) {
@@ -26,11 +27,12 @@ bool Watch::on_note(world::NodeIndex node, const Note& note) {
     std::optional<Offset>& known = found->second.high_watermark;
     known = std::max(known.value_or(Offset(0)), moved->high_watermark);
   } else if (const auto* changed = note.get_if<note::GroupStateChanged>()) {
-    groups_.insert_or_assign(changed->group, *changed);
+    groups_[changed->group][id] = {++group_reports_, *changed};
   } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
     Partition& partition = partitions_[committed->partition];
     const bool known = partition.partition_epoch == committed->partition_epoch &&
                        partition.leader_epoch == committed->leader_epoch;
+    if (partition.leader != committed->leader) partition.led_since = group_reports_;
     partition.apply(*committed);
     return !known;
   } else if (const auto* registered = note.get_if<note::BrokerRegistered>()) {
@@ -84,9 +86,25 @@ std::optional<PartitionRef> Watch::ref_of(const std::string& text) const {
   return PartitionRef{*topic, PartitionIndex(named->partition)};
 }
 
-const note::GroupStateChanged* Watch::group(GroupRef ref) const {
-  const auto found = groups_.find(ref);
-  return found == groups_.end() ? nullptr : &found->second;
+const note::GroupStateChanged* Watch::group(const std::string& name) const {
+  const auto found = groups_.find(group_ref(name));
+  if (found == groups_.end()) return nullptr;
+  const auto ref = home_of(coordinator::kOffsetsTopic, name, *this);
+  const auto home = ref ? partitions_.find(*ref) : partitions_.end();
+  const auto rank = [&](const auto& one) {
+    const bool leads = home != partitions_.end() && home->second.leader == one.first &&
+                       one.second.number > home->second.led_since;
+    return std::pair(leads, one.second.number);
+  };
+  return &std::ranges::max_element(found->second, {}, rank)->second.state;
+}
+
+std::optional<PartitionRef> home_of(std::string_view topic, const std::string& key,
+                                    const Watch& watch) {
+  const std::optional<Uuid> id = watch.topic_id(std::string(topic));
+  const std::int32_t partitions = id ? watch.partition_count(*id) : 0;
+  if (!id || partitions == 0) return std::nullopt;
+  return PartitionRef{*id, coordinator::partition_for(key, partitions)};
 }
 
 void Watch::name_topic(Uuid id, const std::string& name) {

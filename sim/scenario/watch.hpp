@@ -26,6 +26,7 @@ class Watch {
  public:
   struct Partition : cluster::Partition {
     std::optional<Offset> high_watermark;  // the greatest that a leader told
+    std::uint64_t led_since = 0;  // the number of group reports before its leader's election
     void describe(StateVisitor& v) const;
   };
   using Partitions = std::map<PartitionRef, Partition>;
@@ -42,8 +43,8 @@ class Watch {
     return NoteSet::of<note::HighWatermarkMoved, note::GroupStateChanged>();
   }
   // Notes of one node; others than these change nothing. False when the note repeats what is
-  // known, as those of a new controller may.
-  bool on_note(world::NodeIndex node, const Note& note);
+  // known, as those of a new controller may. The states of groups need the node's id.
+  bool on_note(world::NodeIndex node, const Note& note, NodeId id = {});
   [[nodiscard]] const Partitions& partitions() const { return partitions_; }
   // Null when nothing was committed about it yet.
   [[nodiscard]] const Partition* find(const std::string& topic, std::int32_t partition) const;
@@ -51,8 +52,9 @@ class Watch {
   [[nodiscard]] std::int32_t partition_count(Uuid topic) const;
   // Of "orders-0"; empty when that is no partition of a known topic.
   [[nodiscard]] std::optional<PartitionRef> ref_of(const std::string& text) const;
-  // What a coordinator told last; null before any did.
-  [[nodiscard]] const note::GroupStateChanged* group(GroupRef ref) const;
+  // What its coordinator reported last or, until that has loaded the group, an earlier one; null
+  // before any did.
+  [[nodiscard]] const note::GroupStateChanged* group(const std::string& name) const;
   // The id of the newest topic of that name; empty before it is known.
   [[nodiscard]] std::optional<Uuid> topic_id(const std::string& topic) const;
   // Notes tell of topics by id only: those that exist and whose name is not known yet.
@@ -80,8 +82,18 @@ class Watch {
   std::map<std::string, std::vector<Uuid>> topics_;  // by name, the newest last
   std::map<Uuid, std::string> names_;
   std::vector<Uuid> unnamed_;
-  std::map<GroupRef, note::GroupStateChanged> groups_;
+  struct GroupReport {
+    std::uint64_t number = 0;
+    note::GroupStateChanged state;
+  };
+  std::map<GroupRef, std::map<NodeId, GroupReport>> groups_;  // the last of each coordinator
+  std::uint64_t group_reports_ = 0;
   cluster::Controllers controllers_;
 };
+
+// The partition of an internal topic that holds the group or transactional id; empty before the
+// topic is there.
+[[nodiscard]] std::optional<PartitionRef> home_of(std::string_view topic, const std::string& key,
+                                                  const Watch& watch);
 
 }  // namespace logarium::scenario

@@ -18,7 +18,7 @@ void add_cluster(CLI::App& app, ClusterOptions& cluster) {
 
 namespace {
 
-// An unset shell variable must not mean "all", 0, or that the option was not given.
+// An unset shell variable must not reset all topics, or to offset 0.
 std::string refuse_empty(const std::string& given) {
   return given.empty() ? "must not be empty" : "";
 }
@@ -58,7 +58,7 @@ void add_topics(CLI::App& app, ClientVerbs& verbs) {
   add("list", "Print the names of all topics", TopicsVerb::What::kList);
   CLI::App& describe = add("describe", "Print leaders, replicas and ISR of a topic's partitions",
                            TopicsVerb::What::kDescribe);
-  describe.add_option("NAME", verbs.topics.topic, "Topic; by default all")->check(refuse_empty);
+  describe.add_option("NAME", verbs.topics.topic, "Topic; by default all");
   describe.add_flag("--if-exists", verbs.topics.if_exists, "Succeed if the topic does not exist");
   CLI::App& remove = add("delete", "Delete a topic", TopicsVerb::What::kDelete);
   remove.add_option("NAME", verbs.topics.topic, "Topic")->required();
@@ -110,7 +110,7 @@ void add_groups(CLI::App& app, ClientVerbs& verbs) {
   add("list", "Print the names of all groups", GroupsVerb::What::kList);
   CLI::App& describe =
       add("describe", "Print a group's offsets, lag and consumers", GroupsVerb::What::kDescribe);
-  describe.add_option("GROUP", verbs.groups.group, "Group; by default all")->check(refuse_empty);
+  describe.add_option("GROUP", verbs.groups.group, "Group; by default all");
   const auto show = [&](const char* name, GroupsVerb::Show what, const char* help) {
     return describe.add_flag_callback(
         name, [&verbs, what] { verbs.groups.show = what; }, help);
@@ -243,14 +243,11 @@ void add_consume(CLI::App& app, ClientVerbs& verbs) {
   CLI::App& consume = *app.add_subcommand("consume", "Print the records of a topic");
   add_cluster(consume, verb.cluster);
   consume.add_option("TOPIC", verb.topic, "Topic");
-  consume
-      .add_option("--include", verb.include,
-                  "With --group, instead of TOPIC: all topics that match this regular expression")
-      ->check(refuse_empty);
-  consume
-      .add_option("--group", verb.group,
-                  "Read as a member of this consumer group, from its committed offsets")
-      ->check(refuse_empty);
+  consume.add_option(
+      "--include", verb.include,
+      "With --group, instead of TOPIC: all topics that match this regular expression");
+  consume.add_option("--group", verb.group,
+                     "Read as a member of this consumer group, from its committed offsets");
   consume.add_option("--partition", verb.partition, "Partition to read; by default all")
       ->check(CLI::Range(0, 2'147'483'647));
   CLI::Option& offset =

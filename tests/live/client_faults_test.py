@@ -67,9 +67,7 @@ def test_empty_arguments_are_refused():
     reset = 'groups reset-offsets billing --execute'
     with Lab() as lab:
         for line in (f'{reset} --to-latest --topic', f'{reset} --to-offset', f'{reset} --shift-by',
-                     f'{reset} --to-datetime', 'groups describe', 'topics describe',
-                     'consume orders --group', 'consume orders --include',
-                     'produce orders --key-separator'):
+                     f'{reset} --to-datetime', 'produce orders --key-separator'):
             says(tool(lab, f"{line} ''", code=3).stderr, 'must not be empty')
 
 

@@ -100,6 +100,53 @@ class Consumers(unittest.TestCase):
             config={'auto.create.topics.enable': True})
         self.assertNotIn('in that state already', str(result))
 
+    def test_a_partition_that_came_and_went_between_two_polls_is_acknowledged(self):
+        newer = {'group.protocol': 'consumer'}
+        members = [member(name='a', config=newer, processing={'per poll': '20s'}),
+                   member(name='b', config=newer)]
+        self.stalls(15, 45, [TWO], [writer(), *members],
+                    [{'at': '43s', 'for': '7s', 'leave': 'client(b-1)'}], 100)
+
+    def test_a_handshake_does_not_wait_as_long_as_a_join(self):
+        self.stalls(30, 35, [T], [writer(), member(name='a', start='10s')],
+                    [{'at': '9s', 'pause': 'broker(3)'}], 100)
+
+    def test_a_trigger_does_not_believe_a_deposed_coordinator(self):
+        patient = member(config={'session.timeout.ms': 25000, 'request.timeout.ms': 3000})
+        pause = {'at': '10s', 'for': '30s', 'pause': 'coordinator(g)'}
+        empty = {'when': {'group': 'g', 'state': 'empty'}, 'crash': 'broker(1)'}
+        for more, fired in (([], False), ([{'at': '50s', 'leave': 'members(g)'}], True)):
+            result = play([T], [writer(), patient], [pause, empty, *more])
+            self.assertEqual('crash broker' in str(result['timeline']), fired)
+
+
+class Producers(unittest.TestCase):
+    def test_lingering_batches_join_a_request_to_their_broker(self):
+        """Records wait half of linger.ms. The Java client of Kafka 4.4.0 measures 61 ms."""
+        result = play([{'name': 't', 'partitions': 60}],
+                      [writer(rate='300/s', config={'linger.ms': 100})], [], 10)
+        self.assertAlmostEqual(result['availability']['write_latency']['median_s'], .06, delta=.01)
+
+    def test_the_sticky_partitioner_leaves_only_full_batches_behind(self):
+        """19 records fill a batch in 0.2 s. The Java client measures 0.24 s."""
+        load = producer(rate='100/s', config={'linger.ms': 1000, 'batch.size': 4096},
+                        **{'value size': 200})
+        result = play([{'name': 't', 'partitions': 6}], [load], [], 30)
+        self.assertAlmostEqual(result['availability']['write_latency']['p99_s'], .2, delta=.05)
+
+    def test_two_records_that_just_fit_share_a_batch(self):
+        """One record per round trip would not keep up. The Java client measures 0.17 s."""
+        load = producer(rate='20/s', config={'max.in.flight.requests.per.connection': 1},
+                        **{'value size': 8150})
+        slow = {'at': '4s', 'latency': {'from': 'clients', 'to': 'brokers', 'by': '40ms'}}
+        result = play([T], [load], [slow], 11)
+        self.assertAlmostEqual(result['availability']['write_latency']['p99_s'], .17, delta=.05)
+
+    def test_sizes_above_the_greatest_int_do_not_wrap(self):
+        events = [play([T], [writer()], [], 3, config={'replica.fetch.response.max.bytes': size})
+                  ['events'] for size in ('1GiB', '2GiB')]
+        self.assertEqual(*events)
+
 
 class SplitRetry(unittest.TestCase):
     """A batch of 20 records is stored, its response is lost, and its retry is too large."""

@@ -48,6 +48,11 @@ class Disks(unittest.TestCase):
             self.assertEqual(lost(15, [slow(9, 7, by='600s')], {'flush.ms': 10000}, seed), 150)
         self.assertEqual(lost(15, [], {'flush.ms': 10000}), 0)
 
+    def test_a_lower_flush_interval_applies_to_what_is_written(self):
+        lowered = {'at': '10s', 'change config': {'topic': 't', 'config': {'flush.ms': 100}}}
+        for config in ({}, {'flush.ms': 3600000}):
+            self.assertEqual((lost(15, [], config), lost(15, [lowered], config)), (150, 0))
+
     def test_deleted_segments_make_room(self):
         load = {'rate': '50/s', 'value size': '10KiB', 'records': 700}
         config = {'segment.bytes': 1 << 20, 'file.delete.delay.ms': 1000}

@@ -67,7 +67,13 @@ class Quorum(unittest.TestCase):
         result = play(30, cluster, *(fault(3, 0.1, 'crash', f'broker({n})') for n in (1, 2, 3)),
                       {'at': '7s', 'delete topic': 't'},
                       topics=[{'name': 't', 'assignment': [[4]]}])
-        self.assertLess(longest(result, 'writes'), 2)
+        causes = result['availability']['without_writes'][0]['causes']
+        self.assertLess(sum(one['lasted_s'] for one in causes if 'UNKNOWN_TOPIC' in one['why']), 1)
+
+    def test_brokers_find_the_successor_of_a_silent_controller_in_time(self):
+        silence = fault(5, 19, 'power loss', 'controller')
+        runs = [play(25, {}, silence, seed=n) for n in range(1, 21)]
+        self.assertLessEqual(sum(' is fenced' in str(one['timeline']) for one in runs), 2)
 
 
 class ZooKeeper(unittest.TestCase):

@@ -6,6 +6,7 @@
 
 #include "engine/base/note_client.hpp"
 #include "engine/base/note_cluster.hpp"
+#include "engine/base/note_group.hpp"
 #include "engine/base/note_host.hpp"
 #include "engine/base/note_replica.hpp"
 #include "engine/protocol/error_code.hpp"
@@ -342,6 +343,7 @@ TEST_CASE("R16: a cut excuses the reset of a consumer that had read what it took
     watch.appended(1, base, note::Role::kLeader, 1);
   }
   watch.raises(1, 4, 1);
+  watch.tell(kProducer, note::PositionFromCommit{group_ref("g"), kOrders, Offset(0)});
   const auto cause = GENERATE(note::ResetCause::kOutOfRange, note::ResetCause::kTruncation);
   const auto reset = [&](std::int64_t from) {
     watch.tell(kProducer, note::PositionReset{kOrders, Offset(from), Offset(0), cause});
