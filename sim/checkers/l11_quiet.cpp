@@ -36,6 +36,8 @@ class QuietTail final : public CheckerOf<QuietTail> {
     } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       take(at, *committed);
     } else if (const auto* reset = note.get_if<note::PositionReset>()) {
+      // Retention may overtake a consumer again and again while a backlog is written (R16).
+      if (reset->cause == note::ResetCause::kOutOfRange && reset->to > reset->from) return;
       // Members of a group begin anew after each rebalance, and seek back when they abort.
       const bool begins =
           reset->cause == note::ResetCause::kNoPosition || reset->cause == note::ResetCause::kSeek;

@@ -26,6 +26,10 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (tail &&
       (why == Why::kUnderMinIsr || why == Why::kThrottledOutOfIsr || why == Why::kRebalance))
     return false;
+  // Several short pauses mean that attempts failed, and more of them would have failed, too.
+  if (why == Why::kReconnectBackoff && milliseconds(advice.value) <= kStall &&
+      reason.lasted > kStall * 3 / 2)
+    return false;
   if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
     return reason.lasted >= kStall || reason.lasted * 2 >= wait;
   }

@@ -92,6 +92,15 @@ Advice heartbeat_interval(const ConsumerConfig& config, const BrokerConfig& brok
   return advice;
 }
 
+// More frequent requests for metadata do not help a client that asks such a broker.
+bool is_unknown_to_a_broker(const Scene& scene, PartitionRef partition) {
+  return std::ranges::any_of(scene.driver.roster().brokers, [&](NodeIndex node) {
+    const server::ServerNode* server = checkers::server_at(scene.world, node);
+    return server != nullptr && !scene.world.paused(node) && server->image() != nullptr &&
+           server->image()->partition(partition) == nullptr;
+  });
+}
+
 }  // namespace
 
 const workload::GroupConsumerApplication* Blame::member_application(NodeIndex node) const {
@@ -327,9 +336,10 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
       return {Why::kUnassigned, {}, heartbeat_interval(*config, broker)};
     return {Why::kUnassigned,
             {},
-            config == nullptr ? Advice{}
-                              : shorter("metadata.max.age.ms", Advice::Scope::kClient,
-                                        config->client.metadata_max_age_ms, 1000)};
+            config == nullptr || is_unknown_to_a_broker(scene_, partition.ref)
+                ? Advice{}
+                : shorter("metadata.max.age.ms", Advice::Scope::kClient,
+                          config->client.metadata_max_age_ms, 1000)};
   }
   if (config == nullptr && shared != nullptr && !shared->owners.empty() &&
       !note::rebalances(group->state)) {

@@ -314,7 +314,7 @@ TEST_CASE("what a member said that it does not have may belong to others by now"
   CHECK(test.answers.empty());
   CHECK(owned(test.accept(2, Numbers{})) == Numbers{});
   test.advance(seconds(2));
-  CHECK(test.answers.empty());
+  CHECK(test.changes().at(0).partitions.empty());
   CHECK(test.noted<note::PartitionAssigned>().empty());
 }
 
