@@ -98,7 +98,10 @@ void BrokerLifecycle::logs_recovered(rpc::Port& port) {
 void BrokerLifecycle::request_shutdown(rpc::Port& port) {
   if (shutdown_wanted_) return;
   shutdown_wanted_ = true;
-  if (controlled_shutdown_ && state_ == BrokerState::kRunning) {
+  // A broker that has asked to be unfenced may have a session already. Left to expire, as in Kafka,
+  // that session holds up the controlled shutdowns of all other brokers.
+  const bool ends_session = quick_ && state_ == BrokerState::kRecovery && recovered_;
+  if (controlled_shutdown_ && (state_ == BrokerState::kRunning || ends_session)) {
     move_to(port, BrokerState::kPendingControlledShutdown);
     schedule(port, Duration{});
     return;
@@ -207,6 +210,7 @@ void BrokerLifecycle::heartbeat_answered(rpc::Port& port, const rpc::Reply& repl
   }
   failures_ = 0;
   if (state_ == BrokerState::kRecovery && recovered_ && !response.is_fenced) {
+    unfenced_ = true;
     move_to(port, BrokerState::kRunning);
   }
   if (state_ == BrokerState::kPendingControlledShutdown && response.should_shut_down) {
@@ -226,6 +230,7 @@ void BrokerLifecycle::describe(StateVisitor& v) const {
   visit(v, "controller", controller_);
   visit(v, "metadata next", metadata_next_);
   visit(v, "recovered", recovered_);
+  visit(v, "unfenced", unfenced_);
   visit(v, "shutdown wanted", shutdown_wanted_);
   visit(v, "shutdown deferred", shutdown_deferred_);
   visit(v, "in flight", in_flight_);

@@ -6,6 +6,7 @@
 //   kNotRunning                kStarting (start)
 //   kStarting                  kRecovery (registered, metadata read up to the registration)
 //   kRecovery                  kRunning (logs recovered, controller has unfenced us)
+//                              kPendingControlledShutdown (asked to stop, with quick restarts)
 //   kRunning                   kPendingControlledShutdown (asked to stop)
 //   kPendingControlledShutdown kShuttingDown (controller lets us go)
 //
@@ -61,8 +62,7 @@ class BrokerLifecycle {
   [[nodiscard]] note::BrokerState state() const { return state_; }
   // The controller has let it serve since it started, and it has not stopped.
   [[nodiscard]] bool serves() const {
-    return state_ == note::BrokerState::kRunning ||
-           state_ == note::BrokerState::kPendingControlledShutdown;
+    return unfenced_ && state_ != note::BrokerState::kShuttingDown;
   }
   // Set from kRegistered on.
   [[nodiscard]] std::optional<BrokerEpoch> epoch() const { return epoch_; }
@@ -102,6 +102,7 @@ class BrokerLifecycle {
   std::optional<NodeId> controller_;
   Offset metadata_next_{0};
   bool recovered_ = false;
+  bool unfenced_ = false;
   bool shutdown_wanted_ = false;
   bool shutdown_deferred_ = false;  // the controller has answered "not yet"
   bool in_flight_ = false;
