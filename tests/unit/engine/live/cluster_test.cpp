@@ -10,6 +10,8 @@
 #include <filesystem>
 #include <thread>
 
+#include "engine/live/sockets.hpp"
+
 namespace {
 std::atomic<int> sync_delay_ms{0};
 }  // namespace
@@ -23,11 +25,6 @@ extern "C" int fdatasync(int fd) {
 namespace logarium::live {
 namespace {
 
-// A port that was free a moment ago.
-std::uint16_t free_port(Loop& loop) {
-  return Listener::open(loop, {"127.0.0.1", 0}).value()->endpoint().port;
-}
-
 struct Running {
   Running(Loop& loop, LogLines& log, ClusterPlan plan)
       : cluster(loop, log, std::move(plan),
@@ -37,7 +34,7 @@ struct Running {
                    ended_clean = clean;
                    loop.stop();
                  }}) {
-    REQUIRE(cluster.open().ok());
+    if (const Result<> opened = cluster.open(); !opened) FAIL(opened.error().message);
     cluster.start();
   }
   bool ended = false;
@@ -50,7 +47,10 @@ TEST_CASE("a broker whose controller is gone stops after its patience, and not b
   REQUIRE(folder.ok());
   Loop loop;
   LogLines log;
-  const std::uint16_t port = free_port(loop);
+  // While it is bound, the system gives the port to nobody else. The controller can still listen.
+  const Result<OwnedFd> reserved = bind_for_good({"127.0.0.1", 0});
+  REQUIRE(reserved.ok());
+  const std::uint16_t port = local_endpoint(reserved.value().get()).port;
   const std::map<NodeId, Endpoint> voters{{NodeId(1), {"127.0.0.1", port}}};
   const Result<ClusterPlan> made =
       plan_quick_cluster({.brokers = 1, .port = 0, .data = folder.value().path()});
