@@ -94,7 +94,8 @@ std::optional<Appended> Log::append_as_follower(StepContext& ctx, const protocol
 Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role role,
                      std::int64_t bytes_behind) {
   const bool passing = passes_tail(batch, bytes_behind, *identity_.config);
-  if (!passing && pins_memory(batch, *identity_.config)) return append(ctx, batch.compact(), role);
+  if (!passing && pins_memory(batch, *identity_.config))
+    return append(ctx, batch.compact(), role, bytes_behind);
   if (must_roll(ctx, batch)) {
     finish_active(ctx);
     const Offset base = std::max(pending_end_, batch.last_offset() - INT32_MAX);
@@ -120,11 +121,21 @@ Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role 
              step.first.value_or(Offset(-1)));
   if (passing) tail_.keep_none_up_to(write);
   pending_end_ = batch.next_offset();
-  FileOp& op = ctx.issue(FileOpKind::kWrite, cookie_of(identity_.slot, What::kWrite, write));
+  // As in Kafka, the append that reaches flush.messages includes the sync, and a follower appends
+  // all batches of a fetch as one.
+  const std::int64_t most = identity_.config->flush_messages;
+  const bool flushes = pending_end_ - flusher_.synced_end() >= most && bytes_behind == 0 &&
+                       !flusher_.covers(pending_end_ - (most - 1));
+  FileOp& op = ctx.issue(FileOpKind::kWrite,
+                         cookie_of(identity_.slot, flushes ? What::kStep : What::kWrite, write));
   op.file = segment.file;
   op.position = position;
   op.bytes = batch.to_file();
   if (hashed) op.body_hash = batch.content();
+  if (flushes) {
+    sync(ctx);
+    flusher_.hold(write);
+  }
   return {batch.base_offset, pending_end_};
 }
 
@@ -283,7 +294,6 @@ void Log::sync(StepContext& ctx) {
 
 void Log::flush_if_due(StepContext& ctx) {
   const Config& config = *identity_.config;
-  if (log_end_ - flusher_.synced_end() >= config.flush_messages) return sync(ctx);
   if (config.flush_ms > kFlushMsMax || log_end_ <= flusher_.synced_end()) return;
   const Duration wait = milliseconds(config.flush_ms);
   if (ctx.timers().deadline(flusher_.timer()) > ctx.now() + wait)

@@ -27,6 +27,11 @@ std::uint64_t Flusher::begin(Offset end) {
   return next_++;
 }
 
+std::optional<std::uint64_t> Flusher::held_by(std::uint64_t number) const {
+  const auto it = std::ranges::find(in_flight_, number, &InFlight::number);
+  return it == in_flight_.end() ? std::nullopt : it->held;
+}
+
 bool Flusher::done(std::uint64_t number) {
   const auto it = std::find_if(in_flight_.begin(), in_flight_.end(),
                                [number](const InFlight& f) { return f.number == number; });
@@ -49,6 +54,7 @@ bool Flusher::take_directory_dirty() { return std::exchange(directory_dirty_, fa
 void Flusher::InFlight::describe(StateVisitor& v) const {
   visit(v, "number", number);
   visit(v, "end", end);
+  visit(v, "held", held);
 }
 
 void Flusher::describe(StateVisitor& v) const {

@@ -29,6 +29,9 @@ class Flusher {
   [[nodiscard]] bool covers(Offset end) const;
   // A sync of everything below `end` is issued; its number goes into the cookie.
   std::uint64_t begin(Offset end);
+  // The write with this number counts as done only when the sync that began last is.
+  void hold(std::uint64_t write) { in_flight_.back().held = write; }
+  [[nodiscard]] std::optional<std::uint64_t> held_by(std::uint64_t number) const;
   // The sync's IoDone came. True when synced_end() moved.
   bool done(std::uint64_t number);
   // The log ends at `end` now.
@@ -43,6 +46,7 @@ class Flusher {
   struct InFlight {
     std::uint64_t number = 0;
     Offset end;
+    std::optional<std::uint64_t> held{};
     void describe(StateVisitor& v) const;
   };
   Offset synced_end_;

@@ -209,6 +209,7 @@ void Log::on_io(StepContext& ctx, const IoDone& done) {
     case What::kWrite:
       return written(ctx, done.cookie.value);
     case What::kSync:
+      if (const auto write = flusher_.held_by(done.cookie.value)) written(ctx, *write);
       if (flusher_.done(done.cookie.value)) {
         ctx.note(note::Synced{identity_.partition, flusher_.synced_end()});
         events_.push_back(Synced{flusher_.synced_end()});

@@ -189,7 +189,7 @@ class Log {
   // Makes everything appended so far durable; ends in Synced{end} with end >= pending_end() of
   // now, unless it is truncated before. Nothing happens when that is under way or done already.
   void sync(StepContext& ctx);
-  // Applies flush.messages and flush.ms; also call it when they change. REQUIRES: ready().
+  // Applies flush.ms; also call it when that changes. REQUIRES: ready().
   void flush_if_due(StepContext& ctx);
   // Deletes old segments by retention.ms, retention.bytes and log start; returns how many. Bounded
   // by the high watermark (rule kRetentionBelowHighWatermark).

@@ -48,6 +48,19 @@ class Disks(unittest.TestCase):
             self.assertEqual(lost(15, [slow(9, 7, by='600s')], {'flush.ms': 10000}, seed), 150)
         self.assertEqual(lost(15, [], {'flush.ms': 10000}), 0)
 
+    def test_flush_messages_syncs_before_the_acknowledgement(self):
+        def result(replicas, every):
+            one = {**topic(config={'flush.messages': every}), 'assignment': [replicas]}
+            return run(topics=[one], clients=[producer(rate='1/s', records=11)], duration='60s',
+                       disk={'sync latency': '200ms', 'torn': False},
+                       faults=[{'at': '10.1s', 'for': '2s', 'power loss': 'brokers'}])['counts']
+        for replicas, syncs in ([1], 1), ([1, 2, 3], 2):
+            counts = result(replicas, 1)
+            self.assertEqual((counts['acked'], counts['lost']), (11, 0))
+            self.assertAlmostEqual(counts['p50 latency'], 200 * syncs, delta=30)
+            # The 4th and the 8th record are synced.
+            self.assertEqual(result(replicas, 4)['lost'], 3)
+
     def test_a_lower_flush_interval_applies_to_what_is_written(self):
         lowered = {'at': '10s', 'change config': {'topic': 't', 'config': {'flush.ms': 100}}}
         for config in ({}, {'flush.ms': 3600000}):

@@ -366,6 +366,20 @@ TEST_CASE("flush.messages and flush.ms sync by themselves") {
   CHECK(host->synced_end() == Offset(6));
 }
 
+TEST_CASE("the append that reaches flush.messages ends with its sync") {
+  for (const int most : {1, 3}) {
+    log::Config config;
+    config.flush_messages = most;
+    LogHost host(config);
+    host.create();
+    host.events().clear();
+    for (int i = 0; i < 7; ++i) host.append(make_batch());
+    while (host.perform_one()) CHECK(host->log_end() - host->synced_end() < most);
+    CHECK(host->log_end() == Offset(7));
+    CHECK(host.count<log::Synced>() == static_cast<std::size_t>(7 / most));
+  }
+}
+
 TEST_CASE("an idle log is small and a copy of a log goes on identically") {
   CHECK(sizeof(log::Log) + sizeof(log::Segment) <= 1024);
   LogHost host(small());
