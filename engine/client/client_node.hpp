@@ -33,6 +33,7 @@ struct ClientSetup final : NodeSetup {
   // a client.id it takes the consumer's.
   std::optional<ProducerConfig> producer;
   std::shared_ptr<const security::Login> login;  // null: no SASL
+  Duration handshake_timeout = kCentury;         // or request.timeout.ms, if that is shorter
 
   // Of its producer, alone or beside a consumer; null without one.
   [[nodiscard]] const ProducerConfig* producer_config() const {

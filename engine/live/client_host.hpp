@@ -26,6 +26,7 @@ struct ClientPlan {
   Duration close_timeout = seconds(30);
   tls::ContextRef tls = {};                           // null: plaintext
   std::shared_ptr<const security::Login> login = {};  // null: no SASL
+  Duration handshake_timeout = kCentury;
 };
 
 // How far a client got with the cluster, for error messages.

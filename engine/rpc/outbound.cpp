@@ -264,7 +264,7 @@ Instant Outbound::backoff_end(Peer to) const {
 void Outbound::open(StepContext& ctx, Peer to, Duration timeout) {
   if (status(to) != Status::kDown || !ready(to, ctx.now())) return;
   Link& link = links_[link_index(to)];
-  link.request_timeout = timeout;
+  link.request_timeout = std::min(timeout, options_.handshake_timeout_max);
   connect(ctx, link);
 }
 

@@ -10,6 +10,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 
 from nodes_test import write_config
 from serving import (PATIENCE_S, PROGRAM, Server, check, eventually, free_ports,
@@ -342,6 +343,18 @@ def who_cannot_be_reached_is_named():
         check('sent no Kafka response' in err, err)
 
 
+def a_hung_bootstrap_broker_leaves_time_for_the_others():
+    with quick_cluster() as cluster, socket.create_server(('127.0.0.1', 0)) as silent:
+        cluster.topics('create', 'orders')
+        both = Cluster(f"127.0.0.1:{silent.getsockname()[1]},{cluster.at[1].split(',')[0]}")
+        # Each call begins with a random address.
+        calls = [lambda: both.topics('list'), lambda: both.produce('orders', ['a']),
+                 lambda: both.consume('orders')] * 4
+        with ThreadPoolExecutor(len(calls)) as pool:
+            list(pool.map(lambda call: call(), calls))
+        check(cluster.consume('orders') == ['a'] * 4, 'each line once')
+
+
 def wrong_arguments_are_refused():
     with quick_cluster() as cluster:
         cluster.topics('create', 'orders', '--partitions', '2')
@@ -385,4 +398,4 @@ if __name__ == '__main__':
                    more_lines_than_fit_in_memory_limits, a_topic_is_created_by_its_first_record,
                    records_that_fail_are_named, a_signal_ends_consume_in_good_order,
                    a_signal_ends_produce_after_what_was_read, who_cannot_be_reached_is_named,
-                   wrong_arguments_are_refused]))
+                   a_hung_bootstrap_broker_leaves_time_for_the_others, wrong_arguments_are_refused]))
