@@ -9,6 +9,7 @@
 
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 
 namespace logarium::batch {
@@ -44,7 +45,8 @@ class Captured {
 
 }  // namespace
 
-Result<std::string> output_of(std::vector<std::string> words, std::string_view hidden) {
+Result<std::string> output_of(std::vector<std::string> words, std::string_view hidden,
+                              AtSignal at_signal) {
   std::vector<char*> arguments, variables;
   arguments.reserve(words.size() + 1);
   for (std::string& word : words) arguments.push_back(word.data());
@@ -75,6 +77,7 @@ Result<std::string> output_of(std::vector<std::string> words, std::string_view h
   }
   int status = 0;
   while (::waitpid(process, &status, 0) < 0 && errno == EINTR) {
+    if (at_signal == AtSignal::kKill) ::kill(-process, SIGKILL);
   }
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return out.text();
   const std::string said = errors.text();

@@ -53,7 +53,7 @@ Result<std::map<Slurm::Task, Slurm::State>> Slurm::queue() const {
   const Result<std::string> said =
       output_of(at_cluster({"squeue", "--noheader", "--array", "--all",
                             fmt::format("--user={}", ::getuid()), "--format=%F %K %T"}),
-                "SQUEUE_");
+                "SQUEUE_", AtSignal::kKill);
   if (!said) return said.error();
   std::map<Task, State> tasks;
   std::istringstream lines(said.value());

@@ -60,6 +60,11 @@ class SlurmSweep {
       result.missing = "the results cannot be merged";
       trouble_ = merged.error();
     }
+    if (job_.coverage && result.uncovered > 0 && result.missing.empty()) {
+      result.stopped = explore::Stopped::kMissing;
+      result.first_missing = job_.seeds.first;
+      result.missing = fmt::format("{} seeds have not run with --coverage", result.uncovered);
+    }
     if (interrupted && result.stopped == explore::Stopped::kMissing) {
       result.stopped = explore::Stopped::kInterrupted;
     }
@@ -88,6 +93,7 @@ class SlurmSweep {
       if (options_.interrupted()) return false;
       pause = std::min(pause + pause / 8, kPollMax);
       const Result<> polled = poll();
+      if (!polled && options_.interrupted()) return false;
       failures = polled ? 0 : failures + 1;
       if (failures == 1) options_.say(polled.error().message + "; trying again");
       if (failures < SlurmOptions::kQueueFailuresMax) continue;

@@ -124,6 +124,20 @@ class Slurm(InFolder):
         self.assertEqual((sweep.returncode, self.arrays()), (2, ["--array=1-3"]))
         self.assertEqual(self.calls("scancel"), [["--quiet", "--clusters=west", "1"]])
 
+    def test_ctrl_c_does_not_wait_for_a_hung_squeue(self):
+        # It signals its parent once that waits for it.
+        (self.folder / "bin/squeue").write_text(
+            "#!/bin/sh\nuntil grep -q '^State:.S' /proc/$PPID/status; do :; done\n"
+            f"kill -INT $PPID\nsleep {2 * SECONDS_MAX}\n")
+        self.assertIn("interrupted", self.sweep(*SLURM, code=2).stdout)
+        self.assertEqual(len(self.calls("scancel")), 1)
+
+    def test_earlier_results_do_not_stand_in_for_lost_coverage(self):
+        self.sweep(*SLURM, code=0)
+        self.plan({1: ["lose"] * 3})
+        self.assertIn("2 seeds have not run with --coverage",
+                      self.sweep(*SLURM, "--coverage", code=2).stdout)
+
     def test_it_gives_up_when_squeue_keeps_failing(self):
         self.plan(squeue=100, scancel=1)
         self.assertIn("run `scancel 1` yourself", self.sweep(*SLURM, code=4).stderr)
