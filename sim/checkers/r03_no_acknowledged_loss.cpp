@@ -10,6 +10,7 @@
 #include "sim/checkers/coordinator_log.hpp"
 #include "sim/checkers/properties.hpp"
 #include "sim/checkers/stored_batch.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::checkers {
 namespace {
@@ -42,6 +43,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
   }
   void at_end(const ClusterState& state, const world::World& world, const Moment& moment,
               Findings& findings) override {
+    r4_runs_ = world.options().foreign == nullptr;
     for (std::size_t i = 0; i < acked_.size(); ++i) {
       const PartitionState& partition = state.partitions()[i];
       findings.checked(kNoAcknowledgedLoss, acked_[i].size());
@@ -132,8 +134,8 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
     return holds(partition.ghost, batch) || std::ranges::any_of(partition.cuts, took);
   }
   // R4 has told of the committed records that a cut took.
-  static bool explained_by_r4(const GhostCut& cut, const Acked& batch) {
-    return cut.judgement.explained && cut.from <= batch.base && batch.base < cut.to &&
+  [[nodiscard]] bool explained_by_r4(const GhostCut& cut, const Acked& batch) const {
+    return r4_runs_ && cut.judgement.explained && cut.from <= batch.base && batch.base < cut.to &&
            (holds(cut.lost, batch) || (batch.acks != 1 && batch.event < cut.event));
   }
   // Retention has removed what stood at its offset, but that was another batch.
@@ -159,7 +161,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
                       {batch.event, partition.ref, batch.base});
       return;
     }
-    const auto reported = [&batch](const GhostCut& cut) { return explained_by_r4(cut, batch); };
+    const auto reported = [&](const GhostCut& cut) { return explained_by_r4(cut, batch); };
     if (batch.acks == 1 && std::ranges::any_of(partition.cuts, reported)) return;
     const Offset next = batch.base + batch.records;
     ExplainedLoss loss{partition.ref, batch.base, next, moment.event,
@@ -212,6 +214,7 @@ class NoAcknowledgedLoss final : public CheckerOf<NoAcknowledgedLoss> {
   }
 
   std::vector<archive::PackedVector<Acked>> acked_;  // by partition index
+  bool r4_runs_ = true;                              // not on Apache Kafka
 };
 
 }  // namespace

@@ -20,7 +20,8 @@ import org.apache.kafka.common.serialization.*;
  *
  * <p>It prints "ready", reads the bootstrap servers, and runs until the next line of input. A
  * producer that has ended prints "sent NAME RECORDS", and a pair of error code and records for each
- * error. A client that gives up prints "failed NAME WHY".
+ * error. A client that gives up prints "failed NAME WHY". A consumer prints "busy NAME" when its
+ * polls begin to return records, and "idle NAME" when they no longer do.
  */
 public class Workload implements Runnable {
   private static volatile boolean stopping;
@@ -120,9 +121,14 @@ public class Workload implements Runnable {
         new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       if (work.containsKey("topics")) consumer.subscribe(list("topics"));
       else assign(consumer);
+      boolean busy = false;
       while (!stopping) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(100));
-        if (records.isEmpty()) continue;
+        if (busy == records.isEmpty()) {
+          busy = !busy;
+          System.out.println((busy ? "busy " : "idle ") + work.get("name"));
+        }
+        if (!busy) continue;
         if (number("commits.before") != 0) commit(consumer);
         sleepUntil(System.nanoTime() + number("per.poll") + records.count() * number("per.record"));
         if (number("commits.after") != 0) commit(consumer);

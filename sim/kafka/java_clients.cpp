@@ -80,6 +80,8 @@ void JavaClients::hear() {
     const auto found = clients_.find(name);
     if (found == clients_.end()) continue;
     Client& client = found->second;
+    client.busy = what == "busy";
+    if (client.busy || what == "idle") continue;
     client.ended = true;
     if (what == "failed" && std::getline(words, why))
       failures_.push_back(printable(fmt::format("{} gave up:{}", name, why)));
@@ -91,6 +93,7 @@ void JavaClients::hear() {
 std::string JavaClients::unfinished(const lab::Lab& lab) const {
   for (const auto& [name, client] : clients_) {
     if (client.ended) continue;
+    if (client.busy) return name + " is still processing records";
     if (!client.topic.empty()) return name + " waits for the outcome of its records";
     const auto known = lab.clients().all().find(name);
     const auto reads = [&known](const history::Reader& reader) {

@@ -38,6 +38,7 @@ class JavaClients {
   struct Client {
     std::string topic;  // of a producer
     bool ended = false;
+    bool busy = false;  // a consumer processes the records of a poll
     std::int64_t sent = 0;
     std::map<std::int16_t, std::int64_t> errors = {};
   };

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <csignal>
 
@@ -45,6 +46,10 @@ Result<std::optional<Exit>> Jvm::tend() {
     if (!std::exchange(killed_, false)) {
       wanted_ = false;
       if (stopping_ && (*code == 0 || *code == 128 + SIGTERM)) return Ended(Exit{});
+      if (*code > 128) {
+        return Error{fmt::format("{} was ended by signal {}, which no fault sent; is memory short?",
+                                 site_.run.world().name(node_), *code - 128)};
+      }
       const std::string log = read_file(log_path());
       return Ended(Exit{false, failure_text(*code, log.substr(std::min(log_start_, log.size())))});
     }

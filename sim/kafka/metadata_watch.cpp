@@ -8,6 +8,7 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/protocol/messages/describe_configs.hpp"
 #include "engine/protocol/messages/describe_topic_partitions.hpp"
+#include "engine/protocol/messages/incremental_alter_configs.hpp"
 #include "engine/protocol/messages/metadata.hpp"
 
 namespace logarium::kafka {
@@ -18,6 +19,7 @@ using protocol::ErrorCode;
 
 // Kafka 3.9 has all of these.
 constexpr std::int16_t kMetadataVersion = 12, kConfigsVersion = 4;
+constexpr std::int8_t kTopicResource = 2, kSetConfig = 0;
 constexpr Duration kConfigsEvery = milliseconds(500);
 constexpr std::string_view kMinIsr = "min.insync.replicas";
 constexpr std::string_view kUnclean = "unclean.leader.election.enable";
@@ -85,6 +87,8 @@ MetadataWatch::View MetadataWatch::view_of(const protocol::MetadataResponse& res
 }
 
 void MetadataWatch::on_answered(const Exchange& exchange) {
+  if (protocol::is<protocol::IncrementalAlterConfigsResponse>(exchange.response))
+    return see_altered_configs(exchange);
   if (!protocol::is<protocol::MetadataResponse>(exchange.response)) return;
   see_newer(view_of(protocol::as<protocol::MetadataResponse>(exchange.response)));
   flush();
@@ -259,7 +263,6 @@ void MetadataWatch::ask_eligible(NodeIndex broker) {
 }
 
 void MetadataWatch::ask_configs(NodeIndex broker) {
-  constexpr std::int8_t kTopicResource = 2;
   configs_due_ = parts_.run.world().now() + kConfigsEvery;
   auto request = std::make_shared<protocol::DescribeConfigsRequest>();
   const std::vector<std::string> keys = {std::string(kMinIsr), std::string(kUnclean)};
@@ -267,20 +270,40 @@ void MetadataWatch::ask_configs(NodeIndex broker) {
     if (!deleted_.contains(id)) request->resources.push_back({kTopicResource, topic.name, keys});
   }
   const auto take = [this, broker](const Message& response) {
-    bool changed = false;
     for (const auto& result : protocol::as<protocol::DescribeConfigsResponse>(response).results) {
-      const auto id = parts_.run.driver().watch().topic_id(result.resource_name);
-      for (const auto& config : result.configs) {
-        if (id && take_config(config.name, config.value.value_or(""), parts_.topics.at(*id)))
-          changed = true;
-      }
+      for (const auto& config : result.configs)
+        see_config(broker, result.resource_name, config.name, config.value.value_or(""));
     }
-    // The checkers look the configs up again.
-    const std::array<Note, 1> applied = {note::MetadataApplied{}};
-    if (changed) parts_.run.world().tell(broker, applied);
   };
   if (!request->resources.empty())
     parts_.poller.ask({broker, Listener::kClients, request, kConfigsVersion}, take);
+}
+
+// An unclean election may follow its config before the next poll.
+void MetadataWatch::see_altered_configs(const Exchange& exchange) {
+  const auto& request = protocol::as<protocol::IncrementalAlterConfigsRequest>(exchange.request);
+  const auto& response = protocol::as<protocol::IncrementalAlterConfigsResponse>(exchange.response);
+  const auto failed = [](const auto& one) { return one.error_code != ErrorCode::kNone; };
+  configs_due_ = Instant{0};
+  if (request.validate_only || std::ranges::any_of(response.responses, failed)) return;
+  for (const auto& resource : request.resources) {
+    for (const auto& config : resource.configs) {
+      if (resource.resource_type != kTopicResource || config.config_operation != kSetConfig)
+        continue;
+      see_config(exchange.server, resource.resource_name, config.name, config.value.value_or(""));
+      // Until then a broker may still answer with the old value.
+      configs_due_ = parts_.run.world().now() + kConfigsEvery;
+    }
+  }
+}
+
+void MetadataWatch::see_config(NodeIndex broker, const std::string& topic, const std::string& name,
+                               const std::string& value) {
+  const auto id = parts_.run.driver().watch().topic_id(topic);
+  if (!id || !take_config(name, value, parts_.topics.at(*id))) return;
+  // The checkers look the configs up again.
+  const std::array<Note, 1> applied = {note::MetadataApplied{}};
+  parts_.run.world().tell(broker, applied);
 }
 
 void MetadataWatch::flush() {

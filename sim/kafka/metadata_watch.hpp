@@ -62,6 +62,9 @@ class MetadataWatch {
   void remove_topic(Uuid topic);
   void ask_eligible(NodeIndex broker);
   void ask_configs(NodeIndex broker);
+  void see_altered_configs(const Exchange& exchange);
+  void see_config(NodeIndex broker, const std::string& topic, const std::string& name,
+                  const std::string& value);
   void flush();
 
   Parts parts_;

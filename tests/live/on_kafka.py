@@ -85,6 +85,33 @@ def test_acks_one_loses_records(clients):
     check(outcome['counts']['lost'] > 0, outcome['counts'])
 
 
+def test_unclean_elections_explain_their_losses():
+    unclean = {'unclean.leader.election.enable': True}
+    config = {'replica.lag.time.max.ms': 2000, 'unclean.leader.election.interval.ms': 100}
+    outcome = run(
+        *on_kafka(), cluster={**CLUSTER, 'brokers': 2, 'config': CLUSTER['config'] | config},
+        topics=[{'name': 'always', 'assignment': [[1, 2]], 'config': unclean},
+                {'name': 'later', 'assignment': [[1, 2]]}],
+        clients=[{'producer': {'topic': name, 'rate': '10/s'}} for name in ('always', 'later')],
+        faults=[{'at': '2s', 'for': '8s', 'cut': {'from': 'broker(1)', 'to': 'broker(2)'}},
+                {'at': '9s', 'crash': 'broker(1)'},
+                {'at': '18s', 'change config': {'topic': 'later', 'config': unclean}}],
+        expect={'verdict': 'explained loss'})
+    same(outcome['counts']['unclean elections'], 2)
+    # The 7 s from the cut to the crash, on both topics.
+    check(100 < outcome['counts']['lost'] < 180, outcome['counts'])
+
+
+def test_a_run_waits_for_a_java_consumer_that_is_processing():
+    slow = {**GROUP['consumer'], 'processing': {'per record': '2s'}}
+    for records, code in (100, 2), (4, 0):
+        outcome = run('--clients', 'java', '--kafka-home', home(), code=code, faults=[],
+                      clients=[{'producer': {**PRODUCER['producer'], 'records': records}},
+                               {'consumer': {**slow, 'start': '6s'}}],
+                      phases=[{'chaos': '8s'}, {'heal': 'all'}, {'quiesce': '40s'}])
+        same('is still processing' in json.dumps(outcome), code == 2)
+
+
 def test_transactions_survive_other_faults():
     bank = {'topic': 'orders', 'rate': '5/s', 'aborts': '30%'}
     auditor = {'assign': 'orders', 'config': {'isolation.level': 'read_committed'}}
