@@ -56,6 +56,17 @@ struct BatchFailed {
     v("partition", partition), v("content", content), v("records", records), v("error", error);
   }
 };
+// A batch was too large. One note for each part that takes its place.
+struct BatchSplit {
+  static constexpr NoteKind kKind{86, "batch split"};
+  PartitionRef partition;
+  std::uint64_t whole = 0, content = 0;
+  std::int32_t records = 0;  // of the part
+  template <class V>
+  void fields(V&& v) const {
+    v("partition", partition), v("whole", whole), v("content", content), v("records", records);
+  }
+};
 // The records [base, next) of a batch were handed to the application.
 struct Delivered {
   static constexpr NoteKind kKind{39, "delivered"};

@@ -44,7 +44,7 @@ using AllNotes = NoteTypes<
     note::TransactionBegan, note::TransactionEnded, note::TransactionAnswered, note::UnstableFrom,
     note::AuthenticationFailed, note::RequestDenied, note::ZooKeeperRoleChanged,
     note::ZooKeeperSynced, note::ZooKeeperCommitted, note::ZooKeeperSessionChanged,
-    note::ControllerKnown>;
+    note::ControllerKnown, note::BatchSplit>;
 
 template <class... Kinds>
 consteval std::size_t count_numbered(NoteTypes<Kinds...>) {

@@ -235,7 +235,9 @@ void Producer::split(Context& c, std::uint32_t slot, OutBatch batch) {
   PartitionQueue& queue = partitions_[slot];
   Sequence sequence = whole.base_sequence;
   for (OutBatch& part : parts) {
-    if (!batch.has_sequence()) break;
+    c.step().note(note::BatchSplit{
+        {batch.topic, queue.partition}, whole.content(), part.built->content(), part.records()});
+    if (!batch.has_sequence()) continue;
     part.stamp({whole.producer_id, whole.producer_epoch}, sequence);
     sequence = advance(sequence, part.records());
   }

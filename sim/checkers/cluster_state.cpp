@@ -312,7 +312,7 @@ struct ClusterState::Folder {
     const std::optional<NodeId> leader = known(n.leader);
     const bool same_isr = partition.has_isr(partition.members(n.isr));
     if (partition.leader_epoch.value() < 0) {
-      placed_on_emptied(partition);
+      placed_on_failed(partition);
     } else {
       const std::uint32_t led = leader != partition.leader ? 1 : 0;
       const std::uint32_t synced = same_isr ? 0 : 1;
@@ -393,13 +393,17 @@ struct ClusterState::Folder {
         return partition.replica_removed(replica.id, at.event);
     }
   }
-  // The controller did not know yet that the disk is another.
-  void placed_on_emptied(PartitionState& partition) const {
+  // The controller did not know yet of the crash, or that the disk is another.
+  void placed_on_failed(PartitionState& partition) const {
     for (const NodeId id : partition.replicas) {
       const NodeState* state = broker(id);
-      if (state == nullptr || !state->emptied || partition.replica(id) != nullptr) continue;
-      partition.losses.push_back({LossEvent::Kind::kWipe, *state->emptied, id, Offset(0)});
+      if (state == nullptr || partition.replica(id) != nullptr) continue;
+      if (state->crashed)
+        partition.losses.push_back({LossEvent::Kind::kUncleanStop, *state->crashed, id, Offset(0)});
+      if (state->emptied)
+        partition.losses.push_back({LossEvent::Kind::kWipe, *state->emptied, id, Offset(0)});
     }
+    std::ranges::stable_sort(partition.losses, {}, [](const auto& one) { return one.cause.event; });
   }
   void operator()(const note::TopicDeleted& n) const {
     for (PartitionState& partition : self.partitions_) {
@@ -427,6 +431,7 @@ struct ClusterState::Folder {
     if (state == nullptr) return;
     if (state->broker_epoch != n.epoch) {
       state->emptied.reset();
+      state->crashed.reset();
       // Its clean-shutdown file has an older epoch, which the controller takes for a crash.
       if (!std::exchange(state->knows_epoch, self.has_zookeeper_) && state->fenced &&
           state->orderly)
@@ -456,6 +461,7 @@ struct ClusterState::Folder {
     node().idempotent = n.sequence.value() >= 0;
     self.sends_.sent(at.node, node().incarnation, at.event, n);
   }
+  void operator()(const note::BatchSplit& n) const { self.sends_.split(n); }
   void operator()(const note::BatchAcked& n) const {
     self.sends_.acked(at.event, node().acked, n);
     node().acks = n.acks;
@@ -507,6 +513,7 @@ struct ClusterState::Folder {
     NodeState& state = node();
     state.up = false;
     state.orderly = n.cause == note::EndCause::kClean;
+    if (!state.orderly) state.crashed = cause(name_of(state.id) + " stopped uncleanly");
     state.broker_state = note::BrokerState::kNotRunning;
     state.quorum_role = note::QuorumRole::kUnattached;
     state.quorum_leader = std::nullopt;
@@ -566,7 +573,8 @@ struct ClusterState::Folder {
     return known != nullptr && has_successor(self, *known, at.node);
   }
   void operator()(const note::GroupStateChanged& n) const {
-    if (!is_deposed(n.group)) self.groups_.apply(at, n);
+    if (!is_deposed(n.group)) return self.groups_.apply(at, n);
+    if (n.state == note::GroupState::kDead) self.groups_.may_be_deleted(n.group);
   }
   void operator()(const note::OffsetForgotten& n) const {
     if (is_deposed(n.group)) self.groups_.may_be_forgotten(at, n);

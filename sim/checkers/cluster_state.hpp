@@ -377,6 +377,7 @@ struct NodeState : cluster::Broker {
   bool rotten = false;                // bits of its disk have flipped since that was last empty
   std::vector<world::Disk::Rot> rot;  // where, as far as that is known
   std::optional<Cause> emptied;       // its disk, since it last registered
+  std::optional<Cause> crashed;       // the same for an unclean stop
   note::BrokerState broker_state = note::BrokerState::kNotRunning;
   Instant broker_state_since;
   bool knows_epoch = true;  // that of its last registration

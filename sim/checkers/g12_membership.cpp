@@ -81,7 +81,7 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
       for (const auto& [id, group] : shard.consumers()) {
         // It keeps both numbers if it becomes a classic group.
         known.sizes[{group.number(), group.epoch()}] = group.members().size();
-        check_reconciled(step, group, findings);
+        check_reconciled(step, index, group, findings);
       }
       for (const auto& [id, group] : shard.groups()) {
         using State = group::Group::State;
@@ -109,14 +109,14 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
     MemberSteps steps;
   };
 
-  void check_reconciled(const ServerStep& step, const group::ConsumerGroup& group,
-                        Findings& findings) const {
+  static void check_reconciled(const ServerStep& step, PartitionIndex shard,
+                               const group::ConsumerGroup& group, Findings& findings) {
     if (group.state() != group::ConsumerGroup::State::kStable) return;
     for (const auto& [id, member] : group.members()) {
       if (member.reading.epoch != group.target_epoch() || member.reading.assigned == member.target)
         continue;
-      return report(
-          findings, step.at,
+      return tell(
+          kMembershipFollowed, step, {*step.state.groups().offsets_topic(), shard}, findings,
           {fmt::format("group {} is stable, but a member lacks its target assignment", group.id()),
            fmt::format("its target of {} partitions", member.target.size()),
            fmt::format("{} assigned partitions", member.reading.assigned.size())});

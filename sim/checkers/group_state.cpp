@@ -167,7 +167,11 @@ void GroupStates::apply(const At& at, const note::GroupStateChanged& n) {
   state.completed = {};
   state.last_classic = Generation(-1);
   for (GroupPartition& one : state.partitions) one.released.reset();
-  for (GroupMember& member : state.members) member.outlived = true;
+  may_be_deleted(n.group);
+}
+
+void GroupStates::may_be_deleted(GroupRef ref) {
+  for (GroupMember& member : group(ref).members) member.outlived = true;
 }
 
 void GroupStates::apply(const At& at, const note::RebalanceStarted& n) {

@@ -140,6 +140,7 @@ class GroupStates {
   void apply(const At& at, const note::PositionFromCommit& n);
   // By a deposed coordinator, whose log may still win.
   void may_be_forgotten(const At& at, const note::OffsetForgotten& n);
+  void may_be_deleted(GroupRef ref);
   void process_ended(NodeIndex node);
   // What a member is configured as, which notes do not tell. `instance`: empty unless it is static.
   // `newer`: it speaks the protocol of KIP-848.

@@ -33,30 +33,6 @@ SentBatch* Sends::edit(PartitionRef partition, std::uint64_t content) {
   return number == kNoContent ? nullptr : &batches.edit(number);
 }
 
-namespace {
-
-// The batch from which this part was split. It never ends, and is the producer's latest one that
-// begins at or before the part's sequence. Parts of earlier ones may have been sent since.
-SentBatch whole_of(const SentBatches& batches, const ContentNumber number) {
-  constexpr ContentNumber kSearchedMin = 1024;
-  const SentBatch part = batches.at(number);
-  SentBatch whole = part;
-  for (ContentNumber back = 1; back <= number && (back <= kSearchedMin || whole.order == 0);
-       ++back) {
-    const SentBatch one = batches.at(number - back);
-    const bool fits =
-        one.producer == part.producer && !one.ended() && one.sequence <= part.sequence;
-    if (fits && one.order > whole.order) whole = one;
-  }
-  // A new epoch has numbered the parts anew. The one before this is a part of the same batch.
-  for (ContentNumber back = 1; back <= number && whole.order == 0; ++back) {
-    if (batches.at(number - back).producer == part.producer) whole = batches.at(number - back);
-  }
-  return whole;
-}
-
-}  // namespace
-
 // Each record has a uid, so the content of a first attempt is that of no old batch.
 void Sends::sent(NodeIndex node, Incarnation life, std::uint64_t event,
                  const note::BatchSent& note) {
@@ -77,22 +53,30 @@ void Sends::sent(NodeIndex node, Incarnation life, std::uint64_t event,
     known->sequence = note.sequence;
     return;
   }
-  // It was sent to an earlier topic of this name, or it is a part of a batch that was too large.
+  // It was sent to an earlier topic of this name.
   for (const auto& [ref, earlier] : sent_) {
     const ContentNumber number =
         ref.partition == note.partition.partition ? earlier.number_of(note.content) : kNoContent;
     if (number == kNoContent) continue;
     batch.order = earlier.at(number).order;
     batch.is_part = earlier.at(number).is_part;
-    return here.add(batch);
+    break;
   }
   here.add(batch);
-  const ContentNumber part = here.recent_number_of(note.content);
-  const SentBatch whole = whole_of(here, part);
-  // Its records were first sent with the whole.
-  here.edit(part).is_part = true;
-  here.edit(part).order = whole.order;
-  here.edit(part).event = whole.event;
+}
+
+// The records of a part were first sent with the whole.
+void Sends::split(const note::BatchSplit& note) {
+  const std::optional<SentBatch> whole = find(note.partition, note.whole);
+  if (!whole || note.content == note.whole) return;
+  batches_of(note.partition)
+      .add({.content = note.content,
+            .producer = whole->producer,
+            .life = whole->life,
+            .order = whole->order,
+            .event = whole->event,
+            .idempotent = whole->idempotent,
+            .is_part = true});
 }
 
 void Sends::acked(std::uint64_t event, std::uint32_t before, const note::BatchAcked& note) {

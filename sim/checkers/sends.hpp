@@ -26,6 +26,7 @@ struct ReplicaState;
 class Sends {
  public:
   void sent(NodeIndex node, Incarnation life, std::uint64_t event, const note::BatchSent& note);
+  void split(const note::BatchSplit& note);
   // `before`: how many records of the producer were acknowledged already.
   void acked(std::uint64_t event, std::uint32_t before, const note::BatchAcked& note);
   // The batch's number; kNoContent when no producer told of it. REQUIRES: as a leader.

@@ -40,9 +40,10 @@ constexpr NoteSet kObservedNotes = NoteSet::of<
     note::BrokerFenced, note::BrokerUnfenced, note::GroupStateChanged, note::RebalanceCompleted,
     note::OffsetCommitted, note::ZooKeeperRoleChanged, note::ErrorInjected, note::ProcessStarted,
     note::ProcessEnded, note::DiskWiped, note::FaultBegan, note::FaultEnded,
-    note::ProducerIdAssigned, note::BatchSent, note::BatchAcked, note::BatchFailed, note::Delivered,
-    note::PositionReset, note::TruncationDetected, note::MemberJoined, note::PartitionAssigned,
-    note::PartitionRevoked, note::CommitAcked, note::PositionFromCommit>();
+    note::ProducerIdAssigned, note::BatchSent, note::BatchSplit, note::BatchAcked,
+    note::BatchFailed, note::Delivered, note::PositionReset, note::TruncationDetected,
+    note::MemberJoined, note::PartitionAssigned, note::PartitionRevoked, note::CommitAcked,
+    note::PositionFromCommit>();
 
 bool names_clients_alone(const scenario::Target& target) {
   using Kind = scenario::TargetKind;

@@ -69,8 +69,7 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
     whole.writer = feed.writer_of(batch.producer);
     whole.process = static_cast<std::uint32_t>(batch.life.value());
     whole.order = batch.order;
-    // Only sequences tell for sure which batch was split.
-    whole.is_part = batch.is_part && batch.idempotent;
+    whole.is_part = batch.is_part;
     to.push_back(whole);
   };
   const checkers::TransactionLedger& ledger = state.transactions();

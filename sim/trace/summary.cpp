@@ -31,10 +31,11 @@ constexpr NoteSet traffic_notes() {
   return NoteSet::of<ReplicaOpened, BecameLeader, BecameFollower, Appended, Synced, LogStartMoved,
                      HighWatermarkMoved, EpochStarted, SegmentRolled, SegmentDeleted,
                      ProduceAnswered, MetadataApplied, SnapshotWritten, AlterPartitionAnswered,
-                     ProducerIdAssigned, BatchSent, BatchAcked, Delivered, BatchRecovered,
-                     ErrorInjected, OffsetCommitted, CommitAcked, PositionFromCommit, EndTold,
-                     SegmentCompacted, CompactionRefused, TransactionBegan, TransactionEnded,
-                     UnstableFrom, AuthenticationFailed, RequestDenied, ZooKeeperCommitted>();
+                     ProducerIdAssigned, BatchSent, BatchSplit, BatchAcked, Delivered,
+                     BatchRecovered, ErrorInjected, OffsetCommitted, CommitAcked,
+                     PositionFromCommit, EndTold, SegmentCompacted, CompactionRefused,
+                     TransactionBegan, TransactionEnded, UnstableFrom, AuthenticationFailed,
+                     RequestDenied, ZooKeeperCommitted>();
 }
 static_assert((telling_notes() ^ traffic_notes()) == NoteSet::first(kNoteKinds),
               "each kind of note is in exactly one of the two");

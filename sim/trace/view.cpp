@@ -475,6 +475,7 @@ struct View::Folder {
     ++self.counts_.batches_acked;
     self.counts_.ack_ns += static_cast<std::uint64_t>((self.time_ - *sent).ns);
   }
+  void operator()(const note::BatchSplit& n) const { static_cast<void>(landed(n.whole)); }
   void operator()(const note::BatchFailed& n) const {
     node().failed += static_cast<std::uint64_t>(n.records);
     static_cast<void>(landed(n.content));

@@ -151,8 +151,8 @@ class Producers(unittest.TestCase):
 class SplitRetry(unittest.TestCase):
     """A batch of 20 records is stored, its response is lost, and its retry is too large."""
 
-    def play(self, limit, in_flight, *readers):
-        config = {'linger.ms': 200, 'request.timeout.ms': 3000,
+    def play(self, limit, in_flight, *readers, idempotent=True):
+        config = {'linger.ms': 200, 'request.timeout.ms': 3000, 'enable.idempotence': idempotent,
                   'max.in.flight.requests.per.connection': in_flight}
         lost = {'api': 'Produce', 'messages': 'response', 'silent': True, 'count': 1}
         limits = [{'at': at, 'change config': {'topic': 't', 'config': {'max.message.bytes': size}}}
@@ -168,6 +168,8 @@ class SplitRetry(unittest.TestCase):
     def test_parts_that_are_stored_are_duplicates(self):
         result = self.play(1500, 1)
         self.assertEqual((result['verdict'], result['counts']['stored twice']), ('fail', 20))
+        result = self.play(1500, 1, idempotent=False)
+        self.assertEqual((result['verdict'], result['counts']['stored twice']), ('pass', 20))
 
 
 if __name__ == '__main__':

@@ -123,7 +123,7 @@ constexpr KindTable kinds_of_notes() {
   put<ProduceAnswered, AlterPartitionAnswered>(table, EventKind::kAnswer);
   put<HighWatermarkMoved>(table, EventKind::kHw);
   put<Appended>(table, EventKind::kAppend);
-  put<BatchSent, ProducerIdAssigned>(table, EventKind::kSend);
+  put<BatchSent, BatchSplit, ProducerIdAssigned>(table, EventKind::kSend);
   put<Delivered>(table, EventKind::kRead);
   put<Synced>(table, EventKind::kSync);
   put<PartitionCommitted>(table, EventKind::kElect);  // or kIsr, see kind_of

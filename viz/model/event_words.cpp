@@ -286,6 +286,10 @@ struct NoteWords {
     return fmt::format("sends {} to {}{}", counted(n.records, "record"), of(n.partition),
                        n.attempt > 1 ? fmt::format(", attempt {}", n.attempt) : "");
   }
+  std::string operator()(const note::BatchSplit& n) const {
+    return fmt::format("splits {} off a batch that is too large for {}",
+                       counted(n.records, "record"), of(n.partition));
+  }
   std::string operator()(const note::BatchAcked& n) const {
     const std::string where = n.base.value() < 0
                                   ? counted(n.records, "record") + " of " + of(n.partition)
