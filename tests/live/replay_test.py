@@ -9,12 +9,13 @@ import pathlib
 import random
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import threading
 import time
+
+from serving import free_ports
 
 PROGRAM = os.environ.get("LOGARIUM", "build/dev/bin/logarium")
 NODES = (1, 2, 3)
@@ -26,16 +27,6 @@ def must(condition, what):
     if not condition:
         print("replay_test:", what)
         sys.exit(1)
-
-
-def free_ports(count):
-    holders = [socket.socket() for _ in range(count)]
-    for holder in holders:
-        holder.bind(("127.0.0.1", 0))
-    ports = [holder.getsockname()[1] for holder in holders]
-    for holder in holders:
-        holder.close()
-    return ports
 
 
 class Cluster:

@@ -1,5 +1,6 @@
 """What the tests of this folder share: `logarium serve` as a process, and a few requests by hand."""
 
+import collections
 import contextlib
 import json
 import os
@@ -15,6 +16,8 @@ import time
 
 PROGRAM = os.environ.get('LOGARIUM', 'build/release/bin/logarium')
 PATIENCE_S = 60
+# The sockets that hold ports. A long run releases the oldest, to stay within its descriptors.
+_RESERVED = collections.deque(maxlen=256)
 
 
 class Failure(Exception):
@@ -132,28 +135,30 @@ def run(*arguments):
     return done.returncode, done.stderr
 
 
+def _reserve(port):
+    """Holds a port with a socket that is bound and does not listen. Linux then gives it to no other
+    reservation, bind to port 0 or outgoing connection. A server can listen there with SO_REUSEADDR,
+    also after a restart; while none does, connections are refused."""
+    holder = socket.socket()
+    _RESERVED.append(holder)
+    holder.bind(('127.0.0.1', port))
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # after bind, which is exclusive
+    return holder.getsockname()[1]
+
+
 def free_ports(count):
-    sockets = [socket.socket() for _ in range(count)]
-    for s in sockets:
-        s.bind(('127.0.0.1', 0))
-    ports = [s.getsockname()[1] for s in sockets]
-    for s in sockets:
-        s.close()
-    return ports
+    """Ports that are reserved for the servers of this test."""
+    return [_reserve(0) for _ in range(count)]
 
 
 def neighbouring_ports(count):
-    """The first of `count` ports that follow each other and that nobody listens at. They are none of those
-    that the system gives to others."""
+    """The first of `count` reserved ports that follow each other."""
     while True:
         first = random.randrange(20000, 30000)
-        with contextlib.ExitStack() as stack:
-            try:
-                for port in range(first, first + count):
-                    stack.enter_context(socket.create_server(('127.0.0.1', port)))
-                return first
-            except OSError:
-                continue
+        with contextlib.suppress(OSError):
+            for port in range(first, first + count):
+                _reserve(port)
+            return first
 
 
 # ---- a few requests by hand ---------------------------------------------------------------------
