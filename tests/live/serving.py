@@ -91,11 +91,9 @@ class Server:
         return [broker['port'] for broker in self.ready['brokers']]
 
     def log_text(self):
-        position = self.log.tell()
-        self.log.seek(0)
-        text = self.log.read()
-        self.log.seek(position)
-        return text
+        # The process shares the file's offset: after a seek it would overwrite its own lines.
+        descriptor = self.log.fileno()
+        return os.pread(descriptor, os.fstat(descriptor).st_size, 0).decode()
 
     def descriptors(self):
         """Open descriptors, but for connections among the process's own nodes: these open some when a
