@@ -105,9 +105,10 @@ class Display:
 
     def __init__(self, folder):
         reading, writing = os.pipe()
+        # A reset, after its last client has left, would drop a client that is connecting.
         self.server = subprocess.Popen(
             ['Xvfb', '-displayfd', str(writing), '-screen', '0', f'{WIDTH}x{HEIGHT}x24', '-fbdir',
-             folder, '-nolisten', 'tcp'], pass_fds=[writing], stderr=subprocess.DEVNULL)
+             folder, '-nolisten', 'tcp', '-noreset'], pass_fds=[writing], stderr=subprocess.DEVNULL)
         os.close(writing)
         with os.fdopen(reading) as number:
             self.name = ':' + number.readline().strip()
@@ -124,6 +125,10 @@ class Display:
     def do(self, *words):
         subprocess.run(['xdotool', *words], env=self.environment, check=True, timeout=60,
                        stdout=subprocess.DEVNULL)
+
+    def is_drawn(self):
+        """Whether the screen has more different rows than a pointer on a plain ground makes."""
+        return len(set(screen_pixels(self.framebuffer)[2])) > 100
 
     def settled(self):
         """The screen, once it has stayed the same for a while."""
@@ -179,13 +184,20 @@ class TheWindow(unittest.TestCase):
         display.do('mousemove', '1', '1')
         return viewer
 
+    def shows(self, display, lines):
+        """The screen, once it rests on what a script paints. A slow window also rests before."""
+        picture = self.painted(lines)
+        end = time.monotonic() + 60
+        while (share := differing_share(picture, screen := display.settled())) >= SHARE:
+            self.assertLess(time.monotonic(), end, f'{share:.1%} of the pixels differ: {lines}')
+        return screen
+
     def test_a_person_s_keys_and_mouse_show_what_a_script_shows(self):
         display = Display(self.folder)
         self.addCleanup(display.close)
         viewer = self.opened(display)
-        screen = display.settled()
         # The first time of all, the tour opens by itself; Escape closes it for good.
-        self.assertLess(differing_share(self.painted(['do tour']), screen), SHARE)
+        self.shows(display, ['do tour'])
         self.assertFalse(os.path.exists(display.settings))
         display.do('key', 'Escape')
         display.settled()
@@ -193,23 +205,18 @@ class TheWindow(unittest.TestCase):
         self.assertIn(b'tour-seen = yes', contents(display.settings))
         # All at once: each key waits until the one before has had its effect.
         display.do('key', '--delay', '0', 'g', '5', 's', 'Return')
-        screen = display.settled()
-        self.assertLess(differing_share(self.painted(['seek +5s']), screen), SHARE)
+        screen = self.shows(display, ['seek +5s'])
         self.assertGreater(differing_share(self.painted(['seek 5']), screen), SHARE)
         for key in ('Home', 'v', 'w', 'w', 'w', 'w', 'w', 'w', 'Right', 'l'):
             display.do('key', key)
-        screen = display.settled()
         steps = ['do start', 'do next-violation', *['do zoom-in'] * 6, 'do step', 'do legend']
-        share = differing_share(self.painted(steps), screen)
-        self.assertLess(share, SHARE)
+        screen = self.shows(display, steps)
         other = differing_share(self.painted(steps[:-1]), screen)
         self.assertGreater(other, SHARE, 'a picture without the legend must not agree')
         # Every preset of panels has a key.
         for key, preset in (('alt+2', 'replication'), ('alt+3', 'groups'), ('alt+1', 'overview')):
             display.do('key', key)
-            screen = display.settled()
-            share = differing_share(self.painted([*steps, f'do {preset}']), screen)
-            self.assertLess(share, SHARE, preset)
+            self.shows(display, [*steps, f'do {preset}'])
         display.do('key', 'e')
 
         def saved():
@@ -227,6 +234,8 @@ class TheWindow(unittest.TestCase):
         shares = []
         for _ in range(2):
             viewer = self.opened(display)
+            # An empty screen rests too, until the first frame is drawn.
+            self.assertTrue(wait_for(display.is_drawn))
             display.settled()
             if not shares:
                 before = screen_pixels(display.framebuffer)
