@@ -122,7 +122,9 @@ log.dirs={folder}/data
 
 
 def a_group_is_told_when_its_coordinator_has_died():
-    with tempfile.TemporaryDirectory() as folder, Cluster(pathlib.Path(folder)) as cluster:
+    # The first describe must time out before the dead broker is fenced.
+    settings = ('broker.session.timeout.ms=6000',)
+    with tempfile.TemporaryDirectory() as folder, Cluster(folder, settings=settings) as cluster:
         cluster.create_topic('orders', 2)
         logarium(cluster.bootstrap, 'produce', 'orders', text='x\n' * 10)
         logarium(cluster.bootstrap, 'consume', 'orders', '--group', 'readers', '--from-beginning',

@@ -20,6 +20,7 @@ from serving import PROGRAM, Failure, Server, check, eventually, have_kcat, main
 
 SEED = int(os.environ.get('SEED', '1'))
 KILLS = int(os.environ.get('KILLS', '12'))
+BATCH_BYTES = 3000
 
 
 class Recorded:
@@ -36,6 +37,13 @@ class Recorded:
                                              'broker.session.timeout.ms=500')
                         for word in ('--set', setting)), **more)
 
+    def await_batches(self, count):
+        """Until a `Load` has added at least so many; each is an input of the recording."""
+        def stored():
+            return sum(log.stat().st_size for log in pathlib.Path(self.data).glob('*/orders-*/*.log'))
+        wanted = stored() + count * BATCH_BYTES
+        eventually(lambda: stored() >= wanted, f'{count} more batches')
+
     def replay(self):
         done = subprocess.run([PROGRAM, 'replay', self.recording, '--json'], capture_output=True,
                               text=True, timeout=300)
@@ -48,7 +56,7 @@ class Recorded:
 class Load:
     """kcat, which produces until its block ends; whatever becomes of it."""
 
-    def __init__(self, server, batch_bytes=3000):
+    def __init__(self, server, batch_bytes=BATCH_BYTES):
         self.process = subprocess.Popen(
             ['kcat', '-P', '-b', server.ready['bootstrap'], '-t', 'orders', '-X', 'linger.ms=1',
              '-X', f'batch.size={batch_bytes}'], stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
@@ -91,6 +99,8 @@ def killed_at_any_moment():
                     time.sleep(dice.uniform(0, 0.08))
                 else:
                     with Load(server.await_ready()):
+                        if kill == 1:  # one log is long, however slow the machine is
+                            node.await_batches(400)
                         time.sleep(dice.uniform(0, 0.6))
                         server.kill()
                 server.kill()
@@ -115,7 +125,7 @@ def a_log_that_may_not_grow_ends_and_the_next_is_whole():
             server.kill()
         for _ in range(2):
             with node.serve() as server, Load(server.await_ready()):
-                time.sleep(0.3)
+                node.await_batches(200)
                 server.kill()
         incarnations = node.replay()
         check([one['end'] for one in incarnations] == ['recording ended', 'killed', 'killed'],
