@@ -7,7 +7,7 @@ import sys
 
 import labs
 from labs import Lab, has, same, says, with_each
-from serving import PATIENCE_S, PROGRAM, check, eventually
+from serving import PATIENCE_S, PROGRAM, await_topic, check, eventually
 
 READ = 'consume orders --group billing --from-beginning --exit-at-end'
 LINES = 'a\nb\nc\n'
@@ -82,6 +82,7 @@ def test_defaults_of_produce_fit_the_settings():
 def test_a_leaderless_partition_hides_only_its_own_lag():
     with Lab() as lab:
         tool(lab, 'topics create single --partitions 3 --replication-factor 1')
+        await_topic(lab.ports.values(), 'single')
         tool(lab, 'groups reset-offsets billing --topic single --to-latest --execute')
         index = int(lab.leader('single', 0) == lab.group()['coordinator'])
         lab.fault({'crash': f'leader(single-{index})'})

@@ -13,8 +13,8 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 from nodes_test import write_config
-from serving import (PATIENCE_S, PROGRAM, Server, check, eventually, free_ports,
-                     have_kcat, kcat, main)
+from serving import (PATIENCE_S, PROGRAM, Server, await_topic, check, eventually, free_ports,
+                     have_kcat, kcat, main, metadata)
 
 CODECS = ('none', 'gzip', 'snappy', 'lz4', 'zstd')
 
@@ -90,6 +90,7 @@ def the_quick_start_survives_its_leader():
                                            *cluster.at], capture_output=True).returncode == 0,
                    'three brokers for three replicas')
         cluster.topics(*alone)
+        await_topic(ports.values(), 'alone')
         out, _ = cluster.topics('describe', 'orders')
         head = out.splitlines()[0].split('\t')
         check(head[0] == 'Topic: orders' and head[1].startswith('TopicId: ') and
@@ -105,7 +106,9 @@ def the_quick_start_survives_its_leader():
         leader = int(cluster.partitions('orders')[0]['Leader'])
         servers[leader].kill()
         others = [n for n in numbers if n != leader]
-        eventually(lambda: isr() == others, 'the dead leader leaves the ISR')
+        eventually(lambda: all(metadata(ports[n], ['orders'])[1]['orders', 0][1] == others
+                               for n in others) and isr() == others,
+                   'the dead leader leaves the ISR, and both others know it')
         described = cluster.partitions('orders')[0]
         check(int(described['Leader']) in others and sorted(described['Replicas']) == numbers,
               f'a new leader: {described}')
@@ -138,6 +141,7 @@ def a_leader_dies_while_lines_come():
             [PROGRAM, 'topics', 'create', 'orders', '--partitions', '1', '--replication-factor',
              '3', '--config', 'min.insync.replicas=2', '--if-not-exists', *cluster.at],
             capture_output=True).returncode == 0, 'three brokers for three replicas')
+        await_topic(ports.values(), 'orders')
         producer = subprocess.Popen([PROGRAM, 'produce', 'orders', *cluster.at, '--json'],
                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         sent = []
@@ -229,6 +233,7 @@ def keys_partitions_and_columns():
         check(err == 'Processed a total of 3 messages\n', err)
 
         cluster.produce('orders', ['only here'], '--partition', '2', '--acks', '1')
+        eventually(lambda: 'only here' in cluster.consume('orders'), 'the followers have it')
         check(cluster.consume('orders', '--partition', '2', '--print-key')[-1] == 'null\tonly here',
               'no key is null')
         check(cluster.consume('orders', '--partition', '2', '--print-timestamp')[-1]

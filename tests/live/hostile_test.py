@@ -19,8 +19,8 @@ import subprocess
 import sys
 import time
 
-from serving import (Connection, Server, check, create_topic, eventually, frame, main, metadata,
-                     sanitised)
+from serving import (Connection, Server, await_topic, check, create_topic, eventually, frame,
+                     main, metadata, sanitised)
 
 CROWD = int(os.environ.get('CROWD', '1000'))
 SEED = int(os.environ.get('SEED', '1'))
@@ -219,8 +219,8 @@ def a_crowd_starves_no_producer_and_leaves_nothing_behind():
 def meet_a_crowd():
     with Server('--port', '0').await_ready() as server:
         check(create_topic(server.ports()[0], 'orders', 1, 3) == 0, 'CreateTopics')
-        leader = eventually(lambda: metadata(server.ports()[0], ['orders'])[1].get(('orders', 0)),
-                            'a leader')[0]
+        await_topic(server.ports(), 'orders')
+        leader = metadata(server.ports()[0], ['orders'])[1]['orders', 0][0]
         port = server.ports()[leader - 1]
         producer = Producer(port, 'orders')
         for _ in range(3):
@@ -279,6 +279,7 @@ def who_is_silent_for_too_long_is_closed():
         check('connections.max.idle.ms' in server.log_text(), server.log_text())
         # The nodes' own connections among them: the cluster works.
         check(create_topic(port, 'orders', 3, 3) == 0, 'CreateTopics')
+        await_topic(server.ports(), 'orders')
         eventually(lambda: all(len(isr) == 3 for _, isr in metadata(port, ['orders'])[1].values()),
                    'all in sync')
         an_answer_is_a_sign_of_life(server)

@@ -351,7 +351,7 @@ def test_a_write_waits_beyond_the_timeout_of_its_transaction():
         while len(took) < 2:
             if took:
                 lab.fault({'stop': 'follower(orders-0)[0]', 'for': '12s'})
-                time.sleep(2)  # it leaves the ISR
+                lab.wait({'isr': 'orders-0', 'size': 2})
             began = time.monotonic()
             while time.monotonic() - began < PATIENCE_S:
                 try:

@@ -83,7 +83,8 @@ def every_broker_sets_quotas_and_tells_those_that_a_filter_matches() -> None:
                 told = describe(port, *components, strict=strict)
                 check(set(told) == wanted, f'{components}, {strict}: {told}')
             alter(port, *(entry(entity, **dict.fromkeys(SOME[entity])) for entity in SOME))
-            eventually(lambda p=port: describe(p) == {}, 'all are removed')
+            for other in server.ports():
+                eventually(lambda o=other: describe(o) == {}, 'all are removed')
 
 
 def what_is_wrong_is_refused_and_changes_nothing() -> None:

@@ -263,6 +263,12 @@ def create_topic(port, name, partitions, replicas):
     return f.number('h')
 
 
+def await_topic(ports, name):
+    """CreateTopics is answered before every broker knows the topic."""
+    for port in ports:
+        eventually(lambda port=port: metadata(port, [name])[1], f'{name} is known at port {port}')
+
+
 # ---- kcat ---------------------------------------------------------------------------------------
 
 def have_kcat():
