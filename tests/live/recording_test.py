@@ -40,7 +40,8 @@ class Recorded:
     def await_batches(self, count):
         """Until a `Load` has added at least so many; each is an input of the recording."""
         def stored():
-            return sum(log.stat().st_size for log in pathlib.Path(self.data).glob('*/orders-*/*.log'))
+            logs = pathlib.Path(self.data).glob('*/orders-*/*.log')
+            return sum(log.stat().st_size for log in logs)
         wanted = stored() + count * BATCH_BYTES
         eventually(lambda: stored() >= wanted, f'{count} more batches')
 
