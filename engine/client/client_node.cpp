@@ -1,6 +1,5 @@
 #include "engine/client/client_node.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "engine/base/state_visitor.hpp"
@@ -28,8 +27,8 @@ rpc::OutboundOptions outbound_options(const ClientConfig& config, const ClientSe
                                milliseconds(config.reconnect_backoff_max_ms)};
   options.connection_setup_timeout = {milliseconds(config.socket_connection_setup_timeout_ms),
                                       milliseconds(config.socket_connection_setup_timeout_max_ms)};
-  options.handshake_timeout_max =
-      std::min(milliseconds(config.request_timeout_ms), setup.handshake_timeout);
+  options.handshake_timeout_max = milliseconds(config.request_timeout_ms);
+  options.first_handshake_timeout = setup.first_handshake_timeout;
   options.reports_changes = true;
   options.logins = {setup.login, setup.login};
   return options;

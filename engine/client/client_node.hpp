@@ -32,8 +32,8 @@ struct ClientSetup final : NodeSetup {
   // A producer beside the consumer of `config`. It has its own connections and metadata; without
   // a client.id it takes the consumer's.
   std::optional<ProducerConfig> producer;
-  std::shared_ptr<const security::Login> login;  // null: no SASL
-  Duration handshake_timeout = kCentury;         // or request.timeout.ms, if that is shorter
+  std::shared_ptr<const security::Login> login;     // null: no SASL
+  std::optional<Duration> first_handshake_timeout;  // see rpc::OutboundOptions
 
   // Of its producer, alone or beside a consumer; null without one.
   [[nodiscard]] const ProducerConfig* producer_config() const {

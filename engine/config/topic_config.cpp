@@ -62,7 +62,7 @@ constexpr Row<T> kTopic[] = {
      "How long a deleted segment's files stay.",
      Traits{.server_name = "log.segment.delete.delay.ms"}},
     {"flush.messages", &T::flush_messages, kLong, kLongMax, "1..",
-     "Records after which the log is synced.",
+     "Records after which the log is synced; that append waits for the sync.",
      Traits{.server_name = "log.flush.interval.messages"}},
     {"flush.ms", &T::flush_ms, kLong, kLongMax, "0..", "Time after which the log is synced.",
      Traits{.server_name = "log.flush.interval.ms"}},

@@ -91,7 +91,7 @@ ClientHost::ClientHost(Loop& loop, LogLines& log, ClientPlan plan, Callbacks cal
   setup->config = std::move(plan.config);
   setup->bootstrap = std::move(plan.bootstrap);
   setup->close_timeout = plan.close_timeout;
-  setup->handshake_timeout = plan.handshake_timeout;
+  setup->first_handshake_timeout = plan.first_handshake_timeout;
   setup->login = std::move(plan.login);
   NodeOptions options;
   options.transport.calling = [context = plan.tls](const Endpoint&) { return context; };

@@ -24,9 +24,9 @@ struct ClientPlan {
   client::ClientConfigVariant config;  // decides what the client is
   std::vector<Endpoint> bootstrap;     // at least one
   Duration close_timeout = seconds(30);
-  tls::ContextRef tls = {};                           // null: plaintext
-  std::shared_ptr<const security::Login> login = {};  // null: no SASL
-  Duration handshake_timeout = kCentury;
+  tls::ContextRef tls = {};                              // null: plaintext
+  std::shared_ptr<const security::Login> login = {};     // null: no SASL
+  std::optional<Duration> first_handshake_timeout = {};  // see rpc::OutboundOptions
 };
 
 // How far a client got with the cluster, for error messages.

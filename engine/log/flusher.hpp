@@ -32,6 +32,9 @@ class Flusher {
   // The write with this number counts as done only when the sync that began last is.
   void hold(std::uint64_t write) { in_flight_.back().held = write; }
   [[nodiscard]] std::optional<std::uint64_t> held_by(std::uint64_t number) const;
+  [[nodiscard]] bool holds() const {
+    return std::ranges::any_of(in_flight_, [](const InFlight& f) { return f.held.has_value(); });
+  }
   // The sync's IoDone came. True when synced_end() moved.
   bool done(std::uint64_t number);
   // The log ends at `end` now.

@@ -98,7 +98,7 @@ class Log {
   // pending_end(), or its epoch is below the latest known one. It may begin above, where compaction
   // has removed what stood between in the leader's log; metadata is never compacted. The first
   // batch of a log without batches may begin before the log start (KAFKA-6975). REQUIRES: ready().
-  // `bytes_behind`: how much the caller appends next, in this step.
+  // `bytes_behind`: how much the caller appends next, in this step. flush.messages applies at 0.
   std::optional<Appended> append_as_follower(StepContext& ctx, const protocol::Batch& batch,
                                              std::int64_t bytes_behind = 0);
   // Duplicate or gap? Pending batches count. While the log is not ready():
@@ -132,6 +132,8 @@ class Log {
   // The end including writes in flight.
   [[nodiscard]] Offset pending_end() const { return pending_end_; }
   [[nodiscard]] Offset synced_end() const { return flusher_.synced_end(); }
+  // Whether an append waits for the sync that flush.messages asks for.
+  [[nodiscard]] bool flushing() const { return flusher_.holds(); }
   // For recovery-point-offset-checkpoint: everything below is synced.
   [[nodiscard]] Offset recovery_point() const { return flusher_.synced_end(); }
   [[nodiscard]] Offset high_watermark() const { return high_watermark_; }

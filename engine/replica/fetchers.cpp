@@ -211,9 +211,8 @@ void Fetchers::take_data(Env& env, Slot slot, Fetcher::Entry& entry, const Data&
     if (counts_for_throttle(env, partition) && !data.records->empty()) {
       env.throttles.follower.add(env.now(), *data.records, partition.topic().record_weight);
     }
-    auto behind = static_cast<std::int64_t>(protocol::size_bytes(*data.records));
+    std::int64_t behind = 0;  // bytes of the batches to append
     for (const protocol::Batch& batch : *data.records) {
-      behind -= static_cast<std::int64_t>(batch.size_bytes());
       // KAFKA-17862: the leader may have appended in a later epoch meanwhile, which this fetch was
       // not checked against.
       if (env.setup.rules.on(Rule::kAppendOnlyFetchedEpoch) && entry.asked_epoch &&
@@ -221,17 +220,24 @@ void Fetchers::take_data(Env& env, Slot slot, Fetcher::Entry& entry, const Data&
         MARK("replica: a fetched batch is of a later epoch");
         break;
       }
-      const bool valid = log::validate_replicated(batch, env.setup.rules) == ErrorCode::kNone;
-      damaged = !valid || !partition.log().append_as_follower(env.port.step, batch, behind);
+      damaged = log::validate_replicated(batch, env.setup.rules) != ErrorCode::kNone;
+      if (damaged) break;
+      behind += static_cast<std::int64_t>(batch.size_bytes());
+    }
+    for (const protocol::Batch& batch : *data.records) {
+      if (behind == 0) break;
+      behind -= static_cast<std::int64_t>(batch.size_bytes());
+      if (partition.log().append_as_follower(env.port.step, batch, behind)) continue;
       // KAFKA-6975: the log starts inside this batch, and the segments hold only deleted records.
       if (const Offset end = partition.log_end();
-          valid && damaged && partition.settled() && partition.log().log_start() == end &&
-          batch.base_offset < end && end < batch.next_offset()) {
+          partition.settled() && partition.log().log_start() == end && batch.base_offset < end &&
+          end < batch.next_offset()) {
         return start_over(env, slot, end);
       }
-      MARK_IF(damaged, "replica: a follower refuses a fetched batch");
-      if (damaged) break;
+      damaged = true;
+      break;
     }
+    MARK_IF(damaged, "replica: a follower refuses a fetched batch");
   }
   partition.leader_told(env.scene(), Offset(data.high_watermark), Offset(data.log_start_offset));
   if (!partition.settled()) {

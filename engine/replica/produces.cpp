@@ -156,7 +156,8 @@ void Produces::tell(const log::Refusal& refusal, Operation& operation, Answered&
 
 bool Produces::satisfied(const Setup& setup, const Partition& partition, const Operation& operation,
                          const Part& part) {
-  if (operation.acks == 0) return true;
+  // A sync holds up the connection also with acks=0, or syncs would queue without bound.
+  if (operation.acks == 0) return !partition.log().flushing();
   const bool until_committed =
       operation.acks == kAcksAll && setup.rules.on(Rule::kAnswerAfterHighWatermark);
   return part.next <= (until_committed ? partition.high_watermark() : partition.log_end());

@@ -155,6 +155,8 @@ void Outbound::send_handshake(StepContext& ctx, Link& link, std::int16_t version
   ctx.act(Send{link.connection,
                Frame{api_versions_request(), link.next_correlation++, version, client_id_}});
   link.setup_deadline = ctx.now() + link.request_timeout;
+  if (const auto first = options_.first_handshake_timeout)
+    link.setup_deadline = std::min(link.setup_deadline, ctx.now() + *first * (link.failures + 1));
   watch(ctx, link, link.setup_deadline);
 }
 
@@ -264,7 +266,7 @@ Instant Outbound::backoff_end(Peer to) const {
 void Outbound::open(StepContext& ctx, Peer to, Duration timeout) {
   if (status(to) != Status::kDown || !ready(to, ctx.now())) return;
   Link& link = links_[link_index(to)];
-  link.request_timeout = std::min(timeout, options_.handshake_timeout_max);
+  link.request_timeout = timeout;
   connect(ctx, link);
 }
 

@@ -102,6 +102,8 @@ struct OutboundOptions {
   // up to `handshake_timeout_max`.
   Backoff connection_setup_timeout{seconds(10), seconds(30)};
   Duration handshake_timeout_max = kCentury;
+  // A further limit of that exchange, which grows by as much with each failure in a row.
+  std::optional<Duration> first_handshake_timeout = {};
   // Whether the owner drains next_change(). If so, it calls send_queued() after each kUp; what it
   // sends before that goes first.
   bool reports_changes = false;

@@ -101,12 +101,20 @@ void BrokerLifecycle::request_shutdown(rpc::Port& port) {
   // A broker that has asked to be unfenced may have a session already. Left to expire, as in Kafka,
   // that session holds up the controlled shutdowns of all other brokers.
   const bool ends_session = quick_ && state_ == BrokerState::kRecovery && recovered_;
+  if (ends_session) {
+    port.step.rearm(give_up_, session_ / 2,
+                    {Machine::kLifecycle, static_cast<std::uint8_t>(Timer::kGiveUp), 0, 0});
+  }
   if (controlled_shutdown_ && (state_ == BrokerState::kRunning || ends_session)) {
     move_to(port, BrokerState::kPendingControlledShutdown);
     schedule(port, Duration{});
     return;
   }
   // It does not run yet, or leaves its partitions to the end of its session.
+  shut_down(port);
+}
+
+void BrokerLifecycle::shut_down(rpc::Port& port) {
   move_to(port, BrokerState::kShuttingDown);
   push(Event::kShutdownGranted);
 }
@@ -114,6 +122,7 @@ void BrokerLifecycle::request_shutdown(rpc::Port& port) {
 void BrokerLifecycle::on_timer(rpc::Port& port, Cookie cookie) {
   if (static_cast<Timer>(cookie.what) == Timer::kGiveUp) {
     if (!epoch_) push(Event::kGivenUp);
+    if (state_ == BrokerState::kPendingControlledShutdown) shut_down(port);
     return;
   }
   if (in_flight_ || !controller_) return;  // set_controller schedules again
@@ -213,11 +222,8 @@ void BrokerLifecycle::heartbeat_answered(rpc::Port& port, const rpc::Reply& repl
     unfenced_ = true;
     move_to(port, BrokerState::kRunning);
   }
-  if (state_ == BrokerState::kPendingControlledShutdown && response.should_shut_down) {
-    move_to(port, BrokerState::kShuttingDown);
-    push(Event::kShutdownGranted);
-    return;
-  }
+  if (state_ == BrokerState::kPendingControlledShutdown && response.should_shut_down)
+    return shut_down(port);
   schedule(port, next_pause());
 }
 

@@ -81,6 +81,7 @@ class BrokerLifecycle {
   void retry_later(rpc::Port& port);
   void refused(rpc::Port& port, protocol::ErrorCode error);
   [[nodiscard]] Duration next_pause();
+  void shut_down(rpc::Port& port);
   void push(Event event);
 
   NodeId self_;

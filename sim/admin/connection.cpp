@@ -41,7 +41,8 @@ std::unique_ptr<live::ClientHost> connect(live::Loop& loop, live::LogLines& log,
   live::ClientPlan plan{target.command, std::move(config), target.bootstrap,
                         close_timeout,  target.config.tls, target.config.login};
   // A hung broker accepts connections, and must leave time to try the others.
-  plan.handshake_timeout = std::max(milliseconds(target.options.timeout_ms) / 4, seconds(1));
+  plan.first_handshake_timeout =
+      std::clamp(milliseconds(target.options.timeout_ms) / 4, seconds(1), seconds(5));
   return std::make_unique<live::ClientHost>(loop, log, std::move(plan), std::move(callbacks));
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <functional>
 #include <memory>
 #include <set>
 #include <utility>
@@ -131,10 +132,8 @@ Result<MessageRef> ask_coordinator(Client& admin, const std::string& group,
 // moved.
 Result<std::vector<std::string>> list_groups(Client& admin) {
   std::set<std::string> names;
-  const auto ask_broker = [&](NodeId broker) -> Attempt {
-    const auto answer = admin.ask(std::make_shared<protocol::ListGroupsRequest>(), broker);
-    if (!answer) return answer.error();
-    const auto& listed = protocol::as<protocol::ListGroupsResponse>(answer.value());
+  const auto take = [&](NodeId broker, const MessageRef& answer) -> Attempt {
+    const auto& listed = protocol::as<protocol::ListGroupsResponse>(answer);
     for (const auto& group : listed.groups) names.insert(group.group_id);
     if (listed.error_code == ErrorCode::kNone) return Ok{};
     const std::string text = fmt::format("broker {} cannot list its groups: {}", broker.value(),
@@ -147,7 +146,9 @@ Result<std::vector<std::string>> list_groups(Client& admin) {
     if (!brokers) return brokers.error();
     names.clear();
     for (const NodeId broker : brokers.value()) {
-      if (Attempt made = ask_broker(broker); !std::holds_alternative<Ok>(made)) return made;
+      Attempt made = admin.try_ask(std::make_shared<protocol::ListGroupsRequest>(), broker,
+                                   std::bind_front(take, broker));
+      if (!std::holds_alternative<Ok>(made)) return made;
     }
     return Ok{};
   });

@@ -152,7 +152,7 @@ class Idempotence final : public ProducerChecker<Idempotence> {
       while (seen.places[at - 1].batch != c.entry.sent) --at;
     } else {
       seen.before[c.entry.sent] = true;
-      at = c.batch.is_part ? after_whole(c, seen) : 0;
+      at = c.state.sends().whole_of(c.batch.content) ? after_whole(c, seen) : 0;
       if (at == 0) return;
     }
     const Place before = seen.places[at - 1];
@@ -184,14 +184,15 @@ class Idempotence final : public ProducerChecker<Idempotence> {
     std::vector<bool> before;             // by LogEntry::sent
     archive::PackedVector<Place> places;  // in order of their events
   };
-  // The place after that of the batch from which this one was split; 0 if it is not stored.
+  // The place after that of a batch of which this one is a part; 0 if none is stored.
   static std::size_t after_whole(const Case& c, const Seen& seen) {
     for (std::size_t at = seen.places.size(); at > 0 && seen.places[at - 1].event > c.batch.event;
          --at) {
-      const SentBatch one = c.state.sends().at(c.partition.ref, seen.places[at - 1].batch);
-      if (one.producer == c.batch.producer && one.order == c.batch.order && !one.is_part &&
-          !one.ended())
-        return at;
+      const Sends& sends = c.state.sends();
+      const SentBatch one = sends.at(c.partition.ref, seen.places[at - 1].batch);
+      for (auto whole = sends.whole_of(c.batch.content); whole; whole = sends.whole_of(*whole)) {
+        if (whole == one.content) return at;
+      }
     }
     return 0;
   }

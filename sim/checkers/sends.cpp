@@ -59,7 +59,6 @@ void Sends::sent(NodeIndex node, Incarnation life, std::uint64_t event,
         ref.partition == note.partition.partition ? earlier.number_of(note.content) : kNoContent;
     if (number == kNoContent) continue;
     batch.order = earlier.at(number).order;
-    batch.is_part = earlier.at(number).is_part;
     break;
   }
   here.add(batch);
@@ -69,14 +68,14 @@ void Sends::sent(NodeIndex node, Incarnation life, std::uint64_t event,
 void Sends::split(const note::BatchSplit& note) {
   const std::optional<SentBatch> whole = find(note.partition, note.whole);
   if (!whole || note.content == note.whole) return;
+  wholes_[note.content] = note.whole;
   batches_of(note.partition)
       .add({.content = note.content,
             .producer = whole->producer,
             .life = whole->life,
             .order = whole->order,
             .event = whole->event,
-            .idempotent = whole->idempotent,
-            .is_part = true});
+            .idempotent = whole->idempotent});
 }
 
 void Sends::acked(std::uint64_t event, std::uint32_t before, const note::BatchAcked& note) {

@@ -70,6 +70,11 @@ class Sends {
   //    it was refused).
   [[nodiscard]] bool sent_anew(PartitionRef partition, const SentBatch& batch) const;
 
+  // The content of the batch from which this one was split.
+  [[nodiscard]] std::optional<std::uint64_t> whole_of(std::uint64_t content) const {
+    const auto found = wholes_.find(content);
+    return found == wholes_.end() ? std::nullopt : std::optional(found->second);
+  }
   // The event in which a batch that no leader had written was acknowledged at this offset.
   [[nodiscard]] std::optional<std::uint64_t> acked_unwritten(PartitionRef partition,
                                                              Offset offset) const;
@@ -106,6 +111,7 @@ class Sends {
   std::map<std::pair<NodeIndex, PartitionRef>, Offset> loaded_;  // see reloaded()
   std::map<PartitionRef, std::vector<Refusal>> refused_;         // in order of their events
   std::vector<std::pair<note::BatchAcked, std::uint64_t>> unwritten_;  // with their events
+  std::map<std::uint64_t, std::uint64_t> wholes_;                      // see whole_of()
   // Who has written since a leader without any records refused a batch.
   std::map<PartitionRef, std::set<NodeIndex>> begun_;
 };

@@ -1,7 +1,8 @@
 #pragma once
 // SentBatches: the batches that producers sent to one partition, numbered in the order of their
-// first sending. A batch is known by its content, too. The newest ones are searched; old ones are
-// packed, and get an index only if somebody asks for a content that is not among the newest.
+// first sending or split. A batch is known by its content, too. The newest ones are searched; old
+// ones are packed, and get an index only if somebody asks for a content that is not among the
+// newest.
 
 #include <cstdint>
 #include <map>
@@ -36,7 +37,6 @@ struct SentBatch {
   LeaderEpoch written_in{-1};
   Sequence written_as{};
   bool idempotent = false;
-  bool is_part = false;        // of the batch with the same `order`, which was too large
   bool written_again = false;  // leaders wrote it more than once
   // How many records its producer had acknowledged before; says which are its own.
   std::uint32_t acked_before = 0;
@@ -50,8 +50,8 @@ struct SentBatch {
   }
   [[nodiscard]] bool ended() const { return acked != 0 || failed != 0; }
   static auto columns(auto& self) {
-    auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p] = self;
-    return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p);
+    auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o] = self;
+    return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o);
   }
 };
 

@@ -230,8 +230,10 @@ std::string to_text(const Drill& drill, const Findings& findings) {
     // More than the start of a group takes.
     constexpr std::int64_t kBehindMs = 10'000;
     if (drill.failures[failure].kind != kNoFailure || one.p99_end_to_end_ms < kBehindMs) continue;
-    notes += fmt::format("  note: consumers lag even without a failure: end-to-end p99 {}\n",
-                         wait_text(one.p99_end_to_end_ms));
+    notes += fmt::format(
+        "  note: {} even without a failure: end-to-end p99 {}\n",
+        2 * one.p99_write_ms > one.p99_end_to_end_ms ? "writes are slow" : "consumers lag",
+        wait_text(one.p99_end_to_end_ms));
   }
   if (!findings.complete) notes += "  note: the drill was stopped before all runs were done\n";
   return notes.empty() ? out : out + '\n' + notes;

@@ -156,13 +156,16 @@ class Matcher {
   // A batch was stored, and its retry was refused as too large. No Write owns it, since its parts
   // took its place.
   void find_split_copies() {
-    std::set<std::pair<WriterId, std::uint64_t>> wholes;
+    if (log_.wholes.empty()) return;
+    std::set<std::uint64_t> unowned;
     for (std::size_t i = 0; i < owners_.size(); ++i) {
       const Stored& one = log_.stored[i];
       if (!one.writer || !counts(i) || copies_.contains(i)) continue;
-      const std::pair key(*one.writer, one.order);
-      if (!one.is_part && owners_[i] == nullptr) wholes.insert(key);
-      if (!one.is_part || !wholes.contains(key)) continue;
+      if (owners_[i] == nullptr) unowned.insert(one.identity);
+      auto whole = log_.wholes.find(one.identity);
+      while (whole != log_.wholes.end() && !unowned.contains(whole->second))
+        whole = log_.wholes.find(whole->second);
+      if (whole == log_.wholes.end()) continue;
       split_copies_.insert(i);
       out_.writers[*one.writer].stored_twice += size_of(one);
     }

@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -29,7 +30,6 @@ struct Stored {
   std::optional<WriterId> writer = {};  // where it is known without a Write
   // Then also its writer's process, and the order in which that sent it first.
   std::uint32_t process = 0;
-  bool is_part = false;  // of a batch that its producer split; it has that batch's order
   std::uint64_t order = 0;
 };
 
@@ -38,6 +38,8 @@ struct Log {
   Offset compacted_below;
   std::vector<Stored> stored;   // ascending; with what was removed or compacted, as far as known
   std::vector<Stored> dropped;  // no longer part of the log since a leader change
+  // For each part of a batch that its producer split, that batch; both by identity.
+  std::map<std::uint64_t, std::uint64_t> wholes = {};
 };
 // Empty for a partition that is to be left out.
 using ReadBack = std::function<std::optional<Log>(PartitionRef)>;

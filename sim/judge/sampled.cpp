@@ -205,7 +205,8 @@ std::string_view missed_by_faults(const Outcome& outcome, const scenario::Model&
 std::string_view bottleneck_of(const Outcome& outcome, const scenario::Model& model) {
   const auto had = [&outcome](const char* count) { return outcome.counts.at(count) > 0; };
   const auto slow = [](const Impact::Wait& wait) {
-    return wait.reasons.front().cause.why == Why::kSlowDisk;
+    const Why why = wait.reasons.front().cause.why;
+    return why == Why::kSlowDisk || why == Why::kFlush;
   };
   if (had("disk slow") || std::ranges::any_of(outcome.impact.unacknowledged, slow))
     return "a disk was slow";

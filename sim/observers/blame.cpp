@@ -303,11 +303,12 @@ Cause Blame::of_high_watermark(PartitionRef ref) const {
     return *cause;
   }
   const std::optional<NodeIndex> follower = awaited_follower(partition);
-  if (follower) return awaited(*leader_of(*partition), *follower);
+  if (follower) return awaited(*leader_of(*partition), *follower, ref);
   if (partition == nullptr || partition->deleted) return {};
   const checkers::ReplicaState* leader = partition->replica(*partition->leader);
   const bool ready = leader != nullptr && partition->legitimate(*leader);
-  return ready ? Cause{} : not_ready(*leader_of(*partition));
+  if (!ready) return not_ready(*leader_of(*partition));
+  return flushing(leader->node, ref).value_or(Cause{});
 }
 
 }  // namespace logarium::run

@@ -159,7 +159,8 @@ class Blame {
   [[nodiscard]] std::optional<Cause> unreplicated(const PartitionState& partition) const;
   [[nodiscard]] std::optional<NodeIndex> awaited_follower(const PartitionState* partition) const;
   [[nodiscard]] std::optional<Cause> failing_fetches(NodeIndex leader, NodeIndex follower) const;
-  [[nodiscard]] Cause awaited(NodeIndex leader, NodeIndex follower) const;
+  [[nodiscard]] Cause awaited(NodeIndex leader, NodeIndex follower, PartitionRef ref) const;
+  [[nodiscard]] std::optional<Cause> flushing(NodeIndex broker, PartitionRef ref) const;
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
                                 NodeIndex follower) const;
   [[nodiscard]] Cause not_ready(NodeIndex leader) const;

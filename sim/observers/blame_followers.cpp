@@ -80,8 +80,15 @@ std::optional<Cause> Blame::failing_fetches(NodeIndex leader, NodeIndex follower
   return std::nullopt;
 }
 
+std::optional<Cause> Blame::flushing(NodeIndex broker, PartitionRef ref) const {
+  const replica::Manager* replicas = replicas_at(scene_, broker);
+  const replica::Partition* partition = replicas == nullptr ? nullptr : replicas->find(ref);
+  if (partition == nullptr || !partition->log().flushing()) return std::nullopt;
+  return scene_.world.disk_slowed(broker) ? Cause{Why::kSlowDisk, broker} : Cause{Why::kFlush};
+}
+
 // A follower that runs and is reached.
-Cause Blame::awaited(NodeIndex leader, NodeIndex follower) const {
+Cause Blame::awaited(NodeIndex leader, NodeIndex follower, PartitionRef ref) const {
   if (auto cause = failing_fetches(leader, follower)) return *cause;
   if (obstacle(leader, follower) == world::Obstacle::kDelay)
     return {.why = Why::kSlowNetwork, .node = follower, .peer = leader};
@@ -91,6 +98,7 @@ Cause Blame::awaited(NodeIndex leader, NodeIndex follower) const {
     if (world.saturated(leader, follower))
       return {.why = Why::kBandwidth, .node = follower, .peer = leader};
     if (world.disk_slowed(follower)) return {Why::kSlowDisk, follower};
+    if (auto cause = flushing(follower, ref)) return *cause;
     return {world.slowed(follower) ? Why::kSlowProcess : Why::kFollower, follower};
   }
   return {Why::kReplicaFetchWait,
@@ -207,7 +215,7 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
   } else if (!reached) {
     if (can_shrink(partition, leader, follower)) cause.advice = replica_lag(leader);
   } else {
-    cause = awaited(leader, follower);
+    cause = awaited(leader, follower, partition.ref);
     if (failing_fetches(leader, follower) && can_shrink(partition, leader, follower))
       cause.advice = replica_lag(leader);
   }

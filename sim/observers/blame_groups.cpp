@@ -270,7 +270,8 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
   if (group != nullptr && group->state == note::GroupState::kPreparingRebalance &&
       group->generation.value() <= 0 && is_first_attempt(scene_.groups, ref)) {
     const std::optional<Cause> cause = unwritable(home(group::kOffsetsTopic, reader.group));
-    if (cause && (cause->why == Why::kSlowDisk || cause->why == Why::kSlowProcess))
+    if (cause && (cause->why == Why::kSlowDisk || cause->why == Why::kFlush ||
+                  cause->why == Why::kSlowProcess))
       return {Why::kFirstRebalance};
   }
   // A stable group waits for nobody but the member to which it gave the partition. To notice a new

@@ -183,9 +183,12 @@ std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) 
     const auto follower =
         engaged && request.replicated ? awaited_follower(scene_.state.find(ref)) : std::nullopt;
     if (!follower) continue;
-    Cause cause = awaited(broker, *follower);
+    Cause cause = awaited(broker, *follower, ref);
     if (ref != partition->ref) cause.via = ref;
     return cause;
+  }
+  for (const PartitionRef ref : request.blocker.ahead) {
+    if (auto cause = engaged ? flushing(broker, ref) : std::nullopt) return cause;
   }
   return std::nullopt;
 }

@@ -69,6 +69,10 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
     return std::nullopt;
   if (leader && scene_.world.saturated(client, *leader)) return Cause{Why::kBandwidth, leader};
   const ProducerConfig& config = *node->setup()->producer_config();
+  if (leader && (config.acks_number() == 0 || window == Window::kNone)) {
+    const auto follower = config.acks_number() < 0 ? awaited_follower(&partition) : std::nullopt;
+    if (auto cause = flushing(follower.value_or(*leader), partition.ref)) return cause;
+  }
   if (config.acks_number() == 0) {
     const std::int64_t bytes = config.send_buffer_bytes;
     return Cause{Why::kSendBuffer, leader,

@@ -32,6 +32,7 @@ constexpr WhyRow kWhyRows[] = {
      kHides},
     {Why::kLaggingReplica, "lagging replica", "the client fetches from {node}, which lags", kHides},
     {Why::kSlowDisk, "slow disk", "the disk of {node} is slow", kHides},
+    {Why::kFlush, "slow disk", "appends wait for the syncs that flush.messages asks for", kHides},
     {Why::kSlowProcess, "slow process", "{node} is slow", kHides},
     {Why::kPartitioned, "leader not reached",
      "a network partition separates the client from {node}", kHides},

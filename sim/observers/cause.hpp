@@ -101,6 +101,7 @@ enum class Why : std::uint8_t {
   kFollowerRetransmission,
   kFollowerCutOffThenTcp,
   kMirrorStarting,
+  kFlush,
 };
 
 struct WhyRow {

@@ -69,7 +69,8 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
     whole.writer = feed.writer_of(batch.producer);
     whole.process = static_cast<std::uint32_t>(batch.life.value());
     whole.order = batch.order;
-    whole.is_part = batch.is_part;
+    std::uint64_t part = entry.content;
+    while (const auto from = state.sends().whole_of(part)) part = log.wholes[part] = *from;
     to.push_back(whole);
   };
   const checkers::TransactionLedger& ledger = state.transactions();

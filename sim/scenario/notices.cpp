@@ -404,6 +404,25 @@ std::set<std::string> unused_properties(const Model& model) {
   return out;
 }
 
+void add_flush_interval(const Model& model, std::vector<std::string>& out) {
+  const auto sets = [](const ConfigMap& config, const std::string& name = "flush.ms") {
+    return config.contains(name) && constant(name, {&config}) != INT64_MAX;
+  };
+  bool set = sets(model.cluster.config, "log.flush.interval.ms");
+  for (const BrokerOverride& one : model.cluster.per_broker)
+    set |= sets(one.config, "log.flush.interval.ms");
+  for (const Topic& topic : model.topics) set |= sets(topic.config);
+  for (const Fault& fault : model.faults) {
+    if (const auto* change = fault.action.as<faults::ChangeConfig>()) set |= sets(change->config);
+    if (const auto* create = fault.action.as<faults::CreateTopic>())
+      set |= sets(create->topic.config);
+  }
+  if (!set) return;
+  out.emplace_back(
+      "in Apache Kafka, flush.ms needs log.flush.scheduler.interval.ms, and its syncs run beside "
+      "appends; simulated appends wait for them");
+}
+
 }  // namespace
 
 std::vector<std::string> notices(const Model& model, const Roster* roster) {
@@ -426,6 +445,7 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_capped_offsets_topic(model, out);
   add_creator_of_internal_topics(model.cluster, out);
   add_configs_of_controllers(model.cluster, out);
+  add_flush_interval(model, out);
   add_cuts(model, out);
   add_late_faults(model, out);
   add_empty_selections(model, out);

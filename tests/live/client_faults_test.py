@@ -79,6 +79,15 @@ def test_defaults_of_produce_fit_the_settings():
         tool(lab, 'produce orders --idempotence --set acks=1', code=3)
 
 
+def test_groups_are_listed_when_a_paused_coordinator_is_fenced():
+    with Lab() as lab:
+        tool(lab, 'topics create single')
+        await_topic(lab.ports.values(), 'single')
+        tool(lab, 'groups reset-offsets billing --topic single --to-latest --execute')
+        lab.fault({'pause': 'coordinator(billing)'})
+        says(tool(lab, 'groups list --timeout-ms 50000').stdout, 'billing')
+
+
 def test_a_leaderless_partition_hides_only_its_own_lag():
     with Lab() as lab:
         tool(lab, 'topics create single --partitions 3 --replication-factor 1')

@@ -171,6 +171,18 @@ class SplitRetry(unittest.TestCase):
         result = self.play(1500, 1, idempotent=False)
         self.assertEqual((result['verdict'], result['counts']['stored twice']), ('pass', 20))
 
+    def test_a_stored_part_that_is_split_again_is_a_duplicate(self):
+        slow = {'api': 'Produce', 'messages': 'response', 'by': '2s', 'nth': 2}
+        lower = {'topic': 't', 'config': {'max.message.bytes': 400}}
+        config = {'linger.ms': 600, 'request.timeout.ms': 1500}
+        result = play([T | {'config': {'max.message.bytes': 900}}],
+                      [producer(rate='100/s', records=10, config=config),
+                       {'consumer': {'assign': 't'}}],
+                      [{'at': '0s', 'for': '2.5s', 'latency': slow},
+                       {'at': '1.2s', 'change config': lower}], 15)
+        self.assertIn('R15', [one['property'] for one in result['violations']])
+        self.assertEqual(result['counts']['stored twice'], result['counts']['consumed'] - 10)
+
 
 if __name__ == '__main__':
     unittest.main()

@@ -120,6 +120,21 @@ class ProducerLimits(Case):
         swept = call(['sweep'], scenario, '--seeds', '1..40')
         self.assertEqual(swept.returncode, 0, swept.stdout)
 
+    def test_parts_keep_their_order_when_others_expire(self):
+        config = {'linger.ms': 400, 'request.timeout.ms': 1500, 'delivery.timeout.ms': 3000}
+        late = {'api': 'Produce', 'messages': 'response', 'by': '900ms'}
+        scenario = {
+            'topics': [{'name': 't', 'assignment': [[3, 1, 2]], 'config': {'max.message.bytes': 900}}],
+            'clients': [producer(name='p', rate='40/s', config=config)],
+            'duration': '200s', 'phases': [{'chaos': '25s'}],
+            'faults': [{'at': '11870ms', 'for': '3900ms', 'pause': 'broker(3)'},
+                       {'at': '17360ms', 'for': '3240ms', 'pause': 'broker(3)'},
+                       *({'at': f'{at}s', 'for': '1s', 'latency': late} for at in (4, 6)),
+                       *({'at': f'{at}s', 'for': '100ms', 'crash': 'client(p-1)'}
+                         for at in (5, 7, 13))]}
+        swept = call(['sweep'], scenario, '--seeds', '1..20')
+        self.assertEqual(swept.returncode, 0, swept.stdout)
+
     def test_records_that_acks_0_drops_are_named(self):
         refusal = {'api': 'Produce', 'error': 'NOT_LEADER_OR_FOLLOWER', 'count': 3}
         clients = [producer(rate='2/s', config={'acks': 0, 'enable.idempotence': False})]

@@ -4,6 +4,7 @@
 import unittest
 
 from client_sequences_test import longest
+from client_verdict_test import text_of
 from verdict_test import producer, run
 
 BROKER = 'broker(1)'
@@ -57,9 +58,37 @@ class Disks(unittest.TestCase):
         for replicas, syncs in ([1], 1), ([1, 2, 3], 2):
             counts = result(replicas, 1)
             self.assertEqual((counts['acked'], counts['lost']), (11, 0))
-            self.assertAlmostEqual(counts['p50 latency'], 200 * syncs, delta=30)
+            self.assertAlmostEqual(counts['median write latency'], 200 * syncs, delta=30)
             # The 4th and the 8th record are synced.
             self.assertEqual(result(replicas, 4)['lost'], 3)
+
+    def test_waits_for_syncs_name_flush_messages(self):
+        text = text_of(topics=[{'name': 't', 'config': {'flush.messages': 1}}],
+                       disk={'sync latency': '150ms'}, clients=[producer(rate='20/s')])
+        self.assertIn('the syncs that flush.messages asks for', text)
+        self.assertNotIn('cause unknown', text)
+
+    def test_a_note_says_what_flush_ms_needs_in_kafka(self):
+        for interval, noted in (1000, True), (2 ** 63 - 1, False):
+            text = text_of(topics=[topic(config={'flush.ms': interval})], clients=[producer()])
+            self.assertEqual('log.flush.scheduler.interval.ms' in text, noted)
+
+    def test_syncs_hold_up_a_producer_with_acks_0(self):
+        careless = producer(rate='500/s', config={'acks': 0, 'enable.idempotence': False})
+        counts = run(topics=[{'name': 't', 'config': {'flush.messages': 1}}], duration='400s',
+                     disk={'sync latency': '10ms'}, phases=[{'chaos': '90s'}],
+                     clients=[careless, {'consumer': {'assign': 't'}}])['counts']
+        self.assertLess(counts['longest end-to-end latency'], 10000)
+
+    def test_crashes_count_for_a_topic_that_is_placed_before_the_brokers_are_fenced(self):
+        def report(created_at):
+            faults = [*({'at': '2s', 'for': '16s', 'crash': f'broker({n})'} for n in (2, 3)),
+                      {'at': f'{created_at}s', 'create topic': {'name': 'late', 'partitions': 1}},
+                      {'at': f'{created_at + 11}s', 'for': '11s', 'wipe': BROKER}]
+            return text_of(cluster={'config': {'min.insync.replicas': 2}}, topics=[{'name': 't'}],
+                           clients=[producer(rate='5/s')], faults=faults, duration='120s')
+        self.assertRegex(report(3), r'no replica may lead late-0 .*\n  3 replicas stopped')
+        self.assertNotIn('no replica may lead', report(25))
 
     def test_a_lower_flush_interval_applies_to_what_is_written(self):
         lowered = {'at': '10s', 'change config': {'topic': 't', 'config': {'flush.ms': 100}}}

@@ -13,6 +13,7 @@
 
 #include "engine/live/dialer.hpp"
 #include "engine/live/listener.hpp"
+#include "engine/live/sockets.hpp"
 
 namespace logarium::live {
 namespace {
@@ -206,12 +207,13 @@ TEST_CASE("a dialer says when nobody listens, and finds a name's address") {
   loop.run();
   CHECK(reached == 1);
   loop.restart();
-  listener.reset();
+  const Result<OwnedFd> deaf = bind_for_good({"127.0.0.1", 0});
+  REQUIRE(deaf.ok());
   Dialer fails(loop, [&](OwnedFd socket) {
     reached = socket.get() >= 0 ? 1 : -1;
     loop.stop();
   });
-  fails.start({"127.0.0.1", port});
+  fails.start(local_endpoint(deaf.value().get()));
   loop.run();
   CHECK(reached == -1);
   const auto taken = Listener::open(loop, {"192.0.2.1", 1});

@@ -28,5 +28,19 @@ TEST_CASE("with quick restarts, a broker that stops as it is unfenced holds up n
   }
 }
 
+TEST_CASE("a broker that has never served does not wait long for a dead controller") {
+  using note::BrokerState;
+  Servers servers({2, {{"logarium.quick.restart.enable", "true"}}});
+  REQUIRE(servers.run_until([&] {
+    const auto image = servers.node(1).committed_image();
+    return image && image->active(NodeId(2));
+  }));
+  servers.request_shutdown(2);
+  servers.stop(1);
+  REQUIRE(servers.node(2).broker_state() == BrokerState::kPendingControlledShutdown);
+  servers.run_for(seconds(5));
+  CHECK(servers.node(2).broker_state() == BrokerState::kShuttingDown);
+}
+
 }  // namespace
 }  // namespace logarium::test
