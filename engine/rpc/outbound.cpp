@@ -155,8 +155,12 @@ void Outbound::send_handshake(StepContext& ctx, Link& link, std::int16_t version
   ctx.act(Send{link.connection,
                Frame{api_versions_request(), link.next_correlation++, version, client_id_}});
   link.setup_deadline = ctx.now() + link.request_timeout;
-  if (const auto first = options_.first_handshake_timeout)
-    link.setup_deadline = std::min(link.setup_deadline, ctx.now() + *first * (link.failures + 1));
+  if (const auto first = options_.first_handshake_timeout) {
+    // All peers count, since all may be equally slow. Dead ones say nothing about that.
+    std::int64_t times = 1;
+    for (const Link& one : links_) times += std::max(one.failures - one.failed_connects, 0);
+    link.setup_deadline = std::min(link.setup_deadline, ctx.now() + *first * times);
+  }
   watch(ctx, link, link.setup_deadline);
 }
 

@@ -88,6 +88,13 @@ def test_groups_are_listed_when_a_paused_coordinator_is_fenced():
         says(tool(lab, 'groups list --timeout-ms 50000').stdout, 'billing')
 
 
+def test_slow_handshakes_get_more_time():
+    with Lab() as lab:
+        lab.fault({'latency': {'from': 'clients', 'api': 'ApiVersions', 'messages': 'response',
+                               'by': '5200ms'}})
+        tool(lab, 'topics list --timeout-ms 20000')
+
+
 def test_a_leaderless_partition_hides_only_its_own_lag():
     with Lab() as lab:
         tool(lab, 'topics create single --partitions 3 --replication-factor 1')

@@ -180,7 +180,7 @@ class SplitRetry(unittest.TestCase):
                        {'consumer': {'assign': 't'}}],
                       [{'at': '0s', 'for': '2.5s', 'latency': slow},
                        {'at': '1.2s', 'change config': lower}], 15)
-        self.assertIn('R15', [one['property'] for one in result['violations']])
+        self.assertIn('R15', [one['id'] for one in result['violations']])
         self.assertEqual(result['counts']['stored twice'], result['counts']['consumed'] - 10)
 
 

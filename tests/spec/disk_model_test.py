@@ -59,8 +59,8 @@ class Disks(unittest.TestCase):
             counts = result(replicas, 1)
             self.assertEqual((counts['acked'], counts['lost']), (11, 0))
             self.assertAlmostEqual(counts['median write latency'], 200 * syncs, delta=30)
-            # The 4th and the 8th record are synced.
-            self.assertEqual(result(replicas, 4)['lost'], 3)
+            # Ten are sent before the power loss, and the 8th is the last that is synced.
+            self.assertEqual(result(replicas, 4)['lost'], 2)
 
     def test_waits_for_syncs_name_flush_messages(self):
         text = text_of(topics=[{'name': 't', 'config': {'flush.messages': 1}}],
