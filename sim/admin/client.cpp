@@ -91,7 +91,11 @@ Duration Client::left() const {
   return std::max(nanoseconds(left.count()), milliseconds(1));
 }
 
-Duration Client::brief_timeout() const { return std::min(left(), kBriefTimeout); }
+// It grows with the time spent, so that a slow broker gets to answer.
+Duration Client::brief_timeout() const {
+  const Duration spent = milliseconds(target_.options.timeout_ms) - left();
+  return std::min(left(), std::max(kBriefTimeout, spent / 2));
+}
 
 void Client::send(Call call, Handler handler) {
   sending_ = true;

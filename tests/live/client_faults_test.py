@@ -95,6 +95,13 @@ def test_slow_handshakes_get_more_time():
         tool(lab, 'topics list --timeout-ms 20000')
 
 
+def test_a_slow_list_of_groups_gets_more_time():
+    with Lab() as lab:
+        lab.fault({'latency': {'from': 'clients', 'to': 'broker(1)', 'api': 'ListGroups',
+                               'by': '3200ms'}})
+        tool(lab, 'groups list')
+
+
 def test_a_leaderless_partition_hides_only_its_own_lag():
     with Lab() as lab:
         tool(lab, 'topics create single --partitions 3 --replication-factor 1')

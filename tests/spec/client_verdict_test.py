@@ -124,7 +124,8 @@ class ProducerLimits(Case):
         config = {'linger.ms': 400, 'request.timeout.ms': 1500, 'delivery.timeout.ms': 3000}
         late = {'api': 'Produce', 'messages': 'response', 'by': '900ms'}
         scenario = {
-            'topics': [{'name': 't', 'assignment': [[3, 1, 2]], 'config': {'max.message.bytes': 900}}],
+            'topics': [{'name': 't', 'assignment': [[3, 1, 2]],
+                        'config': {'max.message.bytes': 900}}],
             'clients': [producer(name='p', rate='40/s', config=config)],
             'duration': '200s', 'phases': [{'chaos': '25s'}],
             'faults': [{'at': '11870ms', 'for': '3900ms', 'pause': 'broker(3)'},
