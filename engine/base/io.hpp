@@ -1,12 +1,14 @@
 #pragma once
 // File operations as data. The engine decides names, positions and bytes; the host performs a
-// node's operations in the order in which they were issued and answers each with one IoDone.
+// node's operations in the order in which they were issued, apart from FileOp::after, and answers
+// each with one IoDone.
 // Paths are relative to the node's data directory, with '/' between the parts; how long a part may
 // be stands in file_name.hpp.
 // *Written* means in the page cache, *synced* means durable. Rename and Remove are durable after
 // SyncDir of their directory.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,6 +49,11 @@ struct FileOp {
   std::uint64_t body_hash = 0;
   std::string path;
   std::string to;
+  // If set, it waits only for the operations up to this one, and may overtake a sync and what waits
+  // for that. It begins after those with the same or a lower `after`, and after their end unless
+  // they are syncs. Syncs end in the order in which they begin.
+  // For opens, reads, writes at the end of a file, and syncs of a file.
+  std::optional<IoId> after{};
 };
 
 enum class IoStatus : std::uint8_t {

@@ -99,6 +99,7 @@ class StepContext {
   IoId issue(FileOp op);
   // The same for one that the caller completes in place, before it acts again.
   FileOp& issue(FileOpKind kind, Cookie cookie);
+  [[nodiscard]] IoId last_issued() const { return IoId(core_.next_io - 1); }
   [[nodiscard]] FileId new_file() { return FileId(core_.next_file++); }
   [[nodiscard]] ConnectionId new_connection() {
     core_.next_connection += 2;

@@ -106,6 +106,7 @@ Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role 
   if (epoch >= LeaderEpoch(0) && epochs_.assign(epoch, batch.base_offset)) {
     ctx.note(note::EpochStarted{identity_.partition, epoch, batch.base_offset});
     persist_epochs(ctx);
+    set_barrier(ctx);
   }
   Segment& segment = segments_.active();
   const std::int64_t position = segment.size;
@@ -123,13 +124,13 @@ Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role 
   pending_end_ = batch.next_offset();
   // As in Kafka, the append that reaches flush.messages includes the sync, and a follower appends
   // all batches of a fetch as one.
-  const std::int64_t most = identity_.config->flush_messages;
-  const bool flushes = pending_end_ - flusher_.synced_end() >= most && bytes_behind == 0 &&
-                       !flusher_.covers(pending_end_ - (most - 1));
+  const bool flushes = pending_end_ - flusher_.awaited_end() >= identity_.config->flush_messages &&
+                       bytes_behind == 0;
   FileOp& op = ctx.issue(FileOpKind::kWrite,
                          cookie_of(identity_.slot, flushes ? What::kStep : What::kWrite, write));
   op.file = segment.file;
   op.position = position;
+  op.after = barrier_;
   op.bytes = batch.to_file();
   if (hashed) op.body_hash = batch.content();
   if (flushes) {
@@ -225,28 +226,39 @@ void Log::add_segment(StepContext& ctx, Offset base) {
     const std::int64_t bound = std::min(config.segment_jitter_ms, config.segment_ms);
     segment.roll_jitter_ms = bound > 0 ? ctx.random().between(0, bound - 1) : 0;
   }
-  segment.file = open_file(ctx, cookie_of(identity_.slot, What::kStep),
-                           file_path(identity_.directory, base, kLogSuffix));
+  segment.file = ctx.new_file();
+  FileOp& open = ctx.issue(FileOpKind::kOpen, cookie_of(identity_.slot, What::kStep));
+  open.file = segment.file;
+  open.path = file_path(identity_.directory, base, kLogSuffix);
+  open.after = barrier_;
+  active_reopened_ = active_cut_ = false;
   segments_.add(std::move(segment));
   flusher_.touch_directory();
 }
 
 // The segment of a log that was started over, in an empty file whatever bore its name.
 void Log::add_only_segment(StepContext& ctx, Offset base) {
+  set_barrier(ctx);
   add_segment(ctx, base);
   FileOp empty;
   empty.kind = FileOpKind::kTruncate;
   empty.cookie = cookie_of(identity_.slot, What::kStep);
   empty.file = segments_.active().file;
   ctx.issue(std::move(empty));
+  set_barrier(ctx);
 }
 
 // The active segment takes no more appends: its indexes and the producers go to disk.
 void Log::finish_active(StepContext& ctx) {
+  // The next segment may begin before this one is durable, since recovery scans what is unsynced or
+  // has no index. But it would trust the old indexes of a reopened segment that is synced, and
+  // batches that a power loss has brought back after a truncation.
+  const bool next_waits = active_cut_ || (active_reopened_ && flusher_.covers(pending_end_));
   segments_.active().finish_times();
   write_indexes(ctx, identity_, segments_.active());
   persist_snapshot(ctx);
   sync(ctx);
+  if (next_waits) set_barrier(ctx);
 }
 
 void Log::roll(StepContext& ctx) {
@@ -277,7 +289,10 @@ void Log::sync(StepContext& ctx) {
   const std::uint64_t number = flusher_.begin(pending_end_);
   FileOp op;
   op.cookie = cookie_of(identity_.slot, What::kStep);
-  if (flusher_.take_directory_dirty() && identity_.rules.on(Rule::kSyncNewFilesIntoDirectory)) {
+  // With new files, it waits for all that was issued before. Else only for this log's operations.
+  const bool new_files = flusher_.take_directory_dirty();
+  if (!new_files) op.after = std::max(barrier_, files_synced_);
+  if (new_files && identity_.rules.on(Rule::kSyncNewFilesIntoDirectory)) {
     op.kind = FileOpKind::kSyncDir;
     op.path = identity_.directory;
     ctx.issue(op);
@@ -290,6 +305,7 @@ void Log::sync(StepContext& ctx) {
     op.file = segments_[i].file;
     ctx.issue(op);
   }
+  if (new_files) files_synced_ = ctx.last_issued();
 }
 
 void Log::flush_if_due(StepContext& ctx) {
@@ -325,6 +341,7 @@ void Log::assign_epoch_start(StepContext& ctx, LeaderEpoch epoch) {
   if (!epochs_.assign(epoch, pending_end_)) return;
   ctx.note(note::EpochStarted{identity_.partition, epoch, pending_end_});
   persist_epochs(ctx);
+  set_barrier(ctx);
 }
 
 std::optional<LeaderEpoch> Log::latest_epoch() const {

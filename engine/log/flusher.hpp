@@ -35,6 +35,13 @@ class Flusher {
   [[nodiscard]] bool holds() const {
     return std::ranges::any_of(in_flight_, [](const InFlight& f) { return f.held.has_value(); });
   }
+  // What is synced by the time that a later write counts as done.
+  [[nodiscard]] Offset awaited_end() const {
+    const auto held = std::find_if(in_flight_.rbegin(), in_flight_.rend(),
+                                   [](const InFlight& f) { return f.held.has_value(); });
+    return held == in_flight_.rend() ? synced_end_ : held->end;
+  }
+  [[nodiscard]] bool idle() const { return in_flight_.empty(); }
   // The sync's IoDone came. True when synced_end() moved.
   bool done(std::uint64_t number);
   // The log ends at `end` now.

@@ -21,7 +21,9 @@ std::optional<Event> Log::next_event() {
   return events_.pop_front();
 }
 
-ReadScope Log::scope() const { return {identity_, segments_, generation_, log_start_, log_end()}; }
+ReadScope Log::scope() const {
+  return {identity_, segments_, generation_, log_start_, log_end(), barrier_};
+}
 
 Deleter::Cookies Log::delete_cookies() const {
   return {cookie_of(identity_.slot, What::kDeleteTimer),
@@ -42,6 +44,7 @@ void Log::begin_empty(StepContext& ctx, Offset start) {
   tail_.reset(start, 0);
   flusher_.reset(start);
   make_directory(ctx);
+  set_barrier(ctx);
   add_segment(ctx, start);
   emit_opened(ctx);
 }
@@ -103,6 +106,7 @@ void Log::become_ready(StepContext& ctx, RecoveredLog found) {
   tail_.reset(log_end_, found.chain);
   flusher_.reset(found.synced_end);
   flusher_.touch_directory();
+  active_reopened_ = true;
   if (log_start_ > log_end_) {
     // The log ends before its start: what is left belongs to no reader any more.
     start_over(ctx, log_start_);
@@ -113,6 +117,7 @@ void Log::become_ready(StepContext& ctx, RecoveredLog found) {
   }
   high_watermark_ = std::clamp(options.high_watermark, log_start_, log_end_);
   compacted_end_ = std::min(options.compacted_end, log_end_);
+  set_barrier(ctx);
   emit_opened(ctx);
 }
 
@@ -214,6 +219,7 @@ void Log::on_io(StepContext& ctx, const IoDone& done) {
         ctx.note(note::Synced{identity_.partition, flusher_.synced_end()});
         events_.push_back(Synced{flusher_.synced_end()});
       }
+      if (state_ == State::kReady || state_ == State::kCutting) flush_if_due(ctx);
       return;
     case What::kRead:
       return readers_.on_io(ctx, scope(), done, events_);
@@ -238,7 +244,8 @@ void Log::on_timer(StepContext& ctx, Cookie cookie) {
   switch (static_cast<What>(cookie.what)) {
     case What::kFlushTimer:
       flusher_.timer() = {};
-      if (state_ == State::kReady || state_ == State::kCutting) sync(ctx);
+      // One sync at a time, or a slow disk would collect them. Its end arms the timer again.
+      if ((state_ == State::kReady || state_ == State::kCutting) && flusher_.idle()) sync(ctx);
       return;
     case What::kDeleteTimer:
       return deleter_.on_timer(ctx, delete_cookies());
@@ -280,6 +287,10 @@ void Log::describe(StateVisitor& v) const {
   visit(v, "high watermark", high_watermark_);
   visit(v, "generation", generation_);
   visit(v, "next write", next_write_);
+  visit(v, "barrier", barrier_);
+  visit(v, "files synced", files_synced_);
+  visit(v, "active reopened", active_reopened_);
+  visit(v, "active cut", active_cut_);
   visit(v, "segments", segments_);
   visit(v, "tail", tail_);
   visit(v, "epochs", epochs_);

@@ -1,6 +1,6 @@
 #pragma once
 // Log: one partition's log on one node, as a value. It decides names, positions and bytes of its
-// files and issues file operations; the host performs them in order and answers with IoDone.
+// files and issues file operations; the host performs them and answers with IoDone.
 //
 // Written and synced. An append returns its offsets at once; the log end (LEO) moves when the
 // write's IoDone comes (LeoMoved). Data is on stable storage after sync() (Synced). Several
@@ -191,6 +191,8 @@ class Log {
   // Makes everything appended so far durable; ends in Synced{end} with end >= pending_end() of
   // now, unless it is truncated before. Nothing happens when that is under way or done already.
   void sync(StepContext& ctx);
+  // Later appends and reads wait for all file operations that the node has issued so far.
+  void set_barrier(const StepContext& ctx) { barrier_ = ctx.last_issued(); }
   // Applies flush.ms; also call it when that changes. REQUIRES: ready().
   void flush_if_due(StepContext& ctx);
   // Deletes old segments by retention.ms, retention.bytes and log start; returns how many. Bounded
@@ -278,6 +280,10 @@ class Log {
   std::uint32_t generation_ = 0;  // of truncation; reads of an older one are stale
   Offset log_start_, log_end_, pending_end_, high_watermark_;
   std::uint64_t next_write_ = 1;
+  IoId barrier_{0};       // the last file operation that appends and reads wait for
+  IoId files_synced_{0};  // the last sync that included new files
+  // What has happened to the active segment besides appends.
+  bool active_reopened_ = false, active_cut_ = false;
   Segments segments_;
   Tail tail_;
   EpochCache epochs_;

@@ -69,7 +69,9 @@ Ticket Readers::lookup(StepContext& ctx, const ReadScope& scope, const Timestamp
 void Readers::issue(StepContext& ctx, const ReadScope& scope, Waiting& waiting) {
   ENSURE(!waiting.scanner.finished());
   const std::uint64_t value = tagged_value(scope.generation, waiting.ticket.value());
-  ctx.issue(waiting.scanner.next_read(cookie_of(scope.identity.slot, What::kRead, value)));
+  FileOp read = waiting.scanner.next_read(cookie_of(scope.identity.slot, What::kRead, value));
+  read.after = scope.barrier;
+  ctx.issue(std::move(read));
 }
 
 bool Readers::take(Waiting& waiting, const ReadScope& scope,

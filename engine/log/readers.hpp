@@ -22,6 +22,7 @@ struct ReadScope {
   const Segments& segments;
   std::uint32_t generation = 0;
   Offset log_start, log_end;
+  IoId barrier;
 };
 
 struct TimestampRequest {

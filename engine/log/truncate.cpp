@@ -72,6 +72,7 @@ void Log::truncate_to(StepContext& ctx, Offset offset, note::TruncateCause cause
 }
 
 void Log::end_truncation(StepContext& ctx) {
+  set_barrier(ctx);
   verifications_.clear();
   note_open_transactions(ctx);
   events_.push_back(TruncateDone{log_end_});
@@ -95,6 +96,7 @@ void Log::lower_end(StepContext& ctx, Offset end, note::TruncateCause cause) {
   compacted_end_ = std::min(compacted_end_, end);
   segments_.active().aborted.truncate(end);
   flusher_.truncate(end);
+  active_cut_ = true;
   drop_snapshots_above(ctx, end);
   // Below the high watermark: legal for a follower of an unclean leader, an alarm otherwise.
   const LeaderEpoch epoch = latest_epoch().value_or(LeaderEpoch(0));

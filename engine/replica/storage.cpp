@@ -137,11 +137,14 @@ void Storage::forget_beyond(Env& env, Slot slot, Offset end) {
   const bool start_beyond = start && *start > env.replicas.get(slot).log_start();
   const auto compacted = saved(env, log::Checkpoint::kCompacted, slot);
   if (compacted && *compacted > end) save_compacted(env, slot);
-  if (!point_beyond && !start_beyond) return;
-  mark(slot, kOffsets);
-  refresh(env);
+  if (point_beyond || start_beyond) {
+    mark(slot, kOffsets);
+    refresh(env);
+  }
   if (point_beyond) save(env, log::Checkpoint::kRecoveryPoint);
   if (start_beyond) rewrite(env, log::Checkpoint::kLogStart);
+  // Also if the checkpoint that has this log's new offsets was written for another log.
+  if (saving_ > 0) env.replicas.touch(slot).log().set_barrier(env.port.step);
 }
 
 // What the file on the disk says of this replica, or will say with its next save.

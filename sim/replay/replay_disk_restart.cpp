@@ -67,6 +67,10 @@ void ReplayDisk::perform_unanswered(const Listing& listing) {
   std::vector<FileOp> names;
   for (const FileOp& op : issued_) {
     if (changes_names(op.kind)) names.push_back(op);
+    // A new segment may have overtaken the other changes.
+    if (IoDone answer; op.kind == FileOpKind::kOpen && op.after && listing.contains(op.path) &&
+                       files_.find(op.path) == FileSystem::kNone)
+      perform(op, answer);
   }
   std::vector<RecordedFile> recorded;
   for (const auto& [path, file] : listing) recorded.push_back(*file);

@@ -418,9 +418,7 @@ void add_flush_interval(const Model& model, std::vector<std::string>& out) {
       set |= sets(create->topic.config);
   }
   if (!set) return;
-  out.emplace_back(
-      "in Apache Kafka, flush.ms needs log.flush.scheduler.interval.ms, and its syncs run beside "
-      "appends; simulated appends wait for them");
+  out.emplace_back("in Apache Kafka, flush.ms needs log.flush.scheduler.interval.ms");
 }
 
 }  // namespace

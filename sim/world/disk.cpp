@@ -16,6 +16,10 @@ Duration transfer(std::int64_t bytes, std::int64_t bytes_per_second) {
           bytes % bytes_per_second * (kSecond / 1000) / bytes_per_second * 1000};
 }
 
+bool is_sync(const FileOp& op) {
+  return op.kind == FileOpKind::kSync || op.kind == FileOpKind::kSyncDir;
+}
+
 bool covers(const DiskFault& fault, FileOpKind kind) {
   switch (kind) {
     case FileOpKind::kWrite:
@@ -39,9 +43,11 @@ bool covers(const DiskFault& fault, FileOpKind kind) {
 
 }  // namespace
 
-bool Disk::submit(const FileOp& op) {
+void Disk::submit(Instant now, const FileOp& op) {
+  if (idle() && last_end_ != now) busy_since_ = now;
+  if (op.after) ++overtakers_;
+  if (op.after && is_sync(op)) ++overtaking_syncs_;
   queue_.push(op);
-  return queue_.size() == 1;
 }
 
 std::size_t Disk::slot_of(FileId file) const {
@@ -80,14 +86,14 @@ std::int64_t Disk::writes_for(Duration latency) {
   return writes;
 }
 
-Duration Disk::duration_of(const FileOp& op) {
+Duration Disk::duration_of(const FileOp& op, Running& running) {
   const std::int64_t weight = weight_of(op.file);
-  stands_for_ = 1;
+  running.stands_for = 1;
   switch (op.kind) {
     case FileOpKind::kWrite: {
       const Duration latency = options_.write_latency.draw(random_);
-      if (weight > 1) stands_for_ = writes_for(latency);
-      return latency * stands_for_ +
+      if (weight > 1) running.stands_for = writes_for(latency);
+      return latency * running.stands_for +
              transfer(op.bytes.size() * weight, options_.write_bytes_per_second);
     }
     case FileOpKind::kRead:
@@ -137,34 +143,92 @@ void Disk::count_full(FaultCounts& counts) {
   }
 }
 
-Instant Disk::begin(Instant now, FaultCounts& counts) {
-  write_back(now);
-  // The one before ended just now, or there was none.
-  if (done_at_ != now) busy_since_ = now;
-  work_ = multiplied(duration_of(queue_.front()));
-  slowed_by_.clear();
-  for (const auto& [id, fault] : faults_) {
-    if (fault.kind != FaultKind::kDiskSlow) continue;
-    slowed_by_.push_back(id);
-    count(id, counts);
-  }
-  done_at_ = now + added() * stands_for_ + work_;
-  return done_at_;
+void Disk::set_aside() {
+  aside_bytes_ += queue_.front().bytes.size();
+  aside_.add(std::move(queue_.front()));
+  queue_.drop();
 }
 
-std::optional<Instant> Disk::end_fault(FaultId id, Instant now) {
+FileOp Disk::take_aside(IoId id) {
+  FileOp op = aside_.end(id);
+  aside_bytes_ -= op.bytes.size();
+  return op;
+}
+
+FileOp Disk::take_oldest() {
+  if (aside_.empty()) set_aside();
+  return take_aside(aside_.oldest());
+}
+
+std::optional<Disk::Due> Disk::begin(Instant now, FaultCounts& counts) {
+  while (true) {
+    if (sync_.due.ticket == 0 && !ready_syncs_.empty()) {
+      sync_.aside = ready_syncs_.front();
+      ready_syncs_.drop();
+      return run(sync_, aside_.at(*sync_.aside), now, counts);
+    }
+    if (other_.due.ticket != 0) return std::nullopt;
+    if (const FileOp* op = aside_.next()) {
+      aside_.begin_next();
+      if (is_sync(*op)) {
+        ready_syncs_.extend() = op->id;
+        continue;
+      }
+      other_.aside = op->id;
+      return run(other_, *op, now, counts);
+    }
+    if (queue_.empty()) return std::nullopt;
+    const FileOp& op = queue_.front();
+    if (!aside_.admits(op)) {
+      if (overtakers_ == 0 || aside_.size() >= kAsideOperationsMax ||
+          aside_bytes_ >= kAsideBytesMax)
+        return std::nullopt;
+    } else if (!is_sync(op)) {
+      other_.aside.reset();
+      return run(other_, op, now, counts);
+    }
+    set_aside();
+  }
+}
+
+Disk::Due Disk::run(Running& running, const FileOp& op, Instant now, FaultCounts& counts) {
+  write_back(now);
+  if (op.kind == FileOpKind::kSync) {
+    const std::size_t slot = slot_of(op.file);
+    if (slot < open_.size()) sync_length_ = files_.file(open_[slot].inode).size();
+  }
+  running.work = multiplied(duration_of(op, running));
+  running.slowed_by.clear();
+  for (const auto& [id, fault] : faults_) {
+    if (fault.kind != FaultKind::kDiskSlow) continue;
+    running.slowed_by.push_back(id);
+    count(id, counts);
+  }
+  reschedule(running, now + added() * running.stands_for + running.work);
+  return running.due;
+}
+
+void Disk::reschedule(Running& running, Instant at) {
+  last_ticket_ = last_ticket_ % UINT32_MAX + 1;
+  running.due = {at, last_ticket_};
+}
+
+std::vector<Disk::Due> Disk::end_fault(FaultId id, Instant now) {
   const auto fault = faults_.find(id);
-  if (fault == faults_.end()) return std::nullopt;
-  const std::int64_t factor = fault->second.factor;
-  const Duration extra = fault->second.extra;
+  if (fault == faults_.end()) return {};
+  std::vector<Due> ends;
+  for (Running* running : {&sync_, &other_}) {
+    if (running->due.ticket == 0 || std::erase(running->slowed_by, id) == 0) continue;
+    const Duration left = running->due.at - now;
+    const Duration work = std::min(running->work, left);
+    const Duration delay =
+        std::max(left - work - fault->second.extra * running->stands_for, Duration{});
+    running->work = work / fault->second.factor;
+    reschedule(*running, now + delay + running->work);
+    ends.push_back(running->due);
+  }
   faults_.erase(fault);
-  if (idle() || std::erase(slowed_by_, id) == 0) return std::nullopt;
-  work_ = std::min(work_, done_at_ - now);
-  const Duration delay = std::max(done_at_ - now - work_ - extra * stands_for_, Duration{});
-  work_ = work_ / factor;
-  done_at_ = now + delay + work_;
-  ++generation_;
-  return done_at_;
+  return ends;
 }
 
 bool Disk::full() const {
@@ -244,6 +308,8 @@ void Disk::perform_sound(FileOp& op, IoDone& done, FaultCounts& counts) {
   const bool open = slot < open_.size();
   const FileSystem::Inode inode = open ? open_[slot].inode : FileSystem::kNone;
   if (op.kind == FileOpKind::kWrite && open) return perform_write(op, inode, done, counts);
+  if (op.kind == FileOpKind::kSync && open && sync_.aside == op.id)
+    return files_.sync(inode, sync_length_);
   files_.perform(op, inode, done);
   if (op.kind == FileOpKind::kClose && open) {
     open_.erase(open_.begin() + static_cast<std::ptrdiff_t>(slot));
@@ -251,9 +317,24 @@ void Disk::perform_sound(FileOp& op, IoDone& done, FaultCounts& counts) {
   }
 }
 
-void Disk::finish(Instant now, IoDone& done, FaultCounts& counts, Counters& counters) {
-  write_back(now);
-  FileOp& op = queue_.front();
+void Disk::finish(Due due, IoDone& done, FaultCounts& counts, Counters& counters) {
+  write_back(due.at);
+  last_end_ = due.at;
+  Running& running = due.ticket == sync_.due.ticket ? sync_ : other_;
+  running.due = {};
+  if (running.aside) {
+    FileOp op = take_aside(*running.aside);
+    return answer(op, done, counts, counters);
+  }
+  const bool overtook = queue_.front().after.has_value();
+  answer(queue_.front(), done, counts, counters);
+  queue_.drop();
+  if (overtook && !idle() && overtakers_ == overtaking_syncs_ && !slowed()) busy_since_ = due.at;
+}
+
+void Disk::answer(FileOp& op, IoDone& done, FaultCounts& counts, Counters& counters) {
+  if (op.after) --overtakers_;
+  if (op.after && is_sync(op)) --overtaking_syncs_;
   done.id = op.id;
   done.cookie = op.cookie;
   done.kind = op.kind;
@@ -264,38 +345,35 @@ void Disk::finish(Instant now, IoDone& done, FaultCounts& counts, Counters& coun
   ++counters.file_operations;
   if (op.kind == FileOpKind::kWrite) counters.bytes_written += done.length;
   if (op.kind == FileOpKind::kRead) counters.bytes_read += done.length;
-  queue_.drop();
 }
 
 std::int64_t Disk::apply_unfinished() {
   std::int64_t torn = 0;
-  if (!queue_.empty()) {
-    FaultCounts uncounted;
-    IoDone done;
-    std::size_t keep = random_.below(queue_.size() + 1);
-    for (; keep > 0; --keep) {
-      const FileOpKind kind = queue_.front().kind;
-      if (slowed() && (kind == FileOpKind::kSync || kind == FileOpKind::kSyncDir)) break;
-      perform(queue_.front(), done, uncounted);
-      queue_.drop();
+  FaultCounts uncounted;
+  IoDone done;
+  for (std::size_t keep = idle() ? 0 : random_.below(queued() + 1); !idle(); --keep) {
+    FileOp op = take_oldest();
+    if (slowed() && is_sync(op)) break;
+    if (keep > 0) {
+      perform(op, done, uncounted);
+      continue;
     }
     // The next one may have been half done.
-    if (!queue_.empty() && queue_.front().kind == FileOpKind::kWrite) {
-      FileOp& op = queue_.front();
-      const std::int64_t part = random_.between(0, op.bytes.size());
-      torn += (op.bytes.size() - part) * weight_of(op.file);
-      if (part > 0) {
-        op.bytes = first_of(op.bytes, part);
-        perform(op, done, uncounted);
-      }
-      queue_.drop();
-    }
-    for (; !queue_.empty(); queue_.drop()) {
-      torn += queue_.front().bytes.size() * weight_of(queue_.front().file);
-    }
+    const std::int64_t part =
+        op.kind == FileOpKind::kWrite ? random_.between(0, op.bytes.size()) : 0;
+    torn += (op.bytes.size() - part) * weight_of(op.file);
+    op.bytes = first_of(op.bytes, part);
+    if (part > 0) perform(op, done, uncounted);
+    break;
+  }
+  while (!idle()) {
+    const FileOp op = take_oldest();
+    torn += op.bytes.size() * weight_of(op.file);
   }
   queue_ = DiskQueue({options_.packs});
-  ++generation_;
+  overtakers_ = overtaking_syncs_ = 0;
+  ready_syncs_ = {};
+  sync_ = other_ = {};
   return torn;
 }
 

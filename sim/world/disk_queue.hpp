@@ -44,9 +44,11 @@ class DiskQueue {
     std::uint64_t value = 0;
     FileId file;
     std::int64_t position = 0, bytes = 0;
+    bool overtakes = false;
+    IoId after;
     static auto columns(auto& self) {
-      auto& [a, b, c, d, e, f, g, h, i] = self;
-      return std::tie(a, b, c, d, e, f, g, h, i);
+      auto& [a, b, c, d, e, f, g, h, i, j, k] = self;
+      return std::tie(a, b, c, d, e, f, g, h, i, j, k);
     }
   };
 

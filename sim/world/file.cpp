@@ -57,9 +57,9 @@ void File::truncate(std::int64_t length) {
   }
 }
 
-void File::sync() {
+void File::sync(std::int64_t length) {
+  synced_size_ = synced_ == nullptr ? std::max(synced_size_, length) : length;
   synced_ = nullptr;
-  synced_size_ = size();
   touched_from_ = 0;
 }
 

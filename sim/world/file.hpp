@@ -35,7 +35,9 @@ class File {
   void write(std::int64_t position, FileBytes bytes);
   // Longer than the file: grows with zeros.
   void truncate(std::int64_t length);
-  void sync();
+  void sync() { sync(size()); }
+  // Leaves out what was appended after the first `length` bytes.
+  void sync(std::int64_t length);
   // At most `length` bytes from `position`; fewer, or none, at the end.
   [[nodiscard]] Bytes read(std::int64_t position, std::int64_t length) const {
     return content_.read(position, length);

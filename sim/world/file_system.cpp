@@ -184,8 +184,10 @@ void FileSystem::truncate(Inode file, std::int64_t length) {
   resize(file, before);
 }
 
-void FileSystem::sync(Inode file) {
-  if (!nodes_[file].file->clean()) nodes_[file].file.edit().sync();
+void FileSystem::sync(Inode file, std::int64_t length) {
+  if (nodes_[file].file->clean()) return;
+  nodes_[file].file.edit().sync(length);
+  nodes_[file].dirtied = now_;
 }
 
 IoStatus FileSystem::make_dir(std::string_view path) {

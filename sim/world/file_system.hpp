@@ -45,7 +45,8 @@ class FileSystem {
   [[nodiscard]] std::int64_t weight(Inode file) const { return nodes_[file].weight; }
   void write(Inode file, std::int64_t position, FileBytes bytes);
   void truncate(Inode file, std::int64_t length);
-  void sync(Inode file);
+  void sync(Inode file) { sync(file, nodes_[file].file->size()); }
+  void sync(Inode file, std::int64_t length);
 
   IoStatus make_dir(std::string_view path);
   IoStatus rename(std::string_view from, std::string_view to);

@@ -36,7 +36,7 @@ struct Pending {
   std::uint32_t node = 0;
   std::uint32_t incarnation = 0;
   std::uint32_t connection = 0;
-  std::uint32_t generation = 0;  // of the connection, of the disk's queue, of the drain
+  std::uint32_t generation = 0;  // of the connection, of the drain; a disk's ticket
   std::uint64_t hash = 0;        // of the message; with kTransmitted, the link
   Origin origin;                 // of the message
   Input input;

@@ -180,11 +180,12 @@ void World::give_arrival(Pending& pending, const std::optional<Network::Arrival>
 
 void World::disk_done(NodeIndex node, Pending& pending) {
   Process& process = at(node);
-  if (pending.generation != process.disk.generation()) return;
+  if (!process.disk.awaits(pending.generation)) return;
   Input& input = pending.input;
   if (!std::holds_alternative<IoDone>(input)) input.emplace<IoDone>();
-  process.disk.finish(now_, std::get<IoDone>(input), fault_counts_, counters_);
-  if (!process.disk.idle()) schedule_disk(node);
+  process.disk.finish({now_, pending.generation}, std::get<IoDone>(input), fault_counts_,
+                      counters_);
+  schedule_disk(node);
   give(node, 0, {}, input);
 }
 

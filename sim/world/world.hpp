@@ -334,7 +334,7 @@ class World {
                 std::uint64_t& hash);
   void open_connection(NodeIndex node, const Connect& effect);
   void schedule_disk(NodeIndex node);
-  void schedule_disk_at(NodeIndex node, Instant done);
+  void schedule_disk_at(NodeIndex node, Disk::Due due);
 
   // world_tls.cpp
   void connection_requested(Pending& pending);

@@ -46,7 +46,8 @@ struct World::Performer {
   void file(const FileOp& effect) {
     hash = absorb(hash, kIndexOf<FileOp>);
     hash = absorb(hash, file_op_hash(effect));
-    if (world.at(node).disk.submit(effect)) world.schedule_disk(node);
+    world.at(node).disk.submit(world.now_, effect);
+    world.schedule_disk(node);
   }
   void connect(const Connect& effect) {
     hash = absorb(hash, kIndexOf<Connect>);
@@ -140,14 +141,14 @@ void World::open_connection(NodeIndex node, const Connect& effect) {
 }
 
 void World::schedule_disk(NodeIndex node) {
-  schedule_disk_at(node, at(node).disk.begin(now_, fault_counts_));
+  while (const auto due = at(node).disk.begin(now_, fault_counts_)) schedule_disk_at(node, *due);
 }
 
-void World::schedule_disk_at(NodeIndex node, Instant done) {
-  Pending& pending = scheduler_.push(done);
+void World::schedule_disk_at(NodeIndex node, Disk::Due due) {
+  Pending& pending = scheduler_.push(due.at);
   pending.kind = PendingKind::kDisk;
   pending.node = node.value();
-  pending.generation = at(node).disk.generation();
+  pending.generation = due.ticket;
 }
 
 }  // namespace logarium::world

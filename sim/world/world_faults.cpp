@@ -358,8 +358,8 @@ bool World::end(FaultId id) {
   const RunningFault fault = std::move(found->second);
   running_faults_.erase(found);
   if (fault.disk) {
-    const auto done = at(*fault.disk).disk.end_fault(id, now_);
-    if (done) schedule_disk_at(*fault.disk, *done);
+    for (const Disk::Due due : at(*fault.disk).disk.end_fault(id, now_))
+      schedule_disk_at(*fault.disk, due);
   } else if (fault.kind == FaultKind::kErrorCode) {
     answers_.end_fault(id);
   } else if (fault.kind != FaultKind::kExpiredCertificate &&

@@ -68,6 +68,41 @@ class Disks(unittest.TestCase):
         self.assertIn('the syncs that flush.messages asks for', text)
         self.assertNotIn('cause unknown', text)
 
+    def test_a_disk_that_syncs_without_a_rest_is_not_called_slow(self):
+        def text(replicas, config, disk):
+            return text_of(topics=[{**topic(config=config), 'assignment': [replicas]}], disk=disk,
+                           clients=[producer(**{'value size': '10KB'})], duration='30s')
+        for replicas in [1], [1, 2, 3]:
+            syncs = text(replicas, {'flush.messages': 1}, {'sync latency': '20ms'})
+            self.assertIn('the syncs that flush.messages asks for', syncs)
+            self.assertNotIn('is slow', syncs)
+        writes = text([1], {}, {'write latency': '20ms'})
+        self.assertIn('is slow', writes)
+        self.assertNotIn('flush.messages', writes)
+
+    def test_appends_do_not_wait_for_syncs_in_the_background(self):
+        for config in {}, {'flush.ms': 1}, {'segment.bytes': 1 << 20}:
+            counts = run(topics=[topic(config=config), topic('u', {'flush.ms': 1})],
+                         disk={'sync latency': '100ms'}, duration='60s',
+                         clients=[producer(name, start='5s', config={'enable.idempotence': False},
+                                           **{'value size': '1KB'})
+                                  for name in 'tu'])['counts']
+            self.assertLess(counts['longest write latency'], 50, config)
+
+    def test_a_power_loss_takes_what_was_acknowledged_during_the_last_two_syncs(self):
+        result = run(topics=[topic(config={'flush.ms': 1})], duration='60s',
+                     cluster={'config': {'replica.high.watermark.checkpoint.interval.ms': 99000}},
+                     disk={'sync latency': '100ms', 'torn': False}, clients=[producer()],
+                     faults=[{'at': '12s', 'for': '2s', 'power loss': BROKER}])
+        self.assertTrue(10 <= result['counts']['lost'] <= 21, result['counts'])
+
+    def test_syncs_in_the_background_do_not_widen_flush_messages(self):
+        for at in range(12000, 12400, 50):
+            result = run(topics=[topic(config={'flush.ms': 1, 'flush.messages': 15})],
+                         disk={'sync latency': '100ms', 'torn': False}, clients=[producer()],
+                         faults=[{'at': f'{at}ms', 'for': '2s', 'power loss': BROKER}])
+            self.assertLess(result['counts']['lost'], 15)
+
     def test_a_note_says_what_flush_ms_needs_in_kafka(self):
         for interval, noted in (1000, True), (2 ** 63 - 1, False):
             text = text_of(topics=[topic(config={'flush.ms': interval})], clients=[producer()])

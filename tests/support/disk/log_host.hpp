@@ -2,6 +2,7 @@
 // LogHost: hosts one log on a FakeDisk. Operations queue up and are performed one at a time, so
 // that a test can stop between any two of them.
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <string>
@@ -62,6 +63,18 @@ class LogHost {
   }
   void settle() {
     while (perform_one()) {
+    }
+  }
+  // Performs only what may overtake the first operation that waits for all earlier ones.
+  void overtake() {
+    for (std::size_t i = 0; i < queue_.size();) {
+      if (!queue_[i].after || *queue_[i].after >= queue_.front().id) {
+        ++i;
+        continue;
+      }
+      const auto at = queue_.begin() + static_cast<std::ptrdiff_t>(i);
+      std::rotate(queue_.begin(), at, at + 1);
+      perform_one();
     }
   }
   // The process dies now: what it asked of the disk is done, and nobody hears of it.

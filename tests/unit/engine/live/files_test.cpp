@@ -49,8 +49,10 @@ class Bench {
     op.path = path;
     return issue(std::move(op));
   }
-  IoId write(std::uint32_t file, std::int64_t position, const std::string& text) {
+  IoId write(std::uint32_t file, std::int64_t position, const std::string& text,
+             std::optional<IoId> after = {}) {
     FileOp op;
+    op.after = after;
     op.kind = FileOpKind::kWrite;
     op.file = FileId(file);
     op.position = position;
@@ -131,17 +133,17 @@ TEST_CASE("what the page cache can do is answered at once and in order") {
   CHECK(fs::file_size(bench.path("t-0/a.log")) == 11);
 }
 
-TEST_CASE("a sync holds back its own file and names, and nothing else") {
+TEST_CASE("only writes that say what they wait for overtake a sync") {
   Bench bench;
   bench.open(1, "a.log");
   bench.open(2, "b.log");
-  bench.write(1, 0, "aaaa");
+  const IoId first = bench.write(1, 0, "aaaa");
   CHECK(bench.now().size() == 3);
   const IoId sync = bench.on(FileOpKind::kSync, 1);
-  const IoId held = bench.write(1, 4, "after");
-  const IoId other = bench.write(2, 0, "bbbb");
+  const IoId held = bench.write(1, 4, "after", sync);
+  const IoId other = bench.write(2, 0, "bbbb", first);
   const IoId rename = bench.at(FileOpKind::kRename, "b.log", "c.log");
-  const IoId free = bench.write(2, 4, "free");
+  const IoId free = bench.write(2, 4, "free", first);
   const IoId opened = bench.open(3, "b.log");
   const auto at_once = ids(bench.now());
   CHECK(at_once == std::vector<std::uint64_t>{other.value(), free.value()});
@@ -151,6 +153,16 @@ TEST_CASE("a sync holds back its own file and names, and nothing else") {
   CHECK(fs::file_size(bench.path("a.log")) == 9);
   CHECK(fs::file_size(bench.path("c.log")) == 8);
   CHECK(fs::file_size(bench.path("b.log")) == 0);
+}
+
+TEST_CASE("a file does not count as synced before its directory, whose sync was issued earlier") {
+  Bench bench;
+  bench.open(1, "a.index");
+  bench.open(2, "a.log");
+  bench.on(FileOpKind::kSync, 1);
+  bench.at(FileOpKind::kSyncDir, "");
+  bench.on(FileOpKind::kSync, 2);
+  CHECK(ids(bench.all()) == std::vector<std::uint64_t>{1, 2, 3, 4, 5});
 }
 
 TEST_CASE("thousands of new logs at once are answered in the order of each file") {

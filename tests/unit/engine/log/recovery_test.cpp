@@ -386,3 +386,54 @@ TEST_CASE("a failing read during recovery takes the log offline") {
   CHECK(host->state() == log::Log::State::kFailed);
   CHECK(host.count<log::Failed>() == 1);
 }
+
+TEST_CASE("appends overtake a roll unless recovery would trust files that are out of date") {
+  LogHost host(log::Config{});
+  host.create();
+  host.append(make_batch({1, 20, 1000}));
+  host.append(make_batch({1, 20, 1001}));
+  host.settle();
+  bool overtakes = true, synced = true;
+  SECTION("a new segment") {}
+  SECTION("a reopened segment that is not synced") {
+    host.close_and_restart();
+    synced = false;
+  }
+  SECTION("a reopened segment that is synced") {
+    host.close_and_restart();
+    overtakes = false;
+  }
+  SECTION("a truncated segment") {
+    host.step([&](StepContext& ctx) {
+      host->truncate_to(ctx, Offset(1), note::TruncateCause::kDivergingEpoch);
+    });
+    host.settle();
+    overtakes = synced = false;
+  }
+  host.append(make_batch({1, 20, 2000}));
+  if (synced) host.step([&](StepContext& ctx) { host->sync(ctx); });
+  host.settle();
+  const Offset rolled_at = host->log_end();
+  host.step([&](StepContext& ctx) { host->roll(ctx); });
+  host.append(make_batch({1, 20, 3000}));
+  host.overtake();
+  const Offset end = host->log_end();
+  CHECK(end == rolled_at + (overtakes ? 1 : 0));
+  host.restart({.clean = false,
+                .recovery_point = host->recovery_point(),
+                .log_start = Offset(0),
+                .high_watermark = Offset(0)});
+  CHECK(host->log_end() == end);
+  CHECK(host->segments().front().max_timestamp_ms == 2000);
+}
+
+TEST_CASE("an append does not overtake the emptying of its own segment") {
+  LogHost host;
+  host.create(Offset(11));
+  protocol::Batch batch = make_batch({3});
+  batch.base_offset = Offset(10);
+  batch.partition_leader_epoch = LeaderEpoch(-1);
+  REQUIRE(host.step([&](StepContext& ctx) { return host->append_as_follower(ctx, batch); }));
+  while (host.perform_one()) host.overtake();
+  CHECK(host.disk().content("t-0/00000000000000000010.log").size() == batch.size_bytes());
+}

@@ -20,6 +20,7 @@ FileOp numbered_operation(std::uint32_t number, std::size_t bytes) {
     op.path = std::to_string(number);
     return op;
   }
+  if (number % 4 != 0) op.after = IoId(number / 100);
   op.bytes.head_size = static_cast<std::uint8_t>(number % 3);
   op.bytes.body = Bytes::copy_of(std::string(bytes, static_cast<char>(number)));
   return op;
@@ -30,7 +31,8 @@ bool same_operation(const FileOp& a, const FileOp& b) {
     return std::string(text_of(op.bytes.head_view())).append(text_of(op.bytes.body.view()));
   };
   return a.kind == b.kind && a.id == b.id && a.cookie == b.cookie && a.file == b.file &&
-         a.position == b.position && a.path == b.path && written(a) == written(b);
+         a.position == b.position && a.path == b.path && a.after == b.after &&
+         written(a) == written(b);
 }
 
 }  // namespace

@@ -97,6 +97,45 @@ TEST_CASE("operations are answered in issue order and do what they say") {
   CHECK(disk.read("logs/x") == "(none)");
 }
 
+TEST_CASE("an append overtakes a sync that it does not wait for, and is not synced by it") {
+  DiskOptions options = untorn();
+  options.sync_latency = Delay::constant(milliseconds(100));
+  OneDisk disk(options);
+  const auto after = [](std::uint64_t id, FileOp one) {
+    one.after = IoId(id);
+    return one;
+  };
+  disk.perform({open(1, "x"), open(2, "y"), write(1, 0, "old"), sync(1), sync_dir(""),
+                after(4, write(2, 0, "a")), after(1, write(1, 3, "new")),
+                after(4, write(2, 1, "b")), write(2, 2, "c")});
+  std::vector<std::uint64_t> order;
+  for (const IoDone& done : disk.probe(disk.node).done()) order.push_back(done.id.value());
+  CHECK(order == std::vector<std::uint64_t>{1, 2, 3, 7, 4, 6, 8, 5, 9});
+  CHECK(disk.read("x") == "oldnew");
+  CHECK(disk.read("y") == "abc");
+  disk.world.power_loss(disk.node);
+  CHECK(disk.read("x") == "old");
+}
+
+TEST_CASE("appends stop overtaking a sync behind 4,096 operations or 4 MiB") {
+  const auto overtakes = [](std::size_t waiting, std::size_t bytes) {
+    DiskOptions options;
+    options.sync_latency = Delay::constant(seconds(5));
+    OneDisk disk(options);
+    std::vector<Action> actions{open(1, "x"), open(2, "y"), sync(1)};
+    actions.insert(actions.end(), waiting, write(1, 0, std::string(bytes, 'x')));
+    FileOp append = write(2, 0, "new");
+    append.after = IoId(2);
+    actions.emplace_back(append);
+    disk.perform(actions);
+    return disk.read("y") == "new";
+  };
+  CHECK(overtakes(4095, 1));
+  CHECK_FALSE(overtakes(4096, 1));
+  CHECK(overtakes(4, 1 << 20));
+  CHECK_FALSE(overtakes(5, 1 << 20));
+}
+
 TEST_CASE("overwriting, gaps and truncation give the bytes that a file would have") {
   OneDisk disk;
   disk.perform({open(1, "x"), write(1, 0, "abcdef"), write(1, 6, "ghijkl"), write(1, 4, "WXYZ"),
