@@ -11,6 +11,7 @@
 #include "engine/live/buffers.hpp"
 #include "engine/live/kafka_directory.hpp"
 #include "engine/live/node_meters.hpp"
+#include "engine/live/old_elections.hpp"
 #include "engine/live/setting_lines.hpp"
 #include "engine/live/system.hpp"
 #include "engine/live/zookeeper_servers.hpp"
@@ -69,17 +70,27 @@ Result<std::vector<KafkaDirectory>> inspect_directories(const ClusterPlan& plan)
     if (!directory) return directory.error();
     directories.push_back(std::move(directory).value());
   }
-  // Voters that all begin anew would make an empty cluster, whose brokers delete their partitions.
-  const auto kafkas = std::ranges::find_if(directories, &KafkaDirectory::is_kafkas);
-  if (kafkas == directories.end()) return directories;
+  // A majority of empty voters may begin a new cluster, whose brokers delete their partitions.
+  const auto used = std::ranges::find_if(directories, [](const KafkaDirectory& one) {
+    return one.is_kafkas() || one.has_partitions();
+  });
+  if (used == directories.end()) return directories;
+  std::size_t empty = 0;
   for (std::size_t i = 0; i < plan.nodes.size(); ++i) {
-    if (!directories[i].has_metadata()) voters.erase(plan.nodes[i].id);
+    if (voters.contains(plan.nodes[i].id) && !directories[i].has_metadata()) ++empty;
   }
-  if (!voters.empty()) return directories;
+  if (2 * empty <= voters.size()) return directories;
+  const std::string& path =
+      plan.nodes[static_cast<std::size_t>(used - directories.begin())].directory;
+  if (used->is_kafkas() && empty == voters.size())
+    return Error{path +
+                 " was written by Apache Kafka, but no controller has Kafka's metadata log; copy "
+                 "the controllers' directories too"};
   return Error{
-      fmt::format("{} was written by Apache Kafka, but no controller has Kafka's metadata log; "
-                  "copy the controllers' directories too",
-                  plan.nodes[static_cast<std::size_t>(kafkas - directories.begin())].directory)};
+      fmt::format("{} has data, but the metadata log is missing on {} of {} controllers, so all "
+                  "topics could be deleted; start with the same --brokers, or the same controllers "
+                  "and directories, as before",
+                  path, empty, voters.size())};
 }
 
 // The metadata that a node's notes refer to. A broker has no image before its registration, but
@@ -436,16 +447,13 @@ void Cluster::tell_leaderless() {
 void Cluster::on_notes(NodeHost& node, std::span<const Note> notes) {
   bool progress = false;
   const metadata::ImageRef image = noted_image(server_of(node));
-  // A restarted controller notes every topic as created, with elections that are long over.
-  std::set<Uuid> created;
+  OldElections elections;
   const NameSources names{image.get(), server_of(node).groups(), server_of(node).transactions(),
                           plan_.zookeeper.has_value()};
   for (const Note& note : notes) {
     progress |= note.is<note::BrokerStateChanged>() || note.is<note::MetadataApplied>() ||
                 note.is<note::QuorumRoleChanged>();
-    if (const auto* topic = note.get_if<note::TopicCreated>()) created.insert(topic->topic);
-    const auto* partition = note.get_if<note::PartitionCommitted>();
-    if (partition != nullptr && created.contains(partition->partition.topic)) continue;
+    if (elections.is_old(note)) continue;
     const NoteLine line = line_for(note, names);
     if (!line.text.empty()) log_.line(line.level, node.name(), line.text);
   }

@@ -186,6 +186,28 @@ Result<> check_for_zookeeper_mode(const fs::path& directory) {
   return Error{"it has partitions, but no meta.properties"};
 }
 
+// A broker deletes folders named like a deleted replica, or like a replica but without a topic id.
+// A takeover sets the latter aside.
+Result<> check_no_foreign_folder(const fs::path& directory, bool taken_over) {
+  for (const std::string& name : names_in(directory)) {
+    const bool named =
+        name.ends_with(log::kEraseSuffix) || (!taken_over && log::parse_partition_directory(name));
+    if (!named || name == kMetadataLog || !fs::is_directory(directory / name) ||
+        !content_of(directory / name / log::kPartitionMetadata).empty())
+      continue;
+    for (const std::string& file : names_in(directory / name)) {
+      if (log::parse_offset_name(file) || file.starts_with(log::kPartitionMetadata) ||
+          file.starts_with(log::kEpochCheckpoint))
+        continue;
+      return Error{
+          fmt::format("the broker would delete the folder {} as a leftover replica, but {} in it "
+                      "is no file of a log; move the folder, or choose an empty directory",
+                      printable(name), printable(file))};
+    }
+  }
+  return Ok{};
+}
+
 Error cannot_open(const std::string& directory, std::string_view cause) {
   return {fmt::format("cannot open {}, a directory of Apache Kafka: {}", directory, cause)};
 }
@@ -204,13 +226,15 @@ Result<KafkaDirectory> KafkaDirectory::inspect(const NodePlan& node,
     if (node.roles.zookeeper) {
       const Result<> fits = check_for_zookeeper_mode(node.directory);
       if (!fits) return refused(fits.error().message);
-      return directory;
-    }
-    if (is_our_zookeeper_meta(content_of(fs::path(node.directory) / kMeta))) {
+    } else if (is_our_zookeeper_meta(content_of(fs::path(node.directory) / kMeta))) {
       return refused("it belongs to a broker in ZooKeeper mode, and this node is in KRaft mode");
+    } else if (const Result<> read = directory.read(node, voters); !read) {
+      return cannot_open(node.directory, read.error().message);
     }
-    const Result<> read = directory.read(node, voters);
-    if (!read) return cannot_open(node.directory, read.error().message);
+    directory.has_partitions_ = node.roles.broker && !partitions_in(node.directory).empty();
+    if (!node.roles.broker) return directory;
+    if (const Result<> safe = check_no_foreign_folder(node.directory, directory.is_kafkas()); !safe)
+      return refused(safe.error().message);
   } catch (const fs::filesystem_error& error) {
     return refused(error.what());
   }

@@ -5,8 +5,9 @@
 // what has no meaning here; later starts read that file alone. The metadata log stays as it is:
 // nodes read Kafka's records themselves (engine/metadata/replay.hpp).
 //
-// For any other directory, and for one that is not there, both steps do nothing. For a broker in
-// ZooKeeper mode, inspect() refuses every directory with data that it did not write itself.
+// For any other directory, and for one that is not there, both steps change nothing. inspect()
+// refuses one in which a broker would delete a folder that is no log, and for a broker in ZooKeeper
+// mode every directory with data that it did not write itself.
 
 #include <set>
 #include <string>
@@ -35,6 +36,7 @@ class KafkaDirectory {
   [[nodiscard]] bool is_kafkas() const { return image_ != nullptr; }
   // Whether it has a metadata log, whoever wrote it.
   [[nodiscard]] bool has_metadata() const;
+  [[nodiscard]] bool has_partitions() const { return has_partitions_; }
   // What the node's controller writes into the log if it begins a new cluster.
   [[nodiscard]] const FormattedCredentials& credentials() const { return credentials_; }
 
@@ -47,6 +49,7 @@ class KafkaDirectory {
   std::string new_meta_;      // what meta.properties shall hold; empty: it stays
   metadata::ImageRef image_;  // null: the partitions are not Kafka's, or not any more
   FormattedCredentials credentials_;
+  bool has_partitions_ = false;
   NodeId node_;
   TopicConfig topic_defaults_;
   std::vector<std::string> warnings_;

@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <csignal>
 #include <utility>
 
 namespace logarium::live {
@@ -41,7 +42,14 @@ void Loop::post(Task task) { asio::post(core_->context, std::move(task)); }
 
 void Loop::on_signals(const std::vector<int>& signals, std::function<void(int)> task) {
   core_->on_signal = std::move(task);
-  for (const int number : signals) core_->signals.add(number);
+  for (const int number : signals) {
+    // nohup has asked to ignore it.
+    struct sigaction inherited {};
+    if (number == SIGHUP && ::sigaction(number, nullptr, &inherited) == 0 &&
+        inherited.sa_handler == SIG_IGN)
+      continue;
+    core_->signals.add(number);
+  }
   core_->await_signal();
 }
 

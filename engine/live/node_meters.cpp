@@ -6,6 +6,7 @@
 
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_replica.hpp"
+#include "engine/live/old_elections.hpp"
 #include "engine/metadata/image.hpp"
 #include "engine/protocol/message_tools.hpp"
 #include "engine/protocol/messages/fetch.hpp"
@@ -17,6 +18,28 @@ namespace logarium::live {
 namespace {
 
 using ErrorCounts = std::map<std::int16_t, std::int64_t>;
+
+// Kafka's counters of failed requests leave out the errors that it expects of an append or a read,
+// and those that arise before or after it.
+bool counts_as_failed(protocol::ErrorCode error, bool produce) {
+  using enum protocol::ErrorCode;
+  static constexpr std::array kExpected{kNone,
+                                        kUnknownTopicOrPartition,
+                                        kUnknownTopicId,
+                                        kNotLeaderOrFollower,
+                                        kKafkaStorageError,
+                                        kUnknownLeaderEpoch,
+                                        kFencedLeaderEpoch,
+                                        kReplicaNotAvailable,
+                                        kInconsistentTopicId,
+                                        kOffsetOutOfRange,
+                                        kMessageTooLarge,
+                                        kRecordListTooLarge,
+                                        kTopicAuthorizationFailed,
+                                        kRequestTimedOut,
+                                        kNotEnoughReplicasAfterAppend};
+  return std::ranges::count(kExpected, error) == 0 && !(produce && error == kCorruptMessage);
+}
 
 // Counts every error code of a message, NONE too, as Kafka does.
 class ErrorCounter final : public protocol::FieldVisitor {
@@ -77,7 +100,10 @@ void report_quantiles(MetricsPage& page, const Metric& metric, std::string_view 
 
 void NodeMeters::stepped(Instant began, const Input& input, const std::vector<Note>& notes) {
   if (const auto* arrived = std::get_if<Received>(&input)) received(began, *arrived);
-  for (const Note& note : notes) noted(note);
+  OldElections elections;
+  for (const Note& note : notes) {
+    if (!elections.is_old(note)) noted(note);
+  }
 }
 
 std::string_view NodeMeters::name_of(Fetcher fetcher) {
@@ -155,7 +181,7 @@ void NodeMeters::count_answer(const protocol::ProduceResponse& response, Request
   for (const auto& data : response.responses) {
     for (const auto& partition : data.partition_responses) {
       ++requests.by_error[static_cast<std::int16_t>(partition.error_code)];
-      if (partition.error_code == protocol::ErrorCode::kNone) continue;
+      if (!counts_as_failed(partition.error_code, true)) continue;
       count(topic_of(data.topic_id, data.name), &Traffic::failed_produces, 1);
     }
   }
@@ -171,7 +197,7 @@ void NodeMeters::count_answer(const protocol::FetchResponse& response, Fetcher f
       if (fetcher == Fetcher::kQuorum) continue;
       const std::int64_t bytes = batch_bytes_of(partition.records);
       count(topic, &Traffic::fetches, 1);
-      if (partition.error_code != protocol::ErrorCode::kNone) {
+      if (counts_as_failed(partition.error_code, false)) {
         count(topic, &Traffic::failed_fetches, 1);
       }
       if (fetcher == Fetcher::kConsumer) count(topic, &Traffic::bytes_out, bytes);

@@ -1,3 +1,5 @@
+#include <filesystem>
+
 #include "engine/config/kafka_values.hpp"
 #include "engine/live/kafka_configs.hpp"
 #include "engine/live/node_security.hpp"
@@ -110,6 +112,12 @@ Result<ClusterPlan> plan_quick_cluster(const QuickCluster& options) {
   const Properties properties = security_properties(options, listeners);
   const security::Bootstrap bootstrap =
       options.security == nullptr ? security::Bootstrap{} : options.security->bootstrap();
+  const std::string left_out = options.data + "/node-" + std::to_string(options.brokers + 1);
+  if (std::error_code error; std::filesystem::exists(left_out + "/meta.properties", error)) {
+    plan.warnings.push_back(left_out +
+                            " does not start: its partitions may be offline, and a later start "
+                            "with more --brokers may undo what happens now");
+  }
   // Its controllers are in this process and stop, too.
   plan.stop_patience = kStopPatience;
   for (std::int32_t i = 0; i < options.brokers; ++i) {

@@ -311,6 +311,13 @@ void Reader::read_listeners() {
   std::vector<Named> listeners = addresses("listeners");
   if (!given("listeners") && node_.roles.broker) listeners.push_back({"PLAINTEXT", {"", 9092}});
   const std::vector<Named> advertised = addresses("advertised.listeners");
+  for (const Named& one : advertised) {
+    if (node_.roles.broker && !of_controller.contains(one.name) &&
+        std::ranges::count(listeners, one.name, &Named::name) == 0)
+      plan_.warnings.push_back(fmt::format(
+          "{}: advertised.listeners has {}, which is not in listeners, so it is not advertised",
+          source(), one.name));
+  }
   for (const Named& listener : listeners) {
     ListenerPlan plan{listener.name, {}, listener.endpoint, {}};
     plan.serves.controller = of_controller.contains(listener.name);

@@ -188,6 +188,11 @@ void ClusterObserver::silent(Instant now, NodeId id) {
 // ---- topics -------------------------------------------------------------------------------------
 
 void ClusterObserver::metadata(Instant now, const MetadataResponse& told) {
+  // A new cluster at the same address begins with a low epoch.
+  if (told.cluster_id && std::exchange(cluster_id_, *told.cluster_id) != *told.cluster_id) {
+    quorum_epoch_ = QuorumEpoch(-1);
+    metadata_logs_.clear();
+  }
   meet_brokers(now, told);
   if (const auto early = std::exchange(early_quorum_, std::nullopt)) see_quorum(now, *early);
   std::vector<Note> notes;

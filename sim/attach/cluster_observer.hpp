@@ -103,6 +103,7 @@ class ClusterObserver {
   std::map<NodeId, SeenLog> metadata_logs_;
   std::optional<protocol::DescribeQuorumResponse::PartitionData> early_quorum_;  // before brokers
   std::optional<NodeId> quorum_leader_;
+  std::string cluster_id_;
   QuorumEpoch quorum_epoch_{-1};
   Instant quorum_told_;
 };

@@ -6,13 +6,14 @@ import http.client
 import pathlib
 import re
 import socket
+import subprocess
 import sys
 import tempfile
 import urllib.parse
 
 from processes import NODES, Cluster
-from serving import PATIENCE_S, Server, check, eventually, logarium, main, metadata, run
-from wire import ask, errors_in
+from serving import PATIENCE_S, PROGRAM, Server, check, eventually, logarium, main, metadata, run
+from wire import ask, batch, errors_in
 
 MANUAL = pathlib.Path(__file__).parents[2] / 'docs' / 'reference' / 'metrics.md'
 LABEL = r'(\w+)="((?:[^"\\\n]|\\[\\"n])*)"'
@@ -142,7 +143,8 @@ def requests_count_with_their_versions_and_errors():
                 {'Name': 'orders', 'Partitions': [{'PartitionIndex': 0}]}])
             check(errors_in(refused) == {NOT_LEADER}, f'{refused}')
         ask(port, 'Produce', 7, Acks=1, TopicData=[
-            {'Name': name, 'PartitionData': [{'Index': 0}]} for name in ('orders', 'no-topic')])
+            {'Name': name, 'PartitionData': [{'Index': 0, 'Records': batch([('k', 'v')])}]}
+            for name in ('orders', 'no-topic')])
         page, kind = Page(server), {'request': 'DeleteRecords', 'node_id': node}
         check(page.values(REQUESTS + 'requests_total', version='1', **kind) == [3], 'requests')
         check(page.values(REQUESTS + 'totaltimems_count', **kind) == [3], 'answers')
@@ -152,7 +154,11 @@ def requests_count_with_their_versions_and_errors():
         check(len(times) == 6 and times == sorted(times), f'quantiles: {times}')
         check(page.sum(REQUESTS + 'requests_total', request='Produce') ==
               page.sum(REQUESTS + 'totaltimems_count', request='Produce') + 1, 'one is unanswered')
-        check(page.sum(failed, node_id=node, topic='orders') == before + 1, 'a refused partition')
+        check(page.sum(failed, node_id=node, topic='orders') == before, 'an expected error')
+        logarium(at, 'topics', 'create', 'keyed', '--config', 'cleanup.policy=compact')
+        subprocess.run([PROGRAM, 'produce', 'keyed', '--bootstrap-server', at], input=b'no key\n',
+                       capture_output=True, timeout=PATIENCE_S, check=False)
+        check(Page(server).sum(failed, topic='keyed') == 1, 'an invalid record')
         check(page.labels('topic') == {'orders'}, 'clients cannot add labels by asking')
 
 
@@ -234,6 +240,10 @@ def a_partition_is_offline_until_an_unclean_election():
             TopicPartitions=[{'Topic': 'orders', 'Partitions': [0]}])
         eventually(lambda: page(1, 3).sum(CONTROLLER + 'offlinepartitionscount') == 0, 'a leader')
         check(page(1, 3).sum(UNCLEAN) == 1, 'one unclean election')
+        for node in 1, 3:
+            cluster.kill(node)
+        cluster.restart(1, 2)
+        check(page(1, 2).sum(UNCLEAN) == 0, 'a restarted controller does not count it again')
 
 
 def the_port_serves_metrics_only_and_only_when_asked_for():

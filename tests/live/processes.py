@@ -93,9 +93,11 @@ broker.session.timeout.ms=1500
     def kill(self, node):
         self.servers[node].kill()
 
-    def restart(self, node):
-        self._spawn(node)
-        self.servers[node].await_ready()
+    def restart(self, *nodes):
+        for node in nodes:
+            self._spawn(node)
+        for node in nodes:
+            self.servers[node].await_ready()
 
     def logs(self):
         return '\n'.join(f'--- node {n}\n{s.log_text()[-1500:]}' for n, s in self.servers.items())

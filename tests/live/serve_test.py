@@ -42,13 +42,25 @@ def a_second_signal_ends_at_once():
         check(not os.path.exists(server.ready['data']), 'the temporary directory is removed')
 
 
+def on_hangup(action):
+    return lambda: signal.signal(signal.SIGHUP, action)
+
+
+def nohup_keeps_it_running():
+    with Server('--port', '0', preexec_fn=on_hangup(signal.SIG_IGN)).await_ready() as server:
+        server.process.send_signal(signal.SIGHUP)
+        check(create_topic(server.ports()[0], 'orders', 1, 3) == 0, 'CreateTopics')
+        check(server.stop() == 0, 'exit code')
+
+
 def a_signal_leaves_no_temporary_directory():
     """Whichever signal, when it serves and at any moment of its start."""
     # A sanitizer may have files of its own there.
     directories = lambda folder: [name for name in os.listdir(folder) if name.startswith('logarium-')]
     with tempfile.TemporaryDirectory() as folder:
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            with Server('--port', '0', temporary=folder).await_ready() as server:
+            with Server('--port', '0', temporary=folder,
+                        preexec_fn=on_hangup(signal.SIG_DFL)).await_ready() as server:
                 check(directories(folder) == [os.path.basename(server.ready['data'])], 'one of them')
                 server.process.send_signal(number)
                 check(server.process.wait(PATIENCE_S) == 0, f'exit code after {number}')
@@ -187,7 +199,7 @@ if __name__ == '__main__':
         sys.exit(4)
     sys.exit(main([says_when_it_is_ready, one_broker_starts_and_stops,
                    a_second_signal_ends_at_once, a_signal_leaves_no_temporary_directory,
-                   records_outlive_a_stop_and_a_kill, who_comes_early_waits,
+                   nohup_keeps_it_running, records_outlive_a_stop_and_a_kill, who_comes_early_waits,
                    what_cannot_be_had_is_said, requests_are_answered_in_order,
                    bad_frames_end_their_connection,
                    a_reader_that_does_not_read_is_not_waited_for]))

@@ -41,6 +41,13 @@ std::string error_of(std::string_view text) {
 
 }  // namespace
 
+TEST_CASE("an advertised listener that does not exist gets a warning") {
+  CHECK(File(kCombined).plan().value().warnings.empty());
+  const auto plan = File(std::string(kCombined) + "advertised.listeners=EXTERNAL://a:1\n").plan();
+  REQUIRE(plan.value().warnings.size() == 1);
+  CHECK(plan.value().warnings[0].find("has EXTERNAL") != std::string::npos);
+}
+
 TEST_CASE("a combined node's file becomes its plan") {
   const File file(std::string(kCombined) + "log.retention.hours=168\nnum.network.threads=3\n");
   const auto plan = file.plan();

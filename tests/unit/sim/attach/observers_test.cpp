@@ -298,3 +298,22 @@ TEST_CASE("a leader's last stable offset is seen while it is below the high wate
   CHECK(last_stable(25, std::nullopt) == 14);
   CHECK(last_stable(30, Offset(30)) == 30);
 }
+
+TEST_CASE("a lower quorum epoch is believed only of a new cluster") {
+  Watched w;
+  const auto leader_after = [&](const char* cluster, std::int32_t leader, std::int32_t epoch) {
+    MetadataResponse told = three_brokers(1, 4, {1, 2, 3});
+    told.cluster_id = cluster;
+    w.cluster.metadata(w.now(), told);
+    protocol::DescribeQuorumResponse quorum;
+    auto& log = quorum.topics.emplace_back().partitions.emplace_back();
+    log.leader_id = leader;
+    log.leader_epoch = epoch;
+    log.current_voters.emplace_back().replica_id = leader;
+    w.cluster.quorum(w.now(), quorum);
+    return w.cluster.controller();
+  };
+  CHECK(leader_after("old", 1, 7) == NodeId(1));
+  CHECK(leader_after("old", 2, 1) == NodeId(1));
+  CHECK(leader_after("new", 2, 1) == NodeId(2));
+}
