@@ -162,6 +162,7 @@ struct CommittedOffset {
 struct Commit final : ClientCommand {
   Commit() : ClientCommand(CommandKind::kCommit) {}
   std::vector<CommittedOffset> offsets;  // empty: the positions of all assigned partitions
+  bool unvalidated = false;              // also positions that a new leader has yet to confirm
   [[nodiscard]] std::uint64_t hash() const override;
 };
 struct CommitResult final : CommandResult {

@@ -175,7 +175,7 @@ class Consumer {
 
   // consumer_group.cpp: the group's part. REQUIRES: group_, except where a bool is returned.
   [[nodiscard]] std::vector<TopicPartition> assigned() const;
-  enum class Consumed : std::uint8_t { kGiven, kDealtWith };
+  enum class Consumed : std::uint8_t { kGiven, kDealtWith, kAlsoUnvalidated };
   [[nodiscard]] std::vector<CommittedOffset> consumed(Consumed what = Consumed::kGiven) const;
   void note_owned(Context& c, std::uint32_t slot);
   void note_given_up(Context& c, std::uint32_t slot, note::RevokeCause cause);

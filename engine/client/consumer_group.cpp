@@ -53,7 +53,8 @@ std::vector<TopicPartition> Consumer::assigned() const {
 std::vector<CommittedOffset> Consumer::consumed(Consumed what) const {
   std::vector<CommittedOffset> out;
   for (const Partition& p : partitions_) {
-    if (p.state != State::kFetching || !p.position) continue;
+    const bool unvalidated = what == Consumed::kAlsoUnvalidated && p.state == State::kValidate;
+    if ((p.state != State::kFetching && !unvalidated) || !p.position) continue;
     if (what == Consumed::kDealtWith && p.read_in_poll == polls_ && p.dealt_with) {
       out.push_back({p.name, *p.dealt_with, p.dealt_with_epoch, p.topic_id});
       continue;
@@ -130,7 +131,8 @@ void Consumer::leave_group(Context& c, std::string_view reason) {
 void Consumer::commit(Context& c, CommandId id, const Commit& call) {
   ENSURE(group_.has_value());
   const Instant deadline = c.now() + milliseconds(config_.default_api_timeout_ms);
-  std::vector<CommittedOffset> offsets = call.offsets.empty() ? consumed() : call.offsets;
+  const Consumed what = call.unvalidated ? Consumed::kAlsoUnvalidated : Consumed::kGiven;
+  std::vector<CommittedOffset> offsets = call.offsets.empty() ? consumed(what) : call.offsets;
   // The application says so far it has dealt with what it was given.
   for (const CommittedOffset& entry : offsets) {
     if (const auto slot = find(entry.partition)) {

@@ -88,6 +88,7 @@ Task<> Instance::subscribe(std::shared_ptr<client::Subscribe> command) {
     partitions_.clear();
     stuck_.clear();
   }
+  subscription_ = wanted == Mode::kNone ? nullptr : command;
   mode_ = wanted;
   topics_ = std::set<std::string>(command->topics.begin(), command->topics.end());
   command->topics.assign(topics_.begin(), topics_.end());
@@ -159,6 +160,17 @@ void Instance::take_changes(const client::PollResult& result) {
   }
 }
 
+// A refused member of the newer protocol (KIP-848) stays outside until it subscribes anew.
+Task<> Instance::rejoin(ErrorCode error) {
+  const bool outside = subscription_ && settings_.config.has_newer_protocol() &&
+                       partitions_.empty() && error != ErrorCode::kTopicAuthorizationFailed;
+  if (!outside) co_return Ok{};
+  const CommandRef nothing = std::make_shared<client::Subscribe>();
+  co_await link_.call(nothing);
+  co_await link_.call(subscription_);
+  co_return Ok{};
+}
+
 Task<std::string> Instance::read(const Read& limits) {
   if (mode_ == Mode::kNone) {
     co_return Refusal{Reason::kNotSubscribed,
@@ -175,6 +187,7 @@ Task<std::string> Instance::read(const Read& limits) {
     const CommandResultRef answer = co_await link_.call(command);
     const auto& result = static_cast<const client::PollResult&>(*answer);
     take_changes(result);
+    if (result.group_error != ErrorCode::kNone) co_await rejoin(result.group_error);
     const std::optional<Refusal> denial = link_.take_denial();
     if (denial && result.batches.empty()) co_return *denial;
     if (result.group_error != ErrorCode::kNone) {
@@ -198,16 +211,23 @@ Task<std::string> Instance::read(const Read& limits) {
 }
 
 Task<> Instance::commit(std::shared_ptr<client::Commit> command) {
+  command->unvalidated = true;
   const CommandResultRef answer = co_await link_.call(command);
   const ErrorCode error = static_cast<const client::CommitResult&>(*answer).error;
   if (error != ErrorCode::kNone) co_return kafka_refusal(error, "the commit failed");
   co_return Ok{};
 }
 
+Task<> Instance::auto_commit() {
+  const auto positions = std::make_shared<client::Commit>();
+  positions->unvalidated = true;
+  if (settings_.config.enable_auto_commit) co_await link_.call(positions);
+  co_return Ok{};
+}
+
 // Closing alone would leave out the records of the last read.
 Task<> Instance::close() {
-  const CommandRef positions = std::make_shared<client::Commit>();
-  if (settings_.config.enable_auto_commit) co_await link_.call(positions);
+  co_await auto_commit();
   co_return co_await link_.close();
 }
 

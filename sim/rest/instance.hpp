@@ -69,13 +69,16 @@ class Instance {
  private:
   enum class Mode : std::uint8_t { kNone, kTopics, kPattern, kAssigned };
   [[nodiscard]] std::optional<Refusal> conflict_with(Mode wanted) const;
+  Task<> auto_commit();
   Task<> move(const Seeks& seeks);
+  Task<> rejoin(ErrorCode error);
   void take_changes(const client::PollResult& result);
 
   live::Loop& loop_;
   Settings settings_;
   Link link_;
   Mode mode_ = Mode::kNone;
+  CommandRef subscription_;
   std::set<std::string> topics_;
   std::set<TopicPartition> partitions_;
   // What stopped the last read after some records; the next one reports it.

@@ -10,6 +10,7 @@ Link::Link(const Upstream& upstream, client::ClientConfigVariant config, Duratio
   callbacks.on_end = ended_.raiser();
   callbacks.on_denied = [this, &log = upstream.log](const std::string& why) {
     if (!denial_) log.limited(live::Level::kWarning, kClientId, why);
+    denied_ = Clock::now();
     denial_ = Refusal{Reason::kKafkaAuthentication, "the proxy cannot use the cluster: " + why};
   };
   host_ = admin::connect(loop_, upstream.log, upstream.target, std::move(config),

@@ -42,6 +42,8 @@ class Link {
   [[nodiscard]] const live::Reach& reach() const { return host_->reach(); }
   // Why a broker has turned the client away since the last call of this: TLS or SASL failed.
   [[nodiscard]] std::optional<Refusal> take_denial() {
+    // The client keeps trying, so an old denial is over.
+    if (Clock::now() - denied_ > std::chrono::seconds(3)) denial_.reset();
     return std::exchange(denial_, std::nullopt);
   }
 
@@ -57,6 +59,7 @@ class Link {
   std::map<std::uint64_t, std::shared_ptr<Awaited>> awaited_;  // by command
   CommandResultRef early_;  // an answer that came before its command's id was known
   std::optional<Refusal> denial_;
+  Clock::time_point denied_;
   Signal ended_;
   std::unique_ptr<live::ClientHost> host_;
 };

@@ -30,6 +30,12 @@ bool is_fatal(const client::ProduceResult& result) {
          error != ErrorCode::kMessageTooLarge;
 }
 
+void stamp(std::vector<Outgoing>& records) {
+  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+  for (Outgoing& one : records) one.timestamp_ms = one.timestamp_ms.value_or(now.count());
+}
+
 Task<> close_producer(std::unique_ptr<Link> link) { co_return co_await link->close(); }
 
 }  // namespace
@@ -57,6 +63,8 @@ Task<std::vector<Written>> Writer::write(const std::string& topic, std::vector<O
   ENSURE(records.size() <= kListItemsMax);
   std::int32_t highest = -1;
   for (const Outgoing& one : records) highest = std::max(highest, one.partition.value_or(-1));
+  // A lab measures waits from the timestamp, but distrusts one from before the first connection.
+  if (next_request_ > 0) stamp(records);
   const std::int32_t count = co_await partitions_of(topic, highest);
 
   const std::uint64_t request = next_request_++;

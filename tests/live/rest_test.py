@@ -14,6 +14,7 @@ import ssl
 import subprocess
 import sys
 import tempfile
+import time
 
 import rest_flows
 from labs import ROOT, SKIPPED, Lab, has, main, program, same, says
@@ -329,6 +330,59 @@ def test_a_cluster_that_does_not_respond():
         lab.heal()
         eventually(lambda: api.ask('POST', '/topics/orders', ONE, media=JSON)[0] == 200, 'a write')
         same(len(lab.records()), 1)
+
+
+def test_a_wait_for_the_lookup_of_a_topic_counts():
+    with Lab('--topic', 'orders', '--rest-port', 0) as lab:
+        api = Api(lab.ready['rest'])
+        api.produce('orders', [1])
+        time.sleep(1.1)  # the proxy looks the topic up again
+        lab.fault({'pause': 'brokers', 'for': '5s'})
+        api.produce('orders', [2])
+        lab.verdict({'at least': {'seconds without writes': 2}})
+
+
+def test_a_denied_kip_848_member_joins_again():
+    with Lab('--topic', 'orders', '--security', 'sasl') as lab, \
+            Proxy(lab.bootstrap, '--command-config', lab.ready['security']['java_file'],
+                  '--consumer-property', 'group.protocol=consumer') as proxy:
+        api = Api(proxy.url)
+        api.produce('orders', [1])
+        one = api.consumer('g', 'orders')
+        api.read(one, 1)
+        api.call('POST', f'{one}/offsets')
+        lab.fault({'add acl': {'user': 'admin', 'deny': 'read', 'group': 'g'}})
+        for _ in range(2):
+            says(api.read_error(one), 'GROUP_AUTHORIZATION_FAILED')
+        lab.heal()
+        api.produce('orders', [2])
+        eventually(lambda: api.read_error(one)[0] == 200, 'a record')
+
+
+def test_a_commit_after_a_leader_change_has_the_position():
+    with Lab('--topic', 'orders', '--rest-port', 0) as lab:
+        api = Api(lab.ready['rest'])
+        api.produce('orders', [1, 2])
+        one = assigned(api, 'g', 'orders', **{'auto.commit.enable': 'false'})
+        api.read(one, 2)
+        lab.fault({'label': 'unchecked',
+                   'filter': {'from': 'client(rest-*)', 'api': 'OffsetForLeaderEpoch'}})
+        lab.fault({'restart': 'leader(orders-0)'})
+        eventually(lambda: lab.status('unchecked')['fired'], 'the position is being checked')
+        api.call('POST', f'{one}/offsets')
+        same(committed(api, one, 'orders'), [2])
+
+
+def test_a_denial_that_is_over_is_not_reported():
+    with Lab('--topic', 'orders', '--rest-port', 0, '--security', 'ssl') as lab:
+        api = Api(lab.ready['rest'])
+        lab.fault({'expire certificate': 'brokers'})
+        one = assigned(api, 'g', 'orders')
+        says(api.read_error(one), '401', 'expired')
+        time.sleep(1.5)  # it is refused again
+        lab.heal()
+        time.sleep(5)
+        same(api.get(f'{one}/records', accept=JSON), [])
 
 
 def test_the_command_of_a_lab_gets_the_url():
