@@ -48,8 +48,9 @@ void Shard::replay(const Rules& rules, const metadata::Image* image, const proto
 
 void Shard::restore(GroupMetadataRecord change, GroupNumber& next_group) {
   erase(change.key.group);
-  if (!change.value) return;
+  // As in Kafka, this tombstone removes a group of either protocol.
   erase_consumers(change.key.group);
+  if (!change.value) return;
   const GroupNumber number = std::exchange(next_group, next_group.next());
   numbers_.emplace(number, change.key.group);
   groups_.emplace(change.key.group, Group(change.key.group, number, *change.value));
