@@ -48,6 +48,7 @@ struct Blocker {
   Window window = Window::kBatchSize;
   std::optional<ConnectionId> connection = {};  // with kResponse
   std::optional<NodeId> asked = {};  // with kLookup and kProducerId, until that broker responds
+  bool all_acks = false;             // the unanswered Produce of a real client has acks=all
 
   // The state of a connection: kNothing when it is up and idle.
   [[nodiscard]] static Blocker on(const rpc::Outbound& outbound, rpc::Peer peer, Instant now);

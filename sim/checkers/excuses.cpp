@@ -90,7 +90,7 @@ constexpr std::array kExcuses = {
               "These two liveness properties.", "scenarios/excuses/unreliable-network.json"},
     ExcuseRow{Excuse::kCorruptHeader, "corrupt-header",
               "R1 R5 R7 R8 R9 R13 R14 R15 R16 R19 R23 R24 R25 R26 G1 G3 G4 G5 G6 G7 G11 T1 T2 T3 "
-              "T4 T5 T7 L7 L8 K1 K2 K3 K4 K7 K9",
+              "T4 T5 T7 L7 L8 K1 K2 K3 K4 K7 K9 Q4",
               "A bit flipped where no checksum covers it, and log recovery accepted the batch.",
               "That partition, until the replica is wiped and in sync again. It does not end if "
               "the replica led or served a consumer before.",

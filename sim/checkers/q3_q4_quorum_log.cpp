@@ -113,6 +113,11 @@ class QuorumDurability final : public CheckerOf<QuorumDurability> {
     const ReplicaState* leader = log->replica(state.node(at.node).id);
     if (leader == nullptr || log->ghost_end.value() == 0) return;
     if (leader->log_end >= log->ghost_end && log->agrees(*leader, log->ghost_end)) return;
+    // A flipped epoch changes the hash chain from its batch on, whatever the records are.
+    if (leader->log_end >= log->ghost_end && log->misled() && log->misread->replica == leader->id &&
+        log->agreement(*leader) == log->misread->base &&
+        findings.excuse(kQuorumDurability, Excuse::kCorruptHeader, {at.event, log->ref}))
+      return;
     report(findings, at,
            {fmt::format("{} leads the quorum without all committed metadata", name_of(leader->id)),
             fmt::format("a log that agrees up to {}", log->ghost_end.value()),

@@ -227,6 +227,13 @@ void History::sent_without_acks(WriterId writer, PartitionRef ref, Instant since
     partition.unstored.failed(*before, *before);
 }
 
+void History::attempted(WriterId writer, PartitionRef ref, const Turn& attempt) {
+  std::vector<Turn>& turns = turns_[{writer, ref}];
+  if (turns.empty() || turns.back().who != attempt.who) turns.push_back(attempt);
+  Period& period = turns.back().period;
+  period = {std::min(period.from, attempt.period.from), attempt.period.to};
+}
+
 void History::writer_stopped(WriterId writer) {
   writers_[writer].unknown += writers_[writer].pending();
   for (auto& [ref, partition] : partitions_) {

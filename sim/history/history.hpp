@@ -75,7 +75,8 @@ struct Writer {
   std::int64_t acked = 0, failed = 0, unknown = 0, unanswered = 0;
   std::int64_t resent =
       0;  // its application may have sent them again, so that they are stored twice
-  std::int64_t blocked = 0;  // failed for lack of time before they were in a batch
+  std::int64_t blocked = 0;    // failed for lack of time before they were in a batch
+  std::int64_t oversized = 0;  // the producer itself refused them as too large
   std::map<std::int16_t, std::int64_t> errors = {};
   std::int16_t last_error = 0;  // 0 after a success
   Latencies latency = {};       // from sending to the acknowledgement
@@ -248,6 +249,13 @@ class History {
   void writes_in_transactions(WriterId writer, PartitionRef ref, const Committer& who) {
     transactional_.insert_or_assign({writer, ref}, who);
   }
+  // Real producers with one client.id are one writer. A turn is a run of attempts that have the
+  // same transactional id, or none.
+  struct Turn {
+    std::optional<Committer> who;
+    Period period;
+  };
+  void attempted(WriterId writer, PartitionRef ref, const Turn& attempt);
   // Its process has ended: nobody will hear of its pending records.
   void writer_stopped(WriterId writer);
 
@@ -310,6 +318,8 @@ class History {
   }
   using Transactional = std::map<std::pair<WriterId, PartitionRef>, Committer>;
   [[nodiscard]] const Transactional& transactional() const { return transactional_; }
+  using Turns = std::map<std::pair<WriterId, PartitionRef>, std::vector<Turn>>;
+  [[nodiscard]] const Turns& turns() const { return turns_; }  // in the order of their ends
   // Those that are not deleted.
   [[nodiscard]] const std::vector<PartitionRef>& partitions_of(const std::string& topic) const;
   // The same, or while the topic does not exist those that it had last.
@@ -361,6 +371,7 @@ class History {
   std::map<std::string, std::vector<PartitionRef>> former_topics_;  // the last that was deleted
   std::map<TopicPartition, PartitionRef> newest_;
   Transactional transactional_;
+  Turns turns_;
   bool any_without_acks_ = false;
 };
 

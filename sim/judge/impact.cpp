@@ -47,6 +47,20 @@ Duration drop_unfetched(std::vector<Phase>& phases, const history::Reading::Stal
   return time;
 }
 
+// A wait belongs to the producers that wrote during it or just before, or else to the last one.
+std::optional<Period> share_of(const history::Committer& who, const Period& wait,
+                               const std::vector<history::History::Turn>& turns) {
+  const history::History::Turn* last = nullptr;
+  for (const auto& turn : turns) {
+    if (turn.period.from >= wait.to) continue;
+    last = &turn;
+    const Period part{std::max(wait.from, turn.period.from), wait.to, wait.open};
+    if (turn.who == who && turn.period.to + kStall > wait.from)
+      return part.length() > kStall ? std::optional(part) : std::nullopt;
+  }
+  return last != nullptr && last->who == who ? std::optional(wait) : std::nullopt;
+}
+
 class ImpactFinder {
  public:
   ImpactFinder(const Run& run, const Evidence& evidence)
@@ -194,6 +208,7 @@ class ImpactFinder {
     explain(phases, writer);
     if (who != transactional.end()) explain(phases, CauseLog::party_of(who->second));
     explain(phases, {PartyKind::kBuffer, client});
+    explain(phases, {PartyKind::kPartition, 0, writer.partition});
     return phases;
   }
   // Gives the phases without a cause those of the party.
@@ -413,13 +428,14 @@ class ImpactFinder {
   [[nodiscard]] std::vector<std::pair<Period, Party>> writes_of(
       const history::Committer& committer) const {
     std::vector<std::pair<Period, Party>> out;
-    for (const auto& [of, who] : run_.history().transactional()) {
-      if (who != committer) continue;
+    for (const auto& [of, turns] : run_.history().turns()) {
+      if (!run_.history().transactional().contains(of)) continue;
       const auto& [writer, ref] = of;
       const Party party{PartyKind::kWriter, writer, ref};
       for (const Period& period :
-           run_.history().partitions().at(ref).waiters.at(writer).periods(now_))
-        out.emplace_back(period, party);
+           run_.history().partitions().at(ref).waiters.at(writer).periods(now_)) {
+        if (const auto part = share_of(committer, period, turns)) out.emplace_back(*part, party);
+      }
     }
     return out;
   }

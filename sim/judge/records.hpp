@@ -28,6 +28,7 @@ struct Records {
   };
   std::vector<Producer> producers;  // by client and topic
   std::vector<Consumer> consumers;  // by reader and topic
+  std::string size_limits;          // what caused MESSAGE_TOO_LARGE
 
   // Of the producers' acknowledged records.
   [[nodiscard]] std::int64_t lost() const {

@@ -1,6 +1,7 @@
 #include "sim/judge/remarks.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -12,6 +13,7 @@
 #include "sim/checkers/names.hpp"
 #include "sim/judge/finding_names.hpp"
 #include "sim/judge/idle_faults.hpp"
+#include "sim/judge/producer_settings.hpp"
 #include "sim/judge/sampled.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/check.hpp"
@@ -54,10 +56,36 @@ void add_triggered_cut_short(Outcome& outcome, const Run& run) {
   }
 }
 
-std::string_view limits_behind(protocol::ErrorCode error) {
+std::string size_limits(const Records& records, const Run& run) {
+  constexpr auto kTooLarge = static_cast<std::int16_t>(protocol::ErrorCode::kMessageTooLarge);
+  std::set<std::string> limits;
+  for (const Records::Producer& one : records.producers) {
+    const history::Writer& sent = one.sent;
+    if (sent.errors.contains(kTooLarge) && sent.errors.at(kTooLarge) > sent.oversized) {
+      limits.insert(fmt::format(
+          "{}above max.message.bytes of {}",
+          run.hindrances().injected().contains(kTooLarge) ? "injected, or " : "", sent.topic));
+    }
+    const auto& clients = run.driver().roster().client_of;
+    if (sent.oversized == 0 || !clients.contains(NodeIndex(sent.client))) continue;
+    const ProducerConfig config =
+        config_of(run.plan().model.clients[clients.at(NodeIndex(sent.client))]);
+    if (config.batch_size > config.buffer_memory) {
+      limits.insert(fmt::format("batch.size={} is above buffer.memory={}", config.batch_size,
+                                config.buffer_memory));
+    } else if (config.buffer_memory < config.max_request_size) {
+      limits.insert(fmt::format("above buffer.memory={}", config.buffer_memory));
+    } else {
+      limits.insert(fmt::format("above max.request.size={}", config.max_request_size));
+    }
+  }
+  return fmt::format("{}", fmt::join(limits, "; "));
+}
+
+std::string limits_behind(protocol::ErrorCode error, const Records& records) {
   switch (error) {
     case protocol::ErrorCode::kMessageTooLarge:
-      return " (see max.request.size, buffer.memory and max.message.bytes)";
+      return records.size_limits.empty() ? "" : " (" + records.size_limits + ")";
     case protocol::ErrorCode::kRecordListTooLarge:
       return " (see segment.bytes)";
     case protocol::ErrorCode::kInvalidTimestamp:
@@ -167,7 +195,7 @@ std::string failed_sends(const Outcome& outcome) {
   for (const auto& [error, records] : failed) {
     remark += fmt::format("{} {} {}", error == failed.begin()->first ? "" : ",",
                           protocol::name_of(static_cast<protocol::ErrorCode>(error)), records);
-    remark += limits_behind(static_cast<protocol::ErrorCode>(error));
+    remark += limits_behind(static_cast<protocol::ErrorCode>(error), outcome.records);
   }
   if (blocked > 0) {
     remark += fmt::format(
@@ -203,6 +231,7 @@ std::string failed_sends(const Outcome& outcome) {
 
 void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   outcome.remarks = evidence.remarks;
+  outcome.records.size_limits = size_limits(outcome.records, run);
   if (std::string failed = failed_sends(outcome); !failed.empty())
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);

@@ -128,9 +128,8 @@ std::string error_words(std::int16_t error, const PartitionState* partition) {
       return fmt::format("fewer replicas were in sync than min.insync.replicas{} ({})",
                          partition ? fmt::format("={}", partition->effective_min_isr()) : "", name);
     case ErrorCode::kMessageTooLarge:
-      return "the records or their batches are larger than max.request.size, buffer.memory or "
-             "max.message.bytes allows (" +
-             name + ")";
+      return fmt::format("the records or their batches are {} ({})",
+                         partition ? "larger than max.message.bytes" : "too large", name);
     default:
       return "refused with " + name;
   }

@@ -212,10 +212,14 @@ void WireCommits::requested(Ledger::Line line, NodeIndex client, NodeIndex broke
   state.pending.emplace(line, Pending{now, broker});
 }
 
-void WireCommits::wrote(const Attempt& attempt, history::WriterId writer) {
+void WireCommits::wrote(const Attempt& attempt, history::WriterId writer, Instant since) {
   const auto who = writing_.find(attempt.line);
-  if (who == writing_.end()) return;
+  const bool plain = who == writing_.end() || !attempt.batch.is_transactional();
   history::History& history = run_.clients().history();
+  history.attempted(
+      writer, attempt.partition,
+      {plain ? std::nullopt : std::optional(who->second), {since, run_.world().now()}});
+  if (plain) return;
   history.writes_in_transactions(writer, attempt.partition, who->second);
   const bool acked = attempt.outcome == Attempt::Outcome::kAcked;
   end_attempt(who->second, committers_[who->second], attempt.sent,
@@ -322,9 +326,8 @@ std::optional<Instant> WireCommits::transaction_began(Ledger::Line line) const {
 }
 
 bool WireCommits::is_between_transactions(history::WriterId writer, PartitionRef ref) const {
-  const auto& transactional = run_.history().transactional();
-  const auto who = transactional.find({writer, ref});
-  return who != transactional.end() && !committers_.at(who->second).open;
+  const std::optional<Committer>& who = run_.history().turns().at({writer, ref}).back().who;
+  return who && !committers_.at(*who).open;
 }
 
 client::Blocker WireCommits::blocker(const Committer& who) const {

@@ -26,8 +26,8 @@ class WireCommits {
   void requested(Ledger::Line line, NodeIndex client, NodeIndex broker, const Message& request);
   void answered(Ledger::Line line, NodeIndex client, const Message& request,
                 const Message& response);
-  // An attempt to write records of a transaction has ended.
-  void wrote(const Attempt& attempt, history::WriterId writer);
+  // An attempt to write records, which have waited from `since`, has ended.
+  void wrote(const Attempt& attempt, history::WriterId writer, Instant since);
   void closed(Ledger::Line line);
   // It has closed its last connection.
   void left(NodeIndex client);

@@ -1,6 +1,7 @@
 #include "sim/lab/wire_feed.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "engine/protocol/messages/fetch.hpp"
 #include "sim/world/subjects.hpp"
@@ -94,6 +95,9 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
     peer.unheard = true;
   }
   for (auto& [ref, writing] : peer.writing) {
+    // Its stream is over, though another client with its client.id may stay connected.
+    if (finished && writing.line == line && !writing.unacked && !cannot_connect(client.node, ref))
+      writing.records = 1;
     if (by_client || leader_of(ref) != own.broker) continue;
     writing.interrupted = true;
     // Any other may go on to hold its next record back as it would have anyway.
@@ -106,6 +110,8 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   commits_.closed(line);
   if (!finished || !peer.lines.empty()) return;
   for (const auto& [ref, writing] : std::exchange(peer.writing, {})) {
+    if (writing.error != protocol::ErrorCode::kNone && !protocol::is_retriable(writing.error))
+      history().waiter(writing.writer, ref).interrupt();
     Duration& doubt = doubts_[{writing.writer, ref}];
     doubt = doubt + writing.in_doubt(kNever);
   }
@@ -127,6 +133,8 @@ Duration WireFeed::Writing::in_doubt(Instant until) const {
 
 std::map<std::string, Duration> WireFeed::doubtful_waits() const {
   auto all = doubts_;
+  for (const auto& [key, lines] : line_waiters_)
+    all[key] = all[key] + hidden_wait(key.first, key.second);
   for (const auto& [client, peer] : peers_) {
     for (const auto& [ref, writing] : peer.writing) {
       Duration& doubt = all[{writing.writer, ref}];
@@ -164,7 +172,23 @@ void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant 
       .records = (streams ? writing.records : 0) + batch.record_count,
       .first_ms = streams ? writing.first_ms : std::max<std::int64_t>(batch.base_timestamp, 0),
       .last_ms = std::max<std::int64_t>(batch.max_timestamp, 0),
-      .unacked = attempt.acks != 0 && attempt.outcome != Attempt::Outcome::kAcked};
+      .unacked = attempt.acks != 0 && attempt.outcome != Attempt::Outcome::kAcked,
+      .line = attempt.line};
+}
+
+// Acknowledgements to one producer hide the waits of another with the same client.id.
+Duration WireFeed::hidden_wait(history::WriterId writer, PartitionRef ref) const {
+  const auto& lines = line_waiters_.at({writer, ref});
+  const auto& waiters = run_.history().partitions().at(ref).waiters;
+  if (lines.size() < 2 || !waiters.contains(writer)) return {};
+  const Instant now = run_.world().now();
+  std::vector<history::Period> periods = waiters.at(writer).periods(now);
+  Duration hidden;
+  for (const history::Period& known : periods) hidden = hidden - known.length();
+  for (const auto& [line, waiter] : lines)
+    std::ranges::copy(waiter.periods(now), std::back_inserter(periods));
+  for (const history::Period& one : history::joined(periods)) hidden = hidden + one.length();
+  return hidden > history::kStall ? hidden : Duration{};
 }
 
 void WireFeed::end_attempts(Ledger::Entry entry) {
@@ -177,7 +201,7 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
     const history::WriterId writer = history().add_writer(client.value(), *attempt.topic);
     const Instant since = timestamps_.tries_since(attempt);
     follow(attempt, writer, since);
-    if (attempt.batch.is_transactional()) commits_.wrote(attempt, writer);
+    commits_.wrote(attempt, writer, since);
     if (attempt.outcome == Attempt::Outcome::kUnanswered) {
       history().sent_without_acks(writer, attempt.partition, since, now);
     } else if (attempt.outcome == Attempt::Outcome::kAcked) {
@@ -189,6 +213,12 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
       timestamps_.add_latencies(attempt, history().writer(writer).latency);
     } else {
       history().waiter(writer, attempt.partition).failed(since, now);
+    }
+    history::Waiter& own = line_waiters_[{writer, attempt.partition}][attempt.line];
+    if (attempt.outcome == Attempt::Outcome::kAcked || attempt.acks == 0) {
+      own.succeeded(attempt.sent, now);
+    } else {
+      own.waits(attempt.sent, now);
     }
   }
 }
@@ -280,7 +310,9 @@ void WireFeed::look(history::History& history) {
         for (std::size_t i = 0; i < asked.entry.count; ++i) {
           const Attempt& attempt = ledger_.attempts()[asked.entry.first + i];
           if (!history.partitions().contains(attempt.partition)) continue;
-          history.waiter(history.add_writer(client.value(), *attempt.topic), attempt.partition)
+          const history::WriterId writer = history.add_writer(client.value(), *attempt.topic);
+          line_waiters_[{writer, attempt.partition}][id].waits(attempt.sent, run_.world().now());
+          history.waiter(writer, attempt.partition)
               .waits(timestamps_.tries_since(attempt), run_.world().now());
         }
       }
@@ -310,6 +342,7 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
       for (std::size_t i = 0; i < asked.entry.count; ++i) {
         const PartitionRef partition = ledger_.attempts()[asked.entry.first + i].partition;
         waits_here = waits_here || partition == ref;
+        if (ledger_.attempts()[asked.entry.first + i].acks == -1) blocker.all_acks = true;
         if (oldest) blocker.ahead.push_back(partition);
       }
     }
@@ -326,6 +359,16 @@ client::Blocker WireFeed::write_blocker(NodeIndex client, PartitionRef ref) cons
           .kind = BlockerKind::kConnection, .node = world.node_id(broker), .connects_again = true};
   }
   if (cannot_connect(client, ref)) return connecting(ref);
+  // Until it has a connection to the leader, any request to a paused broker may hold it up.
+  const bool linked =
+      writing != peer.writing.end() && std::ranges::any_of(peer.lines, [&](const auto& one) {
+        return one.second.broker == leader_of(ref);
+      });
+  for (const auto& [id, line] : peer.lines) {
+    if (!linked && run_.world().paused(line.broker) && !line.asked.empty() &&
+        !line.asked.front().fetch)
+      return {.kind = BlockerKind::kResponse, .node = run_.world().node_id(line.broker)};
+  }
   if (writing != peer.writing.end() && writing->second.interrupted)
     return {.kind = BlockerKind::kReconnectBackoff, .node = connecting(ref).node};
   if (error == protocol::ErrorCode::kNone) return connecting(ref);

@@ -75,6 +75,7 @@ class WireFeed final : public run::RealClients {
     bool unacked = false;      // its last attempt
     bool interrupted = false;  // a fault has ended its connection to the leader since
     bool has_work = false;     // it was writing steadily when the leader became unreachable
+    Ledger::Line line = 0;     // of its last attempt
 
     [[nodiscard]] bool is_steady() const;
     // The time without a connection before `until`, unless it is known to be a wait.
@@ -91,6 +92,7 @@ class WireFeed final : public run::RealClients {
 
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
   void end_attempts(Ledger::Entry entry);
+  [[nodiscard]] Duration hidden_wait(history::WriterId writer, PartitionRef ref) const;
   void follow(const Attempt& attempt, history::WriterId writer, Instant since);
   void look_at_leader(history::History& history, NodeIndex client, PartitionRef ref,
                       Writing& writing);
@@ -109,6 +111,8 @@ class WireFeed final : public run::RealClients {
   std::map<NodeIndex, Peer> peers_;
   std::map<std::pair<history::WriterId, PartitionRef>, Duration> doubts_;  // that are over
   std::map<history::WriterId, Duration> doubtful_latencies_, held_back_;
+  std::map<std::pair<history::WriterId, PartitionRef>, std::map<Ledger::Line, history::Waiter>>
+      line_waiters_;
   std::map<Ledger::Line, const Client*> clients_;  // of open lines
 };
 

@@ -296,6 +296,14 @@ std::optional<Cause> Blame::unwritable(const PartitionState* partition) const {
   return cause;
 }
 
+Cause Blame::of_partition(PartitionRef ref) const {
+  const PartitionState* partition = scene_.state.find(ref);
+  if (partition == nullptr || partition->deleted) return {};
+  Cause cause = unserved(*partition, false).value_or(Cause{});
+  cause.advice = {};  // the timeouts of a real client are not known
+  return cause;
+}
+
 Cause Blame::of_high_watermark(PartitionRef ref) const {
   const PartitionState* partition = scene_.state.find(ref);
   if (std::optional<Cause> cause = unwritable(partition)) {

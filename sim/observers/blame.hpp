@@ -121,6 +121,8 @@ class Blame {
       : scene_(scene), history_(history), clues_(clues), real_(real) {}
 
   [[nodiscard]] Cause of_write(history::WriterId writer, PartitionRef ref) const;
+  // Unknown while it has a leader that runs.
+  [[nodiscard]] Cause of_partition(PartitionRef ref) const;
   // Unknown unless the producer keeps new records waiting for memory.
   [[nodiscard]] Cause of_buffer(NodeIndex producer) const;
   [[nodiscard]] Cause of_read(history::ReaderId reader, PartitionRef ref) const;

@@ -266,8 +266,9 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
   const PartitionState* partition = scene_.state.find(ref);
   if (partition == nullptr) return {Why::kNoMetadata};
   if (scene_.world.application(client) == nullptr) {
-    const bool replicated = scene_.state.node(client).acks.value_or(-1) == -1;
-    return follow({client, real_->write_blocker(client, ref), partition, nullptr, replicated});
+    const client::Blocker blocker = real_->write_blocker(client, ref);
+    const bool replicated = blocker.all_acks || scene_.state.node(client).acks.value_or(-1) == -1;
+    return follow({client, blocker, partition, nullptr, replicated});
   }
   const Cause cause = of_producer(client, partition);
   // Its transaction cannot end without this very partition.

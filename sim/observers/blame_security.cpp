@@ -31,7 +31,8 @@ std::optional<Cause> Blame::locked_out(const Request& request,
     if (auto cause = down ? handshake(request.client, server) : std::nullopt) return cause;
     const bool refused = kind != Kind::kResponse || down || request.config == nullptr;
     if (!refused || !clues_.unauthenticated.contains({request.client, server})) return std::nullopt;
-    return Cause{Why::kUnauthenticated, server};
+    // A client that does not reach the broker does not get as far as its login.
+    return silent(request.client, server).value_or(Cause{Why::kUnauthenticated, server});
   };
   if (broker && !any) return obstacle(*broker);
   if (!any && request.config != nullptr) return std::nullopt;

@@ -4,6 +4,10 @@
 #include <vector>
 
 #include "engine/client/client_node.hpp"
+#include "engine/replica/manager.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -52,14 +56,22 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   if (node == nullptr || !waiters.contains(id)) return std::nullopt;
   const history::Waiter& waiter = waiters.at(id);
   const Instant now = scene_.world.now();
-  const Window window =
-      node->write_blocker(partition.ref, scene_.world.clock(client).monotonic).window;
+  const client::Blocker blocker =
+      node->write_blocker(partition.ref, scene_.world.clock(client).monotonic);
+  const Window window = blocker.window;
+  // Batches that have queued for delivery.timeout.ms expire in flight, and are stored all the same.
+  const bool expires = waiter.failing() && blocker.kind == client::Blocker::Kind::kResponse &&
+                       window != Window::kNone &&
+                       history_.writers()[id].last_error ==
+                           static_cast<std::int16_t>(protocol::ErrorCode::kRequestTimedOut);
   const std::optional<NodeIndex> leader = leader_of(partition);
   const auto flows = [&](PartitionRef ref) {
     const PartitionState* other = scene_.state.find(ref);
     const auto& all = history_.partitions().at(ref).waiters;
-    return other != nullptr && other->leader == partition.leader && all.contains(id) &&
-           now - all.at(id).last_success() < kFlowing;
+    if (other == nullptr || other->leader != partition.leader || !all.contains(id)) return false;
+    const checkers::ReplicaState* led = leader ? other->replica(*other->leader) : nullptr;
+    return now - all.at(id).last_success() < kFlowing ||
+           (expires && led != nullptr && now - led->written < kFlowing);
   };
   if (now - waiter.last_succeeded_since() <= history::kStall) return std::nullopt;
   // Partitions take turns in full requests, so each may wait for long.
@@ -69,10 +81,9 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
     return std::nullopt;
   if (leader && scene_.world.saturated(client, *leader)) return Cause{Why::kBandwidth, leader};
   const ProducerConfig& config = *node->setup()->producer_config();
-  if (leader && (config.acks_number() == 0 || window == Window::kNone)) {
-    const auto follower = config.acks_number() < 0 ? awaited_follower(&partition) : std::nullopt;
-    if (auto cause = flushing(follower.value_or(*leader), partition.ref)) return cause;
-  }
+  const auto follower = config.acks_number() < 0 ? awaited_follower(&partition) : std::nullopt;
+  const auto flush = leader ? flushing(follower.value_or(*leader), partition.ref) : std::nullopt;
+  if (flush && (config.acks_number() == 0 || window == Window::kNone)) return flush;
   if (config.acks_number() == 0) {
     const std::int64_t bytes = config.send_buffer_bytes;
     return Cause{Why::kSendBuffer, leader,
@@ -86,7 +97,16 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   if (window == Window::kNone) return Cause{Why::kQueuedRequests, leader};
   Advice advice = larger("batch.size", kClient, config.batch_size);
   advice.other = std::min(advice.other, config.buffer_memory / 4);
-  return Cause{Why::kRoundTrips, leader, advice.other > advice.value ? advice : Advice{}};
+  // Batches above max.message.bytes would be refused and split.
+  const server::ServerNode* server = leader ? checkers::server_at(scene_.world, *leader) : nullptr;
+  const replica::Manager* replicas = server != nullptr ? server->replicas() : nullptr;
+  if (const replica::Partition* led = replicas ? replicas->find(partition.ref) : nullptr) {
+    const std::int64_t most = led->log().identity().config->max_message_bytes;
+    advice.other = most < 2 * advice.value ? 0 : std::min(advice.other, most);
+  }
+  Cause cause = flush.value_or(Cause{Why::kRoundTrips, leader});
+  if (advice.other > advice.value) cause.advice = advice;
+  return cause;
 }
 
 // As the scenario has it; the nodes of a sampled run have lower limits.

@@ -349,6 +349,9 @@ void CauseLog::look_at_all_writers(const Scene& scene, const history::History& h
     return over;
   });
   for (const auto& [ref, partition] : history.partitions()) {
+    const Instant next = next_look_;
+    add({Party::Kind::kPartition, 0, ref}, blame.of_partition(ref), now);
+    next_look_ = next;
     for (const auto& [writer, waiter] : partition.waiters) {
       const Party party{Party::Kind::kWriter, writer, ref};
       const NodeIndex client(history.writers()[writer].client);

@@ -26,6 +26,7 @@ class CauseLog {
       kLeader,
       kProducerId,
       kBuffer,
+      kPartition,   // for real producers that have not written to it yet
       kBacklog,     // a reader that is behind, whether it makes progress or not
       kReplication  // the same for a partition's followers
     };

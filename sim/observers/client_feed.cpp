@@ -265,6 +265,7 @@ void ClientFeed::produced(const client::ProduceResult& result, std::uint64_t con
   writer.last_error = write.error;
   const Instant since = sent_at(result.tags.front()).value_or(now);
   const bool refused = !placed && result.error == protocol::ErrorCode::kMessageTooLarge;
+  if (refused) writer.oversized += write.records;
   follow_refusals(client, refused, now);
   if (write.outcome == history::Outcome::kAcked) {
     for (const workload::Uid uid : result.tags)

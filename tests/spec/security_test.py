@@ -73,6 +73,12 @@ class Security(unittest.TestCase):
         done = run({"protocol": "mtls"}, [SHOP], [fault], "--json")
         self.assertAlmostEqual(json.loads(done.stdout)["counts"]["failed"], 5 * 20, delta=2)
 
+    def test_a_denial_for_a_topic_is_no_effect_of_an_acl_for_a_group(self):
+        faults = [denying("shop", "write", topic="orders"), denying("shop", "read", group="typo")]
+        report = run({"protocol": "sasl"}, [SHOP], faults).stdout
+        self.assertIn("without effect: add acl user shop, deny read, group typo", report)
+        self.assertNotIn("without effect: add acl user shop, deny write", report)
+
     def test_a_tls_handshake_takes_one_round_trip(self):
         def first_latency(protocol):
             one = {"producer": {"topic": "orders", "records": 1, "start": "5s",

@@ -32,6 +32,24 @@ class Limits(Case):
         self.assertLess(tried['after_s'], tried['before_s'] / 2, tried)
         return tried
 
+    def test_batches_that_expire_in_flight_are_not_the_fault_of_a_follower(self):
+        config = {'batch.size': 900, 'delivery.timeout.ms': 8000, 'request.timeout.ms': 5000}
+        for limit, setting in (1000, ''), (100000, 'batch.size'):
+            result = run(topics=[{'name': 't', 'config': {'max.message.bytes': limit}}],
+                         clients=[producer(rate='300/s', config=config, **{'value size': 600})],
+                         network={'latency': '5ms'})
+            self.wait(result, 'without_writes', 10, 100, 'round trips', setting)
+
+    def test_a_record_that_is_too_large_names_its_limit(self):
+        for config, most, limit in (
+                ({'max.request.size': 900}, 9000, '(above max.request.size=900)'),
+                ({'buffer.memory': 900, 'batch.size': 100}, 9000, '(above buffer.memory=900)'),
+                ({'buffer.memory': 9000}, 9000, '(batch.size=16384 is above buffer.memory=9000)'),
+                ({}, 900, '(above max.message.bytes of t)')):
+            done = call(['run'], {'topics': [{'name': 't', 'config': {'max.message.bytes': most}}],
+                                  'clients': [producer(rate='2/s', config=config, **KILOBYTES)]})
+            self.assertIn(limit, done.stdout)
+
     def test_a_producer(self):
         # 300 KB/s are 30 KB per round trip.
         for partitions, config in ((1, {'buffer.memory': 16384}),

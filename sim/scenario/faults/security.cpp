@@ -108,6 +108,19 @@ void AclChange::check_against_start(const Validation& check, bool present) const
   }
 }
 
+bool AclChange::may_cause(const Note& denial, const std::string& denied) const {
+  using protocol::ErrorCode;
+  const auto* request = denial.get_if<note::RequestDenied>();
+  if (request == nullptr || (!denied.empty() && acl.user != "*" && acl.user != denied))
+    return false;
+  // A permission for the cluster can stand in for others.
+  if (acl.cluster) return true;
+  const auto error = static_cast<ErrorCode>(request->error);
+  if (error == ErrorCode::kTopicAuthorizationFailed) return !acl.topic.empty();
+  if (error == ErrorCode::kGroupAuthorizationFailed) return !acl.group.empty();
+  return error != ErrorCode::kTransactionalIdAuthorizationFailed || !acl.transactional_id.empty();
+}
+
 bool AclChange::apply(Injection& in) const {
   const std::vector<security::Acl> at_start = acls_of(in.schedule.model()), acls = acls_of(acl);
   // The real clients of a lab create and delete ACLs, too.

@@ -43,10 +43,7 @@ struct AclChange : AdminFault {
   [[nodiscard]] std::optional<Idle> without_denials() const final {
     return (adds() ? acl.allow : acl.deny).empty() ? std::optional(Idle::kNoDenial) : std::nullopt;
   }
-  [[nodiscard]] bool may_cause(const Note& denial, const std::string& denied) const final {
-    return denial.is<note::RequestDenied>() &&
-           (denied.empty() || acl.user == "*" || acl.user == denied);
-  }
+  [[nodiscard]] bool may_cause(const Note& denial, const std::string& denied) const final;
   bool apply(Injection& in) const final;
   // Each ACL becomes what the newest active fault that names it says, or what it was before.
   void undo(Injection& in) const final;

@@ -88,9 +88,7 @@ TEST_CASE("a run in which nothing was acknowledged is inconclusive and says why"
                  R"json([ { "name": "orders", "config": { "max.message.bytes": 500 } } ])json",
              .clients = R"json({ "producer": { "topic": "orders", "value size": "1KiB" } })json"}),
         nothing +
-            "the records or their batches are larger than max.request.size, buffer.memory or "
-            "max.message.bytes allows "
-            "(MESSAGE_TOO_LARGE)");
+            "the records or their batches are larger than max.message.bytes (MESSAGE_TOO_LARGE)");
   }
   SECTION("a fault that answers in place of the brokers") {
     const std::string fault = R"json({ "at": "0s", "for": "10s", "error code": {
