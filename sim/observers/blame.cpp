@@ -266,15 +266,23 @@ std::optional<Cause> Blame::silent(NodeIndex client, NodeIndex broker) const {
   return std::nullopt;
 }
 
-std::optional<Cause> Blame::slow(NodeIndex server) const {
-  if (scene_.world.disk_busy_for(server) > kUnusual) return Cause{Why::kSlowDisk, server};
+std::optional<Cause> Blame::slow(NodeIndex server, const PartitionState* written) const {
+  if (scene_.world.disk_busy_for(server) > kUnusual) {
+    if (written == nullptr || scene_.world.disk_slowed(server))
+      return Cause{Why::kSlowDisk, server};
+    // A request or a fetch waits for the syncs of all its partitions.
+    for (const PartitionRef ref : history_.partitions_of(written->promise.name)) {
+      if (auto cause = flushing(server, ref)) return cause;
+    }
+    return Cause{Why::kSlowDisk, server};
+  }
   if (scene_.world.input_delay(server) >= kSlowInput) return Cause{Why::kSlowProcess, server};
   return std::nullopt;
 }
 
 // A faster process would wait just as long for a follower that does not run.
 std::optional<Cause> Blame::slow_leader(const PartitionState& partition) const {
-  const std::optional<Cause> own = slow(*leader_of(partition));
+  const std::optional<Cause> own = slow(*leader_of(partition), &partition);
   if (own && own->why != Why::kSlowProcess) return own;
   const std::optional<Cause> follower = unreplicated(partition);
   return !own || (follower && follower->node && !runs(*follower->node)) ? follower : own;

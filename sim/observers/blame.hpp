@@ -154,7 +154,8 @@ class Blame {
                                               bool replicated) const;
   [[nodiscard]] std::optional<Cause> without_controller(std::optional<NodeIndex> failed) const;
   [[nodiscard]] std::optional<Cause> silent(NodeIndex client, NodeIndex broker) const;
-  [[nodiscard]] std::optional<Cause> slow(NodeIndex server) const;
+  [[nodiscard]] std::optional<Cause> slow(NodeIndex server,
+                                          const PartitionState* written = nullptr) const;
   [[nodiscard]] std::optional<Cause> slow_leader(const PartitionState& partition) const;
   [[nodiscard]] Cause leaderless(const PartitionState& partition, bool successor) const;
   [[nodiscard]] Cause of_lookup(const Request& request) const;

@@ -123,7 +123,7 @@ bool Blame::can_shrink(const PartitionState& partition, NodeIndex leader,
 // A shorter lag time helps only if the follower stays behind for that long.
 std::optional<Cause> Blame::slow_follower(const PartitionState& partition, NodeIndex leader,
                                           NodeIndex follower) const {
-  std::optional<Cause> cause = slow(follower);
+  std::optional<Cause> cause = slow(follower, &partition);
   const replica::Partition* led = cause ? led_at(scene_, leader, partition.ref) : nullptr;
   if (led == nullptr || !can_shrink(partition, leader, follower)) return cause;
   const Instant now = scene_.world.clock(leader).monotonic;

@@ -148,7 +148,8 @@ std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) 
   const bool engaged = request.blocker.kind == BlockerKind::kResponse;
   const bool leads = partition != nullptr && leader_of(*partition) == broker;
   if (engaged) {
-    if (auto cause = leads && request.replicated ? slow_leader(*partition) : slow(broker))
+    if (auto cause =
+            leads && request.replicated ? slow_leader(*partition) : slow(broker, partition))
       return cause;
   }
   if (engaged && request.replicated) {

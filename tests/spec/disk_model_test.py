@@ -69,14 +69,15 @@ class Disks(unittest.TestCase):
         self.assertNotIn('cause unknown', text)
 
     def test_a_disk_that_syncs_without_a_rest_is_not_called_slow(self):
-        def text(replicas, config, disk):
-            return text_of(topics=[{**topic(config=config), 'assignment': [replicas]}], disk=disk,
-                           clients=[producer(**{'value size': '10KB'})], duration='30s')
-        for replicas in [1], [1, 2, 3]:
-            syncs = text(replicas, {'flush.messages': 1}, {'sync latency': '20ms'})
+        def text(assignment, config, disk):
+            load = {'value size': '10KB', 'keys': {'uniform': [0, 999]}, 'start': '5s'}
+            return text_of(topics=[{**topic(config=config), 'assignment': assignment}], disk=disk,
+                           clients=[producer(**load)], duration='30s')
+        for assignment in [[1]], [[1, 2, 3]], [[1, 2, 3]] * 30:
+            syncs = text(assignment, {'flush.messages': 1}, {'sync latency': '20ms'})
             self.assertIn('the syncs that flush.messages asks for', syncs)
             self.assertNotIn('is slow', syncs)
-        writes = text([1], {}, {'write latency': '20ms'})
+        writes = text([[1]], {}, {'write latency': '20ms'})
         self.assertIn('is slow', writes)
         self.assertNotIn('flush.messages', writes)
 

@@ -46,6 +46,12 @@ class Security(unittest.TestCase):
             self.assertIn(cause, done.stdout)
             self.assertNotIn("cause unknown", done.stdout)
 
+    def test_a_partition_is_the_cause_once_it_keeps_a_client_from_its_login(self):
+        faults = [{"at": "5s", "for": "8s", "revoke credentials": "shop"},
+                  {"at": "12s", "for": "15s", "cut": {"from": "client(shop-1)", "to": "brokers"}}]
+        report = run({"protocol": "sasl", "reauthenticate": "5s"}, [SHOP], faults).stdout
+        self.assertRegex(report, r" 1[45]\.\d s: a network partition")
+
     def test_a_slow_handshake_is_the_cause_after_its_fault_has_ended(self):
         faults = [{"at": "5s", "for": "2s", "slow handshake": {"target": "brokers", "by": "6s"}},
                   {"at": "6s", "reset": {"from": "clients", "to": "brokers"}}]

@@ -84,6 +84,10 @@ class House {
   void mark(ProducerId producer, protocol::ControlType type);
   void refuse_appends(protocol::ErrorCode error) { refuse_ = error; }
   void accept_appends() { refuse_.reset(); }
+  // Removes the batches from this one to the last but one, as if the replica had missed them.
+  void miss_from(std::size_t first) {
+    log_.erase(log_.begin() + static_cast<std::ptrdiff_t>(first), log_.end() - 1);
+  }
   // The coordinator is gone; another reads the log and goes on.
   void fail_over();
   // The same, but the log is read batch by batch, as the test says.

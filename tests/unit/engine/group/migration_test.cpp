@@ -5,6 +5,7 @@
 #include <catch2/generators/catch_generators.hpp>
 #include <string_view>
 
+#include "engine/base/note_group.hpp"
 #include "engine/protocol/consumer_protocol.hpp"
 #include "engine/protocol/messages/consumer_group_heartbeat.hpp"
 #include "tests/unit/engine/group/house.hpp"
@@ -96,6 +97,19 @@ struct Newer {
     return ErrorCode::kNone;
   }
 };
+
+TEST_CASE("the tombstone of a classic group removes older records of the newer protocol") {
+  House house;
+  REQUIRE(Newer{house}.beat() == ErrorCode::kNone);
+  const std::size_t copied = house.log_size();
+  house.pass(seconds(50));
+  house.enter();
+  house.pass(seconds(1500));
+  REQUIRE(house.state() == "Dead");
+  house.miss_from(copied);
+  house.fail_over();
+  CHECK(house.notes<note::GroupCoordinatorLoaded>().back().groups == 0);
+}
 
 // Two classic members with two partitions each.
 std::pair<Classic, Classic> two_members(House& house) {
