@@ -92,7 +92,8 @@ ErrorCode ConsumerGroup::begin(Draft& draft, const protocol::JoinGroupRequest& r
 void ConsumerGroup::join(const Scene& scene, const Call& call,
                          const protocol::JoinGroupRequest& request) {
   restrict_patterns(call, request.member_id);
-  const bool known = members_.contains(request.member_id);
+  const bool known =
+      members_.contains(request.member_id) || holder_of(request.group_instance_id) != nullptr;
   if (!known && members_.size() >= static_cast<std::size_t>(scene.config.consumer_size_max)) {
     return refuse_join(scene, call, ErrorCode::kGroupMaxSizeReached, {});
   }

@@ -1,6 +1,7 @@
 // ConsumerGroupHeartbeat and ConsumerGroupDescribe: what a request must say, and which group it is
 // about.
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -72,6 +73,13 @@ Refusal check(const ConsumerGroupHeartbeatRequest& request, std::int16_t version
   return {};
 }
 
+// A static member that returns takes its old place, so a full group has room for it.
+bool returns(const ConsumerGroup& group, const ConsumerGroupHeartbeatRequest& request) {
+  return request.instance_id && std::ranges::any_of(group.members(), [&](const auto& member) {
+           return member.second.about.instance_id == request.instance_id;
+         });
+}
+
 }  // namespace
 
 void Coordinator::consumer_heartbeat(StepContext& step, const Call& call) {
@@ -82,6 +90,11 @@ void Coordinator::consumer_heartbeat(StepContext& step, const Call& call) {
   };
   if (Refusal why = check(request, call.version); why.error != ErrorCode::kNone) {
     return refuse(why.error, std::move(why.why));
+  }
+  if (request.server_assignor && !config_.other_assignors &&
+      server_assignor(*request.server_assignor) != config_.consumer_assignor) {
+    return refuse(ErrorCode::kUnsupportedAssignor, "ServerAssignor " + *request.server_assignor +
+                                                       " is not in group.consumer.assignors.");
   }
   const Place place = place_of(request.group_id);
   if (place.shard == nullptr) return answer_error(call, place.error);
@@ -117,7 +130,8 @@ void Coordinator::consumer_heartbeat(StepContext& step, const Call& call) {
     for (std::size_t i = 1; i < conversion.size(); ++i) group->apply(conversion[i], image_.get());
   }
   if (joins && !group->members().contains(request.member_id) &&
-      group->members().size() >= static_cast<std::size_t>(config_.consumer_size_max)) {
+      group->members().size() >= static_cast<std::size_t>(config_.consumer_size_max) &&
+      !returns(*group, request)) {
     shard.drop_unwritten(request.group_id);
     return refuse(ErrorCode::kGroupMaxSizeReached,
                   "The consumer group has reached its maximum capacity of " +

@@ -97,13 +97,12 @@ void Coordinator::commit_offsets(StepContext& step, const Call& call) {
     for (const auto& asked : topic.partitions) {
       auto& result = told.partitions.emplace_back();
       result.partition_index = asked.partition_index;
-      const auto metadata_bytes =
-          static_cast<std::int64_t>(asked.committed_metadata.value_or(std::string()).size());
+      const std::int64_t length = metadata_length(asked.committed_metadata.value_or(std::string()));
       if (known == nullptr && !topic.topic_id.is_zero()) {
         result.error_code = ErrorCode::kUnknownTopicId;
       } else if (known == nullptr || !has(*known, asked.partition_index)) {
         result.error_code = ErrorCode::kUnknownTopicOrPartition;
-      } else if (metadata_bytes > config_.metadata_bytes_max) {
+      } else if (length > config_.metadata_bytes_max) {
         result.error_code = ErrorCode::kOffsetMetadataTooLarge;
       } else {
         OffsetCommitValue value = value_of(request, asked, step.wall().unix_ms());

@@ -77,7 +77,7 @@ Write transactional_write(const Scene& scene, const Call& call,
                               .commit_timestamp = scene.step.wall().unix_ms()};
       if (known == nullptr || known->partition(index) == nullptr) {
         result.error_code = ErrorCode::kUnknownTopicOrPartition;
-      } else if (std::ssize(value.metadata) > scene.config.metadata_bytes_max) {
+      } else if (metadata_length(value.metadata) > scene.config.metadata_bytes_max) {
         result.error_code = ErrorCode::kOffsetMetadataTooLarge;
       } else {
         partitions.push_back({known->id, index});

@@ -35,6 +35,13 @@ bool counts_as_failed(protocol::ErrorCode error, bool produce) {
                                         kOffsetOutOfRange,
                                         kMessageTooLarge,
                                         kRecordListTooLarge,
+                                        kInvalidRequiredAcks,
+                                        kInvalidTopicException,
+                                        kUnsupportedCompressionType,
+                                        kInvalidTxnState,
+                                        kTransactionAbortable,
+                                        kInvalidProducerIdMapping,
+                                        kTransactionalIdAuthorizationFailed,
                                         kTopicAuthorizationFailed,
                                         kRequestTimedOut,
                                         kNotEnoughReplicasAfterAppend};

@@ -469,6 +469,8 @@ void Reader::read_config(const PropertyLine& entry, Properties& properties) {
   ServerConfig alone;
   alone.broker.broker_session_timeout_ms = INT64_MAX;
   alone.broker.broker_heartbeat_interval_ms = 0;
+  alone.broker.group_consumer_session_timeout_ms = INT64_MAX;
+  alone.broker.group_consumer_heartbeat_interval_ms = 0;
   if (const auto parsed = parse_server_config({{entry.name, entry.value}}, alone); !parsed) {
     return wrong(entry.name, parsed.error().message);
   }
@@ -527,10 +529,12 @@ void Reader::read_configs() {
     node_.config = parsed.value();
     check_ranges(properties);
   } else {
-    // Each is right by itself: what does not fit together are the times of a broker's session.
-    const bool session = find("broker.session.timeout.ms") != nullptr;
-    wrong(session ? "broker.session.timeout.ms" : "broker.heartbeat.interval.ms",
-          parsed.error().message);
+    // Each is right by itself, so two do not fit together. The message names them.
+    const std::string& message = parsed.error().message;
+    const std::vector<std::string> words = split(message, ' ');
+    const auto named =
+        std::ranges::find_if(words, [this](const auto& word) { return find(word) != nullptr; });
+    wrong(named == words.end() ? "" : *named, message);
   }
 }
 

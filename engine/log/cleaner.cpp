@@ -164,6 +164,7 @@ void Cleaner::copy_group(StepContext& ctx, const View& view, std::size_t first) 
   Segment& segment = copy_.segment;
   segment.base = segment.max_timestamp_offset = view.segments[first].base;
   segment.created = view.segments[first + count - 1].created;
+  segment.untimed_append_ms = view.segments[first + count - 1].untimed_append_ms;
   const Cookie step = cookie(view.identity, Op::kStep);
   writing_ = true;
   segment.file =

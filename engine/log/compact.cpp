@@ -43,7 +43,7 @@ std::optional<Log::Dirt> Log::dirt(WallTime now) const {
     const Segment& segment = segments_[i];
     if (segments_[i + 1].base > std::min(last_stable_offset(), log_end_)) break;
     if (config.min_compaction_lag_ms > 0 &&
-        segment.max_timestamp_ms > now_ms - config.min_compaction_lag_ms) {
+        segment.newest_ms() > now_ms - config.min_compaction_lag_ms) {
       break;
     }
     dirty += segment.size;

@@ -33,8 +33,7 @@ std::optional<note::DeleteCause> Log::expired(std::size_t index, WallTime now,
   const bool active = index + 1 == segments_.size();
   if (!active && upper <= log_start_) return note::DeleteCause::kStartOffset;
   if (!config.delete_by_retention) return std::nullopt;
-  const std::int64_t largest =
-      segment.max_timestamp_ms >= 0 ? segment.max_timestamp_ms : segment.created.unix_ms();
+  const std::int64_t largest = segment.newest_ms();
   if (config.retention_ms >= 0 && now.unix_ms() > largest &&
       now.unix_ms() - largest > config.retention_ms) {
     return note::DeleteCause::kTime;

@@ -145,12 +145,17 @@ bool Segment::decode_times(ByteView bytes) {
   return true;
 }
 
+std::int64_t Segment::newest_ms() const {
+  return max_timestamp_ms >= 0 ? max_timestamp_ms : std::max(created.unix_ms(), untimed_append_ms);
+}
+
 void Segment::describe(StateVisitor& v) const {
   visit(v, "base", base);
   visit(v, "file", file);
   visit(v, "size", size);
   visit(v, "created", created);
   visit(v, "roll jitter", roll_jitter_ms);
+  visit(v, "untimed append", untimed_append_ms);
   visit(v, "first timestamp", first_timestamp_ms);
   visit(v, "max timestamp", max_timestamp_ms);
   visit(v, "max timestamp offset", max_timestamp_offset);

@@ -44,6 +44,7 @@ struct Segment {
   std::int64_t size = 0;  // bytes, including writes in flight
   WallTime created;       // on this node's clock, of the file or of its opening
   std::int64_t roll_jitter_ms = 0;
+  std::int64_t untimed_append_ms = 0;              // when a batch without a timestamp last came
   std::optional<std::int64_t> first_timestamp_ms;  // of the first batch; absent when empty
   std::int64_t max_timestamp_ms = protocol::kNoTimestamp;
   Offset max_timestamp_offset;   // last offset of the first batch with that timestamp
@@ -53,6 +54,8 @@ struct Segment {
   AbortedIndex aborted;
   bool has_aborted_file = false;  // only segments with abort markers get one
 
+  // The time from which it ages. Without timestamps that is its last append, as in Kafka.
+  [[nodiscard]] std::int64_t newest_ms() const;
   // Takes note of a batch at `position`, with an index entry every `interval` bytes. Does not
   // change `size`.
   void note_batch(const protocol::Batch& batch, std::int64_t position, std::int64_t interval);

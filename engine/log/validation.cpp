@@ -37,7 +37,9 @@ std::optional<Refusal> check_header(const Batch& batch, const Config& config, co
   }
   if (batch.is_transactional() && !batch.has_producer_id())
     return refused(ErrorCode::kInvalidRecord);
-  if (size > config.segment_bytes) return refused(ErrorCode::kRecordListTooLarge);
+  // A segment has to hold the batch as it is stored.
+  const bool as_sent = !config.codec || *config.codec == batch.codec();
+  if (as_sent && size > config.segment_bytes) return refused(ErrorCode::kRecordListTooLarge);
   return std::nullopt;
 }
 

@@ -48,7 +48,8 @@ void Deletes::handle(Env& env, const rpc::Request& request) {
 ErrorCode Deletes::raise(Env& env, Partition& partition, std::int64_t offset, Offset& required) {
   const ErrorCode door = partition.check(env.setup, std::nullopt, Partition::Serves::kLeaderOnly);
   if (door != ErrorCode::kNone) return door;
-  if (!partition.topic().log->delete_by_retention) return ErrorCode::kPolicyViolation;
+  const log::Config& config = *partition.topic().log;
+  if (config.compacted && !config.delete_by_retention) return ErrorCode::kPolicyViolation;
   required = offset == -1 ? partition.high_watermark() : Offset(offset);
   if (required < Offset(0)) return ErrorCode::kOffsetOutOfRange;
   if (!partition.log().advance_log_start(env.port.step, required,

@@ -25,8 +25,7 @@ std::vector<Duration> retention_left(const Partition& partition, WallTime now, W
   if (!config.delete_by_retention || config.retention_ms < 0) return left;
   for (std::size_t i = 0; i < segments.size(); ++i) {
     const log::Segment& segment = segments[i];
-    const std::int64_t largest =
-        segment.max_timestamp_ms >= 0 ? segment.max_timestamp_ms : segment.created.unix_ms();
+    const std::int64_t largest = segment.newest_ms();
     if (later.unix_ms() - largest <= config.retention_ms) continue;
     left[i] =
         milliseconds(std::max<std::int64_t>(largest + config.retention_ms - now.unix_ms(), 0));

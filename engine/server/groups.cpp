@@ -24,6 +24,7 @@ group::Config config_of(const BrokerConfig& config, const Rules& rules) {
           .consumer_assignor = config.group_consumer_assignors.starts_with("range")
                                    ? group::ServerAssignor::kRange
                                    : group::ServerAssignor::kUniform,
+          .other_assignors = config.group_consumer_assignors.find(',') != std::string::npos,
           .metadata_bytes_max = config.offset_metadata_max_bytes,
           .commit_timeout = milliseconds(config.offsets_commit_timeout_ms),
           .retention = capped_duration(config.offsets_retention_minutes, seconds(60).ns),

@@ -142,6 +142,8 @@ def requests_count_with_their_versions_and_errors():
             refused = ask(port, 'DeleteRecords', 1, Topics=[
                 {'Name': 'orders', 'Partitions': [{'PartitionIndex': 0}]}])
             check(errors_in(refused) == {NOT_LEADER}, f'{refused}')
+        ask(port, 'Produce', 7, Acks=2, TopicData=[
+            {'Name': 'orders', 'PartitionData': [{'Index': 0, 'Records': batch([('k', 'v')])}]}])
         ask(port, 'Produce', 7, Acks=1, TopicData=[
             {'Name': name, 'PartitionData': [{'Index': 0, 'Records': batch([('k', 'v')])}]}
             for name in ('orders', 'no-topic')])
