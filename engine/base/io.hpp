@@ -51,7 +51,7 @@ struct FileOp {
   std::string to;
   // If set, it waits only for the operations up to this one, and may overtake a sync and what waits
   // for that. It begins after those with the same or a lower `after`, and after their end unless
-  // they are syncs. Syncs end in the order in which they begin.
+  // they are syncs. A disk lets syncs with and without it take turns.
   // For opens, reads, writes at the end of a file, and syncs of a file.
   std::optional<IoId> after{};
 };

@@ -48,7 +48,7 @@ bool Disk::begin(const FileOp& op) {
   if (!thread_.joinable()) thread_ = std::thread([this] { work(); });
   {
     const std::lock_guard<std::mutex> lock(mutex_);
-    jobs_.push_back({op.id, files_.prepare(op)});
+    jobs_.insert(op.after ? jobs_.end() : jobs_.begin(), {op.id, files_.prepare(op)});
   }
   changed_.notify_one();
   return false;

@@ -110,6 +110,7 @@ Appended Log::append(StepContext& ctx, const protocol::Batch& batch, note::Role 
   }
   Segment& segment = segments_.active();
   const std::int64_t position = segment.size;
+  if (batch.max_timestamp < 0) segment.untimed_append_ms = ctx.wall().unix_ms();
   segment.note_batch(batch, position, identity_.config->index_interval_bytes);
   segment.size += static_cast<std::int64_t>(batch.size_bytes());
   const std::uint64_t write = next_write_++;
@@ -283,15 +284,15 @@ void Log::persist_epochs(StepContext& ctx) {
 
 // ---- syncing ------------------------------------------------------------------------------------
 
-void Log::sync(StepContext& ctx) {
+void Log::sync(StepContext& ctx, Turn turn) {
   if (segments_.empty() || flusher_.covers(pending_end_)) return;
   const std::size_t first = segments_.find(flusher_.dirty_from());
   const std::uint64_t number = flusher_.begin(pending_end_);
   FileOp op;
   op.cookie = cookie_of(identity_.slot, What::kStep);
-  // With new files, it waits for all that was issued before. Else only for this log's operations.
+  // New files must be complete before they count as synced.
   const bool new_files = flusher_.take_directory_dirty();
-  if (!new_files) op.after = std::max(barrier_, files_synced_);
+  if (!new_files && turn == Turn::kOvertakes) op.after = std::max(barrier_, ordered_sync_);
   if (new_files && identity_.rules.on(Rule::kSyncNewFilesIntoDirectory)) {
     op.kind = FileOpKind::kSyncDir;
     op.path = identity_.directory;
@@ -305,7 +306,7 @@ void Log::sync(StepContext& ctx) {
     op.file = segments_[i].file;
     ctx.issue(op);
   }
-  if (new_files) files_synced_ = ctx.last_issued();
+  if (!op.after) ordered_sync_ = ctx.last_issued();
 }
 
 void Log::flush_if_due(StepContext& ctx) {

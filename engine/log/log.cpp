@@ -170,12 +170,12 @@ void Log::erase(StepContext& ctx) {
   for (std::size_t i = 0; has_files && i < segments_.size(); ++i) {
     close_file(ctx, tolerant, segments_[i].file);
   }
-  doomed_path_ = doomed_path(identity_.directory, to_string(ctx.random().uuid()));
+  doomed_path_.put(doomed_path(identity_.directory, to_string(ctx.random().uuid())));
   FileOp rename;
   rename.kind = FileOpKind::kRename;
   rename.cookie = tolerant;
   rename.path = identity_.directory;
-  rename.to = doomed_path_;
+  rename.to = *doomed_path_;
   ctx.issue(std::move(rename));
   FileOp sync;
   sync.kind = FileOpKind::kSyncDir;
@@ -245,14 +245,15 @@ void Log::on_timer(StepContext& ctx, Cookie cookie) {
     case What::kFlushTimer:
       flusher_.timer() = {};
       // One sync at a time, or a slow disk would collect them. Its end arms the timer again.
-      if ((state_ == State::kReady || state_ == State::kCutting) && flusher_.idle()) sync(ctx);
+      if ((state_ == State::kReady || state_ == State::kCutting) && flusher_.idle())
+        sync(ctx, Turn::kInOrder);
       return;
     case What::kDeleteTimer:
       return deleter_.on_timer(ctx, delete_cookies());
     case What::kCleanTimer:
       return clean_timer(ctx, cookie);
     case What::kEraseTimer:
-      return remove_path(ctx, cookie_of(identity_.slot, What::kErased), doomed_path_);
+      return remove_path(ctx, cookie_of(identity_.slot, What::kErased), *doomed_path_);
     case What::kStep:
     case What::kTolerant:
     case What::kWrite:
@@ -288,7 +289,7 @@ void Log::describe(StateVisitor& v) const {
   visit(v, "generation", generation_);
   visit(v, "next write", next_write_);
   visit(v, "barrier", barrier_);
-  visit(v, "files synced", files_synced_);
+  visit(v, "ordered sync", ordered_sync_);
   visit(v, "active reopened", active_reopened_);
   visit(v, "active cut", active_cut_);
   visit(v, "segments", segments_);

@@ -190,7 +190,7 @@ class Log {
   void truncate_fully_and_start_at(StepContext& ctx, Offset offset, note::TruncateCause cause);
   // Makes everything appended so far durable; ends in Synced{end} with end >= pending_end() of
   // now, unless it is truncated before. Nothing happens when that is under way or done already.
-  void sync(StepContext& ctx);
+  void sync(StepContext& ctx) { sync(ctx, Turn::kOvertakes); }
   // Later appends and reads wait for all file operations that the node has issued so far.
   void set_barrier(const StepContext& ctx) { barrier_ = ctx.last_issued(); }
   // Applies flush.ms; also call it when that changes. REQUIRES: ready().
@@ -246,6 +246,8 @@ class Log {
   void add_segment(StepContext& ctx, Offset base);
   void add_only_segment(StepContext& ctx, Offset base);
   void finish_active(StepContext& ctx);
+  enum class Turn : std::uint8_t { kInOrder, kOvertakes };
+  void sync(StepContext& ctx, Turn turn);
   void written(StepContext& ctx, std::uint64_t write);
   void note_transaction(StepContext& ctx, const TailEntry& entry);
   // The producers were found anew.
@@ -277,13 +279,13 @@ class Log {
 
   Identity identity_;
   State state_ = State::kClosed;
+  // What has happened to the active segment besides appends.
+  bool active_reopened_ = false, active_cut_ = false;
   std::uint32_t generation_ = 0;  // of truncation; reads of an older one are stale
   Offset log_start_, log_end_, pending_end_, high_watermark_;
   std::uint64_t next_write_ = 1;
   IoId barrier_{0};       // the last file operation that appends and reads wait for
-  IoId files_synced_{0};  // the last sync that included new files
-  // What has happened to the active segment besides appends.
-  bool active_reopened_ = false, active_cut_ = false;
+  IoId ordered_sync_{0};  // the last sync that overtakes nothing
   Segments segments_;
   Tail tail_;
   EpochCache epochs_;
@@ -298,9 +300,9 @@ class Log {
   Instant pass_began_, compaction_began_;
   bool compactable_ = true;  // no compaction has failed
   std::uint32_t generation_of_cleaner_ = 0;
-  Box<Cleaner> cleaner_;     // while one is under way
-  Box<Recovery> recovery_;   // in kRecovering and kCutting only
-  std::string doomed_path_;  // in kErasing: what the directory is called now
+  Box<Cleaner> cleaner_;          // while one is under way
+  Box<Recovery> recovery_;        // in kRecovering and kCutting only
+  Box<std::string> doomed_path_;  // in kErasing: what the directory is called now
   Ring<Event> events_;
 };
 

@@ -176,6 +176,20 @@ void WireFeed::follow(const Attempt& attempt, history::WriterId writer, Instant 
       .line = attempt.line};
 }
 
+void WireFeed::follow_line(const Attempt& attempt, history::WriterId writer, Instant since) {
+  const auto first =
+      first_sent_
+          .try_emplace({writer, attempt.partition, attempt.batch.base_timestamp}, attempt.sent)
+          .first;
+  since = std::max(since, first->second);
+  history::Waiter& own = line_waiters_[{writer, attempt.partition}][attempt.line];
+  if (attempt.outcome != Attempt::Outcome::kAcked && attempt.acks != 0)
+    return own.waits(since, run_.world().now());
+  own.succeeded(since, run_.world().now());
+  // Another producer's batch may have the same timestamp as one that has failed.
+  if (first->second == attempt.sent) first_sent_.erase(first);
+}
+
 // Acknowledgements to one producer hide the waits of another with the same client.id.
 Duration WireFeed::hidden_wait(history::WriterId writer, PartitionRef ref) const {
   const auto& lines = line_waiters_.at({writer, ref});
@@ -214,12 +228,7 @@ void WireFeed::end_attempts(Ledger::Entry entry) {
     } else {
       history().waiter(writer, attempt.partition).failed(since, now);
     }
-    history::Waiter& own = line_waiters_[{writer, attempt.partition}][attempt.line];
-    if (attempt.outcome == Attempt::Outcome::kAcked || attempt.acks == 0) {
-      own.succeeded(attempt.sent, now);
-    } else {
-      own.waits(attempt.sent, now);
-    }
+    follow_line(attempt, writer, since);
   }
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "sim/lab/ledger.hpp"
@@ -91,6 +92,7 @@ class WireFeed final : public run::RealClients {
   };
 
   [[nodiscard]] history::History& history() { return run_.clients().history(); }
+  void follow_line(const Attempt& attempt, history::WriterId writer, Instant since);
   void end_attempts(Ledger::Entry entry);
   [[nodiscard]] Duration hidden_wait(history::WriterId writer, PartitionRef ref) const;
   void follow(const Attempt& attempt, history::WriterId writer, Instant since);
@@ -113,6 +115,8 @@ class WireFeed final : public run::RealClients {
   std::map<history::WriterId, Duration> doubtful_latencies_, held_back_;
   std::map<std::pair<history::WriterId, PartitionRef>, std::map<Ledger::Line, history::Waiter>>
       line_waiters_;
+  // When batches that have failed were first sent, by their first timestamp.
+  std::map<std::tuple<history::WriterId, PartitionRef, std::int64_t>, Instant> first_sent_;
   std::map<Ledger::Line, const Client*> clients_;  // of open lines
 };
 

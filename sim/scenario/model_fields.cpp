@@ -121,8 +121,8 @@ void transfers_fields(Client& c, Visitor& v) {
   v.number({"transactions", "Maximum number of transfers per client; 0: no limit."}, c.records,
            kZeroOrMore);
   v.number({"pause", "Delay between the two records of a transfer."}, c.pause, kWork);
-  v.number({"value size", "Size of each record's value."}, c.value_size,
-           {Unit::kBytes, 8, 16 << 20});
+  v.number({"value size", "Size of each record's value; a distribution is drawn once per run."},
+           c.value_size, {Unit::kBytes, 8, 16 << 20});
   application_fields(c, v);
 }
 
@@ -288,8 +288,8 @@ void Client::fields_of(int which, Visitor& v) {
            words(spacing, kSpacingWords));
     v.number({"records", "Maximum number of records per client; 0: no limit."}, records,
              kZeroOrMore);
-    v.number({"value size", "Size of each record's value."}, value_size,
-             {Unit::kBytes, 8, 16 << 20});
+    v.number({"value size", "Size of each record's value; a distribution is drawn once per run."},
+             value_size, {Unit::kBytes, 8, 16 << 20});
     v.number(
         {"keys", "A record's key: {\"zipf\": n}, or {\"uniform\": [0, n]}; by default no key."},
         keys, {Unit::kCount, 0, 1'000'000, Draws::kPerRecord});

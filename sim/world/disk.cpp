@@ -8,6 +8,10 @@
 namespace logarium::world {
 namespace {
 
+// Quicker syncs may complete in the instant of a crash, so that sweeps reach the states between
+// them.
+constexpr Duration kSlowSync = milliseconds(20);
+
 // Time for so many bytes at so many per second (0: at once).
 Duration transfer(std::int64_t bytes, std::int64_t bytes_per_second) {
   if (bytes_per_second <= 0 || bytes <= 0) return {};
@@ -164,14 +168,14 @@ std::optional<Disk::Due> Disk::begin(Instant now, FaultCounts& counts) {
   while (true) {
     if (sync_.due.ticket == 0 && !ready_syncs_.empty()) {
       sync_.aside = ready_syncs_.front();
-      ready_syncs_.drop();
+      ready_syncs_.pop_front();
       return run(sync_, aside_.at(*sync_.aside), now, counts);
     }
     if (other_.due.ticket != 0) return std::nullopt;
     if (const FileOp* op = aside_.next()) {
       aside_.begin_next();
       if (is_sync(*op)) {
-        ready_syncs_.extend() = op->id;
+        ready_syncs_.insert(op->after ? ready_syncs_.end() : ready_syncs_.begin(), op->id);
         continue;
       }
       other_.aside = op->id;
@@ -353,7 +357,7 @@ std::int64_t Disk::apply_unfinished() {
   IoDone done;
   for (std::size_t keep = idle() ? 0 : random_.below(queued() + 1); !idle(); --keep) {
     FileOp op = take_oldest();
-    if (slowed() && is_sync(op)) break;
+    if (is_sync(op) && (slowed() || options_.sync_latency.max() >= kSlowSync)) break;
     if (keep > 0) {
       perform(op, done, uncounted);
       continue;
@@ -372,7 +376,7 @@ std::int64_t Disk::apply_unfinished() {
   }
   queue_ = DiskQueue({options_.packs});
   overtakers_ = overtaking_syncs_ = 0;
-  ready_syncs_ = {};
+  ready_syncs_.clear();
   sync_ = other_ = {};
   return torn;
 }

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -160,7 +161,7 @@ class Disk {
   std::int64_t aside_bytes_ = 0;
   std::size_t overtakers_ = 0;        // unfinished operations with an `after`
   std::size_t overtaking_syncs_ = 0;  // among those
-  Ring<IoId> ready_syncs_;            // they wait for nothing but the sync in progress
+  std::deque<IoId> ready_syncs_;      // they wait for nothing but the sync in progress
   Running sync_, other_;
   std::int64_t sync_length_ = 0;  // of the file when its sync began
   std::vector<OpenFile> open_;    // by file id

@@ -88,6 +88,18 @@ def test_acks_of_another_producer_do_not_hide_refusals():
         has(lab.judge(expect={'at most': {'seconds without acks': 1}}), as_expected=False)
 
 
+def test_acks_of_another_producer_do_not_hide_a_backoff():
+    with Lab() as lab:
+        slow, quick = lab.client('app'), producer(lab)
+        slow.produce(labs.records(1))
+        lab.fault(labs.refusing('NOT_ENOUGH_REPLICAS', count=1))
+        batch = slow.batch(labs.records(1, 1))
+        slow.produce(batch, gets=19)
+        stream(quick, 4)
+        slow.produce(batch)
+        has(lab.judge(expect={'at most': {'seconds without acks': 2}}), as_expected=False)
+
+
 def test_a_producer_that_has_closed_does_not_wait():
     with Lab() as lab:
         reader = confluent_kafka.Consumer(config(lab, 'app', group_id='g'))

@@ -71,7 +71,8 @@ class Disks(unittest.TestCase):
     def test_a_disk_that_syncs_without_a_rest_is_not_called_slow(self):
         def text(assignment, config, disk):
             load = {'value size': '10KB', 'keys': {'uniform': [0, 999]}, 'start': '5s'}
-            return text_of(topics=[{**topic(config=config), 'assignment': assignment}], disk=disk,
+            return text_of(topics=[{'name': 't', 'partitions': len(assignment), 'config': config,
+                                    'assignment': assignment}], disk=disk,
                            clients=[producer(**load)], duration='30s')
         for assignment in [[1]], [[1, 2, 3]], [[1, 2, 3]] * 30:
             syncs = text(assignment, {'flush.messages': 1}, {'sync latency': '20ms'})
@@ -103,6 +104,14 @@ class Disks(unittest.TestCase):
                          disk={'sync latency': '100ms', 'torn': False}, clients=[producer()],
                          faults=[{'at': f'{at}ms', 'for': '2s', 'power loss': BROKER}])
             self.assertLess(result['counts']['lost'], 15)
+
+    def test_flush_ms_on_many_partitions_starves_neither_new_epochs_nor_the_quorum(self):
+        counts = run(topics=[{'name': 't', 'partitions': 30, 'config': {'flush.ms': 500}}],
+                     cluster={'roles': 'combined'}, disk={'sync latency': '100ms'},
+                     clients=[producer(rate='600/s', keys={'uniform': [0, 999]})])['counts']
+        # A follower syncs twice for each of 20 epochs, behind at most 60 syncs of flush.ms.
+        self.assertLess(counts['longest write latency'], 12000)
+        self.assertEqual(counts['controller changes'], 0)
 
     def test_a_note_says_what_flush_ms_needs_in_kafka(self):
         for interval, noted in (1000, True), (2 ** 63 - 1, False):
