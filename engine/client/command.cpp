@@ -104,7 +104,7 @@ std::uint64_t Subscribe::hash() const {
 std::uint64_t Commit::hash() const {
   Digest d = start(kind);
   add(d, offsets);
-  return d.value();
+  return unvalidated ? mix64(d.value()) : d.value();
 }
 std::uint64_t CommitResult::hash() const { return mix64(static_cast<std::uint64_t>(error) + 3); }
 

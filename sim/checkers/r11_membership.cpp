@@ -17,10 +17,13 @@ class Membership final : public CheckerOf<Membership> {
  public:
   [[nodiscard]] Property property() const override { return kMembership; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::PartitionCommitted>();
+    return NoteSet::of<note::PartitionCommitted, note::ControllerActive>();
   }
-  void on_note(const ClusterState&, const ClusterState::At&, const Note& note, Findings&) override {
-    changed_.push_back(note.get<note::PartitionCommitted>().partition);
+  void on_note(const ClusterState& state, const ClusterState::At&, const Note& note,
+               Findings&) override {
+    const auto* change = note.get_if<note::PartitionCommitted>();
+    if (change != nullptr) changed_.push_back(change->partition);
+    inherited_ = change == nullptr && state.has_zookeeper();
   }
   void after_event(const ClusterState& state, const ClusterState::At& at,
                    Findings& findings) override {
@@ -69,13 +72,16 @@ class Membership final : public CheckerOf<Membership> {
       const NodeState* node = state.server(partition.replicas[i]);
       // The last member of an ISR stays in it when it is fenced (without ELR).
       const bool last_one = std::popcount(isr) == 1 && !partition.leader;
-      if (node == nullptr || !node->fenced || last_one) continue;
+      if (node == nullptr || !node->fenced || last_one || inherited_) continue;
       wrong("only unfenced brokers in the ISR",
             fmt::format("{} is fenced", name_of(partition.replicas[i])));
     }
   }
 
   std::vector<PartitionRef> changed_;
+  // In ZooKeeper mode a new controller reports what its predecessor wrote last, and only later
+  // which brokers have registered.
+  bool inherited_ = false;
   std::map<PartitionRef, Epochs> last_;
 };
 

@@ -1,7 +1,6 @@
 #include "sim/lab/wire_feed.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 #include "engine/protocol/messages/fetch.hpp"
 #include "sim/world/subjects.hpp"
@@ -40,6 +39,7 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
   }
   peer.lines.emplace(line, Line{broker});
   clients_[line] = &client;
+  lifetimes_.insert_or_assign(line, Lifetime{broker, {now, kNever}});
   timestamps_.opened(client.node);
 }
 
@@ -85,6 +85,7 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   const Line own = std::move(peer.lines.extract(line).mapped());
   for (const Asked& asked : own.asked) end_attempts(asked.entry);
   const Instant now = run_.world().now();
+  lifetimes_.at(line).period.to = now;
   const Instant due = own.asked.empty() ? now : std::min(own.asked.front().due, now);
   // A client that closes while a response is overdue has probably timed out.
   const bool finished =
@@ -199,8 +200,17 @@ Duration WireFeed::hidden_wait(history::WriterId writer, PartitionRef ref) const
   std::vector<history::Period> periods = waiters.at(writer).periods(now);
   Duration hidden;
   for (const history::Period& known : periods) hidden = hidden - known.length();
-  for (const auto& [line, waiter] : lines)
-    std::ranges::copy(waiter.periods(now), std::back_inserter(periods));
+  for (const auto& [line, waiter] : lines) {
+    // One producer has one connection to a broker at a time.
+    const auto is_rival = [this, own = &lifetimes_.at(line)](const auto& one) {
+      const Lifetime& other = lifetimes_.at(one.first);
+      return &other != own && other.broker == own->broker && other.period.from < own->period.to &&
+             own->period.from < other.period.to;
+    };
+    const std::vector<history::Period> waits = waiter.periods(now);
+    if (!waits.empty() && std::ranges::any_of(lines, is_rival))
+      periods.insert(periods.end(), waits.begin(), waits.end());
+  }
   for (const history::Period& one : history::joined(periods)) hidden = hidden + one.length();
   return hidden > history::kStall ? hidden : Duration{};
 }

@@ -268,13 +268,8 @@ std::optional<Cause> Blame::silent(NodeIndex client, NodeIndex broker) const {
 
 std::optional<Cause> Blame::slow(NodeIndex server, const PartitionState* written) const {
   if (scene_.world.disk_busy_for(server) > kUnusual) {
-    if (written == nullptr || scene_.world.disk_slowed(server))
-      return Cause{Why::kSlowDisk, server};
-    // A request or a fetch waits for the syncs of all its partitions.
-    for (const PartitionRef ref : history_.partitions_of(written->promise.name)) {
-      if (auto cause = flushing(server, ref)) return cause;
-    }
-    return Cause{Why::kSlowDisk, server};
+    const auto flush = written != nullptr ? flushing(server, written->ref) : std::nullopt;
+    return flush.value_or(Cause{Why::kSlowDisk, server});
   }
   if (scene_.world.input_delay(server) >= kSlowInput) return Cause{Why::kSlowProcess, server};
   return std::nullopt;

@@ -83,7 +83,15 @@ std::optional<Cause> Blame::failing_fetches(NodeIndex leader, NodeIndex follower
 std::optional<Cause> Blame::flushing(NodeIndex broker, PartitionRef ref) const {
   const replica::Manager* replicas = replicas_at(scene_, broker);
   const replica::Partition* partition = replicas == nullptr ? nullptr : replicas->find(ref);
-  if (partition == nullptr || !partition->log().flushing()) return std::nullopt;
+  if (partition == nullptr || partition->log().identity().config->flush_messages == INT64_MAX)
+    return std::nullopt;
+  // A request or a fetch waits for the syncs of all its partitions.
+  const auto syncs = [replicas](PartitionRef one) {
+    const replica::Partition* other = replicas->find(one);
+    return other != nullptr && other->log().flushing();
+  };
+  if (!syncs(ref) && std::ranges::none_of(history_.partitions_of(partition->topic().name), syncs))
+    return std::nullopt;
   return scene_.world.disk_slowed(broker) ? Cause{Why::kSlowDisk, broker} : Cause{Why::kFlush};
 }
 

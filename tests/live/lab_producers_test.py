@@ -100,6 +100,20 @@ def test_acks_of_another_producer_do_not_hide_a_backoff():
         has(lab.judge(expect={'at most': {'seconds without acks': 2}}), as_expected=False)
 
 
+def test_a_request_that_hangs_at_a_former_leader_is_no_second_producer():
+    with Lab() as lab:
+        one, former = lab.client(), lab.leader()
+        one.produce(labs.records(1))
+        lab.fault({'pause': 'leader(orders-0)'})
+        one.write(labs.records(1, 1), broker=former)
+        labs.eventually(lambda: lab.partition()['leader'] != former, 'a new leader')
+        for number in range(2, 30):
+            one.produce(labs.records(1, number))
+            time.sleep(0.2)
+        most = lab.judge()['counts']['seconds without acks'] + 3
+        has(lab.judge(expect={'at most': {'seconds without acks': most}}), as_expected=True)
+
+
 def test_a_producer_that_has_closed_does_not_wait():
     with Lab() as lab:
         reader = confluent_kafka.Consumer(config(lab, 'app', group_id='g'))

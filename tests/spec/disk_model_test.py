@@ -77,7 +77,7 @@ class Disks(unittest.TestCase):
         for assignment in [[1]], [[1, 2, 3]], [[1, 2, 3]] * 30:
             syncs = text(assignment, {'flush.messages': 1}, {'sync latency': '20ms'})
             self.assertIn('the syncs that flush.messages asks for', syncs)
-            self.assertNotIn('is slow', syncs)
+            self.assertNotRegex(syncs, 'is slow|waits for follower')
         writes = text([[1]], {}, {'write latency': '20ms'})
         self.assertIn('is slow', writes)
         self.assertNotIn('flush.messages', writes)

@@ -335,6 +335,26 @@ TEST_CASE("C4: a broker that the controller decided to fence before may go at on
   }
 }
 
+TEST_CASE("R11: only a new controller in ZooKeeper mode may report a fenced broker in an ISR") {
+  for (const bool zookeeper : {false, true}) {
+    Stream s;
+    s.lead_orders();
+    s.tell(3, note::BrokerFenced{NodeId(2), BrokerEpoch(2)});
+    if (zookeeper) s.add_zookeeper();
+    const note::PartitionCommitted led{kOrders,
+                                       NodeId(2),
+                                       LeaderEpoch(1),
+                                       PartitionEpoch(1),
+                                       ReplicaSet(2),
+                                       ReplicaSet(0),
+                                       note::ElectionKind::kClean};
+    s.tell(3, led, note::ControllerActive{QuorumEpoch(2)});
+    CHECK(s.count("R11") == (zookeeper ? 0 : 1));
+    s.tell(3, led);
+    CHECK(s.count("R11") > 0);
+  }
+}
+
 TEST_CASE("R11: what a deposed controller tells late is no news") {
   for (const bool deposed : {false, true}) {
     Stream s;

@@ -41,6 +41,8 @@ class Stream {
     for (std::uint32_t i = 0; i < 8; ++i) tell(i, note::ProcessStarted{Incarnation(1)});
   }
 
+  void add_zookeeper() { state_.add_node(NodeIndex(8), NodeId(1), world::NodeKind::kZooKeeper); }
+
   // One event of one node.
   template <class... Notes>
   void tell(std::uint32_t node, const Notes&... notes) {
