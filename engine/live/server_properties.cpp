@@ -164,7 +164,7 @@ Result<ClusterPlan> Reader::read() {
 
 void Reader::read_zookeeper() {
   auto connect = parse_zookeeper_connect(value("zookeeper.connect"));
-  if (connect) plan_.zookeeper = std::move(connect).value();
+  if (connect) plan_.zookeeper = connect.value();
   if (!connect) wrong("zookeeper.connect", connect.error().message);
   for (const DerivedListener& listener : derived_listeners(all_)) {
     const std::string& first = listener.sources.front();
