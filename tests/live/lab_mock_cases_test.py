@@ -112,8 +112,11 @@ def test_producer_keeps_its_sequence_while_its_topic_is_not_in_the_metadata():
         shop.place(2)
         gone = lab.fault(error('Metadata', 'UNKNOWN_TOPIC_OR_PARTITION', 2, 'shop', topic='orders'))
         lab.wait({'fault': gone, 'fired': 2})
-        eventually(lambda: not shop.client.list_topics('orders', PATIENCE_S).topics['orders'].error,
-                   'the topic is back')
+        # A refusal on another connection may reach the client after a good response.
+        for _ in range(50):
+            eventually(
+                lambda: not shop.client.list_topics('orders', PATIENCE_S).topics['orders'].error,
+                'the topic is back')
         shop.place(2)
         lab.passes('key', acked=4)
 
