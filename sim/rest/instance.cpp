@@ -160,7 +160,7 @@ void Instance::take_changes(const client::PollResult& result) {
   }
 }
 
-// A refused member of the newer protocol (KIP-848) stays outside until it subscribes anew.
+// A refused KIP-848 member stays outside the group until it subscribes again.
 Task<> Instance::rejoin(ErrorCode error) {
   const bool outside = subscription_ && settings_.config.has_newer_protocol() &&
                        partitions_.empty() && error != ErrorCode::kTopicAuthorizationFailed;

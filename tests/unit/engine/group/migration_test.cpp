@@ -98,7 +98,7 @@ struct Newer {
   }
 };
 
-TEST_CASE("the tombstone of a classic group removes older records of the newer protocol") {
+TEST_CASE("the tombstone of a classic group removes older KIP-848 records") {
   House house;
   REQUIRE(Newer{house}.beat() == ErrorCode::kNone);
   const std::size_t copied = house.log_size();
