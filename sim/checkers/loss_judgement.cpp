@@ -154,14 +154,24 @@ std::string protection_text(const PartitionState& partition) {
                      copies <= 1 ? "no such loss" : fmt::format("the loss of {}", copies - 1));
 }
 
+std::string inner_difference(const PartitionState& partition, const GhostCut& cut) {
+  const ReplicaState* leader = partition.replica(cut.leader);
+  if (leader == nullptr || cut.lost.empty() || cut.to <= cut.from) return {};
+  const LogEntry last = cut.lost.back();
+  const std::optional<LogEntry> own = entry_from(leader->entries, last.base, 0);
+  if (!own || own->content != last.content || own->leader_epoch != last.leader_epoch) return {};
+  return fmt::format(" with a log that differs from the committed one at offset {}",
+                     cut.from.value());
+}
+
 LossJudgement judge(const ClusterState& state, const PartitionState& partition,
                     const GhostCut& cut) {
   Failures failures = failures_before(partition, cut);
   const ReplicaState* leader = partition.replica(cut.leader);
-  const std::string lacks = cut.to <= cut.from
-                                ? ""
-                                : fmt::format(" without the committed records {} to {}",
-                                              cut.from.value(), cut.to.value() - 1);
+  std::string lacks = inner_difference(partition, cut);
+  if (lacks.empty() && cut.from < cut.to)
+    lacks = fmt::format(" without the committed records {} to {}", cut.from.value(),
+                        cut.to.value() - 1);
   failures.causes.push_back({cut.event, cut.time,
                              leader == nullptr ? world::NodeIndex() : leader->node,
                              fmt::format("{} became leader in leader epoch {}{}",

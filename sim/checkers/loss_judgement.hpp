@@ -21,4 +21,8 @@ namespace logarium::checkers {
 // So many replicas must fail before a committed record may be lost.
 [[nodiscard]] std::int64_t protected_copies(const PartitionState& partition);
 
+// If the leader holds the cut's last batch, it does not lack all records of the cut: "with a log
+// that differs ...". Otherwise empty.
+[[nodiscard]] std::string inner_difference(const PartitionState& partition, const GhostCut& cut);
+
 }  // namespace logarium::checkers

@@ -19,12 +19,21 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
  public:
   [[nodiscard]] Property property() const override { return kQuorumLogKept; }
   [[nodiscard]] NoteSet interests() const override {
-    return NoteSet::of<note::Truncated, note::QuorumRoleChanged, note::ZooKeeperCommitted>();
+    return NoteSet::of<note::Truncated, note::QuorumRoleChanged, note::ZooKeeperCommitted,
+                       note::HighWatermarkMoved>();
+  }
+  [[nodiscard]] NoteSet of_leaders_only() const override {
+    return NoteSet::of<note::HighWatermarkMoved>();
   }
   void on_note(const ClusterState& state, const ClusterState::At& at, const Note& note,
                Findings& findings) override {
     if (const auto* committed = note.get_if<note::ZooKeeperCommitted>())
       return check_history(at, *committed, findings);
+    if (const auto* moved = note.get_if<note::HighWatermarkMoved>()) {
+      if (moved->partition == kMetadataPartition)
+        committed_[QuorumEpoch(moved->leader_epoch.value())] = moved->high_watermark;
+      return;
+    }
     if (const auto* truncated = note.get_if<note::Truncated>()) {
       if (truncated->partition != kMetadataPartition) return;
       if (truncated->cause == note::TruncateCause::kSnapshot ||
@@ -34,6 +43,7 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
       findings.checked(kQuorumLogKept);
       const ReplicaState* replica = state.metadata_log()->replica(state.node(at.node).id);
       if (replica == nullptr || truncated->to >= replica->agreed) return;
+      if (follows_deposed_leader(state.node(at.node), truncated->to)) return;
       report(
           findings, at,
           {fmt::format("{} truncated committed metadata", name_of(replica->id)),
@@ -55,6 +65,14 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
   }
 
  private:
+  // A leader need not hold what later epochs commit. A node that still follows it was no part of
+  // their majority, and may drop those records.
+  [[nodiscard]] bool follows_deposed_leader(const NodeState& node, Offset from) const {
+    const auto first =
+        std::ranges::find_if(committed_, [from](const auto& one) { return one.second > from; });
+    return node.quorum_leader && first != committed_.end() && node.quorum_epoch < first->first;
+  }
+
   // Each transaction has the same successor on all servers, so none is lost, skipped or replaced.
   void check_history(const ClusterState::At& at, const note::ZooKeeperCommitted& now,
                      Findings& findings) {
@@ -71,6 +89,7 @@ class QuorumLogKept final : public CheckerOf<QuorumLogKept> {
             text(first), text(now)});
   }
 
+  std::map<QuorumEpoch, Offset> committed_;  // the last high watermark of each leader
   std::map<std::pair<NodeIndex, QuorumEpoch>, Incarnation> led_;
   std::map<std::uint64_t, note::ZooKeeperCommitted> successors_;  // by the zxid before
 };

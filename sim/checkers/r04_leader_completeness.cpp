@@ -4,6 +4,7 @@
 #include "engine/base/note_replica.hpp"
 #include "sim/checkers/base_checker.hpp"
 #include "sim/checkers/fork.hpp"
+#include "sim/checkers/loss_judgement.hpp"
 #include "sim/checkers/properties.hpp"
 
 namespace logarium::checkers {
@@ -52,18 +53,18 @@ class LeaderCompleteness final : public CheckerOf<LeaderCompleteness> {
       return;
     }
     const ReplicaState* leader = partition.replica(cut.leader);
-    report(
-        findings, at,
-        {fmt::format("{} became leader of {} in leader epoch {} without {} committed records: {}",
-                     name_of(cut.leader), name_of(partition.ref), cut.leader_epoch.value(),
-                     cut.to - cut.from, judgement.reason),
-         fmt::format("a leader that holds all records below {}", cut.to.value()),
-         fmt::format("a log that matches the committed records up to {}", cut.from.value()),
-         with_loss({std::move(judgement.causes), nullptr}, partition, leader),
-         leader == nullptr ? std::nullopt
-                           : fork_of(state, partition.ref,
-                                     {name_of(cut.leader), leader->entries, leader->log_end},
-                                     {kCommittedLog, cut.lost, cut.to})});
+    std::string lacks = inner_difference(partition, cut);
+    if (lacks.empty()) lacks = fmt::format(" without {} committed records", cut.to - cut.from);
+    report(findings, at,
+           {fmt::format("{} became leader of {} in leader epoch {}{}: {}", name_of(cut.leader),
+                        name_of(partition.ref), cut.leader_epoch.value(), lacks, judgement.reason),
+            fmt::format("a leader that holds all records below {}", cut.to.value()),
+            fmt::format("a log that matches the committed records up to {}", cut.from.value()),
+            with_loss({std::move(judgement.causes), nullptr}, partition, leader),
+            leader == nullptr ? std::nullopt
+                              : fork_of(state, partition.ref,
+                                        {name_of(cut.leader), leader->entries, leader->log_end},
+                                        {kCommittedLog, cut.lost, cut.to})});
   }
 };
 

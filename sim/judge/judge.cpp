@@ -455,6 +455,9 @@ Outcome judge(const Run& run, const Evidence& evidence) {
   }
   const Counter counter(run, evidence, outcome, values);
   outcome.counts = counter.all();
+  outcome.start_up_counts = {
+      {"truncations", static_cast<std::int64_t>(run.start_up_counts().truncations)},
+      {"records truncated", static_cast<std::int64_t>(run.start_up_counts().records_truncated)}};
   outcome.sample = plan.model.sample;
   weigh_records(outcome,
                 static_cast<std::int64_t>(run.suite().state().counts().internal_records_truncated));

@@ -129,7 +129,8 @@ struct Outcome {
   Duration simulated;  // since ready
   Duration wall;       // includes loading; the caller fills it in
   std::map<std::string, std::int64_t> counts;
-  std::map<std::string, std::uint64_t> fault_effects;  // by kind, those above 0
+  std::map<std::string, std::int64_t> start_up_counts;  // their part that the text leaves out
+  std::map<std::string, std::uint64_t> fault_effects;   // by kind, those above 0
   std::vector<IdleFault> idle_faults;
   std::vector<Happening> timeline;
   std::string plots;  // plots::encode(); empty unless a caller has collected them

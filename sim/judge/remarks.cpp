@@ -15,12 +15,27 @@
 #include "sim/judge/idle_faults.hpp"
 #include "sim/judge/producer_settings.hpp"
 #include "sim/judge/sampled.hpp"
+#include "sim/observers/corrupt_batch.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/scenario/check.hpp"
 #include "sim/scenario/notices.hpp"
 
 namespace logarium::run {
 namespace {
+
+// L3 excuses these followers, so the run may pass with fewer copies than it should have.
+void add_stopped_followers(Outcome& outcome, const Run& run) {
+  for (const checkers::PartitionState& partition : run.suite().state().partitions()) {
+    for (const checkers::ReplicaState& follower : partition.states) {
+      if (partition.deleted || !stops_at_corrupt_batch(run.world(), partition, follower.node))
+        continue;
+      outcome.remarks.push_back(fmt::format(
+          "{} stays at offset {} of {}-{}: it cannot get past a flipped bit in the leader's log",
+          run.world().name(follower.node), follower.log_end.value(), partition.promise.name,
+          partition.ref.partition.value()));
+    }
+  }
+}
 
 // Where a leader refused batches as out of sequence. One that does not know a producer takes any of
 // its batches as the first; an earlier one, sent to a leader that died, then waits in vain.
@@ -235,6 +250,7 @@ void add_remarks(Outcome& outcome, const Run& run, const Evidence& evidence) {
   if (std::string failed = failed_sends(outcome); !failed.empty())
     outcome.remarks.push_back(std::move(failed));
   add_unstored_sends(outcome);
+  add_stopped_followers(outcome, run);
   for (const PipelineResult& one : outcome.pipelines) {
     if (one.by_totals)
       outcome.remarks.push_back(one.name() +

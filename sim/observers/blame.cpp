@@ -178,6 +178,9 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
   const std::int64_t min_isr = min_isr_at(scene_.world, *leader, partition);
   if (in_sync >= min_isr) return std::nullopt;
+  for (const checkers::ReplicaState& follower : partition.states) {
+    if (auto cause = corrupt_batch(partition, *leader, follower.node)) return cause;
+  }
   const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;
   const std::optional<NodeIndex> held_back = throttled_out_of_isr(partition, *leader);

@@ -100,8 +100,7 @@ Cause Blame::of_coordinator(Request request, const std::string& key) const {
       (copies == 1 || cause.why == Why::kNoLeader)) {
     cause = {Why::kNoCoordinator, {}, more_copies};
   }
-  const bool of_home = down || cause.why == Why::kMetadataLost || cause.why == Why::kUnderMinIsr ||
-                       cause.why == Why::kThrottledOutOfIsr || waits_for_follower(cause.why);
+  const bool of_home = down || cause.why == Why::kMetadataLost || lacks_replicas(cause.why);
   if (of_home && !cause.via) cause.via = request.partition->ref;
   return without_idle_advice(request.client, cause);
 }

@@ -7,6 +7,7 @@
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
+#include "sim/observers/corrupt_batch.hpp"
 
 namespace logarium::run {
 namespace {
@@ -165,9 +166,19 @@ std::optional<Cause> Blame::rejoining(const PartitionState& partition, NodeIndex
   if (!node || std::ssize(led->committed_isr()) < led->effective_min_isr()) return std::nullopt;
   // The leader waits for a stopped one until it is fenced, or has lagged for too long.
   if (!runs(*node)) return lagging(partition, leader, *node);
+  if (auto cause = corrupt_batch(partition, leader, *node)) return cause;
   const Why why =
       throttled(partition, leader, *node) ? Why::kReplicationThrottle : Why::kCatchingUp;
   return slow(*node).value_or(Cause{why, node, replica_lag(leader)});
+}
+
+std::optional<Cause> Blame::corrupt_batch(const PartitionState& partition, NodeIndex leader,
+                                          NodeIndex follower) const {
+  if (!stops_at_corrupt_batch(scene_.world, partition, follower) || !runs(follower) ||
+      obstacle(leader, follower) != world::Obstacle::kNone || slow(follower) || slow(leader) ||
+      throttled(partition, leader, follower) || failing_fetches(leader, follower))
+    return std::nullopt;
+  return Cause{.why = Why::kCorruptBatch, .node = leader, .peer = follower};
 }
 
 bool Blame::throttled(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
@@ -207,7 +218,9 @@ Cause Blame::lagging(const PartitionState& partition, NodeIndex leader, NodeInde
   if (reached && obstacle(leader, follower) == world::Obstacle::kDelay) {
     return {.why = Why::kSlowNetwork, .node = follower, .peer = leader};
   }
-  if (auto cause = reached ? std::nullopt : without_controller(follower)) return *cause;
+  if (auto cause =
+          reached ? corrupt_batch(partition, leader, follower) : without_controller(follower))
+    return *cause;
   Cause cause{Why::kFollower, follower};
   if (runs(follower))
     cause.why = of_link(obstacle(leader, follower), scene_.world.lossy(leader, follower));

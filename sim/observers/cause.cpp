@@ -159,6 +159,8 @@ constexpr WhyRow kWhyRows[] = {
      "the fetches of follower {peer} from leader {node}, or their responses, are dropped again and "
      "again",
      kHides},
+    {Why::kCorruptBatch, "corrupt batch",
+     "follower {peer} cannot copy a corrupt batch in the log of leader {node}", kHides},
     {Why::kNotResumed, "reconnect backoff",
      "the client has lost its connection, and has not written to leader {node} since", kAdds},
     {Why::kNoIdBlock, "no producer id",

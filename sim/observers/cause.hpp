@@ -102,6 +102,7 @@ enum class Why : std::uint8_t {
   kFollowerCutOffThenTcp,
   kMirrorStarting,
   kFlush,
+  kCorruptBatch,
 };
 
 struct WhyRow {
@@ -123,6 +124,11 @@ struct WhyRow {
 
 [[nodiscard]] inline bool waits_for_follower(Why why) {
   return row_of(why).name == row_of(Why::kFollower).name;
+}
+
+[[nodiscard]] inline bool lacks_replicas(Why why) {
+  return why == Why::kUnderMinIsr || why == Why::kThrottledOutOfIsr || why == Why::kCorruptBatch ||
+         waits_for_follower(why);
 }
 
 // Whether it is one of Kafka's authorization errors.

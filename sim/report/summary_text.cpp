@@ -194,7 +194,9 @@ std::vector<std::string> records_lines(const Outcome& outcome) {
 std::vector<std::string> counts_line(const Outcome& outcome, scenario::Count::Trait trait) {
   std::vector<std::string> parts;
   for (const scenario::Count& count : scenario::all_counts()) {
-    const std::int64_t value = count.has(trait) ? count_in(outcome, count.name) : 0;
+    std::int64_t value = count.has(trait) ? count_in(outcome, count.name) : 0;
+    const auto start_up = outcome.start_up_counts.find(std::string(count.name));
+    if (start_up != outcome.start_up_counts.end()) value -= start_up->second;
     if (value > 0) parts.push_back(scenario::count_text(count.name, value));
   }
   if (parts.empty()) return {};

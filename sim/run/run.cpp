@@ -57,6 +57,7 @@ Run::State::State(const State& other)
       real(other.real),
       rest(other.rest),
       isr_changes_at_ready(other.isr_changes_at_ready),
+      start_up_counts(other.start_up_counts),
       unrest(other.unrest),
       awaited(other.awaited),
       broken(other.broken),
@@ -76,6 +77,7 @@ void Run::State::on_event(const world::EventView& event) {
     std::vector<std::uint32_t>& changes = isr_changes_at_ready.emplace();
     for (const auto& partition : suite.state().partitions())
       changes.push_back(partition.isr_changes);
+    start_up_counts = suite.state().counts();
   }
   suite.on_event(world, event);
   const Scene scene{world, suite.state(), driver, group_costs, suite.quorum_lost()};

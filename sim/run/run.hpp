@@ -83,6 +83,8 @@ class Run {
   [[nodiscard]] const CauseLog& causes() const { return state_->causes; }
   [[nodiscard]] const Milestones& milestones() const { return state_->milestones; }
   [[nodiscard]] const RestWatch& rest() const { return state_->rest; }
+  // What happened before the cluster was ready.
+  [[nodiscard]] const checkers::Counts& start_up_counts() const { return state_->start_up_counts; }
   // Since the cluster was ready.
   [[nodiscard]] std::uint32_t isr_changes(const checkers::PartitionState& partition) const;
   // Why the run did not come to rest; empty when it did. Meaningful when over.
@@ -115,6 +117,7 @@ class Run {
     RealClients* real = nullptr;
     RestWatch rest;
     std::optional<std::vector<std::uint32_t>> isr_changes_at_ready;  // by PartitionState::index
+    checkers::Counts start_up_counts;
     std::string unrest;
     std::string awaited;
     std::optional<std::string> broken;

@@ -45,9 +45,7 @@ std::string first_exit(const world::World& world) {
   return {};
 }
 
-}  // namespace
-
-std::string what_is_not_ready(const world::World& world, const checkers::ClusterState& state) {
+std::string first_obstacle(const world::World& world, const checkers::ClusterState& state) {
   const auto where = [&](const std::function<bool(const NodeState&)>& wanted) {
     return names_in(servers_where(world, state, wanted));
   };
@@ -68,6 +66,19 @@ std::string what_is_not_ready(const world::World& world, const checkers::Cluster
     return "not all replicas are in sync";
   }
   return "its topics do not exist yet";
+}
+
+}  // namespace
+
+std::string what_is_not_ready(const world::World& world, const checkers::ClusterState& state) {
+  constexpr QuorumEpoch kManyElections(5);
+  QuorumEpoch epoch;
+  for (const NodeState& node : state.nodes()) epoch = std::max(epoch, node.quorum_epoch);
+  if (state.has_zookeeper() || epoch < kManyElections) return first_obstacle(world, state);
+  return fmt::format(
+      "{}; the controllers held {} elections, so controller.quorum.election.timeout.ms or "
+      "controller.quorum.fetch.timeout.ms may be too short for their disks or links",
+      first_obstacle(world, state), epoch.value());
 }
 
 }  // namespace logarium::run

@@ -165,5 +165,19 @@ class Disks(unittest.TestCase):
         self.assertTrue(26 <= down <= 28, down)
 
 
+class StartUp(unittest.TestCase):
+    def test_elections_that_time_out_are_named(self):
+        case = {'disk': {'sync latency': '500ms'}, 'clients': [producer(rate='1/s')]}
+        self.assertIn('elections, so controller.quorum.election.timeout.ms', text_of(**case))
+        longer = {f'controller.quorum.{one}.timeout.ms': 6000 for one in ('election', 'fetch')}
+        self.assertEqual(run(**case, cluster={'config': longer})['verdict'], 'pass')
+
+    def test_truncations_during_the_first_elections_are_no_incident(self):
+        cases = ({'disk': {'sync latency': '200ms'}, 'clients': [producer(rate='1/s')],
+                  'seed': seed} for seed in range(1, 20))
+        case = next(one for one in cases if run(**one)['counts']['truncations'] > 0)
+        self.assertNotIn('truncat', text_of(**case))
+
+
 if __name__ == '__main__':
     unittest.main()

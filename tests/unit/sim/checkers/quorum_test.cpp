@@ -69,6 +69,20 @@ void truncated_after_restart(Stream& s, std::int64_t end) {
   s.tell(4, note::Truncated{kLog, Offset(2), Offset(end), note::TruncateCause::kDivergingEpoch, 0});
 }
 
+// The leader of epoch 3 commits a second record of epoch 1, which all hold. Controller 1003 (node
+// 5) follows the leader of `epoch`, and truncates to `end`.
+void truncated_in_epoch(Stream& s, int epoch, std::int64_t end) {
+  committed_record(s, 3);
+  for (std::uint32_t i = 3; i < 6; ++i) {
+    write(s, i, 1, 12);
+    s.tell(i, note::Synced{kLog, Offset(2)});
+  }
+  s.tell(3, leads(3, 1001));
+  s.tell(3, note::HighWatermarkMoved{kLog, Offset(2), LeaderEpoch(3), note::Role::kLeader, 0});
+  s.tell(5, follows(epoch, epoch == 3 ? 1001 : 1002));
+  s.tell(5, note::Truncated{kLog, Offset(2), Offset(end), note::TruncateCause::kDivergingEpoch, 0});
+}
+
 note::MetadataApplied applied(std::int64_t next, std::uint64_t hash) {
   return {Offset(next), QuorumEpoch(1), hash};
 }
@@ -122,6 +136,12 @@ const PropertyCase kQuorumCases[] = {
     {"Q3", "a voter truncates committed metadata of which it has not heard since its start",
      [](Stream& s) { truncated_after_restart(s, 1); },
      [](Stream& s) { truncated_after_restart(s, 0); }},
+    {"Q3", "only the follower of a deposed leader may truncate what a later epoch committed",
+     [](Stream& s) { truncated_in_epoch(s, 2, 1); },
+     [](Stream& s) { truncated_in_epoch(s, 3, 1); }},
+    {"Q3", "the follower of a deposed leader truncates what an earlier epoch committed",
+     [](Stream& s) { truncated_in_epoch(s, 2, 1); },
+     [](Stream& s) { truncated_in_epoch(s, 2, 0); }},
     {"Q3", "ZooKeeper servers commit different transactions under one zxid",
      [](Stream& s) {
        s.tell(3, note::ZooKeeperCommitted{2, 1, 7});

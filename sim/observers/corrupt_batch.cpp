@@ -1,0 +1,54 @@
+#include "sim/observers/corrupt_batch.hpp"
+
+#include <algorithm>
+
+#include "engine/log/paths.hpp"
+#include "engine/log/prefix_length.hpp"
+#include "engine/replica/manager.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
+
+namespace logarium::run {
+namespace {
+
+constexpr Duration kStopped = seconds(1);
+
+// A read starts at an index entry, and passes the headers of the batches before its own.
+bool is_read_for(Offset offset, const log::Log& log, const world::Disk::Rot& rot) {
+  if (log.segments().empty()) return false;
+  const log::Segment& segment = log.segments()[log.segments().find(offset)];
+  if (rot.path != log::file_path(log.identity().directory, segment.base, log::kLogSuffix))
+    return false;
+  const std::size_t behind = 1 + log::prefix_length(segment.index, [&](const log::IndexEntry& one) {
+                               return one.relative < offset - segment.base;
+                             });
+  const std::int64_t end =
+      behind < segment.index.size() ? segment.index[behind].position : segment.size;
+  return segment.position_before(offset) <= rot.position && rot.position < end;
+}
+
+}  // namespace
+
+bool stops_at_corrupt_batch(const world::World& world, const checkers::PartitionState& partition,
+                            world::NodeIndex follower) {
+  const auto* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
+  if (leader == nullptr || world.rotten(leader->node).empty()) return false;
+  const auto own = std::ranges::find(partition.states, follower, &checkers::ReplicaState::node);
+  if (own == partition.states.end() || world.node(follower) == nullptr || world.paused(follower) ||
+      own->log_end >= leader->log_end || world.now() - own->written < kStopped)
+    return false;
+  const server::ServerNode* server = checkers::server_at(world, leader->node);
+  const replica::Manager* replicas = server == nullptr ? nullptr : server->replicas();
+  const replica::Partition* led = replicas == nullptr ? nullptr : replicas->find(partition.ref);
+  if (led == nullptr || led->leader() == nullptr) return false;
+  const replica::RemoteReplica* remote = led->leading().remote(own->id);
+  if (remote == nullptr || remote->log_end != own->log_end ||
+      remote->caught_up(led->log_end(), world.clock(leader->node).monotonic, kStopped))
+    return false;
+  return std::ranges::any_of(world.rotten(leader->node), [&](const world::Disk::Rot& rot) {
+    return is_read_for(own->log_end, led->log(), rot);
+  });
+}
+
+}  // namespace logarium::run
