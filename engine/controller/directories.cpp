@@ -1,7 +1,5 @@
 #include "engine/controller/directories.hpp"
 
-#include <algorithm>
-
 #include "engine/controller/lifecycle.hpp"
 #include "engine/controller/partition_change.hpp"
 
@@ -24,8 +22,7 @@ ErrorCode assign(const View& view, const Broker& broker, Uuid directory, const T
   if (!metadata::contains(partition->replicas, broker.id)) return ErrorCode::kNotLeaderOrFollower;
   PartitionChange change(view, {topic->id, index}, *partition, election_policy(view, topic->name));
   change.move_to_directory(broker.id, directory);
-  const auto& online = broker.directories;
-  if (std::find(online.begin(), online.end(), directory) == online.end()) {
+  if (!directory_online(broker, directory)) {
     change.brokers.fenced = broker.id;
     std::erase(change.isr, broker.id);
   }

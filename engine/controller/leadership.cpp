@@ -98,7 +98,6 @@ void change_partitions(const View& view, const std::vector<PartitionRef>& partit
     ENSURE(topic != nullptr);
     const Partition* partition = topic->partition(ref.partition);
     ENSURE(partition != nullptr);
-    if (brokers.unfenced && !metadata::contains(partition->replicas, *brokers.unfenced)) continue;
     PartitionChange change(view, ref, *partition, policies.of(*topic));
     change.brokers = brokers;
     std::erase_if(change.isr,

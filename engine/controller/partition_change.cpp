@@ -33,18 +33,17 @@ bool is_no_op(const PartitionChangeRecord& r) {
          !r.directories && !r.eligible_leader_replicas && !r.last_known_elr;
 }
 
-// Kafka reserves the first hundred ids: not assigned, lost, being moved.
-constexpr std::uint64_t kReservedDirectories = 100;
-constexpr Uuid kLostDirectory{0, 1};
+// Kafka's ids for a directory that is not known yet. Its id for a lost one is {0, 2}.
+constexpr Uuid kMigratingDirectory{0, 0};
+constexpr Uuid kUnassignedDirectory{0, 1};
+
+}  // namespace
 
 bool directory_online(const metadata::Broker& broker, Uuid directory) {
-  if (directory == kLostDirectory) return false;
-  if (directory.high == 0 && directory.low < kReservedDirectories) return true;
+  if (directory == kMigratingDirectory || directory == kUnassignedDirectory) return true;
   return std::find(broker.directories.begin(), broker.directories.end(), directory) !=
          broker.directories.end();
 }
-
-}  // namespace
 
 std::vector<std::int32_t> wire_ids(const Nodes& nodes) {
   std::vector<std::int32_t> ids;
@@ -215,7 +214,8 @@ void PartitionChange::write_isr(PartitionChangeRecord& record) const {
 void PartitionChange::write_last_known_leader(PartitionChangeRecord& record) const {
   if (!elr_on_) return;
   const Nodes& known = partition_.last_known_elr;
-  if (record.isr && record.isr->empty()) {
+  // The ISR may still have a member that cannot lead, and become empty later.
+  if (record.leader == metadata::kNoLeader) {
     if (partition_.leader && known != Nodes{*partition_.leader}) {
       record.last_known_elr = std::vector<std::int32_t>{partition_.leader->value()};
     }

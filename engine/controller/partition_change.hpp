@@ -72,6 +72,9 @@ struct PartitionChange {
   std::vector<Uuid> directories_;  // of the partition's replicas before the change
 };
 
+// Whether the broker can serve a replica that the metadata places in this directory (KIP-858).
+[[nodiscard]] bool directory_online(const metadata::Broker& broker, Uuid directory);
+
 // The directory that a new replica on the broker gets: its only one, or none yet (KIP-858).
 [[nodiscard]] Uuid default_directory(const metadata::Image& image, NodeId broker);
 

@@ -72,10 +72,6 @@ Outcome cancel(const View& view, const Topic& topic, PartitionRef ref, const Par
 
 Outcome reassign(const View& view, const Topic& topic, PartitionRef ref, const Partition& partition,
                  const Nodes& target) {
-  const std::string wrong = assignment_error(
-      view.image, target,
-      view.lacks_stopped_brokers ? difference(partition.replicas, partition.adding) : Nodes{});
-  if (!wrong.empty()) return {ErrorCode::kInvalidReplicaAssignment, wrong, {}};
   PartitionChange change(view, ref, partition, election_policy(view, topic.name));
   // A new reassignment takes the place of one in progress; what that was adding is not there yet.
   const Nodes present = difference(partition.replicas, partition.adding);
@@ -84,6 +80,12 @@ Outcome reassign(const View& view, const Topic& topic, PartitionRef ref, const P
   change.adding = sorted(difference(target, present));
   change.replicas = target;
   change.replicas.insert(change.replicas.end(), change.removing.begin(), change.removing.end());
+  if (change.replicas.size() > kReplicasMax) {
+    return {ErrorCode::kInvalidReplicaAssignment,
+            "A partition has at most " + std::to_string(kReplicasMax) +
+                " replicas, including those being removed. Move it in several steps.",
+            {}};
+  }
   change.election = Election::kOnline;
   return {ErrorCode::kNone, {}, change.build()};
 }
@@ -101,14 +103,20 @@ Outcome alter(const View& view, const std::string& name,
   }
   const PartitionRef ref{topic->id, index};
   if (!wanted.replicas) return cancel(view, *topic, ref, *partition);
-  const std::size_t present = difference(partition->replicas, partition->adding).size();
+  const Nodes target = nodes_of(*wanted.replicas);
+  const std::string wrong = assignment_error(
+      view.image, target,
+      view.lacks_stopped_brokers ? difference(partition->replicas, partition->adding) : Nodes{});
+  if (!wrong.empty()) return {ErrorCode::kInvalidReplicaAssignment, wrong, {}};
+  // During a reassignment the replication factor is that of its target.
+  const std::size_t present = difference(partition->replicas, partition->removing).size();
   if (count == Count::kKept && wanted.replicas->size() != present) {
     return {ErrorCode::kInvalidReplicationFactor,
             "The replication factor is changed from " + std::to_string(present) + " to " +
                 std::to_string(wanted.replicas->size()),
             {}};
   }
-  return reassign(view, *topic, ref, *partition, nodes_of(*wanted.replicas));
+  return reassign(view, *topic, ref, *partition, target);
 }
 
 void list_topic(const Topic& topic, const std::vector<std::int32_t>& indexes,

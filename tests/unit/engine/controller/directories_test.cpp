@@ -51,6 +51,15 @@ TEST_CASE("a sole in-sync replica leads once the controller knows of its new dis
   lab.check_invariants();
 }
 
+TEST_CASE("the last known leader is recorded when the rest of the ISR cannot lead") {
+  Lab lab = replaced_disk({nodes({1, 2, 3}), nodes({1, 3}), 1});
+  for (const std::int32_t id : {1, 3}) {
+    lab.apply(fence_broker(lab.view(), NodeId(id)));
+    CHECK_FALSE(lab.partition().leader.has_value());
+    CHECK(lab.partition().last_known_elr == nodes({1}));
+  }
+}
+
 TEST_CASE("a last known leader with a new disk is not elected by telling of it") {
   Lab lab = replaced_disk({nodes({1, 2, 3}), {}, -1, {}, nodes({3})});
   lab.apply(assign(lab, disk_of(3)));
@@ -63,6 +72,17 @@ TEST_CASE("a replica in a directory that is not online leaves the ISR") {
   lab.apply(assign(lab, Uuid{6, 6}));
   CHECK(lab.partition().isr == nodes({1, 2}));
   CHECK(lab.partition().leader == NodeId(1));
+}
+
+TEST_CASE("a replica in an unassigned directory may lead, and one in a lost directory may not") {
+  constexpr Uuid kUnassigned{0, 1}, kLost{0, 2};
+  for (const Uuid directory : {kZeroUuid, kUnassigned, kLost}) {
+    Lab lab = replaced_disk({nodes({1, 2, 3}), nodes({1, 3}), 1});
+    lab.topic_config("min.insync.replicas", "2");
+    lab.apply(assign(lab, directory));
+    lab.apply(fence_broker(lab.view(), NodeId(1)));
+    CHECK(lab.partition().leader.has_value() == (directory != kLost));
+  }
 }
 
 TEST_CASE("what is known already changes nothing, and what is unknown is refused") {

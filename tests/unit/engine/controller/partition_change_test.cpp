@@ -175,6 +175,23 @@ TEST_CASE("an unfenced broker leads what waits for it") {
   CHECK_FALSE(unfenced_with(other_in_elr, {}).leader.has_value());
 }
 
+TEST_CASE("unfencing a broker starts an election in partitions of other brokers, too") {
+  for (const bool unclean : {false, true}) {
+    Lab lab;
+    for (std::int32_t id = 1; id <= 3; ++id) lab.broker(id);
+    lab.fence(1);
+    lab.fence(3);
+    lab.orders({nodes({1, 2}), {}, -1, nodes({1})});
+    if (unclean) lab.topic_config("unclean.leader.election.enable", "true");
+    protocol::BrokerHeartbeatRequest request;
+    request.broker_id = 3;
+    request.broker_epoch = 103;
+    request.current_metadata_offset = 1000;
+    lab.apply(heartbeat(lab.view(), lab.sessions, request).decision);
+    CHECK(lab.partition().leader.has_value() == unclean);
+  }
+}
+
 TEST_CASE("who is elected from the ELR and may commit alone leaves nobody in it") {
   // Chosen while min.insync.replicas was 2.
   const PartitionSpec spec{nodes({1, 2, 3}), {}, -1, nodes({2, 3})};

@@ -169,6 +169,18 @@ TEST_CASE("a target must name registered brokers, each once") {
   }
 }
 
+TEST_CASE("the replicas being removed count towards the limit of replicas") {
+  Lab lab = four_brokers();
+  std::vector<std::int32_t> target;
+  for (std::int32_t id = 5; target.size() < kReplicasMax - 2; ++id) {
+    lab.broker(id);
+    target.push_back(id);
+  }
+  CHECK(reassignment_code(ask(lab, target)) == ErrorCode::kNone);
+  target.push_back(3);
+  CHECK(reassignment_code(ask(lab, target)) == ErrorCode::kInvalidReplicaAssignment);
+}
+
 TEST_CASE("the number of replicas is kept when the request says so") {
   const Lab lab = four_brokers();
   AlterPartitionReassignmentsRequest request;
@@ -176,6 +188,20 @@ TEST_CASE("the number of replicas is kept when the request says so") {
   request.topics.push_back({"orders", {{0, std::vector<std::int32_t>{1, 2, 3}}}});
   CHECK(reassignment_code(alter_reassignments(lab.view(), request)) ==
         ErrorCode::kInvalidReplicationFactor);
+}
+
+TEST_CASE("during a reassignment the replication factor to keep is that of its target") {
+  Lab lab = four_brokers();
+  lab.apply(ask(lab, std::vector<std::int32_t>{1, 2, 3}));
+  const auto code_of = [&lab](std::vector<std::int32_t> target) {
+    AlterPartitionReassignmentsRequest request;
+    request.allow_replication_factor_change = false;
+    request.topics.push_back({"orders", {{0, std::move(target)}}});
+    return reassignment_code(alter_reassignments(lab.view(), request));
+  };
+  CHECK(code_of({1, 2, 4}) == ErrorCode::kNone);
+  CHECK(code_of({1, 4}) == ErrorCode::kInvalidReplicationFactor);
+  CHECK(code_of({1, 9}) == ErrorCode::kInvalidReplicaAssignment);
 }
 
 TEST_CASE("reassignments in progress are listed") {
