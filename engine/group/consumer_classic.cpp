@@ -66,7 +66,7 @@ bool ConsumerGroup::supports(const protocol::JoinGroupRequest& request) const {
   if (request.protocol_type != protocol::kConsumerProtocolType) return false;
   return std::any_of(request.protocols.begin(), request.protocols.end(), [&](const auto& one) {
     return std::all_of(members_.begin(), members_.end(), [&](const auto& member) {
-      if (!member.second.is_classic() || member.first == request.member_id) return true;
+      if (!member.second.is_classic()) return true;
       const auto& known = member.second.about.classic_member_metadata->supported_protocols;
       return std::any_of(known.begin(), known.end(),
                          [&one](const auto& other) { return other.name == one.name; });

@@ -49,7 +49,6 @@ struct ConsumerGroup::Draft {
     copy(member);
     reading.epoch = reading.previous_epoch = 0;
     reading.state = MemberState::kStable;
-    reading.revoking.clear();
     write.changes.push_back(CurrentAssignmentRecord{{group, old}, {}});
     write.changes.push_back(TargetMemberRecord{{group, old}, {}});
     write.changes.push_back(MemberRecord{{group, old}, {}});

@@ -393,7 +393,10 @@ ConsumerGroup::Described ConsumerGroup::described(const metadata::Image* image,
     one.client_host = member.about.client_host;
     one.subscribed_topic_names = member.about.subscribed_topic_names;
     one.subscribed_topic_regex = member.about.subscribed_topic_regex.value_or("");
-    one.assignment = told(member.reading.assigned, image);
+    PartitionSet owned = member.reading.assigned;
+    owned.insert(owned.end(), member.reading.revoking.begin(), member.reading.revoking.end());
+    tidy(owned);
+    one.assignment = told(owned, image);
     one.target_assignment = told(member.target, image);
     one.member_type = member.is_classic() ? kClassicMember : kConsumerMember;
   }

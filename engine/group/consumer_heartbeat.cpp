@@ -182,16 +182,20 @@ void ConsumerGroup::plan(const Scene& scene, Draft& draft) {
   if (!draft.replaced.empty()) draft.store_target(id_);
   draft.epoch = epoch_;
   draft.target_epoch = target_epoch_;
+  const ServerAssignor usual = scene.config.consumer_assignor;
+  const bool resubscribes =
+      other_wish || (draft.about.server_assignor != draft.before.server_assignor &&
+                     assignor_for(usual, &draft) != assignor_for(usual));
   // Most members on their way to a target: what the group reads is as it was.
-  if (!other_wish && !topics_changed_ && epoch_ == target_epoch_) return;
+  if (!resubscribes && !topics_changed_ && epoch_ == target_epoch_) return;
   std::vector<Interests::Number> replaced;
   if (draft.interest) replaced.push_back(*draft.interest);
   const auto partitions = interests_.partitions(scene.image, replaced, interest);
   const std::int64_t hash = hash_of(partitions);
   // Looked at once more when the epoch that follows from it is written.
   topics_changed_ = topics_changed_ && hash != topics_hash_;
-  if (other_wish || hash != topics_hash_) {
-    const RebalanceReason reason = !other_wish      ? RebalanceReason::kTopicsChanged
+  if (resubscribes || hash != topics_hash_) {
+    const RebalanceReason reason = !resubscribes    ? RebalanceReason::kTopicsChanged
                                    : draft.interest ? RebalanceReason::kSubscriptionChanged
                                                     : RebalanceReason::kMemberJoined;
     const bool of_member = reason != RebalanceReason::kTopicsChanged;

@@ -346,8 +346,7 @@ protocol::DescribeGroupsResponse::DescribedGroup Group::described() const {
     one.group_instance_id = member.instance_id;
     one.client_id = member.client_id;
     one.client_host = member.client_host;
-    if (!stable) continue;
-    one.member_metadata = member.metadata(protocol_.value_or(std::string()));
+    if (stable) one.member_metadata = member.metadata(protocol_.value_or(std::string()));
     one.member_assignment = member.assignment;
   }
   return group;

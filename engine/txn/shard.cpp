@@ -66,6 +66,8 @@ void Shard::replay(const protocol::Batch& batch) {
       ids_.erase(id.value());
     } else if (Result<Transaction> value = decode_value(reader.share(*record.value))) {
       ids_[id.value()].stored = std::move(value).value();
+      Transaction& loaded = *ids_[id.value()].stored;
+      loaded.previous_is_loaded = loaded.previous.has_value();
     }
   }
 }

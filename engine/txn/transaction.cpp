@@ -26,6 +26,7 @@ void Producer::describe(StateVisitor& v) const { visit(v, "id", id), visit(v, "e
 
 void Transaction::describe(StateVisitor& v) const {
   visit(v, "producer", producer), visit(v, "previous", previous), visit(v, "next id", next_id);
+  visit(v, "previous is loaded", previous_is_loaded);
   v.text("state", state_name(state));
   visit(v, "partitions", partitions), visit(v, "timeout ms", timeout_ms);
   visit(v, "started ms", started_ms), visit(v, "updated ms", updated_ms);

@@ -47,6 +47,8 @@ struct Transaction {
   Producer producer{};
   // What the producer was before, while it may repeat the request that changed it (KIP-360).
   std::optional<Producer> previous{};
+  // `previous` was derived from the log. It then serves a repeated EndTxn, but no InitProducerId.
+  bool previous_is_loaded = false;
   // The epochs are used up: this id takes over when the transaction is complete.
   std::optional<ProducerId> next_id{};
   State state = State::kEmpty;

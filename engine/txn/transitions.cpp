@@ -24,6 +24,7 @@ Transition in_next_epoch(const Deciding& with, Transaction next) {
     if (!next.next_id) return kNoProducerIdYet;
   }
   if (next.client_version >= kEpochPerTransaction) next.previous = next.producer;
+  next.previous_is_loaded = false;
   next.producer.epoch = std::min(next.producer.epoch, kLastEpoch).next();
   return next;
 }
@@ -47,7 +48,7 @@ bool repeats_decision(const Transaction& current, const Ending& ending) {
 Transition initialize(const Deciding& with, const Transaction* current,
                       std::optional<Producer> expected, std::int32_t timeout_ms) {
   if (current != nullptr) {
-    const bool repeats = expected && expected == current->previous;
+    const bool repeats = expected && expected == current->previous && !current->previous_is_loaded;
     if (expected && !repeats && expected != current->producer) return ErrorCode::kProducerFenced;
     if (current->decided()) return ErrorCode::kConcurrentTransactions;
     // The epoch was bumped already, by the same request or at the end of a transaction.

@@ -62,6 +62,7 @@ std::string transaction_text(const std::optional<txn::Transaction>& t) {
 std::optional<txn::Transaction> durable_part(std::optional<txn::Transaction> t,
                                              std::int64_t version) {
   if (!t) return t;
+  t->previous_is_loaded = false;
   if (version == 0) t->client_version = 0, t->next_id.reset();
   if (t->client_version < txn::kEpochPerTransaction || !(t->decided() || t->complete()))
     t->previous.reset();

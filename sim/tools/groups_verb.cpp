@@ -198,9 +198,8 @@ class GroupsTool {
     } else if (state != "Stable") {
       const bool one_by_one = state == "Assigning" || state == "Reconciling";
       complain(fmt::format("groups: group '{}' is rebalancing ({}): {}", printable(id), state,
-                           one_by_one
-                               ? "its members hand partitions over one by one"
-                               : "its members have no partitions until the rebalance completes"));
+                           one_by_one ? "its members hand partitions over one by one"
+                                      : "its assignment may be missing or out of date"));
     }
   }
 

@@ -40,6 +40,32 @@ TEST_CASE("the first consumer gets all partitions with its first heartbeat") {
   CHECK(completed[0].generation == Generation(1));
 }
 
+TEST_CASE("a group rebalances when a static member returns with another assignor") {
+  House house;
+  Reader a(house, "a");
+  a.instance = "static";
+  const auto epoch_with = [&a](const std::string& assignor) {
+    a.leave(kLeavesForAWhile);
+    a.assignor = assignor;
+    REQUIRE(a.join() == ErrorCode::kNone);
+    return a.epoch();
+  };
+  a.join();
+  CHECK(epoch_with("uniform") == 1);  // the default
+  CHECK(epoch_with("range") == 2);
+}
+
+TEST_CASE("a member is described with a partition until it has revoked it") {
+  House house;
+  Reader a(house, "a");
+  a.join();
+  a.want({});
+  a.tell_all();
+  CHECK(described(house).members.at(0).assignment.topic_partitions.size() == 1);
+  a.beat();
+  CHECK(described(house).members.at(0).assignment.topic_partitions.empty());
+}
+
 TEST_CASE("a partition is given to another member when the first has given it up") {
   House house;
   house.grow("orders", 4);

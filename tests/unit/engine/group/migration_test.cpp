@@ -317,6 +317,37 @@ TEST_CASE("a member of the newer protocol waits until a classic group is stable"
   CHECK(house.answer<JoinGroupResponse>(again) == nullptr);
 }
 
+TEST_CASE("a classic group in a rebalance is described with its last assignment") {
+  House house;
+  two_members(house);
+  house.enter();
+  REQUIRE(house.state() == "PreparingRebalance");
+  const auto first = house.group()->described().members.at(0);
+  REQUIRE(!first.member_assignment.empty());
+  CHECK(numbers_in(first.member_assignment) == Numbers{0, 1});
+}
+
+TEST_CASE("a static member does not wait for a partition that its predecessor was revoking") {
+  House house;
+  Reader old(house, "old"), other(house, "other", {"others"});
+  old.instance = "static";
+  old.join(), other.join();
+  old.want({});
+  old.tell_all();
+  const auto* joined = house.answer<JoinGroupResponse>(house.join({.instance = "static"}));
+  REQUIRE(joined != nullptr);
+  Classic successor{house, joined->member_id, joined->generation_id};
+  successor.sync();
+  CHECK(successor.owned == Numbers{0});
+}
+
+TEST_CASE("a classic member of a KIP-848 group must keep one of its assignors") {
+  House house;
+  Reader(house, "newer").join();
+  const CallId call = house.join({.member = house.enter().id, .protocols = {"sticky"}});
+  CHECK(house.answer<JoinGroupResponse>(call)->error_code == ErrorCode::kInconsistentGroupProtocol);
+}
+
 TEST_CASE("the policy may forbid that a group changes its protocol") {
   Config config;
   config.may_upgrade = false;

@@ -105,6 +105,21 @@ TEST_CASE("InitProducerId with the previous epoch makes the state Empty and keep
   CHECK(desk.stored().timeout_ms == 5000);
 }
 
+TEST_CASE("a new coordinator fences InitProducerId with the previous epoch") {
+  Desk desk;
+  const Producer producer = desk.begin();
+  desk.pass(seconds(70));
+  desk.answer_markers();
+  desk.fail_over();
+  CHECK(desk.init(producer)->error == ErrorCode::kProducerFenced);
+  const Producer next = bumped(producer);
+  CHECK(desk.abort(producer)->producer == next);
+  // It knows the epochs that it has bumped itself.
+  desk.abort(next);
+  desk.answer_markers();
+  CHECK(desk.init(next)->producer == bumped(next));
+}
+
 TEST_CASE("after the last epoch comes a new producer id") {
   Desk desk({.first_epoch = kLastEpoch});
   const Producer last = desk.begin();
