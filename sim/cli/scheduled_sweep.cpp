@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "engine/base/digest.hpp"
 #include "engine/base/printable.hpp"
 #include "sim/batch/kubernetes.hpp"
 #include "sim/batch/slurm_sweep.hpp"
@@ -52,6 +53,11 @@ bool scheduler_options_fit(const SweepVerb& verb) {
   return true;
 }
 
+std::string sweep_id(const explore::ResultsOf& of, explore::SeedRange seeds) {
+  return to_hex(
+      hash_text(fmt::format("{} {}..{} {}", of.fingerprint, seeds.first, seeds.last, of.scenario)));
+}
+
 batch::ShardJob shard_job(const SweepVerb& verb, explore::SeedRange seeds, explore::ResultsOf of) {
   constexpr std::uint64_t kShardsUsual = 10;
   const auto usual = static_cast<std::uint32_t>(std::min(kShardsUsual, seeds.size()));
@@ -93,8 +99,9 @@ ExitCode print_manifest(const SweepVerb& verb, const batch::ShardJob& job) {
   if (!print(manifest.value().yaml)) return ExitCode::kOwnFailure;
   complain(
       fmt::format("sweep: create the Job {} with `kubectl create -f`; when it has ended, run "
-                  "this in its volume: logarium sweep merge{} {}/*.results",
+                  "this in its volume: logarium sweep merge{}{} {}/*.results",
                   manifest.value().name, verb.coverage ? " --coverage" : "",
+                  verb.results.empty() ? "" : " --id " + sweep_id(job.of, job.seeds),
                   printable(shell_word(manifest.value().folder))));
   return ExitCode::kAsExpected;
 }

@@ -96,6 +96,8 @@ void add_sweep(CLI::App& app, ChosenVerb& chosen) {
   CLI::App& merge =
       *sweep.add_subcommand("merge", "Combine the saved results of several sweeps into one report");
   merge.add_option("FILE", merged->files, "Files that --results wrote")->required();
+  add_text(merge, "--id", merged->id,
+           "Require results of this sweep; --scheduler kubernetes prints its id");
   add_coverage(merge, merged->coverage);
   add_ci(merge, merged->ci);
   add_json(merge, merged->format);

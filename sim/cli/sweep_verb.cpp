@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
 #include <variant>
@@ -124,6 +125,10 @@ std::variant<explore::SweepResult, ExitCode> sweep_here(const SweepVerb& verb,
     Result<explore::ResultsFile> file = explore::ResultsFile::open(verb.results, of);
     if (!file) {
       complain("sweep: --results " + file.error().message);
+      // Nobody may see a scheduled shard fail. With an empty file of this sweep in the folder,
+      // `merge` refuses the files of an earlier one.
+      if (!verb.origin_path.empty())
+        (void)explore::ResultsFile::open(sweep_id(of, plan.seeds) + ".results", of);
       // What is there and may be written holds something else.
       const bool writable = ::access(verb.results.c_str(), W_OK) == 0;
       return writable ? ExitCode::kBadInput : ExitCode::kOwnFailure;
@@ -147,6 +152,13 @@ std::variant<explore::SweepResult, ExitCode> sweep_here(const SweepVerb& verb,
     progress.show(so_far_of(so_far));
   };
   return explore::sweep(model, options);
+}
+
+bool holds_sweep(const explore::ResultsFile& file, const std::string& id) {
+  const auto parts = file.parts();
+  return parts && std::ranges::any_of(parts.value(), [&](const explore::ResultsPart& part) {
+           return sweep_id(file.of(), {part.first, part.last}) == id;
+         });
 }
 
 }  // namespace
@@ -192,6 +204,13 @@ ExitCode merge(const MergeVerb& verb) {
       return ExitCode::kBadInput;
     }
     files.emplace_back(std::move(file).value());
+  }
+  const auto is_wanted = [&verb](const auto& one) { return holds_sweep(one.file(), *verb.id); };
+  if (verb.id && std::ranges::none_of(files, is_wanted)) {
+    complain(
+        "sweep merge: --id: no shard of that sweep has run; the files have another scenario, "
+        "other seeds or another version of the program");
+    return ExitCode::kBadInput;
   }
   Result<explore::SweepResult> merged = explore::merge(files);
   if (!merged) {

@@ -46,6 +46,7 @@ struct SweepVerb {
 // One report of what several sweeps have kept.
 struct MergeVerb {
   std::vector<std::string> files;
+  std::optional<std::string> id;
   bool coverage = false;
   CiOutput ci;
   Format format = Format::kText;

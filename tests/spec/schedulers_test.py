@@ -160,11 +160,7 @@ class Slurm(InFolder):
 
 
 class Kubernetes(InFolder):
-    def test_the_pods_give_the_report_of_a_local_sweep(self):
-        self.write(ODD_NAME, MIXED)
-        manifest = self.sweep(*KUBERNETES, "--shards", "2", code=0, scenario=ODD_NAME).stdout
-        self.assertRegex(manifest, r"\n  name: logarium-calm-sea-[0-9a-f]{10}\n")
-        self.assertIn("\n  completions: 2\n", manifest)
+    def run_pods(self, manifest, check=True):
         # Its strings are in double quotes, whose escapes YAML and Python share.
         texts = [line[line.index('"') + 1:-1].encode("ascii").decode("unicode_escape")
                  for line in manifest.splitlines()
@@ -175,9 +171,40 @@ class Kubernetes(InFolder):
         for index in "01":
             subprocess.run([mounted.get(word, word.replace("$$", "$")) for word in texts],
                            cwd=self.folder, env=self.environment | {"JOB_COMPLETION_INDEX": index},
-                           capture_output=True, check=True, timeout=SECONDS_MAX)
+                           capture_output=True, check=check, timeout=SECONDS_MAX)
+
+    def test_the_pods_give_the_report_of_a_local_sweep(self):
+        self.write(ODD_NAME, MIXED)
+        manifest = self.sweep(*KUBERNETES, "--shards", "2", code=0, scenario=ODD_NAME).stdout
+        self.assertRegex(manifest, r"\n  name: logarium-calm-sea-[0-9a-f]{10}\n")
+        self.assertIn("\n  completions: 2\n", manifest)
+        self.run_pods(manifest)
         merged = self.run_program("sweep", "merge", *self.folder.glob("*.results"), code=1)
         self.assertEqual(merged.stdout, self.sweep(code=1, scenario=ODD_NAME).stdout)
+
+    def job(self, seeds="1..6"):
+        return self.run_program("sweep", "calm.json", "--seeds", seeds, *KUBERNETES,
+                                "--shards", "2", "--results", "out", code=0)
+
+    def merge(self, *options, code):
+        files = self.folder.glob("*.results")
+        return self.run_program("sweep", "merge", *options, *files, code=code)
+
+    def test_the_files_that_pods_have_refused_are_no_pass(self):
+        self.run_pods(self.job().stdout)
+        self.write("calm.json", MIXED)
+        self.run_pods(self.job().stdout, check=False)
+        self.assertIn("different contents or settings", self.merge(code=3).stderr)
+        for stale in list(self.folder.glob("seeds-*.results")):
+            stale.unlink()
+        self.run_pods(self.job().stdout)
+        self.merge(code=1)
+
+    def test_the_printed_merge_refuses_earlier_files_if_no_pod_has_started(self):
+        self.run_pods(self.job().stdout)
+        for scenario, seeds, code in (CALM, "1..6", 0), (CALM, "1..8", 3), (MIXED, "1..6", 3):
+            self.write("calm.json", scenario)
+            self.merge(*self.job(seeds).stderr.split("sweep merge")[1].split()[:-1], code=code)
 
     def test_what_kubernetes_would_refuse_is_refused(self):
         self.refused("requires --image and --volume", *KUBERNETES[:-2])
