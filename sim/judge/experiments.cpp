@@ -102,22 +102,28 @@ Changes changes_in(const scenario::Model& resolved, const scenario::Model& chang
   return out;
 }
 
-// Empty unless a topic has a lower value already, which a setting for all topics would raise.
+// Empty unless a topic's value goes further already, which a setting for all topics would undo.
 std::vector<std::string> for_some_topics(const scenario::Model& model,
                                          const scenario::Model& resolved, const Claim& claim,
                                          std::int64_t value) {
   const std::string name(claim.reason->cause.advice.setting);
   const std::int64_t shared =
-      scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
+      name == "max.message.bytes"
+          ? scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kServer,
+                                    "message.max.bytes")
+          : scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
   std::vector<std::string> out;
-  bool raises = false;
+  const bool lowers = value < claim.reason->cause.advice.value;
+  bool undoes = false;
   for (const scenario::Topic& topic : resolved.topics) {
     if (std::ranges::count(model.topics, topic.name, &scenario::Topic::name) == 0) continue;
     const std::int64_t own = scenario::config_number(topic.config, name, shared);
-    raises = raises || own < value;
-    if (own > value) out.push_back(fmt::format("topic:{}:{}={}", topic.name, name, value));
+    if (own == value) continue;
+    const bool further = (own < value) == lowers;
+    undoes = undoes || further;
+    if (!further) out.push_back(fmt::format("topic:{}:{}={}", topic.name, name, value));
   }
-  return raises ? out : std::vector<std::string>{};
+  return undoes ? out : std::vector<std::string>{};
 }
 
 // A topic or client keeps its value if that goes further, a client also if its config forbids the
@@ -301,7 +307,7 @@ std::string bound_text(const std::vector<std::string>& settings) {
 }
 
 std::string_view risk_of(std::string_view setting) {
-  const bool risky = setting == "min.insync.replicas" ||
+  const bool risky = setting == "min.insync.replicas" || setting == "flush.messages" ||
                      setting == "transaction.state.log.min.isr" ||
                      setting == "unclean.leader.election.enable";
   return risky ? "a further failure can then lose acknowledged records" : "";

@@ -372,7 +372,8 @@ class ImpactFinder {
     sort_longest_first(wait.reasons);
     // A timeout that did not end a wait does not decide a latency.
     for (Impact::Reason& reason : wait.reasons) {
-      if (row_of(reason.cause.why).time != WhyRow::Time::kAdds) reason.cause.advice = {};
+      const Why why = reason.cause.why;
+      if (row_of(why).time != WhyRow::Time::kAdds && why != Why::kFlush) reason.cause.advice = {};
     }
     return wait;
   }

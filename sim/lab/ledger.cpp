@@ -34,6 +34,7 @@ bool keeps_timestamps(std::string_view software) {
 
 Ledger::Line Ledger::open_line(NodeIndex broker) {
   brokers_.push_back(broker);
+  opened_.push_back(run_.world().now());
   closed_.emplace_back();
   return closed_.size() - 1;
 }

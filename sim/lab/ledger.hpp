@@ -85,6 +85,7 @@ class Ledger {
 
   [[nodiscard]] const std::deque<Attempt>& attempts() const { return attempts_; }
   [[nodiscard]] NodeIndex broker_of(Line line) const { return brokers_[line]; }
+  [[nodiscard]] Instant opened_at(Line line) const { return opened_[line]; }
   // kNever while it is open.
   [[nodiscard]] Instant closed_at(Line line) const { return closed_[line].at; }
   // From when on the same records, sent once more, are a repetition of the attempt.
@@ -123,6 +124,7 @@ class Ledger {
     Instant at = kNever;
     bool orderly = false, by_us = false;
   };
+  std::vector<Instant> opened_;     // by line
   std::vector<Closed> closed_;      // by line
   std::vector<NodeIndex> brokers_;  // by line
   // As leaders wrote them; retention and compaction take nothing away here.

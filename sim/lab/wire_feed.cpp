@@ -39,7 +39,6 @@ void WireFeed::opened(Ledger::Line line, const Client& client, NodeIndex broker)
   }
   peer.lines.emplace(line, Line{broker});
   clients_[line] = &client;
-  lifetimes_.insert_or_assign(line, Lifetime{broker, {now, kNever}});
   timestamps_.opened(client.node);
 }
 
@@ -85,7 +84,6 @@ void WireFeed::closed(Ledger::Line line, bool by_client) {
   const Line own = std::move(peer.lines.extract(line).mapped());
   for (const Asked& asked : own.asked) end_attempts(asked.entry);
   const Instant now = run_.world().now();
-  lifetimes_.at(line).period.to = now;
   const Instant due = own.asked.empty() ? now : std::min(own.asked.front().due, now);
   // A client that closes while a response is overdue has probably timed out.
   const bool finished =
@@ -202,10 +200,10 @@ Duration WireFeed::hidden_wait(history::WriterId writer, PartitionRef ref) const
   for (const history::Period& known : periods) hidden = hidden - known.length();
   for (const auto& [line, waiter] : lines) {
     // One producer has one connection to a broker at a time.
-    const auto is_rival = [this, own = &lifetimes_.at(line)](const auto& one) {
-      const Lifetime& other = lifetimes_.at(one.first);
-      return &other != own && other.broker == own->broker && other.period.from < own->period.to &&
-             own->period.from < other.period.to;
+    const auto is_rival = [this, own = line](const auto& one) {
+      return one.first != own && ledger_.broker_of(one.first) == ledger_.broker_of(own) &&
+             ledger_.opened_at(one.first) < ledger_.closed_at(own) &&
+             ledger_.opened_at(own) < ledger_.closed_at(one.first);
     };
     const std::vector<history::Period> waits = waiter.periods(now);
     if (!waits.empty() && std::ranges::any_of(lines, is_rival))

@@ -115,11 +115,6 @@ class WireFeed final : public run::RealClients {
   std::map<history::WriterId, Duration> doubtful_latencies_, held_back_;
   std::map<std::pair<history::WriterId, PartitionRef>, std::map<Ledger::Line, history::Waiter>>
       line_waiters_;
-  struct Lifetime {
-    NodeIndex broker;
-    history::Period period;
-  };
-  std::map<Ledger::Line, Lifetime> lifetimes_;
   // When batches that have failed were first sent, by their first timestamp.
   std::map<std::tuple<history::WriterId, PartitionRef, std::int64_t>, Instant> first_sent_;
   std::map<Ledger::Line, const Client*> clients_;  // of open lines

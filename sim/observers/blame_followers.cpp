@@ -93,7 +93,11 @@ std::optional<Cause> Blame::flushing(NodeIndex broker, PartitionRef ref) const {
   };
   if (!syncs(ref) && std::ranges::none_of(history_.partitions_of(partition->topic().name), syncs))
     return std::nullopt;
-  return scene_.world.disk_slowed(broker) ? Cause{Why::kSlowDisk, broker} : Cause{Why::kFlush};
+  if (scene_.world.disk_slowed(broker)) return Cause{Why::kSlowDisk, broker};
+  // A setting for all topics does not reach the internal ones.
+  if (metadata::is_internal(partition->topic().name)) return Cause{Why::kFlush};
+  const std::int64_t every = partition->log().identity().config->flush_messages;
+  return Cause{Why::kFlush, {}, {"flush.messages", Advice::Scope::kTopic, every, INT64_MAX}};
 }
 
 // A follower that runs and is reached.

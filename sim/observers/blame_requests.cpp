@@ -1,7 +1,12 @@
 // Blame: from a client's request to the brokers.
 #include <algorithm>
 
+#include "engine/base/note_cluster.hpp"
 #include "engine/client/client_node.hpp"
+#include "engine/replica/manager.hpp"
+#include "engine/replica/partition.hpp"
+#include "engine/server/server_node.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 
 namespace logarium::run {
@@ -13,6 +18,19 @@ using BlockerKind = client::Blocker::Kind;
 constexpr std::int64_t kUsualBackoffMs = 1000;
 // Clients retry a refused request at least once a second, unless their backoff was raised.
 constexpr Duration kAnswerHolds = milliseconds(1500);
+
+// No record that the producer sends is larger than its max.request.size.
+Advice message_limit(const Scene& scene, NodeIndex broker, PartitionRef ref,
+                     const ProducerConfig& config) {
+  const server::ServerNode* server = checkers::server_at(scene.world, broker);
+  const replica::Manager* replicas = server != nullptr ? server->replicas() : nullptr;
+  const replica::Partition* led = replicas != nullptr ? replicas->find(ref) : nullptr;
+  // The error may come from a fault instead.
+  if (led == nullptr || scene.driver.notes_seen(note_index<note::ErrorInjected>()) > 0) return {};
+  const std::int64_t limit = led->log().identity().config->max_message_bytes;
+  if (limit >= config.max_request_size) return {};
+  return {"max.message.bytes", Advice::Scope::kTopic, limit, config.max_request_size};
+}
 
 }  // namespace
 
@@ -312,6 +330,13 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
         {},
         shorter("retry.backoff.max.ms", Advice::Scope::kClient, config->retry_backoff_max_ms, 100),
         blocker.error};
+  }
+  if (blocker.error == protocol::ErrorCode::kMessageTooLarge && broker && request.partition) {
+    const client::ClientNode* node = config != nullptr ? library(request.client) : nullptr;
+    if (const ProducerConfig* own = node != nullptr ? node->setup()->producer_config() : nullptr) {
+      return {Why::kRefused, broker, message_limit(scene_, *broker, request.partition->ref, *own),
+              blocker.error};
+    }
   }
   // These two are the client's own names for a connection that failed earlier.
   const bool over = blocker.error == protocol::ErrorCode::kNetworkException ||

@@ -95,6 +95,7 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   if (window == Window::kBufferMemory)
     return Cause{Why::kBufferSize, leader, larger("buffer.memory", kClient, config.buffer_memory)};
   if (window == Window::kNone) return Cause{Why::kQueuedRequests, leader};
+  if (flush) return flush;
   Advice advice = larger("batch.size", kClient, config.batch_size);
   advice.other = std::min(advice.other, config.buffer_memory / 4);
   // Batches above max.message.bytes would be refused and split.
@@ -104,9 +105,7 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
     const std::int64_t most = led->log().identity().config->max_message_bytes;
     advice.other = most < 2 * advice.value ? 0 : std::min(advice.other, most);
   }
-  Cause cause = flush.value_or(Cause{Why::kRoundTrips, leader});
-  if (advice.other > advice.value) cause.advice = advice;
-  return cause;
+  return Cause{Why::kRoundTrips, leader, advice.other > advice.value ? advice : Advice{}};
 }
 
 // As the scenario has it; the nodes of a sampled run have lower limits.

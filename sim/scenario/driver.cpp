@@ -12,6 +12,7 @@
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/process.hpp"
+#include "sim/scenario/faults/security.hpp"
 #include "sim/scenario/security.hpp"
 #include "sim/workload/admin_application.hpp"
 
@@ -255,7 +256,10 @@ void Driver::hear_denial(const world::EventView& event, const Note& note) {
   for (const auto& [key, running] : running_) active.insert(running.fault);
   for (const std::size_t fault : active) {
     const auto* operation = plan_->model.faults[fault].action.as<faults::AdminFault>();
-    if (operation != nullptr && operation->may_cause(note, user)) ++outcomes_[fault].denials;
+    if (operation == nullptr || !operation->may_cause(note, user)) continue;
+    const auto* change = dynamic_cast<const faults::AclChange*>(operation);
+    if (change == nullptr || change->covers(note.get<note::RequestDenied>(), event, watch_))
+      ++outcomes_[fault].denials;
   }
 }
 

@@ -114,6 +114,24 @@ def test_a_request_that_hangs_at_a_former_leader_is_no_second_producer():
         has(lab.judge(expect={'at most': {'seconds without acks': most}}), as_expected=True)
 
 
+@with_each(True, False)
+def test_a_handshake_with_a_paused_former_leader_is_the_cause(shakes_hands):
+    with Lab('--topic', 'orders', '--set', 'broker.session.timeout.ms=3000') as lab:
+        one, former = lab.client(), lab.leader()
+        one.produce(labs.records(1))
+        lab.fault({'pause': 'leader(orders-0)'})
+        batch = one.batch(labs.records(1, 1))
+        one.close()
+        if shakes_hands:
+            one.send(former, 'ApiVersions', 0)
+        labs.eventually(lambda: lab.partition()['leader'] != former, 'a new leader')
+        time.sleep(3)
+        one.produce(batch)
+        same([cause['node'] for wait in long_waits(lab.judge(), 'without_writes')
+              for cause in wait['causes'] if cause['why'] == 'no response'],
+             [f'broker-{former}'] if shakes_hands else [])
+
+
 def test_a_producer_that_has_closed_does_not_wait():
     with Lab() as lab:
         reader = confluent_kafka.Consumer(config(lab, 'app', group_id='g'))

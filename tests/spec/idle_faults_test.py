@@ -45,6 +45,30 @@ class Idle(unittest.TestCase):
         self.assertEqual(idle(*faults, protocol='sasl'),
                          {'c': 'no request was denied while it lasted'})
 
+    def test_an_acl_beside_one_that_denies_the_same_user(self):
+        write = {'user': 'p', 'deny': 'write', 'topic': 't'}
+        read = {'user': 'c', 'deny': 'read', 'topic': 't'}
+        for acl, other, useless in ((write, {'topic': 'u'}, ['b']), (read, {'topic': 'u'}, ['b']),
+                                    (write, {'deny': 'read'}, ['b']), (read, {'topic': '*'}, []),
+                                    (write, {'prefixed': True}, []), (write, {'deny': 'all'}, [])):
+            with self.subTest(acl=acl | other):
+                faults = lasting('a', 'add acl', acl), lasting('b', 'add acl', acl | other)
+                self.assertEqual(list(idle(*faults, protocol='sasl')), useless)
+
+    def test_an_acl_for_another_group(self):
+        faults = [lasting(group, 'add acl', {'user': 'w', 'deny': 'read', 'group': group})
+                  for group in ('g', 'typo')]
+        result = run(cluster={'security': {'protocol': 'sasl'}}, faults=faults,
+                     clients=[producer(), member(name='w', start='3s')])
+        self.assertEqual([one['fault'] for one in result['faults_without_effect']], ['typo'])
+
+    def test_two_acls_that_deny_parts_of_one_request(self):
+        faults = [lasting(name, 'add acl', {'user': 'c', 'deny': 'read', 'topic': name})
+                  for name in 'tu']
+        topics = [{'name': name, 'assignment': [[1, 2, 3]]} for name in 'tu']
+        clients = [producer(), {'consumer': {'name': 'c', 'assign': ['t', 'u']}}]
+        self.assertEqual(idle(*faults, protocol='sasl', topics=topics, clients=clients), {})
+
     def test_an_acl_that_has_ended_denies_nothing_later(self):
         useless = {'user': 'c', 'deny': 'write', 'topic': 't'}
         faults = [{**lasting('a', 'add acl', useless), 'at': '1s', 'for': '1s'},

@@ -40,6 +40,29 @@ class Limits(Case):
                          network={'latency': '5ms'})
             self.wait(result, 'without_writes', 10, 100, 'round trips', setting)
 
+    def test_flush_messages_is_tried(self):
+        result = explained(topics=[{'name': 't', 'assignment': [[1]],
+                                    'config': {'flush.messages': 1}}],
+                           disk={'sync latency': '20ms'},
+                           clients=[producer(**{'value size': '10KB'})])
+        self.assert_decides(result, 'longest_write', 'flush.messages')
+
+    def test_max_message_bytes_is_tried_where_it_is_too_low(self):
+        large = {'name': 'u', 'config': {'max.message.bytes': 5000000}}
+        for own, shared in ({'max.message.bytes': 9000}, {}), ({}, {'message.max.bytes': 9000}):
+            result = explained(topics=[{'name': 't', 'config': own}, large],
+                               cluster={'config': shared},
+                               clients=[producer(rate='10/s', **{'value size': '30KB'})])
+            tried = self.assert_decides(result, 'without_writes', 'max.message.bytes')
+            self.assertEqual(tried['set'], ['topic:t:max.message.bytes=1048576'])
+
+    def test_max_message_bytes_is_not_tried_for_an_injected_error(self):
+        error = {'api': 'Produce', 'error': 'MESSAGE_TOO_LARGE'}
+        result = explained(topics=[{'name': 't', 'config': {'max.message.bytes': 9000}}],
+                           clients=[producer(rate='10/s')],
+                           faults=[{'at': '5s', 'for': '5s', 'error code': error}])
+        self.wait(result, 'without_writes', 4, 6, 'MESSAGE_TOO_LARGE')
+
     def test_a_record_that_is_too_large_names_its_limit(self):
         for config, most, limit in (
                 ({'max.request.size': 900}, 9000, '(above max.request.size=900)'),

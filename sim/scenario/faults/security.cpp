@@ -6,8 +6,17 @@
 #include <optional>
 
 #include "engine/metadata/image.hpp"
+#include "engine/protocol/api_table.hpp"
+#include "engine/protocol/messages/fetch.hpp"
+#include "engine/protocol/messages/list_offsets.hpp"
+#include "engine/protocol/messages/metadata.hpp"
+#include "engine/protocol/messages/produce.hpp"
+#include "engine/protocol/touched.hpp"
+#include "engine/security/authorizer.hpp"
 #include "sim/scenario/security.hpp"
+#include "sim/scenario/watch.hpp"
 #include "sim/workload/security_actions.hpp"
+#include "sim/world/world.hpp"
 
 namespace logarium::scenario::faults {
 namespace {
@@ -55,6 +64,51 @@ std::optional<Schedule::Active> newest_change(const Injection& in, const securit
 
 MessageRef change_of(const std::vector<security::Acl>& acls, bool adds) {
   return adds ? workload::create_acls(acls) : workload::delete_acls(acls);
+}
+
+// These requests often queue on their connection, and are denied in a later event.
+void add_denied_topics(const Message& response, protocol::TouchedResources& out) {
+  using namespace protocol;
+  const auto denied = [](const auto& part) {
+    return part.error_code == ErrorCode::kTopicAuthorizationFailed;
+  };
+  if (is<FetchResponse>(response)) {
+    for (const auto& one : as<FetchResponse>(response).responses)
+      if (std::ranges::any_of(one.partitions, denied)) out.add(one.topic, one.topic_id, {});
+  } else if (is<ProduceResponse>(response)) {
+    for (const auto& one : as<ProduceResponse>(response).responses)
+      if (std::ranges::any_of(one.partition_responses, denied)) out.add(one.name, one.topic_id, {});
+  } else if (is<ListOffsetsResponse>(response)) {
+    for (const auto& one : as<ListOffsetsResponse>(response).topics)
+      if (std::ranges::any_of(one.partitions, denied)) out.add(one.name, kZeroUuid, {});
+  } else if (is<MetadataResponse>(response)) {
+    for (const auto& one : as<MetadataResponse>(response).topics)
+      if (denied(one)) out.add(one.name.value_or(""), one.topic_id, {});
+  }
+}
+
+// Empty if the event does not show them.
+std::vector<std::string> denied_names(security::ResourceType type, std::int16_t api_key,
+                                      const world::EventView& event, const Watch& watch) {
+  protocol::TouchedResources touched;
+  for (const auto& action : event.effects->actions) {
+    const auto* send = std::get_if<Send>(&action);
+    if (send != nullptr && send->frame.body->api_key() == api_key)
+      add_denied_topics(*send->frame.body, touched);
+  }
+  const auto* received = std::get_if<Received>(event.input);
+  if (touched.topics.empty() && received != nullptr && !opened_by_node(received->connection) &&
+      received->frame.body->api_key() == api_key)
+    touched = protocol::touched_by(*received->frame.body);
+  if (type == security::ResourceType::kGroup) return touched.groups;
+  if (type == security::ResourceType::kTransactionalId) return touched.transactional_ids;
+  if (type != security::ResourceType::kTopic) return {};
+  std::vector<std::string> names;
+  for (const protocol::TouchedTopic& one : touched.topics) {
+    const std::string* name = one.topic.empty() ? watch.name_of(one.id) : &one.topic;
+    if (name != nullptr) names.push_back(*name);
+  }
+  return names;
 }
 
 }  // namespace
@@ -119,6 +173,31 @@ bool AclChange::may_cause(const Note& denial, const std::string& denied) const {
   if (error == ErrorCode::kTopicAuthorizationFailed) return !acl.topic.empty();
   if (error == ErrorCode::kGroupAuthorizationFailed) return !acl.group.empty();
   return error != ErrorCode::kTransactionalIdAuthorizationFailed || !acl.transactional_id.empty();
+}
+
+bool AclChange::covers(const note::RequestDenied& denial, const world::EventView& event,
+                       const Watch& watch) const {
+  const protocol::ApiEntry* api = protocol::find_api(static_cast<protocol::ApiKey>(denial.api_key));
+  ENSURE(api != nullptr);
+  return std::ranges::any_of(acls_of(acl), [&](const security::Acl& one) {
+    const auto is_needed = [&one](const protocol::Need& need) {
+      // Alone, an ACL that applies decides the opposite of what holds without it.
+      security::Acl all = one;
+      all.operation = security::Operation::kAll;
+      all.permission = security::Permission::kAllow;
+      const bool grants = one.permission == all.permission;
+      const security::Acl* const acls[] = {&one, grants ? &one : &all};
+      return need.resource == one.resource_type &&
+             security::allows({}, {one.principal, one.host, need.operation}, acls) == grants;
+    };
+    const auto is_named = [&](const std::string& name) {
+      return acl.prefixed ? name.starts_with(one.resource_name)
+                          : one.resource_name == name || one.resource_name == "*";
+    };
+    const auto names = denied_names(one.resource_type, denial.api_key, event, watch);
+    return std::ranges::any_of(api->needs, is_needed) &&
+           (names.empty() || std::ranges::any_of(names, is_named));
+  });
 }
 
 bool AclChange::apply(Injection& in) const {

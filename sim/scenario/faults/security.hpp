@@ -6,6 +6,14 @@
 #include "engine/base/note_security.hpp"
 #include "sim/scenario/faults/admin.hpp"
 
+namespace logarium::world {
+struct EventView;
+}
+
+namespace logarium::scenario {
+class Watch;
+}
+
 namespace logarium::scenario::faults {
 
 struct RevokeCredentials final : Described<RevokeCredentials, AdminFault> {
@@ -44,6 +52,10 @@ struct AclChange : AdminFault {
     return (adds() ? acl.allow : acl.deny).empty() ? std::optional(Idle::kNoDenial) : std::nullopt;
   }
   [[nodiscard]] bool may_cause(const Note& denial, const std::string& denied) const final;
+  // Whether one of its ACLs has an operation and a resource of the denied request. Any name
+  // matches if the event has neither the request nor a response with the name.
+  [[nodiscard]] bool covers(const note::RequestDenied& denial, const world::EventView& event,
+                            const Watch& watch) const;
   bool apply(Injection& in) const final;
   // Each ACL becomes what the newest active fault that names it says, or what it was before.
   void undo(Injection& in) const final;

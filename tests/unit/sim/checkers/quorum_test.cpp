@@ -292,6 +292,35 @@ TEST_CASE("Q3: a voter may truncate what it held instead of committed metadata")
   CHECK(s.first() == "");
 }
 
+TEST_CASE("Q4: only a flipped epoch in a complete log excuses a leader that disagrees") {
+  std::uint32_t rotten = 4;
+  std::int64_t end = 2;
+  SECTION("its disk is rotten") {}
+  SECTION("the disk of another voter is rotten") { rotten = 5; }
+  SECTION("it also lacks a record") { end = 1; }
+  Stream s;
+  committed_record(s, 3);
+  for (std::uint32_t i = 3; i < 6; ++i) {
+    write(s, i, 1, 12);
+    s.tell(i, note::Synced{kLog, Offset(2)});
+  }
+  s.tell(3, note::HighWatermarkMoved{kLog, Offset(2), LeaderEpoch(1), note::Role::kLeader, 0});
+  s.tell(rotten, note::FaultBegan{0, static_cast<std::int32_t>(world::FaultKind::kBitRot)});
+  for (const std::uint32_t i : {4U, 5U}) {
+    s.stop(i, note::EndCause::kCrash);
+    s.tell(i, note::ProcessStarted{Incarnation(2)},
+           note::BatchRecovered{kLog, Offset(0), Offset(1), LeaderEpoch(0), 11});
+    if (end == 2) s.tell(i, note::BatchRecovered{kLog, Offset(1), Offset(2), LeaderEpoch(1), 12});
+    s.tell(i, note::ReplicaOpened{kLog, Offset(0), Offset(end), Offset(0), 0});
+  }
+  s.tell(4, leads(2, 1002));
+  bool excused = false;
+  for (const ExcuseUse& use : s.findings().excuses())
+    excused = excused || (use.property == "Q4" && use.excuse == Excuse::kCorruptHeader);
+  CHECK(excused == (rotten == 4 && end == 2));
+  CHECK(s.count("Q4") == (excused ? 0 : 1));
+}
+
 TEST_CASE("C3: a completion is judged by the ISR it had, also when a later batch comes with it") {
   for (const std::uint32_t isr : {7U, 3U}) {
     Stream s;
