@@ -41,6 +41,8 @@ struct Blocker {
   bool connects_again = false;  // an earlier attempt failed, so the timeout of this one is longer
   // The broker that has not answered its Metadata request.
   std::optional<NodeId> metadata_from = {};
+  // It is connected to no broker that it knows, so lookups wait for its connection to this one.
+  std::optional<NodeId> lookups_wait_for = {};
   // With kAssignment: the group's leader knows the partition, and sees no reason to rebalance.
   bool skipped_assignment = false;
   // The setting that limits what a producer has on its way to `node`.

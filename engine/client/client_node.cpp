@@ -190,6 +190,14 @@ void OneClient::on_command(StepContext& step, const CommandInput& input) {
 // A wait for metadata, a producer id or a coordinator names no node: any broker could end it.
 Blocker with_shared_causes(Blocker blocker, const Outlook& view) {
   blocker.metadata_from = view.metadata.asked_broker();
+  for (const NodeId broker : view.metadata.brokers()) {
+    const rpc::Outbound::Status status = view.outbound.status({broker});
+    if (status == rpc::Outbound::Status::kUp) {
+      blocker.lookups_wait_for.reset();
+      break;
+    }
+    if (status == rpc::Outbound::Status::kConnecting) blocker.lookups_wait_for = broker;
+  }
   const rpc::AuthenticationFailure* failure = view.outbound.authentication_failure();
   if (failure != nullptr && !blocker.node && blocker.kind != Blocker::Kind::kNothing) {
     blocker.error = static_cast<ErrorCode>(failure->error);

@@ -143,11 +143,13 @@ class ImpactFinder {
                               fmt::arg("error", cause.error == protocol::ErrorCode::kNone
                                                     ? "a failed attempt"
                                                     : protocol::name_of(cause.error)));
-    if (cause.peer && row_of(cause.why).sentence.find("{peer}") == std::string_view::npos)
+    if (cause.peer && cause.why == Why::kNoLeader)
+      reason.text += fmt::format("; {} runs, but its heartbeats to {} fail", node, reason.peer);
+    else if (cause.peer && row_of(cause.why).sentence.find("{peer}") == std::string_view::npos)
       reason.text += "; the leader is " + reason.peer;
     if (cause.why == Why::kMemberDied && cause.error != protocol::ErrorCode::kNone)
       reason.text += fmt::format("; its next process gets {}", protocol::name_of(cause.error));
-    if (cause.why == Why::kNoLeader && cause.node)
+    if (cause.why == Why::kNoLeader && cause.node && !cause.peer)
       reason.text +=
           fmt::format("; {} has restarted and waits for its old session to expire", node);
     const bool queued = kind == PartyKind::kWriter && cause.step == Cause::Step::kRecords;

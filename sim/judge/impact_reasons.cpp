@@ -33,6 +33,11 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
     return reason.lasted >= kStall || reason.lasted * 2 >= wait;
   }
+  // A retransmission has ended this wait. With a shorter session the broker is fenced and returns
+  // again and again, which often costs more.
+  if (why == Why::kLossyFollower && advice.setting == "broker.session.timeout.ms" &&
+      wait < milliseconds(advice.value) * 3 / 4)
+    return false;
   // Each attempt costs a timeout.
   if (why == Why::kStaleConnect) return reason.lasted * 2 >= milliseconds(advice.value);
   const bool too_short = reason.cause.why == Why::kTransactionTimeout ||

@@ -15,6 +15,18 @@
 namespace logarium::run {
 namespace {
 
+// Whether the controller has removed the follower from the ISR, and the leader should know by now.
+bool missed_removal(const checkers::PartitionState& partition, NodeIndex follower, Instant now) {
+  const checkers::ReplicaState* leader = partition.replica(*partition.leader);
+  if (leader == nullptr || !leader->leading || now - partition.changed <= history::kStall ||
+      leader->partition_epoch >= partition.partition_epoch)
+    return false;
+  return std::ranges::any_of(partition.states, [&](const checkers::ReplicaState& one) {
+    return one.node == follower && partition.in(leader->isr, one.id) &&
+           !partition.in(partition.isr, one.id);
+  });
+}
+
 // Brokers may have different defaults, and the leader's applies.
 std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
                         const checkers::PartitionState& partition) {
@@ -33,6 +45,14 @@ void Clues::Recurring::happened(Instant now) {
   // A backoff doubles, and has jitter.
   if (last && now - *last < kInARow) until = now + std::min((now - *last) * 3 + kUnusual, kInARow);
   last = now;
+}
+
+std::optional<protocol::ErrorCode> Clues::failure(NodeIndex sender, NodeIndex server,
+                                                  protocol::ApiKey api, Instant now) const {
+  constexpr Duration kRetriedWithin = seconds(10);
+  const auto found = failures.find({sender, server, api});
+  if (found == failures.end() || now - found->second.at > kRetriedWithin) return std::nullopt;
+  return found->second.error;
 }
 
 bool Blame::runs(NodeIndex node) const {
@@ -95,6 +115,13 @@ bool Blame::loses_session(NodeIndex broker) const {
 }
 
 std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) const {
+  const auto linked = [this](NodeIndex a, NodeIndex b) {
+    return runs(a) && runs(b) && (a == b || obstacle(a, b) != world::Obstacle::kPartition);
+  };
+  const auto has_majority = [&](NodeIndex one, const std::vector<NodeIndex>& all) {
+    return 2 * std::ranges::count_if(all, [&](NodeIndex other) { return linked(one, other); }) >
+           std::ssize(all);
+  };
   if (scene_.state.has_zookeeper()) {
     const scenario::Roster& roster = scene_.driver.roster();
     const auto leads = [&](NodeIndex server) {
@@ -106,6 +133,15 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
         std::ranges::count_if(roster.zookeepers, [this](NodeIndex one) { return runs(one); });
     if (leader == roster.zookeepers.end() || 2 * running <= std::ssize(roster.zookeepers))
       return Cause{Why::kNoEnsemble, failed};
+    const auto serves = [&](NodeIndex server) {
+      return linked(server, *leader) && std::ranges::any_of(roster.brokers, [&](NodeIndex broker) {
+               return linked(broker, server);
+             });
+    };
+    if (has_majority(*leader, roster.zookeepers) &&
+        std::ranges::any_of(roster.brokers, [this](NodeIndex one) { return runs(one); }) &&
+        std::ranges::none_of(roster.zookeepers, serves))
+      return Cause{Why::kEnsembleCutOff, failed};
     // A write that waits for the disk holds up every later one. A slowed process may delay nothing.
     if (auto cause = slow(*leader); cause && cause->why == Why::kSlowDisk) return cause;
     const std::optional<NodeIndex> active = scene_.driver.watch().controller();
@@ -127,6 +163,9 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
     ++running;
     if (scene_.world.disk_busy_for(voter) > kUnusual) writing.push_back(voter);
   }
+  if (2 * running > voters.size() &&
+      std::ranges::none_of(voters, [&](NodeIndex one) { return has_majority(one, voters); }))
+    return Cause{Why::kQuorumSplit, failed};
   // Each vote is written to disk first.
   if (2 * running > voters.size() && 2 * (running - writing.size()) <= voters.size())
     return Cause{Why::kSlowDisk, writing.front()};
@@ -206,6 +245,14 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
       return {Why::kSlowDisk, replica->node};
   }
   if (scene_.state.has_zookeeper()) return cause;
+  for (const NodeId id : partition.replicas) {
+    const std::optional<NodeIndex> node = scene_.state.server_index(id);
+    const bool eligible = partition.in(partition.isr, id) || partition.in(partition.elr, id);
+    if (successor || !eligible || !node || !runs(*node) || !active || node == active) continue;
+    if (obstacle(*node, *active) == world::Obstacle::kPartition ||
+        clues_.failure(*node, *active, protocol::ApiKey::kBrokerHeartbeat, scene_.world.now()))
+      return {.why = Why::kNoLeader, .node = node, .peer = active};
+  }
   if (successor) {
     // Enabling unclean elections starts none: the controller looks for them periodically.
     const std::int64_t interval = config_of(active).unclean_leader_election_interval_ms;
@@ -283,11 +330,17 @@ std::optional<Cause> Blame::slow_leader(const PartitionState& partition) const {
   const std::optional<Cause> own = slow(*leader_of(partition), &partition);
   if (own && own->why != Why::kSlowProcess) return own;
   const std::optional<Cause> follower = unreplicated(partition);
+  if (follower && waits_for_follower(follower->why) &&
+      missed_removal(partition, *follower->node, scene_.world.now()))
+    return Cause{.why = Why::kStaleIsr, .node = follower->node, .peer = leader_of(partition)};
   return !own || (follower && follower->node && !runs(*follower->node)) ? follower : own;
 }
 
 Cause Blame::not_ready(NodeIndex leader) const {
   const std::optional<NodeIndex> controller = scene_.driver.watch().controller();
+  if (controller && !scene_.state.has_zookeeper() &&
+      clues_.failure(leader, *controller, protocol::ApiKey::kFetch, scene_.world.now()))
+    return slow(leader).value_or(Cause{Why::kLeaderCannotFetch, leader});
   const bool cut_off =
       controller && controller != leader && obstacle(leader, *controller) != world::Obstacle::kNone;
   return slow(leader).value_or(Cause{cut_off ? Why::kLeaderCutOff : Why::kLeaderNotReady, leader});
@@ -300,6 +353,28 @@ std::optional<Cause> Blame::unwritable(const PartitionState* partition) const {
   if (!cause) cause = slow_leader(*partition);
   if (cause) cause->via = partition->ref;
   return cause;
+}
+
+Cause Blame::in_step(Cause cause, Cause::Step step) {
+  if (cause.step == Cause::Step::kRecords) cause.step = step;
+  return cause;
+}
+
+// `state`: the producer's partition of __transaction_state.
+std::optional<Cause> Blame::failing_markers(const PartitionState* state) const {
+  const std::optional<NodeIndex> coordinator = state ? leader_of(*state) : std::nullopt;
+  if (!coordinator) return std::nullopt;
+  for (const NodeIndex broker : scene_.driver.roster().brokers) {
+    const auto error = clues_.failure(*coordinator, broker, protocol::ApiKey::kWriteTxnMarkers,
+                                      scene_.world.now());
+    if (!error) continue;
+    const bool dropped = error == protocol::ErrorCode::kNone;
+    return Cause{.why = dropped ? Why::kMarkersDropped : Why::kMarkersRefused,
+                 .node = broker,
+                 .error = *error,
+                 .peer = coordinator};
+  }
+  return std::nullopt;
 }
 
 Cause Blame::of_partition(PartitionRef ref) const {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "engine/base/note_values.hpp"
@@ -104,6 +105,12 @@ struct Clues {
   std::map<NodeIndex, Answer> denials;  // each client's last by the ACLs
   // By fetcher and server: the last error that a fault gave to a fetch.
   std::map<std::pair<NodeIndex, NodeIndex>, Answer> refused_fetches;
+  // By sender, server and API: the last request that a fault refused or, without an error, dropped.
+  // An ordinary response removes it.
+  std::map<std::tuple<NodeIndex, NodeIndex, protocol::ApiKey>, Answer> failures;
+  // The error of such a failure, if it is recent.
+  [[nodiscard]] std::optional<protocol::ErrorCode> failure(NodeIndex sender, NodeIndex server,
+                                                           protocol::ApiKey api, Instant now) const;
   // When a client last got an authorization error from a fault.
   std::map<std::pair<NodeIndex, protocol::ErrorCode>, Instant> injected_denials;
   std::map<ProducerId, Producer> producers;
@@ -166,6 +173,8 @@ class Blame {
   [[nodiscard]] std::optional<Cause> flushing(NodeIndex broker, PartitionRef ref) const;
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
                                 NodeIndex follower) const;
+  [[nodiscard]] std::optional<Cause> failing_markers(const PartitionState* state) const;
+  [[nodiscard]] std::optional<Cause> uninformed(const Request& request) const;
   [[nodiscard]] Cause not_ready(NodeIndex leader) const;
   [[nodiscard]] Advice replica_lag(NodeIndex leader) const;
   [[nodiscard]] std::optional<Cause> slow_follower(const PartitionState& partition,
@@ -255,6 +264,7 @@ class Blame {
     std::optional<Cause> kept_out;         // the first that is refused, or is real and has gone
     bool joining = false;                  // a real one is
     std::vector<NodeIndex> working, slow;  // simulated ones; those of them that do not poll
+    bool unused_id = false;                // all have rejoined, and the group waits for an old id
     // Of the working ones, by has_newer_protocol(): the one that may be the last to rejoin.
     std::array<const ConsumerConfig*, 2> awaited{};
   };

@@ -51,11 +51,6 @@ bool is_muted(const world::World& world, std::optional<NodeIndex> broker,
 
 }  // namespace
 
-Cause Blame::in_step(Cause cause, Cause::Step step) {
-  if (cause.step == Cause::Step::kRecords) cause.step = step;
-  return cause;
-}
-
 const checkers::PartitionState* Blame::home(std::string_view topic, const std::string& key) const {
   const std::optional<PartitionRef> ref = scenario::home_of(topic, key, scene_.driver.watch());
   return ref ? scene_.state.find(*ref) : nullptr;
@@ -255,6 +250,8 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
     if (auto trouble = unfinished_transaction(client))
       return in_step(*trouble, Cause::Step::kTransaction);
     if (auto waits = unverified(request, config.transactional_id)) return *waits;
+    if (cause.error == ErrorCode::kConcurrentTransactions)
+      return failing_markers(home(txn::kStateTopic, config.transactional_id)).value_or(cause);
   }
   return cause;
 }

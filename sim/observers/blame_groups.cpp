@@ -1,5 +1,6 @@
 // Blame: why no member of a group has a partition.
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "engine/client/client_node.hpp"
@@ -59,6 +60,22 @@ bool is_awaited(const Scene& scene, const history::Reader& reader, NodeIndex cli
     return false;
   return std::ranges::any_of(coordinator->members_of(client_ids.at(client)),
                              [&reader](const auto& one) { return one.group == reader.group; });
+}
+
+// Whether the group has more member ids of these clients than there are clients. A former
+// coordinator can make a member drop an id that the present one still has.
+bool has_unused_id(const Scene& scene, const history::Reader& reader,
+                   const std::vector<NodeIndex>& clients) {
+  const auto* coordinator =
+      coordinator_of(scene, scene.state.groups().find(group_ref(reader.group)));
+  std::set<std::string> ids;
+  for (const NodeIndex client : clients) {
+    if (coordinator == nullptr || !scene.groups.client_ids().contains(client)) continue;
+    for (const auto& one : coordinator->members_of(scene.groups.client_ids().at(client))) {
+      if (one.group == reader.group) ids.insert(one.member);
+    }
+  }
+  return ids.size() > clients.size();
 }
 
 // A classic rebalance waits for all members. With KIP-848 a partition waits only for the one that
@@ -231,6 +248,8 @@ const Blame::Members& Blame::members_of(const history::Reader& reader) const {
         out.slow.push_back(member);
     }
   }
+  out.unused_id = real_ == nullptr && !latest[0].first && out.awaited[1] == nullptr &&
+                  has_unused_id(scene_, reader, out.working);
   return out;
 }
 
@@ -310,6 +329,8 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
             {"group.initial.rebalance.delay.ms", Advice::Scope::kBroker,
              broker.group_initial_rebalance_delay_ms, 0}};
   }
+  if (prepares && members.unused_id)
+    return {Why::kUnusedMemberId, {}, member_timeout(reader, members.working.front())};
   const checkers::GroupPartition* shared = group->find(partition.ref);
   const auto [classic, newer] = members.awaited;
   const auto is_newer_and_awaited = [&](NodeIndex member) {

@@ -94,8 +94,9 @@ Cause Blame::follow(const Request& request) const {
       stuck->advice = session_timeout(broker);
     }
     if (!leads && partition != nullptr && stuck->why == Why::kSilentBroker &&
-        blocker.kind == BlockerKind::kConnection && blocker.connects_again &&
-        !reaches_any(request.client))
+        blocker.kind == BlockerKind::kConnection &&
+        ((blocker.connects_again && !reaches_any(request.client)) ||
+         (scene_.world.paused(*broker) && blocker.lookups_wait_for == blocker.node)))
       stuck->why = Why::kStaleConnect;
     return *stuck;
   }
@@ -140,6 +141,28 @@ std::optional<Cause> Blame::unanswered_metadata(const Request& request,
   return cause;
 }
 
+// Why a simulated client still tries to connect to a broker that was replaced as leader.
+std::optional<Cause> Blame::uninformed(const Request& request) const {
+  const client::Blocker& blocker = request.blocker;
+  const PartitionState* partition = request.partition;
+  if (partition == nullptr || partition->leader == blocker.node ||
+      scene_.world.now() - partition->changed <= history::kStall)
+    return std::nullopt;
+  if (blocker.lookups_wait_for) {
+    const std::optional<NodeIndex> next = scene_.state.server_index(*blocker.lookups_wait_for);
+    return next ? silent(request.client, *next) : std::nullopt;
+  }
+  for (const NodeIndex broker : scene_.driver.roster().brokers) {
+    const server::ServerNode* server = checkers::server_at(scene_.world, broker);
+    const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
+    const auto* known = image == nullptr ? nullptr : image->partition(partition->ref);
+    if (known != nullptr && known->leader == blocker.node &&
+        scene_.world.connected(request.client, broker) && !silent(request.client, broker))
+      return Cause{Why::kStaleMetadata, broker};
+  }
+  return std::nullopt;
+}
+
 bool Blame::reaches_any(NodeIndex client) const {
   return std::ranges::any_of(scene_.driver.roster().brokers, [&](NodeIndex one) {
     return scene_.world.connected(client, one) && !silent(client, one);
@@ -150,7 +173,8 @@ bool Blame::reaches_any(NodeIndex client) const {
 std::optional<Cause> Blame::stranded(const Request& request) const {
   const auto reached = [&](NodeIndex one) { return scene_.world.connected(request.client, one); };
   if (request.config == nullptr || !scene_.world.tried_old_address(request.client) ||
-      std::ranges::any_of(scene_.driver.roster().brokers, reached)) {
+      (!request.blocker.lookups_wait_for &&
+       std::ranges::any_of(scene_.driver.roster().brokers, reached))) {
     return std::nullopt;
   }
   if (!request.config->rebootstraps()) return Cause{Why::kOldAddresses};
@@ -303,6 +327,7 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
       return of_lookup(request);
     case BlockerKind::kReconnectBackoff:
       if (config == nullptr) return {Why::kNotResumed, broker};
+      if (auto cause = uninformed(request)) return *cause;
       return {Why::kReconnectBackoff, broker,
               shorter("reconnect.backoff.max.ms", Advice::Scope::kClient,
                       config->reconnect_backoff_max_ms, 50)};
@@ -338,7 +363,13 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
               blocker.error};
     }
   }
-  // These two are the client's own names for a connection that failed earlier.
+  for (auto one = clues_.failures.lower_bound({request.client, NodeIndex(0), protocol::ApiKey{}});
+       one != clues_.failures.end() && std::get<0>(one->first) == request.client; ++one) {
+    if (std::get<1>(one->first) == broker && one->second.error == blocker.error &&
+        one->second.at + kAnswerHolds >= scene_.world.now())
+      return {Why::kRefused, broker, {}, blocker.error};
+  }
+  // Otherwise these two are the client's own names for a connection that failed earlier.
   const bool over = blocker.error == protocol::ErrorCode::kNetworkException ||
                     blocker.error == protocol::ErrorCode::kRequestTimedOut;
   if (over && blocker.kind == BlockerKind::kResponse) return {};

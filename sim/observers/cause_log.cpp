@@ -41,7 +41,7 @@ bool keeps_from_sending(const Cause& cause) {
       Why::kLeaderDown,      Why::kNoLeader,     Why::kNoMajority,         Why::kNoController,
       Why::kPartitioned,     Why::kSilentBroker, Why::kExpiredCertificate, Why::kSlowHandshake,
       Why::kUnauthenticated, Why::kNoEnsemble,   Why::kControllerFailover, Why::kStaleConnect,
-      Why::kNotResumed,      Why::kLeaderPaused};
+      Why::kNotResumed,      Why::kLeaderPaused, Why::kQuorumSplit,        Why::kEnsembleCutOff};
   return std::count(std::begin(kWhys), std::end(kWhys), cause.why) > 0;
 }
 
@@ -170,9 +170,6 @@ void CauseLog::on_injected(const world::EventView& event, const Note& note) {
   constexpr std::size_t kOnTheirWayMax = 10'000;
   const note::ErrorInjected& injected = *note.get_if<note::ErrorInjected>();
   const auto error = static_cast<protocol::ErrorCode>(injected.error);
-  if (!is_denial(error) &&
-      static_cast<protocol::ApiKey>(injected.api_key) != protocol::ApiKey::kFetch)
-    return;
   // When the host has amended a response, it notes that in an event of its own, right afterwards.
   const bool sends = !event.effects->actions.empty();
   injected_[{sends ? event.number : event.number - 1, injected.api_key}] = error;
@@ -244,8 +241,12 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
                        event.time);
       }
     }
+    const std::tuple exchange{event.node, NodeIndex(event.origin.node), api};
+    if (!clues_.failures.empty() && message->direction() != Message::Direction::kRequest)
+      clues_.failures.erase(exchange);
     if (const auto fault = injected_.find({event.origin.event, static_cast<std::int16_t>(api)});
         fault != injected_.end()) {
+      clues_.failures[exchange] = {event.time, fault->second};
       if (is_denial(fault->second))
         clues_.injected_denials[{event.node, fault->second}] = event.time;
       if (api == protocol::ApiKey::kFetch)
@@ -270,7 +271,9 @@ void CauseLog::on_lost(const Scene& scene, const world::LostMessage& lost) {
   }
   if (!lost.filtered) return;
   const bool request = lost.direction == Message::Direction::kRequest;
-  clues_.drops[request ? std::pair{from, to} : std::pair{to, from}].happened(lost.time);
+  const auto [sender, server] = request ? std::pair{from, to} : std::pair{to, from};
+  clues_.drops[{sender, server}].happened(lost.time);
+  clues_.failures[{sender, server, static_cast<protocol::ApiKey>(lost.api_key)}] = {lost.time, {}};
 }
 
 void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {

@@ -74,7 +74,7 @@ class CauseLog {
   Clues clues_;
   std::map<NodeIndex, Member> members_;      // simulated ones that run
   FlatMap<Party, std::vector<Phase>> seen_;  // from the first to the last look with that cause
-  // Authorization errors that faults have put into responses, by the sending event and the API.
+  // Errors that faults have put into responses, by the sending event and the API.
   std::map<std::pair<std::uint64_t, std::int16_t>, protocol::ErrorCode> injected_;
   std::map<NodeIndex, Clues::Answer>
       producer_ids_;  // a real client's last response, after an error
