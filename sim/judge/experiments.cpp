@@ -107,11 +107,10 @@ std::vector<std::string> for_some_topics(const scenario::Model& model,
                                          const scenario::Model& resolved, const Claim& claim,
                                          std::int64_t value) {
   const std::string name(claim.reason->cause.advice.setting);
-  const std::int64_t shared =
-      name == "max.message.bytes"
-          ? scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kServer,
-                                    "message.max.bytes")
-          : scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
+  std::int64_t shared =
+      scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kTopic, name);
+  if (name == "max.message.bytes")
+    shared = scenario::config_number(resolved.cluster.config, "message.max.bytes", shared);
   std::vector<std::string> out;
   const bool lowers = value < claim.reason->cause.advice.value;
   bool undoes = false;

@@ -217,8 +217,10 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
   if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
   const std::int64_t min_isr = min_isr_at(scene_.world, *leader, partition);
   if (in_sync >= min_isr) return std::nullopt;
-  for (const checkers::ReplicaState& follower : partition.states) {
-    if (auto cause = corrupt_batch(partition, *leader, follower.node)) return cause;
+  for (std::int64_t missing = min_isr - in_sync; const auto& follower : partition.states) {
+    if (partition.in(partition.isr, follower.id)) continue;
+    auto cause = corrupt_batch(partition, *leader, follower.node);
+    if (cause && --missing == 0) return cause;
   }
   const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;

@@ -94,8 +94,9 @@ std::optional<Cause> Blame::flushing(NodeIndex broker, PartitionRef ref) const {
   if (!syncs(ref) && std::ranges::none_of(history_.partitions_of(partition->topic().name), syncs))
     return std::nullopt;
   if (scene_.world.disk_slowed(broker)) return Cause{Why::kSlowDisk, broker};
-  // A setting for all topics does not reach the internal ones.
-  if (metadata::is_internal(partition->topic().name)) return Cause{Why::kFlush};
+  // A setting for all topics does not reach the internal ones. A sampled log has a scaled value.
+  if (metadata::is_internal(partition->topic().name) || partition->topic().record_weight > 1)
+    return Cause{Why::kFlush};
   const std::int64_t every = partition->log().identity().config->flush_messages;
   return Cause{Why::kFlush, {}, {"flush.messages", Advice::Scope::kTopic, every, INT64_MAX}};
 }
@@ -179,8 +180,7 @@ std::optional<Cause> Blame::rejoining(const PartitionState& partition, NodeIndex
 std::optional<Cause> Blame::corrupt_batch(const PartitionState& partition, NodeIndex leader,
                                           NodeIndex follower) const {
   if (!stops_at_corrupt_batch(scene_.world, partition, follower) || !runs(follower) ||
-      obstacle(leader, follower) != world::Obstacle::kNone || slow(follower) || slow(leader) ||
-      throttled(partition, leader, follower) || failing_fetches(leader, follower))
+      slow(follower) || slow(leader) || failing_fetches(leader, follower))
     return std::nullopt;
   return Cause{.why = Why::kCorruptBatch, .node = leader, .peer = follower};
 }

@@ -68,14 +68,20 @@ bool has_unused_id(const Scene& scene, const history::Reader& reader,
                    const std::vector<NodeIndex>& clients) {
   const auto* coordinator =
       coordinator_of(scene, scene.state.groups().find(group_ref(reader.group)));
-  std::set<std::string> ids;
+  if (coordinator == nullptr) return false;
+  std::set<std::string_view> client_ids;
   for (const NodeIndex client : clients) {
-    if (coordinator == nullptr || !scene.groups.client_ids().contains(client)) continue;
-    for (const auto& one : coordinator->members_of(scene.groups.client_ids().at(client))) {
-      if (one.group == reader.group) ids.insert(one.member);
-    }
+    if (scene.groups.client_ids().contains(client))
+      client_ids.insert(scene.groups.client_ids().at(client));
   }
-  return ids.size() > clients.size();
+  std::size_t members = 0;
+  for (const auto& [partition, shard] : coordinator->shards()) {
+    const auto group = shard.groups().find(reader.group);
+    if (shard.loading() || group == shard.groups().end()) continue;
+    for (const auto& [number, member] : group->second.members().all())
+      members += client_ids.count(member.client_id);
+  }
+  return members > clients.size();
 }
 
 // A classic rebalance waits for all members. With KIP-848 a partition waits only for the one that

@@ -1,7 +1,6 @@
 // Blame: from a client's request to the brokers.
 #include <algorithm>
 
-#include "engine/base/note_cluster.hpp"
 #include "engine/client/client_node.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
@@ -25,8 +24,7 @@ Advice message_limit(const Scene& scene, NodeIndex broker, PartitionRef ref,
   const server::ServerNode* server = checkers::server_at(scene.world, broker);
   const replica::Manager* replicas = server != nullptr ? server->replicas() : nullptr;
   const replica::Partition* led = replicas != nullptr ? replicas->find(ref) : nullptr;
-  // The error may come from a fault instead.
-  if (led == nullptr || scene.driver.notes_seen(note_index<note::ErrorInjected>()) > 0) return {};
+  if (led == nullptr) return {};
   const std::int64_t limit = led->log().identity().config->max_message_bytes;
   if (limit >= config.max_request_size) return {};
   return {"max.message.bytes", Advice::Scope::kTopic, limit, config.max_request_size};
@@ -356,7 +354,9 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
         shorter("retry.backoff.max.ms", Advice::Scope::kClient, config->retry_backoff_max_ms, 100),
         blocker.error};
   }
-  if (blocker.error == protocol::ErrorCode::kMessageTooLarge && broker && request.partition) {
+  if (blocker.error == protocol::ErrorCode::kMessageTooLarge && broker && request.partition &&
+      clues_.failure(request.client, *broker, protocol::ApiKey::kProduce, scene_.world.now()) !=
+          blocker.error) {
     const client::ClientNode* node = config != nullptr ? library(request.client) : nullptr;
     if (const ProducerConfig* own = node != nullptr ? node->setup()->producer_config() : nullptr) {
       return {Why::kRefused, broker, message_limit(scene_, *broker, request.partition->ref, *own),

@@ -285,6 +285,9 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
     clues_.refused_commits.erase(node);
     std::erase_if(clues_.unauthenticated,
                   [node](const auto& one) { return one.first.first == node; });
+    std::erase_if(clues_.failures, [node](const auto& one) {
+      return std::get<0>(one.first) == node || std::get<1>(one.first) == node;
+    });
     if (scene.world.application(node) == nullptr) return;
     const auto member = members_.find(node);
     Clues::End& end = clues_.ends[node];

@@ -35,12 +35,18 @@ bool stops_at_corrupt_batch(const world::World& world, const checkers::Partition
   const auto* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
   if (leader == nullptr || world.rotten(leader->node).empty()) return false;
   const auto own = std::ranges::find(partition.states, follower, &checkers::ReplicaState::node);
-  if (own == partition.states.end() || world.node(follower) == nullptr || world.paused(follower) ||
-      own->log_end >= leader->log_end || world.now() - own->written < kStopped)
+  if (own == partition.states.end() || world.paused(follower) || own->log_end >= leader->log_end ||
+      world.now() - own->written < kStopped)
     return false;
-  const server::ServerNode* server = checkers::server_at(world, leader->node);
-  const replica::Manager* replicas = server == nullptr ? nullptr : server->replicas();
-  const replica::Partition* led = replicas == nullptr ? nullptr : replicas->find(partition.ref);
+  if (world.obstacle(leader->node, follower) != world::Obstacle::kNone) return false;
+  const replica::Manager* replicas = nullptr;
+  for (const world::NodeIndex node : {follower, leader->node}) {
+    const server::ServerNode* server = checkers::server_at(world, node);
+    replicas = server == nullptr ? nullptr : server->replicas();
+    if (replicas == nullptr || replicas->throttles(partition.ref, world.clock(node).monotonic))
+      return false;
+  }
+  const replica::Partition* led = replicas->find(partition.ref);
   if (led == nullptr || led->leader() == nullptr) return false;
   const replica::RemoteReplica* remote = led->leading().remote(own->id);
   if (remote == nullptr || remote->log_end != own->log_end ||

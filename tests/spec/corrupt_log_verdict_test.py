@@ -56,7 +56,7 @@ class InnerDifferences(Case):
         case = json.loads((SCENARIOS / 'loss/epoch-lost-to-compaction.json').read_text())
         case['faults'].append({'at': '27s',
                                'move leader': {'partition': 'prices-0', 'to': 'broker(1)'}})
-        text = text_of(**case)
+        text = json.dumps(run(**case)['violations'])
         self.assertIn('with a log that differs from the committed one at offset', text)
         self.assertNotRegex(text, r'without \w+ committed records')
 
