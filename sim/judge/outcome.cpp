@@ -51,7 +51,7 @@ std::string_view to_string(IdleFault::Kind kind) {
     case IdleFault::Kind::kUnaffected:
       return "its target was down, or already in that state";
     case IdleFault::Kind::kNoDenial:
-      return "no request was denied while it lasted";
+      return "no request was denied because of it";
     case IdleFault::Kind::kNoHandshake:
       return "no TLS handshake took place while it lasted";
     case IdleFault::Kind::kNoDelay:

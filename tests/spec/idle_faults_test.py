@@ -43,7 +43,7 @@ class Idle(unittest.TestCase):
         faults = [lasting(user, 'add acl', {'user': user, 'deny': 'write', 'topic': 't'})
                   for user in 'pc']
         self.assertEqual(idle(*faults, protocol='sasl'),
-                         {'c': 'no request was denied while it lasted'})
+                         {'c': 'no request was denied because of it'})
 
     def test_an_acl_beside_one_that_denies_the_same_user(self):
         write = {'user': 'p', 'deny': 'write', 'topic': 't'}

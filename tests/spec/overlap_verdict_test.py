@@ -10,7 +10,7 @@ from verdict_test import Case, call, member, producer, run
 
 SECURED = {'security': {'protocol': 'sasl', 'reauthenticate': '2s'}}
 DENY = {'user': 'p', 'deny': 'write', 'topic': 't'}
-NO_DENIAL = 'no request was denied while it lasted'
+NO_DENIAL = 'no request was denied because of it'
 
 
 def during(start, end, **fault):
