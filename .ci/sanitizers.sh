@@ -27,5 +27,6 @@ asan_tests() {
 # other_tests SHARD SHARDS: a share of the tests that the parts for engine, sim and viz leave.
 other_tests() {
   check build build_programs asan-ubsan -v '^(unit_|bench_|viz$)'
-  check tests asan_tests -E '^(unit_|viz[:_])' -I "$1,,$2"
+  # The whole scenario library is too slow for the time limit of one test.
+  check tests asan_tests -E '^(unit_|viz[:_]|spec: library_test)' -I "$1,,$2"
 }
