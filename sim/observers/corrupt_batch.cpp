@@ -7,12 +7,11 @@
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
+#include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
 
 namespace logarium::run {
 namespace {
-
-constexpr Duration kStopped = seconds(1);
 
 // A read starts at an index entry, and passes the headers of the batches before its own.
 bool is_read_for(Offset offset, const log::Log& log, const world::Disk::Rot& rot) {
@@ -34,9 +33,13 @@ bool stops_at_corrupt_batch(const world::World& world, const checkers::Partition
                             world::NodeIndex follower) {
   const auto* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
   if (leader == nullptr || world.rotten(leader->node).empty()) return false;
+  const BrokerConfig* config = checkers::broker_config_at(world, follower);
+  if (config == nullptr) return false;
+  // A healthy follower also stands still while the leader holds its fetch.
+  const Duration stopped = milliseconds(config->replica_fetch_wait_max_ms) + milliseconds(500);
   const auto own = std::ranges::find(partition.states, follower, &checkers::ReplicaState::node);
   if (own == partition.states.end() || world.paused(follower) || own->log_end >= leader->log_end ||
-      world.now() - own->written < kStopped)
+      world.now() - own->written < stopped)
     return false;
   if (world.obstacle(leader->node, follower) != world::Obstacle::kNone) return false;
   const replica::Manager* replicas = nullptr;
@@ -50,7 +53,7 @@ bool stops_at_corrupt_batch(const world::World& world, const checkers::Partition
   if (led == nullptr || led->leader() == nullptr) return false;
   const replica::RemoteReplica* remote = led->leading().remote(own->id);
   if (remote == nullptr || remote->log_end != own->log_end ||
-      remote->caught_up(led->log_end(), world.clock(leader->node).monotonic, kStopped))
+      remote->caught_up(led->log_end(), world.clock(leader->node).monotonic, stopped))
     return false;
   return std::ranges::any_of(world.rotten(leader->node), [&](const world::Disk::Rot& rot) {
     return is_read_for(own->log_end, led->log(), rot);

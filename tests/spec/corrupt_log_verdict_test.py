@@ -37,6 +37,12 @@ class CorruptBatches(Case):
             self.assertIn('unavailable', text)
             self.assertNotRegex(text, 'corrupt batch|stays at')
 
+    def test_a_fetch_that_the_leader_holds_is_no_stop(self):
+        config = {'replica.fetch.min.bytes': 1000000, 'replica.fetch.wait.max.ms': 2500}
+        result = json.dumps(run(**rotten(1, value_size='200B', cluster={'config': config})))
+        self.assertIn('replica fetch wait', result)
+        self.assertNotRegex(result, 'corrupt batch|stays at')
+
     def test_a_copy_at_the_wrong_offset_names_the_flipped_header(self):
         words = r'the batch \[(\d+), .* broker-1 stored it at offset 0 in leader epoch 0, and a bit'
         first = {'at': '0s', 'for': '2s', 'pause': 'broker(3)'}
