@@ -206,7 +206,9 @@ constexpr std::array<RuleInfo, kRuleCount> kTable = {{
     {Rule::kElectFromIsrOnly, "elect-from-isr-only",
      "Unless unclean elections are allowed a leader comes from the ISR or the ELR.", "KIP-966"},
     {Rule::kReassignmentNeedsTargetInIsr, "reassignment-needs-target-in-isr",
-     "A reassignment completes only when every target replica is in the ISR.", "KIP-455"},
+     "A reassignment completes only when the added replicas are in the ISR, and all target "
+     "replicas if the replication factor falls.",
+     "KIP-455"},
     {Rule::kShutdownWaitsForMetadata, "shutdown-waits-for-metadata",
      "A controlled shutdown completes only when every active broker knows that the stopping broker "
      "leads nothing.",

@@ -26,7 +26,7 @@ struct View {
   const Rules& rules;
   // Of the client that asks, if it has a controller_mutation_rate.
   Allowance* allowance = nullptr;
-  bool lacks_stopped_brokers = false;  // the image, in ZooKeeper mode
+  bool zookeeper_mode = false;  // the image then lacks the brokers that have stopped
 
   // The topic's configs in force.
   [[nodiscard]] TopicConfig topic_config(const std::string& topic) const {

@@ -144,13 +144,15 @@ PartitionChange::Elected PartitionChange::elect() const {
   return {std::nullopt, false};
 }
 
-// KIP-455: done when a replica that stays is in the ISR and every target replica is.
+// KIP-455: done when the added replicas are in the ISR. The other targets must be, too, if the
+// replication factor falls, and in ZooKeeper mode.
 void PartitionChange::complete_reassignment() {
   if (adding.empty() && removing.empty()) return;
   const Nodes target = without(replicas, removing);
   const Nodes target_isr = without(isr, removing);
   if (target.empty() || target_isr.empty()) return;
-  if (view_.rules.on(Rule::kReassignmentNeedsTargetInIsr) && !contains_all(target_isr, target)) {
+  const Nodes& needed = view_.zookeeper_mode || adding.size() < removing.size() ? target : adding;
+  if (view_.rules.on(Rule::kReassignmentNeedsTargetInIsr) && !contains_all(target_isr, needed)) {
     return;
   }
   MARK("controller: a reassignment completes");

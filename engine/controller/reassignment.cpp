@@ -106,7 +106,7 @@ Outcome alter(const View& view, const std::string& name,
   const Nodes target = nodes_of(*wanted.replicas);
   const std::string wrong = assignment_error(
       view.image, target,
-      view.lacks_stopped_brokers ? difference(partition->replicas, partition->adding) : Nodes{});
+      view.zookeeper_mode ? difference(partition->replicas, partition->adding) : Nodes{});
   if (!wrong.empty()) return {ErrorCode::kInvalidReplicaAssignment, wrong, {}};
   // During a reassignment the replication factor is that of its target.
   const std::size_t present = difference(partition->replicas, partition->removing).size();

@@ -1,6 +1,6 @@
 #pragma once
-// Moving replicas (KIP-455): a reassignment first adds the new replicas; when every target replica
-// is in the ISR, the change that brings the last one in also removes the old ones.
+// Moving replicas (KIP-455): a reassignment first adds the new replicas; when they are in the ISR,
+// the change that brings the last one in also removes the old ones.
 
 #include "engine/controller/decision.hpp"
 #include "engine/protocol/messages/alter_partition_reassignments.hpp"

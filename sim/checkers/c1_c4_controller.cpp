@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "engine/base/note_cluster.hpp"
@@ -113,13 +114,20 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
       // Changes of one batch are told as one: with more than this one among them, the ISR that the
       // last left need not be the one that this one had.
       findings.checked(kReassignmentComplete);
-      if (changes_[done->partition].last <= 1) return check_completed(state, at, *done, findings);
-      findings.excuse(kReassignmentComplete, Excuse::kUnreportedChange,
-                      {at.event, done->partition});
+      Changes& changes = changes_[done->partition];
+      if (changes.last <= 1) {
+        check_completed(*state.find(done->partition), at, findings);
+      } else {
+        findings.excuse(kReassignmentComplete, Excuse::kUnreportedChange,
+                        {at.event, done->partition});
+      }
+      changes.added.clear();
+      changes.factor = changes.replicas.size();
     } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       Changes& changes = changes_[committed->partition];
       changes.last = committed->partition_epoch.value() - changes.epoch.value();
       changes.epoch = committed->partition_epoch;
+      changes.follow(*state.find(committed->partition));
     } else {
       placed_.insert(note.get<note::ReplicaPlaced>().partition);
     }
@@ -138,15 +146,17 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
   }
 
  private:
-  void check_completed(const ClusterState& state, const ClusterState::At& at,
-                       const note::ReassignmentCompleted& done, Findings& findings) const {
-    const PartitionState& partition = *state.find(done.partition);
+  void check_completed(const PartitionState& partition, const ClusterState::At& at,
+                       Findings& findings) const {
+    const Changes& changes = changes_.at(partition.ref);
+    const bool falls = partition.replicas.size() < changes.factor;
     for (const NodeId replica : partition.replicas) {
       if (partition.in(partition.isr, replica)) continue;
+      if (!falls && std::ranges::count(changes.added, replica) == 0) continue;
       report(findings, at,
              {fmt::format("the reassignment of {} completed without {} in the ISR",
                           name_of(partition.ref), name_of(replica)),
-              "every target replica in the ISR",
+              fmt::format("every {} replica in the ISR", falls ? "target" : "added"),
               "ISR " + members_text(partition.replicas, partition.isr)});
     }
   }
@@ -154,6 +164,20 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
   struct Changes {
     PartitionEpoch epoch;
     std::int32_t last = 0;  // so many were told at once
+    std::vector<NodeId> replicas;
+    std::vector<NodeId> added;  // by the last reassignment that began
+    std::size_t factor = 0;     // when the last one ended
+
+    void follow(const PartitionState& partition) {
+      if (std::ranges::equal(replicas, partition.replicas)) return;
+      const std::vector<NodeId> before =
+          std::exchange(replicas, {partition.replicas.begin(), partition.replicas.end()});
+      if (before.empty()) factor = replicas.size();
+      std::vector<NodeId> fresh = replicas;
+      std::erase_if(fresh, [&before](NodeId id) { return std::ranges::count(before, id) > 0; });
+      const bool ends = fresh.empty() && replicas.size() < before.size();
+      if (!before.empty() && !ends) added = std::move(fresh);
+    }
   };
   std::map<PartitionRef, Changes> changes_;
   std::set<PartitionRef> placed_;

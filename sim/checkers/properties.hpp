@@ -127,9 +127,9 @@ inline constexpr Property kAlterPartitionByLeader{
     "An ISR change is accepted only from the leader of the epoch that it names, and only during "
     "that epoch."};
 inline constexpr Property kReassignmentComplete{
-    "C3", "a reassignment completes with all targets in sync",
-    "A reassignment completes only when every target replica is in the ISR. Replicas are on "
-    "distinct brokers."};
+    "C3", "a reassignment completes with its new replicas in sync",
+    "A reassignment completes only when the added replicas are in the ISR, and all target replicas "
+    "if the replication factor falls. Replicas are on distinct brokers."};
 inline constexpr Property kSafeShutdown{"C4", "a broker that may stop leads nothing",
                                         "The controller lets a broker shut down only when it leads "
                                         "no partition and every active broker knows that."};

@@ -83,6 +83,18 @@ TEST_CASE("a reassignment adds the new replicas, and ends when all targets are i
   lab.check_invariants();
 }
 
+TEST_CASE("a replica that stays and is out of sync delays only a move to fewer replicas") {
+  for (const auto& target : {std::vector<std::int32_t>{1, 2, 4}, {1, 2, 3, 4}, {2, 4}}) {
+    Lab lab;
+    for (std::int32_t id = 1; id <= 4; ++id) lab.broker(id);
+    lab.orders({nodes({1, 2, 3}), nodes({1, 3}), 1});
+    lab.apply(ask(lab, target));
+    CHECK(lab.partition().reassigning());
+    lab.apply(isr_becomes(lab, {1, 3, 4}));
+    CHECK(lab.partition().reassigning() == (target.size() < 3));
+  }
+}
+
 TEST_CASE("a reassignment that is asked for again goes on") {
   Lab lab = four_brokers();
   lab.apply(ask(lab, std::vector<std::int32_t>{1, 2, 3}));

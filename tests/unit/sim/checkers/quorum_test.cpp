@@ -14,6 +14,12 @@ using namespace logarium::checkers;
 
 namespace {
 
+// Places orders-0 on the first brokers.
+void place_on_first(Stream& s, std::int32_t count) {
+  for (std::int32_t i = 0; i < count; ++i)
+    s.tell(3, note::ReplicaPlaced{kOrders, i, count, NodeId(i + 1)});
+}
+
 constexpr PartitionRef kLog = kMetadataPartition;
 
 note::QuorumRoleChanged leads(int epoch, int id) {
@@ -253,7 +259,8 @@ const PropertyCase kQuorumCases[] = {
      },
      [](Stream& s) {
        s.lead_orders();
-       s.commit(1, 0, 1, 3);
+       place_on_first(s, 2);
+       s.commit(1, 0, 1, 1);
        s.tell(3, note::ReassignmentCompleted{kOrders});
      }},
     {"C4", "a broker may stop although it leads",
@@ -322,9 +329,10 @@ TEST_CASE("Q4: only a flipped epoch in a complete log excuses a leader that disa
 }
 
 TEST_CASE("C3: a completion is judged by the ISR it had, also when a later batch comes with it") {
-  for (const std::uint32_t isr : {7U, 3U}) {
+  for (const std::uint32_t isr : {3U, 1U}) {
     Stream s;
     s.lead_orders();
+    place_on_first(s, 2);
     const auto committed = [](int epoch, std::uint32_t members) {
       return note::PartitionCommitted{kOrders,
                                       NodeId(1),
@@ -334,8 +342,23 @@ TEST_CASE("C3: a completion is judged by the ISR it had, also when a later batch
                                       ReplicaSet(0),
                                       note::ElectionKind::kKeep};
     };
-    s.tell(3, committed(1, isr), note::ReassignmentCompleted{kOrders}, committed(2, 3));
-    CHECK(s.count("C3") == (isr == 7 ? 0 : 1));
+    s.tell(3, committed(1, isr), note::ReassignmentCompleted{kOrders}, committed(2, 1));
+    CHECK(s.count("C3") == (isr == 3 ? 0 : 1));
+  }
+}
+
+TEST_CASE("C3: with a growing replication factor only the added replica must be in sync") {
+  for (const std::uint32_t isr : {0b101U, 0b011U}) {
+    Stream s;
+    s.lead_orders();
+    place_on_first(s, 2);
+    s.commit(1, 0, 1, 0b11);
+    s.tell(3, note::ReassignmentCompleted{kOrders});
+    place_on_first(s, 3);
+    s.commit(1, 0, 2, 0b11);
+    s.commit(1, 0, 3, isr);
+    s.tell(3, note::ReassignmentCompleted{kOrders});
+    CHECK(s.count("C3") == (isr == 0b101U ? 0 : 1));
   }
 }
 
@@ -343,7 +366,8 @@ TEST_CASE("C3: changes that are committed at once hide the ISR that a completion
   for (const int changes : {1, 2}) {
     Stream s;
     s.lead_orders();
-    s.commit(1, 0, changes, 3);
+    place_on_first(s, 2);
+    s.commit(1, 0, changes, 1);
     s.tell(3, note::ReassignmentCompleted{kOrders});
     CHECK(s.count("C3") == (changes == 1 ? 1 : 0));
   }
