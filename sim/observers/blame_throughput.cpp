@@ -96,7 +96,7 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
     return Cause{Why::kBufferSize, leader, larger("buffer.memory", kClient, config.buffer_memory)};
   if (window == Window::kNone) return Cause{Why::kQueuedRequests, leader};
   if (flush) return flush;
-  Advice advice = larger("batch.size", kClient, config.batch_size);
+  Advice advice = larger("batch.size", kClient, config.batch_size, ProducerConfig().batch_size);
   advice.other = std::min(advice.other, config.buffer_memory / 4);
   // Batches above max.message.bytes would be refused and split.
   const server::ServerNode* server = leader ? checkers::server_at(scene_.world, *leader) : nullptr;

@@ -12,6 +12,7 @@
 #include "engine/replica/manager.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
+#include "sim/checkers/names.hpp"
 #include "sim/checkers/unavailability.hpp"
 #include "sim/run/groups.hpp"
 #include "sim/run/transactions.hpp"
@@ -146,7 +147,11 @@ std::string partition_missing(const world::World& world, const PartitionState& p
     if (is_written) continue;
     const auto lacks = [&](Offset offset) { return offset < expected || offset > leader->log_end; };
     if (lacks(replica->log_end)) return "a replica has not caught up";
-    if (lacks(replica->high_watermark)) return "a replica's high watermark is not at the log end";
+    if (!lacks(replica->high_watermark)) continue;
+    return lacks(leader->high_watermark)
+               ? fmt::format("its last records are not committed; the ISR is {}",
+                             checkers::members_text(partition.replicas, partition.isr))
+               : "a replica's high watermark is not at the log end";
   }
   return {};
 }
