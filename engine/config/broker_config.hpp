@@ -82,6 +82,9 @@ struct BrokerValues {
   std::int64_t group_consumer_heartbeat_interval_ms;
   std::int64_t group_consumer_min_heartbeat_interval_ms;
   std::int64_t group_consumer_max_heartbeat_interval_ms;
+  std::int64_t group_consumer_assignment_interval_ms;
+  std::int64_t group_consumer_min_assignment_interval_ms;
+  std::int64_t group_consumer_max_assignment_interval_ms;
   std::int64_t group_consumer_max_size;
   std::string group_consumer_assignors;
   std::string group_consumer_migration_policy;

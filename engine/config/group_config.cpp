@@ -15,8 +15,9 @@ constexpr Row<G> kGroup[] = {
      "Time without a heartbeat after which a member is removed from the group."},
     {"consumer.heartbeat.interval.ms", &G::consumer_heartbeat_interval_ms, kInt, "5000", "1..",
      "Heartbeat interval of the group's members."},
+    {"consumer.assignment.interval.ms", &G::consumer_assignment_interval_ms, kInt, "1000", "0..",
+     "Minimum time between two target assignments of the group."},
     // Without a member, by name.
-    {"consumer.assignment.interval.ms", kInt, kNoEffect, "1000", "0.."},
     {"consumer.assignor.offload.enable", kBoolean, kNoEffect, "true", "", kInternal},
     {"errors.deadletterqueue.copy.record.enable", kBoolean, kNoEffect, "false"},
     {"errors.deadletterqueue.topic.name", kString, kNoEffect, ""},
@@ -80,6 +81,7 @@ GroupConfig group_defaults(const BrokerConfig& broker) {
   GroupConfig config;
   config.consumer_session_timeout_ms = broker.group_consumer_session_timeout_ms;
   config.consumer_heartbeat_interval_ms = broker.group_consumer_heartbeat_interval_ms;
+  config.consumer_assignment_interval_ms = broker.group_consumer_assignment_interval_ms;
   return config;
 }
 
@@ -101,6 +103,12 @@ Result<GroupConfig> parse_group_config(const BrokerConfig& broker, const Propert
              broker.group_consumer_max_heartbeat_interval_ms,
              broker.group_consumer_heartbeat_interval_ms});
   if (!interval) return interval.error();
+  const Result<> assignment =
+      check(config.consumer_assignment_interval_ms,
+            {"assignment.interval.ms", broker.group_consumer_min_assignment_interval_ms,
+             broker.group_consumer_max_assignment_interval_ms,
+             broker.group_consumer_assignment_interval_ms});
+  if (!assignment) return assignment.error();
   if (config.consumer_session_timeout_ms <= config.consumer_heartbeat_interval_ms) {
     return Error{
         "config consumer.session.timeout.ms must be greater than "

@@ -12,6 +12,7 @@ namespace logarium {
 struct GroupValues {
   std::int64_t consumer_session_timeout_ms;
   std::int64_t consumer_heartbeat_interval_ms;
+  std::int64_t consumer_assignment_interval_ms;
 };
 struct GroupConfig : GroupValues {
   GroupConfig();

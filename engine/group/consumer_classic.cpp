@@ -162,6 +162,12 @@ ErrorCode ConsumerGroup::check_classic(const std::string& member,
   return members_.at(member).is_classic() ? admit(member, generation) : ErrorCode::kUnknownMemberId;
 }
 
+// Whether a JoinGroup would find or compute a newer target assignment than the member has.
+bool ConsumerGroup::is_behind(const Scene& scene, const ConsumerMember& member) const {
+  return member.reading.epoch < target_epoch_ ||
+         (member.reading.epoch < epoch_ && may_assign(scene));
+}
+
 void ConsumerGroup::expect(const Scene& scene, ConsumerMember& member, GroupTimer task) {
   if (scene.step.timers().armed(member.task)) return;
   member.task = scene.step.arm(milliseconds(member.about.rebalance_timeout_ms),
@@ -186,7 +192,7 @@ void ConsumerGroup::sync(const Scene& scene, const Call& call,
       request.protocol_name && *request.protocol_name != classic.supported_protocols.front().name;
   if (other_type || other_name) return refuse(ErrorCode::kInconsistentGroupProtocol);
   scene.step.timers().cancel(member.task);
-  if (epoch_ > member.reading.epoch && member.reading.state != MemberState::kUnrevoked) {
+  if (is_behind(scene, member) && member.reading.state != MemberState::kUnrevoked) {
     expect(scene, member, GroupTimer::kJoin);
     return refuse(ErrorCode::kRebalanceInProgress);
   }
@@ -207,7 +213,7 @@ ErrorCode ConsumerGroup::heartbeat(const Scene& scene, const protocol::Heartbeat
   ConsumerMember& member = members_.at(request.member_id);
   renew_session(scene, member);
   const bool can_step =
-      member.reading.epoch < epoch_ || member.reading.state == MemberState::kUnrevoked ||
+      is_behind(scene, member) || member.reading.state == MemberState::kUnrevoked ||
       (member.reading.state == MemberState::kUnreleased &&
        !waits_for_others(member.reading, member.target, claims_, scene.config.rules));
   if (!can_step) return ErrorCode::kNone;

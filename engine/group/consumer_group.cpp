@@ -175,6 +175,7 @@ void ConsumerGroup::remove(const std::string& id) {
 
 void ConsumerGroup::take(TargetEpochRecord record) {
   target_epoch_ = record.value ? record.value->assignment_epoch : 0;
+  target_timestamp_ = record.value ? record.value->assignment_timestamp : 0;
   count_arrived();
 }
 
@@ -329,7 +330,7 @@ void ConsumerGroup::begin_sessions(const Scene& scene) {
 
 bool ConsumerGroup::same_as(const ConsumerGroup& other) const {
   return epoch_ == other.epoch_ && target_epoch_ == other.target_epoch_ &&
-         topics_hash_ == other.topics_hash_ &&
+         topics_hash_ == other.topics_hash_ && target_timestamp_ == other.target_timestamp_ &&
          std::equal(members_.begin(), members_.end(), other.members_.begin(), other.members_.end(),
                     [](const auto& a, const auto& b) {
                       return a.first == b.first && a.second.about == b.second.about &&
@@ -416,6 +417,7 @@ void ConsumerGroup::describe(StateVisitor& v) const {
   visit(v, "interests", interests_), visit(v, "arrived", arrived_);
   visit(v, "topics changed", topics_changed_), visit(v, "rebalance", rebalance_);
   visit(v, "epoch starts", epoch_starts_), visit(v, "last release", last_release_);
+  visit(v, "target timestamp", target_timestamp_);
 }
 
 }  // namespace logarium::group

@@ -66,6 +66,8 @@ class ConsumerGroup {
   [[nodiscard]] State state() const { return state_; }
   [[nodiscard]] std::int32_t epoch() const { return epoch_; }
   [[nodiscard]] std::int32_t target_epoch() const { return target_epoch_; }
+  // When the target assignment was computed, in Unix milliseconds; 0 if that is not known.
+  [[nodiscard]] std::int64_t target_timestamp() const { return target_timestamp_; }
   [[nodiscard]] const Members& members() const { return members_; }
   [[nodiscard]] const Rebalance& last_rebalance() const { return rebalance_; }
   // What the member reads today, by name; ascending. REQUIRES: it is there.
@@ -138,12 +140,14 @@ class ConsumerGroup {
                                         std::int32_t generation) const;
   // False if the group stays as it is.
   [[nodiscard]] bool downgrade_with(const Scene& scene, const Call& call, const Draft& draft);
+  [[nodiscard]] bool is_behind(const Scene& scene, const ConsumerMember& member) const;
   void expect(const Scene& scene, ConsumerMember& member, GroupTimer task);
 
   // consumer_heartbeat.cpp
   [[nodiscard]] ErrorCode begin(const Rules& rules, Draft& draft, const HeartbeatRequest& request,
                                 const std::optional<PartitionSet>& owned) const;
   void restrict_patterns(const Call& call, const std::string& member);
+  [[nodiscard]] bool may_assign(const Scene& scene) const;
   void plan(const Scene& scene, Draft& draft);
   void assign_anew(const Scene& scene, Draft& draft, Interests::Number interest,
                    const Interests::PartitionCounts& partitions);
@@ -186,6 +190,7 @@ class ConsumerGroup {
   GroupNumber number_;
   State state_ = State::kEmpty;
   std::int32_t epoch_ = 0, target_epoch_ = 0;
+  std::int64_t target_timestamp_ = 0;
   std::int64_t topics_hash_ = 0;  // as of the group epoch
   Members members_;               // by id
   std::map<Number, std::string> numbers_;

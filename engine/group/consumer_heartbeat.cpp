@@ -170,6 +170,13 @@ void ConsumerGroup::heartbeat(const Scene& scene, const Call& call,
   answer(scene, call, request, draft, draft.reading.assigned != before.assigned);
 }
 
+// KIP-1263. As in Kafka, a wall clock that went back delays the next assignment by that much.
+bool ConsumerGroup::may_assign(const Scene& scene) const {
+  const std::int64_t interval = config(scene).consumer_assignment_interval_ms;
+  return interval == 0 || target_timestamp_ == 0 ||
+         scene.step.wall().unix_ms() - interval >= target_timestamp_;
+}
+
 // What the member's news mean for the group: perhaps a new epoch, and then a new target for all.
 void ConsumerGroup::plan(const Scene& scene, Draft& draft) {
   if (topics_changed_) interests_.resolve(scene.image);
@@ -203,7 +210,11 @@ void ConsumerGroup::plan(const Scene& scene, Draft& draft) {
     tell_start(draft.write, {reason, of_member ? draft.id : std::string()});
     ++draft.epoch;
   }
-  if (draft.epoch > target_epoch_) assign_anew(scene, draft, interest, partitions);
+  if (draft.epoch <= target_epoch_) return;
+  if (may_assign(scene)) return assign_anew(scene, draft, interest, partitions);
+  MARK("group: the assignment interval delays an assignment");
+  // The old target may have topics that the member has unsubscribed from.
+  keep_topics(draft.target, interests_.topics(interest));
 }
 
 void ConsumerGroup::new_epoch(Write& write, std::int64_t hash) const {
@@ -264,6 +275,7 @@ void ConsumerGroup::assign_anew(const Scene& scene, Draft& draft, Interests::Num
   }
   TargetEpochValue value;
   value.assignment_epoch = draft.target_epoch = draft.epoch;
+  value.assignment_timestamp = scene.step.wall().unix_ms();
   draft.write.changes.push_back(TargetEpochRecord{{id_}, value});
 }
 

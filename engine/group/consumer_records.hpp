@@ -113,7 +113,7 @@ struct MemberValue : ConsumerRecordValue {
 
 struct TargetEpochValue : ConsumerRecordValue {
   std::int32_t assignment_epoch = 0;
-  std::int64_t assignment_timestamp = 0;  // 0: not known. Only Kafka sets and uses it.
+  std::int64_t assignment_timestamp = 0;  // 0: not known
 
   bool operator==(const TargetEpochValue&) const = default;
   template <class V, class M>

@@ -45,6 +45,7 @@ class Coordinator {
   // Committed metadata: which partition a group lives in, and which topics are gone.
   void metadata_applied(WallTime now, const std::shared_ptr<const metadata::Image>& image,
                         const metadata::Delta& delta);
+  void set_group_defaults(const GroupConfig& defaults) { config_.consumer = defaults; }
 
   // ---- sessions that end early: sessions.cpp ---------------------------------------------------
   struct MemberName {

@@ -54,9 +54,7 @@ Reading revoke_all_but(const Reading& now, PartitionSet kept, const PartitionSet
 Reading while_revoking(const Reading& now, const Goal& goal) {
   if (goal.new_topics == nullptr) return now;
   PartitionSet kept = now.assigned;
-  std::erase_if(kept, [&topics = *goal.new_topics](const PartitionRef& partition) {
-    return !std::binary_search(topics.begin(), topics.end(), partition.topic);
-  });
+  keep_topics(kept, *goal.new_topics);
   return kept == now.assigned ? now : revoke_all_but(now, std::move(kept), now.revoking);
 }
 
@@ -136,6 +134,12 @@ void tidy(PartitionSet& partitions) {
   partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
 }
 
+void keep_topics(PartitionSet& partitions, const std::vector<Uuid>& topics) {
+  std::erase_if(partitions, [&topics](const PartitionRef& partition) {
+    return !std::binary_search(topics.begin(), topics.end(), partition.topic);
+  });
+}
+
 // ---- claims -------------------------------------------------------------------------------------
 
 void Claims::change(std::map<PartitionRef, Count>& counts, const PartitionSet& partitions,
@@ -169,7 +173,9 @@ bool Claims::free(PartitionRef partition, const Rules& rules) const {
 Reading next_step(const Reading& now, const Goal& goal, const Claims& claims,
                   const std::optional<PartitionSet>& owned, const Rules& rules) {
   ENSURE(now.state != MemberState::kUnknown);
-  if (now.state == MemberState::kStable && now.epoch == goal.epoch) return now;
+  const bool unsubscribed =
+      goal.new_topics != nullptr && !without(now.assigned, goal.partitions).empty();
+  if (now.state == MemberState::kStable && now.epoch == goal.epoch && !unsubscribed) return now;
   if (now.state == MemberState::kUnrevoked && still_owns(owned, now.revoking)) {
     return while_revoking(now, goal);
   }

@@ -72,6 +72,9 @@ class Claims {
   std::map<PartitionRef, Count> counts_;
 };
 
+// Removes the partitions of other topics. REQUIRES: `topics` is sorted.
+void keep_topics(PartitionSet& partitions, const std::vector<Uuid>& topics);
+
 struct Goal {
   std::int32_t epoch = 0;
   const PartitionSet& partitions;

@@ -139,6 +139,8 @@ class Manager {
   void close(rpc::Port& port);
 
   [[nodiscard]] std::optional<Event> next_event();
+  // With the dynamic configs of the last metadata applied.
+  [[nodiscard]] const BrokerConfig& config() const;
 
   // ---- read-only, for checkers, DescribeLogDirs-like inspection and tests -----------------------
   // Null when this broker holds no such replica. Valid until the next non-const call.

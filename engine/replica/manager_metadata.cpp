@@ -136,6 +136,8 @@ void Manager::State::remove(Env& env, Slot slot) {
     compactions.on_change(env, replicas.get(other));
 }
 
+const BrokerConfig& Manager::config() const { return *state_->setup.config; }
+
 void Manager::State::apply_broker_configs() {
   constexpr auto kBroker = metadata::ResourceType::kBroker;
   ServerConfig in_force =

@@ -115,6 +115,7 @@ std::vector<Duration> Groups::end_sessions(const Surroundings& with, const std::
 void Groups::metadata_applied(const Surroundings& with, const metadata::ImageRef& image,
                               const metadata::Delta& delta) {
   topic_.metadata_applied(*image);
+  coordinator_.set_group_defaults(group_defaults(with.replicas.config()));
   coordinator_.metadata_applied(with.port.step.wall(), image, delta);
   topic_.carry(with, coordinator_);
 }

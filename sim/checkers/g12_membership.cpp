@@ -160,9 +160,11 @@ class GroupMembership final : public CheckerOf<GroupMembership> {
   void check_target(const Exchange& e, Findings& findings) {
     const auto& request = e.asked<protocol::ConsumerGroupHeartbeatRequest>();
     const group::ConsumerGroup* group = group_with_member(e, request);
-    if (group == nullptr || request.member_epoch < 0 ||
-        !coordinators_[e.at.node].targets_checked.insert(group->ref()).second)
-      return;
+    std::set<GroupRef>& checked = coordinators_[e.at.node].targets_checked;
+    if (group == nullptr || request.member_epoch < 0 || checked.contains(group->ref())) return;
+    const auto delay = assignment_delay(e.world, e.at.node, request.group_id);
+    if (delay && delay->left > Duration{}) return;
+    checked.insert(group->ref());
     std::map<Uuid, std::size_t> assigned;
     for (const auto& [id, member] : group->members()) {
       for (const PartitionRef& partition : member.target) ++assigned[partition.topic];

@@ -192,9 +192,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
   static Duration newer_session(const Step& step, const std::string& group) {
     const server::ServerNode* server = server_at(step.world, step.event.node);
     if (server == nullptr || server->image() == nullptr) return kCentury;
-    const GroupConfig config =
-        effective_group_config(group_defaults(config_in_force(step.world, step.event.node).broker),
-                               server->image()->config(metadata::ResourceType::kGroup, group));
+    const GroupConfig config = group_config_at(step.world, step.event.node, group);
     return milliseconds(config.consumer_session_timeout_ms);
   }
 

@@ -4,6 +4,7 @@
 
 #include "engine/group/changes.hpp"
 #include "engine/group/coordinator.hpp"
+#include "engine/metadata/image.hpp"
 #include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
@@ -83,6 +84,28 @@ const group::Shard* shard_of(const ServerStep& step, const std::string& group) {
   const auto& shards = step.server.groups()->shards();
   const auto found = shards.find(home->index());
   return found == shards.end() || found->second.loading() ? nullptr : &found->second;
+}
+
+GroupConfig group_config_at(const world::World& world, NodeIndex broker, const std::string& group) {
+  return effective_group_config(
+      group_defaults(config_in_force(world, broker).broker),
+      server_at(world, broker)->image()->config(metadata::ResourceType::kGroup, group));
+}
+
+std::optional<AssignmentDelay> assignment_delay(const world::World& world,
+                                                std::optional<NodeIndex> coordinator,
+                                                const std::string& group) {
+  const server::ServerNode* server = coordinator ? server_at(world, *coordinator) : nullptr;
+  if (server == nullptr || server->groups() == nullptr) return std::nullopt;
+  const group::ConsumerGroup* found = server->groups()->consumer_group(group);
+  if (found == nullptr || found->epoch() <= found->target_epoch()) return std::nullopt;
+  const std::int64_t interval =
+      group_config_at(world, *coordinator, group).consumer_assignment_interval_ms;
+  if (interval == 0 || found->target_timestamp() <= 0) return std::nullopt;
+  // Bit rot can make any timestamp.
+  const auto ahead = std::min<std::int64_t>(
+      found->target_timestamp() - world.clock(*coordinator).wall.unix_ms(), INT32_MAX);
+  return AssignmentDelay{milliseconds(interval), milliseconds(ahead) + milliseconds(interval)};
 }
 
 std::vector<Coordinated> coordinated(const ClusterState& state, const world::World& world) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/base/note_client.hpp"
+#include "engine/config/group_config.hpp"
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/checkers/exchanges.hpp"
 
@@ -50,6 +51,21 @@ namespace logarium::checkers {
 
 // What the server knows as the group's coordinator. Null when it is not, or still loads.
 [[nodiscard]] const group::Shard* shard_of(const ServerStep& step, const std::string& group);
+
+// The config of a KIP-848 group at this broker. REQUIRES: it runs and has metadata.
+[[nodiscard]] GroupConfig group_config_at(const world::World& world, NodeIndex broker,
+                                          const std::string& group);
+
+// A KIP-848 group needs a new target assignment, and an assignment interval applies (KIP-1263).
+struct AssignmentDelay {
+  Duration interval;
+  // Negative once it has passed, and above the interval if the last assignment's timestamp is
+  // ahead of the broker's clock.
+  Duration left;
+};
+[[nodiscard]] std::optional<AssignmentDelay> assignment_delay(const world::World& world,
+                                                              std::optional<NodeIndex> coordinator,
+                                                              const std::string& group);
 
 // A partition of the offsets topic with the broker that leads it and knows its groups.
 struct Coordinated {

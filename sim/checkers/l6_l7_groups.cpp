@@ -52,14 +52,11 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
         }
         continue;
       }
-      const Case c{state,
-                   world,
-                   group,
-                   members,
-                   home == nullptr ? Instant{0} : home->changed,
-                   GroupBounds::of(world, group.name),
-                   moment,
-                   findings};
+      Instant since = home == nullptr ? Instant{0} : home->changed;
+      if (const auto delay = assignment_delay(world, group.coordinator, group.name))
+        since = std::max(since, world.now() + delay->left);
+      const Case c{state,  world,   group, members, since, GroupBounds::of(world, group.name),
+                   moment, findings};
       check_settled(c);
       check_lag(c);
     }
@@ -71,7 +68,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     const world::World& world;
     const GroupState& group;
     const std::vector<NodeIndex>& members;
-    Instant coordinated_since;
+    Instant coordinated_since;  // it has had its coordinator, and that may assign partitions
     GroupBounds bounds;
     const Moment& moment;
     Findings& findings;

@@ -53,19 +53,24 @@ std::string servers_text(std::string_view role, const std::vector<std::int64_t>&
 }
 
 // Until a member has its final assignment and has committed. Joins extend the initial rebalance
-// delay once. With KIP-848 one heartbeat revokes a partition, and another assigns it.
+// delay once. With KIP-848 the first heartbeat after the assignment interval revokes a partition,
+// and another assigns it.
 Duration time_to_first_commit(const scenario::Cluster& cluster, const scenario::Client& member) {
   using scenario::ConfigKind;
   constexpr Duration kMargin = seconds(4);
   const auto protocol = member.config.find("group.protocol");
-  const std::string name =
+  const auto greatest = [&cluster](const std::string& name) {
+    std::int64_t most = 0;
+    for (const auto& [id, value] :
+         broker_values(cluster, name, scenario::config_number({}, ConfigKind::kServer, name)))
+      most = std::max(most, value);
+    return most;
+  };
+  std::int64_t ms =
       protocol != member.config.end() && lower_case(protocol->second.text) == "consumer"
-          ? "group.consumer.heartbeat.interval.ms"
-          : "group.initial.rebalance.delay.ms";
-  std::int64_t ms = 0;
-  for (const auto& [id, value] :
-       broker_values(cluster, name, scenario::config_number({}, ConfigKind::kServer, name)))
-    ms = std::max(ms, 2 * value);
+          ? greatest("group.consumer.assignment.interval.ms") +
+                2 * greatest("group.consumer.heartbeat.interval.ms")
+          : 2 * greatest("group.initial.rebalance.delay.ms");
   if (member.commit == scenario::CommitKind::kAutomatic)
     ms += scenario::config_number(member.config, ConfigKind::kConsumer, "auto.commit.interval.ms");
   return milliseconds(ms) + kMargin;

@@ -62,6 +62,7 @@ Result<scenario::Model> default_model(std::int32_t brokers,
   // What would only make a test wait.
   set_default(model, "group.initial.rebalance.delay.ms", "0");
   set_default(model, "group.consumer.heartbeat.interval.ms", "500");
+  set_default(model, "group.consumer.assignment.interval.ms", "0");
   set_default(model, "controller.quorum.append.linger.ms", "0");
   set_default(model, "logarium.quorum.first.election.ms", "100");
   set_default(model, "logarium.registration.replace.silent", "true");

@@ -6,6 +6,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/server/server_node.hpp"
+#include "sim/checkers/group_judgement.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/workload/group_consumer_application.hpp"
@@ -113,6 +114,20 @@ Advice heartbeat_interval(const ConsumerConfig& config, const BrokerConfig& brok
                           broker.group_consumer_heartbeat_interval_ms, 100);
   advice.bound = "group.consumer.min.heartbeat.interval.ms";
   return advice;
+}
+
+// An interval that ends before the members' next heartbeats need not delay anything.
+std::optional<Cause> delayed_assignment(const Scene& scene, const checkers::GroupState& group) {
+  const auto delay = checkers::assignment_delay(scene.world, group.coordinator, group.name);
+  if (!delay || delay->left <= Duration{}) return std::nullopt;
+  const GroupConfig config = checkers::group_config_at(scene.world, *group.coordinator, group.name);
+  if (scene.world.now() + delay->left - group.changed <=
+      milliseconds(config.consumer_heartbeat_interval_ms))
+    return std::nullopt;
+  return Cause{delay->left > delay->interval ? Why::kAssignmentAhead : Why::kAssignmentInterval,
+               group.coordinator,
+               {"group.consumer.assignment.interval.ms", Advice::Scope::kBroker,
+                delay->interval.whole_ms(), 0}};
 }
 
 // More frequent requests for metadata do not help a client that asks such a broker.
@@ -325,6 +340,7 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   if (members.kept_out) return *members.kept_out;
   if (group == nullptr || (members.joining && group->state == note::GroupState::kEmpty))
     return {Why::kRebalance};
+  if (auto cause = delayed_assignment(scene_, *group)) return *cause;
   const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
   const bool prepares = group->state == note::GroupState::kPreparingRebalance;
   const bool initial = prepares && group->generation.value() <= 0;

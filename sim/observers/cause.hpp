@@ -52,6 +52,8 @@ enum class Why : std::uint8_t {
   kClientDown,
   kRebalance,
   kInitialDelay,
+  kAssignmentInterval,
+  kAssignmentAhead,
   kSlowMember,
   kMemberDied,
   kMemberHangs,

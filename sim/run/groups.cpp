@@ -98,7 +98,11 @@ std::string waits_text(const world::World& world, const checkers::ClusterState& 
   if (found->state == note::GroupState::kReconciling) {
     return fmt::format("; it has waited {} for members to revoke partitions", waited);
   }
-  return {};
+  const auto delay = checkers::assignment_delay(world, found->coordinator, group);
+  if (!delay || delay->left <= Duration{}) return {};
+  return fmt::format(
+      "; its assignment interval ends in {}{}", to_string(delay->left),
+      delay->left > delay->interval ? ", since the coordinator's clock is behind" : "");
 }
 
 std::string partition_missing_in(const world::World& world, const checkers::ClusterState& state,

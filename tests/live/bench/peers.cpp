@@ -17,7 +17,10 @@ class LogariumPeer final : public Peer {
   explicit LogariumPeer(const PeerSetup& setup) : setup_(setup) {}
 
   std::string start() override {
-    spawn({setup_.program, "serve", "--port", "0", "--json"}, setup_.work + "/logarium.log");
+    // No peer has this interval: it came with Apache Kafka 4.3.
+    spawn({setup_.program, "serve", "--port", "0", "--json", "--set",
+           "group.consumer.assignment.interval.ms=0"},
+          setup_.work + "/logarium.log");
     // {"ready":true,"bootstrap":"...",...
     const std::string line = greeting();
     const std::string key = "\"bootstrap\":\"";

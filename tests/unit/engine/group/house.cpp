@@ -37,6 +37,9 @@ metadata::PartitionRecord new_partition(Uuid topic, std::int32_t number) {
 
 House::House(const Config& config)
     : config_(config), image_(metadata::Image::empty()), coordinator_(config) {
+  // Most tests let no time pass between their steps; configure() sets an interval.
+  config_.consumer.consumer_assignment_interval_ms = 0;
+  coordinator_.set_group_defaults(config_.consumer);
   now_.wall = WallTime{seconds(1'700'000'000).ns};
   grow(std::string(kOffsetsTopic), 1);  // which holds all groups
   grow("orders", 1);
