@@ -127,9 +127,8 @@ Fetches::Again Fetches::collect_one(Env& env, SessionAt at, const Finding& findi
   const auto* pending = std::get_if<log::ReadPending>(&result);
   const bool reads = pending != nullptr || (data != nullptr && !data->batches.empty());
   const bool told = finding.diverging || finding.preferred || reads;
-  // What is left of the answer may be too little for the first batch that the disk gives.
-  const bool crowded_out = pending != nullptr ? serving.has_data && budget < interest.max_bytes
-                                              : !told && finding.bytes > 0;
+  // The first batch on the disk may exceed either limit. If it fits, `on_read` corrects the order.
+  const bool crowded_out = pending != nullptr ? serving.has_data : !told && finding.bytes > 0;
   if (serving.full || news || told) {
     const PartAt place = serving.add_part(interest);
     auto& part = serving.part(place);
@@ -152,7 +151,7 @@ Fetches::Again Fetches::collect_one(Env& env, SessionAt at, const Finding& findi
       // What the disk will give is not known yet; it counts as all that may be read.
       budget -= std::clamp<std::int64_t>(budget, 0, interest.max_bytes);
       reads_.emplace(std::pair(*interest.slot, pending->ticket),
-                     ReadFor{at, session.generation, place});
+                     ReadFor{at, session.generation, place, finding.interest});
       ++serving.reads;
     } else {
       part.error_code = ErrorCode::kOffsetOutOfRange;
@@ -195,6 +194,11 @@ void Fetches::on_read(Env& env, Slot slot, log::ReadDone done) {
   Serving& serving = *session->serving;
   ENSURE(serving.reads > 0);
   --serving.reads;
+  if (!done.batches.empty()) {
+    // A partition that got records goes last in the next fetch.
+    session->clear_dirty(read.interest);
+    session->mark_dirty(read.interest);
+  }
   auto& part = serving.part(read.part);
   if (done.status == log::ReadStatus::kOk) {
     put_records(env, slot, std::move(done.batches), part);

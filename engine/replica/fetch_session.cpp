@@ -58,6 +58,13 @@ void Session::mark_dirty(std::uint32_t interest) {
   dirty.push_back(interest);
 }
 
+void Session::clear_dirty(std::uint32_t interest) {
+  interests[interest].dirty = false;
+  for (std::size_t i = dirty.size(); i > 0; --i) {
+    if (dirty[i - 1] == interest) dirty.erase(i - 1);
+  }
+}
+
 // ---- the cache ----------------------------------------------------------------------------------
 
 SessionAt SessionCache::add() {

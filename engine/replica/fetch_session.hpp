@@ -127,6 +127,7 @@ struct Session {
   // A free place, marked as used.
   std::uint32_t place();
   void mark_dirty(std::uint32_t interest);
+  void clear_dirty(std::uint32_t interest);
   void describe(StateVisitor& v) const;
 };
 

@@ -219,9 +219,7 @@ void Fetches::forget(Env& env, SessionAt at, const Request& asked) {
         }
         unwatch(at, place, *interest.slot);
       }
-      for (std::size_t i = session.dirty.size(); i > 0; --i) {
-        if (session.dirty[i - 1] == place) session.dirty.erase(i - 1);
-      }
+      session.clear_dirty(place);
       interest = Interest{};
       session.free.push_back(place);
       --session.used;
@@ -373,6 +371,10 @@ void Fetches::on_removed(Env& env, Slot slot) {
     Session& session = sessions_.get(watch.session);
     session.interests[watch.interest].slot.reset();
     session.mark_dirty(watch.interest);
+    if (!session.serving) continue;
+    // A waiting fetch ends in the next step, when all of this metadata change is applied.
+    session.serving->deadline = env.now();
+    watch_deadline(env, watch.session);
   }
 }
 

@@ -66,6 +66,7 @@ class Fetches {
     SessionAt session = 0;
     std::uint64_t generation = 0;
     PartAt part;  // of the answer
+    std::uint32_t interest = 0;
   };
 
   // ---- arrival (fetches.cpp)

@@ -71,8 +71,10 @@ void Produces::start(Env& env, Operation operation, Duration timeout) {
     if (!operation.parts[i].done && !operation.parts[i].guard) wait(env.setup, id, operation, i);
   }
   if (operation.asked && !operation.writes_markers()) ask_coordinator(env, id, operation);
-  operation.until = env.now() + timeout;
-  if (env.setup.rules.on(Rule::kExpireWaitingProduces)) {
+  // As in Kafka, a request that waits only for the leader's own disk does not time out.
+  const bool expires = operation.acks == kAcksAll || operation.asked != nullptr;
+  operation.until = expires ? env.now() + timeout : kNever;
+  if (expires && env.setup.rules.on(Rule::kExpireWaitingProduces)) {
     operation.deadline = env.port.step.arm(timeout, cookie(What::kProduceDeadline, 0, id));
   }
   operations_.emplace(id, std::move(operation));
@@ -131,7 +133,7 @@ ErrorCode Produces::append_to(Env& env, Partition& partition, Operation& operati
     part.next = duplicate->base_offset + (batch.last_offset_delta + 1LL);
     MARK_IF(part.next > partition.high_watermark(),
             "replica: a retry waits for its uncommitted original");
-    if (stamps) answered.log_append_time_ms = duplicate->timestamp_ms;
+    answered.log_append_time_ms = duplicate->timestamp_ms;  // as in Kafka, also with CreateTime
     return ErrorCode::kNone;
   }
   const ErrorCode outdated = partition.log().check_transaction(batch, part.guard);

@@ -245,10 +245,10 @@ inline constexpr Property kTransactionsEnd{
     "L8", "transactions end",
     "After the last fault, each transaction ends no later than shortly after its timeout, and the "
     "last stable offset reaches the high watermark."};
-inline constexpr Property kNothingParked{
-    "L9", "nothing waits for ever",
-    "No produce request is held beyond its timeout, a converged cluster holds none, and a started "
-    "broker is unfenced."};
+inline constexpr Property kNothingParked{"L9", "nothing waits for ever",
+                                         "No Produce with acks=all is held beyond its timeout, a "
+                                         "converged cluster holds no Produce, and a started "
+                                         "broker is unfenced."};
 inline constexpr Property kAdminWorkEnds{"L10", "reassignments, deletions and shutdowns end",
                                          "After the last fault, reassignments complete, deleted "
                                          "replicas are removed, and controlled shutdowns finish."};

@@ -72,7 +72,7 @@ void check_answer(const AnsweredPartition& p,
   const Offset end = request.isolation_level == 1 ? p.then.stable_end : p.then.high_watermark;
   std::int64_t offset = end.value(), timestamp = told.timestamp;
   if (asked.timestamp != kLatestOffset) {
-    // As in Kafka, there is no answer if the greatest timestamp is deleted or not committed.
+    // There is no answer if the greatest timestamp is deleted or not committed.
     const bool greatest = asked.timestamp == kMaxTimestamp && told.offset >= 0;
     if ((asked.timestamp < 0 && !greatest) || p.log.size_bytes() > kScannedBytesMax) return;
     offset = timestamp = -1;

@@ -61,6 +61,48 @@ TEST_CASE("acks=0 gets no answer") {
   CHECK(c.log_text(3) == "a");
 }
 
+TEST_CASE("partitions with oversized batches on the disk take turns in a fetch session") {
+  ClusterSpec spec;
+  spec.config.logarium_log_tail_bytes = 0;
+  Cluster c(spec);
+  c.create_many(3, {1});
+  auto produce = std::make_shared<protocol::ProduceRequest>();
+  produce->acks = 1;
+  produce->timeout_ms = 1000;
+  produce->topic_data.emplace_back().name = spec.topic;
+  protocol::FetchRequest fetch;
+  fetch.topics.emplace_back().topic_id = kOrders;
+  for (std::int32_t index = 0; index < 3; ++index) {
+    produce->topic_data[0].partition_data.push_back({index, protocol::Records{batch_of("a")}});
+    fetch.topics[0].partitions.push_back({.partition = index, .partition_max_bytes = 10});
+  }
+  c.ask(1, produce, 11);
+  c.run_ms(50);
+  std::vector<std::int32_t> served;
+  for (fetch.session_epoch = 0; fetch.session_epoch < 4; ++fetch.session_epoch) {
+    const auto asked = c.ask(1, std::make_shared<protocol::FetchRequest>(fetch), 17);
+    c.run_ms(50);
+    const auto response = protocol::as<protocol::FetchResponse>(c.answer(asked));
+    fetch.session_id = response.session_id;
+    for (const auto& part : response.responses.at(0).partitions) {
+      if (part.records && !part.records->empty()) served.push_back(part.partition_index);
+    }
+  }
+  CHECK(served == std::vector<std::int32_t>{0, 1, 2, 0});
+}
+
+TEST_CASE("an acks=1 produce waits for a slow disk beyond its timeout") {
+  Cluster c;
+  c.create_orders({1});
+  c.hold_disk(1);
+  const auto sent = c.produce(1, "a", 1);
+  c.run(seconds(31));
+  CHECK(c.manager(1).overdue_produces(c.now()) == 0);
+  c.hold_disk(1, false);
+  c.run_ms(100);
+  CHECK(c.produced(sent) == ErrorCode::kNone);
+}
+
 TEST_CASE("an acks=all produce that nobody fetches times out and its record stays") {
   ClusterSpec spec;
   spec.config.replica_lag_time_max_ms = 300'000;

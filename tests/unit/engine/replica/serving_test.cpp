@@ -54,6 +54,17 @@ TEST_CASE("a fetch that nothing wakes is answered empty after max.wait") {
   CHECK(c.fetched(waiting).records->empty());
 }
 
+TEST_CASE("a waiting fetch ends when its topic is deleted") {
+  Cluster c;
+  c.create_orders({1, 2, 3});
+  const auto waiting = c.ask(1, fetch_request(0), 17);
+  c.run_ms(20);
+  c.delete_orders();
+  c.run_ms(50);
+  REQUIRE(c.answer(waiting) != nullptr);
+  CHECK(c.fetched(waiting).error_code == ErrorCode::kUnknownTopicId);
+}
+
 TEST_CASE("a fetch that wants no bytes at least is answered at once") {
   Cluster c;
   c.create_orders({1, 2, 3});
@@ -126,6 +137,22 @@ TEST_CASE("a duplicate is told the time at which its batch was appended") {
   CHECK(first > 1);
   CHECK(append_time() == first);
   CHECK(c.leo(1) == 1);
+}
+
+TEST_CASE("a duplicate in a CreateTime topic returns the timestamp of its batch") {
+  Cluster c;
+  c.create_orders({1});
+  protocol::BatchBuilder builder({.producer_id = ProducerId(7),
+                                  .producer_epoch = ProducerEpoch(0),
+                                  .base_sequence = Sequence(0)});
+  builder.append({.timestamp = 5});
+  const protocol::Batch batch = builder.build();
+  for (const std::int64_t expected : {-1, 5}) {
+    const auto sent = c.produce_batch(1, batch, 1);
+    c.run_ms(50);
+    const auto answer = protocol::as<protocol::ProduceResponse>(c.answer(sent));
+    CHECK(answer.responses.at(0).partition_responses.at(0).log_append_time_ms == expected);
+  }
 }
 
 TEST_CASE("consumers see committed records only") {
