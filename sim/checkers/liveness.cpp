@@ -19,13 +19,6 @@ constexpr Duration kCatchUp = seconds(15);  // Property L3, beside the bytes
 constexpr Duration kRecoveryScan = seconds(15);
 constexpr Duration kShutdownTry = seconds(30);
 
-const replica::Partition* partition_at(const world::World& world, PartitionRef ref,
-                                       NodeIndex node) {
-  const server::ServerNode* server = server_at(world, node);
-  const replica::Manager* manager = server == nullptr ? nullptr : server->replicas();
-  return manager == nullptr ? nullptr : manager->find(ref);
-}
-
 // `election`: until there is a controller that every broker knows.
 LivenessBounds bounds_with(const BrokerConfig& config, Duration election, Duration session,
                            Duration heartbeat) {
@@ -99,6 +92,13 @@ metadata::ImageRef controllers_image(const ClusterState& state, const world::Wor
 const server::ServerNode* server_at(const world::World& world, NodeIndex node) {
   if (node.value() >= world.size()) return nullptr;
   return dynamic_cast<const server::ServerNode*>(world.node(node));
+}
+
+const replica::Partition* partition_at(const world::World& world, PartitionRef ref,
+                                       NodeIndex node) {
+  const server::ServerNode* server = server_at(world, node);
+  const replica::Manager* manager = server == nullptr ? nullptr : server->replicas();
+  return manager == nullptr ? nullptr : manager->find(ref);
 }
 
 ServerConfig config_in_force(const world::World& world, NodeIndex node) {

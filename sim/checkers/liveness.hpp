@@ -13,7 +13,8 @@
 
 namespace logarium::replica {
 class Manager;
-}
+class Partition;
+}  // namespace logarium::replica
 namespace logarium::server {
 class ServerNode;
 }
@@ -53,6 +54,9 @@ struct LivenessBounds {
 // The running server process at `node`; null for clients, processes that are down
 // and nodes that the world does not have.
 [[nodiscard]] const server::ServerNode* server_at(const world::World& world, NodeIndex node);
+// That server's replica of the partition, or null.
+[[nodiscard]] const replica::Partition* partition_at(const world::World& world, PartitionRef ref,
+                                                     NodeIndex node);
 
 // What the active controller has committed; null while there is none.
 [[nodiscard]] metadata::ImageRef controllers_image(const ClusterState& state,

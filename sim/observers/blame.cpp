@@ -6,7 +6,6 @@
 
 #include "engine/client/client_node.hpp"
 #include "engine/controller/controller.hpp"
-#include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/foreign_server.hpp"
@@ -30,9 +29,7 @@ bool missed_removal(const checkers::PartitionState& partition, NodeIndex followe
 // Brokers may have different defaults, and the leader's applies.
 std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
                         const checkers::PartitionState& partition) {
-  const server::ServerNode* server = checkers::server_at(world, leader);
-  const replica::Manager* replicas = server != nullptr ? server->replicas() : nullptr;
-  const replica::Partition* own = replicas != nullptr ? replicas->find(partition.ref) : nullptr;
+  const replica::Partition* own = checkers::partition_at(world, partition.ref, leader);
   if (own == nullptr || own->effective_min_isr() == partition.effective_min_isr())
     return partition.promise.min_insync_replicas;
   return own->effective_min_isr();

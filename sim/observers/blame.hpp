@@ -181,8 +181,6 @@ class Blame {
                                                    NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> rejoining(const PartitionState& partition,
                                                NodeIndex leader) const;
-  [[nodiscard]] bool throttled(const PartitionState& partition, NodeIndex leader,
-                               NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> corrupt_batch(const PartitionState& partition,
                                                    NodeIndex leader, NodeIndex follower) const;
   [[nodiscard]] std::optional<NodeIndex> throttled_out_of_isr(const PartitionState& partition,

@@ -1,10 +1,7 @@
 // Blame: which follower holds a leader's high watermark back.
 #include <algorithm>
-#include <array>
 
-#include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
-#include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/observers/corrupt_batch.hpp"
@@ -12,15 +9,9 @@
 namespace logarium::run {
 namespace {
 
-const replica::Manager* replicas_at(const Scene& scene, NodeIndex node) {
-  const server::ServerNode* server = checkers::server_at(scene.world, node);
-  return server == nullptr ? nullptr : server->replicas();
-}
-
 // Null unless the node leads the partition.
 const replica::Partition* led_at(const Scene& scene, NodeIndex node, PartitionRef ref) {
-  const replica::Manager* replicas = replicas_at(scene, node);
-  const replica::Partition* partition = replicas == nullptr ? nullptr : replicas->find(ref);
+  const replica::Partition* partition = checkers::partition_at(scene.world, ref, node);
   return partition != nullptr && partition->leader() != nullptr ? partition : nullptr;
 }
 
@@ -82,13 +73,12 @@ std::optional<Cause> Blame::failing_fetches(NodeIndex leader, NodeIndex follower
 }
 
 std::optional<Cause> Blame::flushing(NodeIndex broker, PartitionRef ref) const {
-  const replica::Manager* replicas = replicas_at(scene_, broker);
-  const replica::Partition* partition = replicas == nullptr ? nullptr : replicas->find(ref);
+  const replica::Partition* partition = checkers::partition_at(scene_.world, ref, broker);
   if (partition == nullptr || partition->log().identity().config->flush_messages == INT64_MAX)
     return std::nullopt;
   // A request or a fetch waits for the syncs of all its partitions.
-  const auto syncs = [replicas](PartitionRef one) {
-    const replica::Partition* other = replicas->find(one);
+  const auto syncs = [&](PartitionRef one) {
+    const replica::Partition* other = checkers::partition_at(scene_.world, one, broker);
     return other != nullptr && other->log().flushing();
   };
   if (!syncs(ref) && std::ranges::none_of(history_.partitions_of(partition->topic().name), syncs))
@@ -172,8 +162,9 @@ std::optional<Cause> Blame::rejoining(const PartitionState& partition, NodeIndex
   // The leader waits for a stopped one until it is fenced, or has lagged for too long.
   if (!runs(*node)) return lagging(partition, leader, *node);
   if (auto cause = corrupt_batch(partition, leader, *node)) return cause;
-  const Why why =
-      throttled(partition, leader, *node) ? Why::kReplicationThrottle : Why::kCatchingUp;
+  const Why why = is_throttled(scene_.world, partition.ref, leader, *node)
+                      ? Why::kReplicationThrottle
+                      : Why::kCatchingUp;
   return slow(*node).value_or(Cause{why, node, replica_lag(leader)});
 }
 
@@ -183,14 +174,6 @@ std::optional<Cause> Blame::corrupt_batch(const PartitionState& partition, NodeI
       slow(follower) || slow(leader) || failing_fetches(leader, follower))
     return std::nullopt;
   return Cause{.why = Why::kCorruptBatch, .node = leader, .peer = follower};
-}
-
-bool Blame::throttled(const PartitionState& partition, NodeIndex leader, NodeIndex follower) const {
-  return std::ranges::any_of(std::array{leader, follower}, [&](NodeIndex one) {
-    const replica::Manager* replicas = replicas_at(scene_, one);
-    return replicas != nullptr &&
-           replicas->throttles(partition.ref, scene_.world.clock(one).monotonic);
-  });
 }
 
 // A throttled replica that lacks committed records, if the ISR would be large enough with those
@@ -207,7 +190,7 @@ std::optional<NodeIndex> Blame::throttled_out_of_isr(const PartitionState& parti
     if (!in_isr && silent(leader, replica->node)) continue;
     ++possible;
     if (!found && !in_isr && replica->log_end < leading->high_watermark &&
-        throttled(partition, leader, replica->node))
+        is_throttled(scene_.world, partition.ref, leader, replica->node))
       found = replica->node;
   }
   return possible >= partition.effective_min_isr() ? found : std::nullopt;

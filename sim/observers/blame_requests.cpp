@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "engine/client/client_node.hpp"
-#include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
@@ -21,9 +20,7 @@ constexpr Duration kAnswerHolds = milliseconds(1500);
 // No record that the producer sends is larger than its max.request.size.
 Advice message_limit(const Scene& scene, NodeIndex broker, PartitionRef ref,
                      const ProducerConfig& config) {
-  const server::ServerNode* server = checkers::server_at(scene.world, broker);
-  const replica::Manager* replicas = server != nullptr ? server->replicas() : nullptr;
-  const replica::Partition* led = replicas != nullptr ? replicas->find(ref) : nullptr;
+  const replica::Partition* led = checkers::partition_at(scene.world, ref, broker);
   if (led == nullptr) return {};
   const std::int64_t limit = led->log().identity().config->max_message_bytes;
   if (limit >= config.max_request_size) return {};

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "engine/client/client_node.hpp"
-#include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
@@ -99,9 +98,7 @@ std::optional<Cause> Blame::write_limit(history::WriterId id,
   Advice advice = larger("batch.size", kClient, config.batch_size, ProducerConfig().batch_size);
   advice.other = std::min(advice.other, config.buffer_memory / 4);
   // Batches above max.message.bytes would be refused and split.
-  const server::ServerNode* server = leader ? checkers::server_at(scene_.world, *leader) : nullptr;
-  const replica::Manager* replicas = server != nullptr ? server->replicas() : nullptr;
-  if (const replica::Partition* led = replicas ? replicas->find(partition.ref) : nullptr) {
+  if (auto* led = leader ? checkers::partition_at(scene_.world, partition.ref, *leader) : nullptr) {
     const std::int64_t most = led->log().identity().config->max_message_bytes;
     advice.other = most < 2 * advice.value ? 0 : std::min(advice.other, most);
   }

@@ -29,12 +29,22 @@ bool is_read_for(Offset offset, const log::Log& log, const world::Disk::Rot& rot
 
 }  // namespace
 
+bool is_throttled(const world::World& world, PartitionRef ref, world::NodeIndex leader,
+                  world::NodeIndex follower) {
+  const auto throttles = [&](world::NodeIndex node) {
+    const server::ServerNode* server = checkers::server_at(world, node);
+    const replica::Manager* replicas = server == nullptr ? nullptr : server->replicas();
+    return replicas != nullptr && replicas->throttles(ref, world.clock(node).monotonic);
+  };
+  return throttles(leader) || throttles(follower);
+}
+
 bool stops_at_corrupt_batch(const world::World& world, const checkers::PartitionState& partition,
                             world::NodeIndex follower) {
   const auto* leader = partition.leader ? partition.replica(*partition.leader) : nullptr;
   if (leader == nullptr || world.rotten(leader->node).empty()) return false;
   const BrokerConfig* config = checkers::broker_config_at(world, follower);
-  if (config == nullptr) return false;
+  if (config == nullptr || !checkers::partition_at(world, partition.ref, follower)) return false;
   // A healthy follower also stands still while the leader holds its fetch.
   const Duration stopped = milliseconds(config->replica_fetch_wait_max_ms) + milliseconds(500);
   const auto own = std::ranges::find(partition.states, follower, &checkers::ReplicaState::node);
@@ -42,14 +52,8 @@ bool stops_at_corrupt_batch(const world::World& world, const checkers::Partition
       world.now() - own->written < stopped)
     return false;
   if (world.obstacle(leader->node, follower) != world::Obstacle::kNone) return false;
-  const replica::Manager* replicas = nullptr;
-  for (const world::NodeIndex node : {follower, leader->node}) {
-    const server::ServerNode* server = checkers::server_at(world, node);
-    replicas = server == nullptr ? nullptr : server->replicas();
-    if (replicas == nullptr || replicas->throttles(partition.ref, world.clock(node).monotonic))
-      return false;
-  }
-  const replica::Partition* led = replicas->find(partition.ref);
+  if (is_throttled(world, partition.ref, leader->node, follower)) return false;
+  const replica::Partition* led = checkers::partition_at(world, partition.ref, leader->node);
   if (led == nullptr || led->leader() == nullptr) return false;
   const replica::RemoteReplica* remote = led->leading().remote(own->id);
   if (remote == nullptr || remote->log_end != own->log_end ||
