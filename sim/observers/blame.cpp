@@ -44,12 +44,17 @@ void Clues::Recurring::happened(Instant now) {
   last = now;
 }
 
+const Clues::Failures& Clues::failures_of(NodeIndex sender) const {
+  static const Failures none;
+  return failures.contains(sender) ? failures.at(sender) : none;
+}
+
 std::optional<protocol::ErrorCode> Clues::failure(NodeIndex sender, NodeIndex server,
                                                   protocol::ApiKey api, Instant now) const {
   constexpr Duration kRetriedWithin = seconds(10);
-  const auto found = failures.find({sender, server, api});
-  if (found == failures.end() || now - found->second.at > kRetriedWithin) return std::nullopt;
-  return found->second.error;
+  const auto found = failures_of(sender).find({server, api});
+  if (found == failures_of(sender).end() || now - found->second.at > kRetriedWithin) return {};
+  return found->second.over ? std::nullopt : std::optional(found->second.error);
 }
 
 bool Blame::runs(NodeIndex node) const {

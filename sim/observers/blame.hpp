@@ -9,7 +9,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
 #include "engine/base/note_values.hpp"
@@ -95,7 +94,6 @@ struct Clues {
   };
   std::map<NodeIndex, RefusedCommits>
       refused_commits;  // of simulated consumers, until one succeeds
-  std::map<std::pair<NodeIndex, NodeIndex>, Recurring> drops;  // by a fault; by client and server
   // By client and broker: the connection whose login failed, until a later one succeeds.
   std::map<std::pair<NodeIndex, NodeIndex>, ConnectionId> unauthenticated;
   struct Answer {
@@ -103,12 +101,17 @@ struct Clues {
     protocol::ErrorCode error;
   };
   std::map<NodeIndex, Answer> denials;  // each client's last by the ACLs
-  // By fetcher and server: the last error that a fault gave to a fetch.
-  std::map<std::pair<NodeIndex, NodeIndex>, Answer> refused_fetches;
-  // By sender, server and API: the last request that a fault refused or, without an error, dropped.
-  // An ordinary response removes it.
-  std::map<std::tuple<NodeIndex, NodeIndex, protocol::ApiKey>, Answer> failures;
-  // The error of such a failure, if it is recent.
+  // The last request that a fault refused or, without an error, dropped.
+  struct Failure {
+    Instant at;
+    protocol::ErrorCode error{};
+    bool over = false;  // an ordinary response has come since
+    Recurring drops = {};
+  };
+  using Failures = std::map<std::pair<NodeIndex, protocol::ApiKey>, Failure>;  // by server and API
+  std::map<NodeIndex, Failures> failures;                                      // by sender
+  [[nodiscard]] const Failures& failures_of(NodeIndex sender) const;
+  // The error of such a failure, if it is recent and not over.
   [[nodiscard]] std::optional<protocol::ErrorCode> failure(NodeIndex sender, NodeIndex server,
                                                            protocol::ApiKey api, Instant now) const;
   // When a client last got an authorization error from a fault.

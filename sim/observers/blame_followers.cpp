@@ -57,18 +57,16 @@ Advice Blame::replica_lag(NodeIndex leader) const {
 
 std::optional<Cause> Blame::failing_fetches(NodeIndex leader, NodeIndex follower) const {
   const Instant now = scene_.world.now();
-  // A follower backs off after an error.
-  if (const auto refused = clues_.refused_fetches.find({follower, leader});
-      refused != clues_.refused_fetches.end() &&
-      refused->second.at + milliseconds(config_of(follower).replica_fetch_backoff_ms) + kUnusual >
-          now)
-    return Cause{.why = Why::kFetchesRefused,
-                 .node = leader,
-                 .error = refused->second.error,
-                 .peer = follower};
-  if (const auto drop = clues_.drops.find({follower, leader});
-      drop != clues_.drops.end() && drop->second.until > now)
-    return Cause{.why = Why::kFetchesDropped, .node = leader, .peer = follower};
+  const Duration backoff = milliseconds(config_of(follower).replica_fetch_backoff_ms) + kUnusual;
+  for (const auto& [to, last] : clues_.failures_of(follower)) {
+    using enum protocol::ApiKey;
+    if (to.first != leader) continue;
+    if (to.second == kFetch && last.error != protocol::ErrorCode::kNone && last.at + backoff > now)
+      return Cause{
+          .why = Why::kFetchesRefused, .node = leader, .error = last.error, .peer = follower};
+    if ((to.second == kFetch || to.second == kApiVersions) && last.drops.until > now)
+      return Cause{.why = Why::kFetchesDropped, .node = leader, .peer = follower};
+  }
   return std::nullopt;
 }
 

@@ -254,11 +254,9 @@ Cause Blame::or_setback(NodeIndex client, Cause cause) const {
   if (std::ranges::count(kConsequences, cause.why) == 0) return cause;
   if (denied) return instead(Why::kDenied, {}, denial->second.error);
   if (cause.why == Why::kLinger) return cause;
-  for (auto drop = clues_.drops.lower_bound({client, NodeIndex(0)});
-       drop != clues_.drops.end() && drop->first.first == client; ++drop) {
-    const NodeIndex server = drop->first.second;
-    if (drop->second.until > now && cause.node.value_or(server) == server)
-      return instead(Why::kDropped, server, {});
+  for (const auto& [to, last] : clues_.failures_of(client)) {
+    if (last.drops.until > now && cause.node.value_or(to.first) == to.first)
+      return instead(Why::kDropped, to.first, {});
   }
   return cause;
 }
@@ -360,10 +358,9 @@ Cause Blame::at_client(const Request& request, std::optional<NodeIndex> broker) 
               blocker.error};
     }
   }
-  for (auto one = clues_.failures.lower_bound({request.client, NodeIndex(0), protocol::ApiKey{}});
-       one != clues_.failures.end() && std::get<0>(one->first) == request.client; ++one) {
-    if (std::get<1>(one->first) == broker && one->second.error == blocker.error &&
-        one->second.at + kAnswerHolds >= scene_.world.now())
+  for (const auto& [to, last] : clues_.failures_of(request.client)) {
+    if (to.first == broker && last.error == blocker.error && !last.over &&
+        last.at + kAnswerHolds >= scene_.world.now())
       return {Why::kRefused, broker, {}, blocker.error};
   }
   // Otherwise these two are the client's own names for a connection that failed earlier.

@@ -241,17 +241,15 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
                        event.time);
       }
     }
-    const std::tuple exchange{event.node, NodeIndex(event.origin.node), api};
-    if (!clues_.failures.empty() && message->direction() != Message::Direction::kRequest)
-      clues_.failures.erase(exchange);
+    const std::pair to{NodeIndex(event.origin.node), api};
     if (const auto fault = injected_.find({event.origin.event, static_cast<std::int16_t>(api)});
         fault != injected_.end()) {
-      clues_.failures[exchange] = {event.time, fault->second};
+      clues_.failures[event.node][to] = {event.time, fault->second};
       if (is_denial(fault->second))
         clues_.injected_denials[{event.node, fault->second}] = event.time;
-      if (api == protocol::ApiKey::kFetch)
-        clues_.refused_fetches[{event.node, NodeIndex(event.origin.node)}] = {event.time,
-                                                                              fault->second};
+    } else if (!clues_.failures.empty() && message->direction() != Message::Direction::kRequest &&
+               clues_.failures_of(event.node).contains(to)) {
+      clues_.failures[event.node][to].over = true;
     }
     if (!scene.world.options().security.super_user.empty()) on_secured(event, *received);
   }
@@ -272,8 +270,9 @@ void CauseLog::on_lost(const Scene& scene, const world::LostMessage& lost) {
   if (!lost.filtered) return;
   const bool request = lost.direction == Message::Direction::kRequest;
   const auto [sender, server] = request ? std::pair{from, to} : std::pair{to, from};
-  clues_.drops[{sender, server}].happened(lost.time);
-  clues_.failures[{sender, server, static_cast<protocol::ApiKey>(lost.api_key)}] = {lost.time, {}};
+  auto& failure = clues_.failures[sender][{server, static_cast<protocol::ApiKey>(lost.api_key)}];
+  failure = {.at = lost.time, .drops = failure.drops};
+  failure.drops.happened(lost.time);
 }
 
 void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
@@ -285,9 +284,9 @@ void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {
     clues_.refused_commits.erase(node);
     std::erase_if(clues_.unauthenticated,
                   [node](const auto& one) { return one.first.first == node; });
-    std::erase_if(clues_.failures, [node](const auto& one) {
-      return std::get<0>(one.first) == node || std::get<1>(one.first) == node;
-    });
+    clues_.failures.erase(node);
+    for (auto& [sender, failures] : clues_.failures)
+      std::erase_if(failures, [node](const auto& one) { return one.first.first == node; });
     if (scene.world.application(node) == nullptr) return;
     const auto member = members_.find(node);
     Clues::End& end = clues_.ends[node];
