@@ -231,7 +231,7 @@ class Blame {
   [[nodiscard]] std::optional<Cause> locked_out(const Request& request,
                                                 std::optional<NodeIndex> broker) const;
 
-  // blame_coordinators.cpp: producers, consumers and transactions
+  // blame_coordinators.cpp and blame_consumers.cpp: producers, consumers and transactions
   [[nodiscard]] Cause of_producer(NodeIndex client, const PartitionState* partition) const;
   [[nodiscard]] Cause of_offset_commit(NodeIndex member, const std::string& group) const;
   [[nodiscard]] Cause of_consumer(history::ReaderId reader, NodeIndex client,

@@ -1,4 +1,4 @@
-// Blame: producers, consumers and their transactions.
+// Blame: coordinators, producers and their transactions.
 #include <algorithm>
 #include <vector>
 
@@ -10,8 +10,6 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/scenario/roles.hpp"
-#include "sim/workload/group_consumer_application.hpp"
-#include "sim/workload/relay_application.hpp"
 #include "sim/workload/transaction_history.hpp"
 
 namespace logarium::run {
@@ -19,28 +17,9 @@ namespace {
 
 using protocol::ErrorCode;
 
-// Whether the client itself could say no more than that its request has not succeeded.
-bool is_vague(const Cause& cause) {
-  return cause.why == Why::kUnknown || cause.why == Why::kRefused;
-}
-
 bool is_unanswered(const Cause& cause) {
   return cause.why == Why::kDeadConnection || cause.why == Why::kDropped ||
          cause.why == Why::kPartitioned;
-}
-
-// Whether records are kept from the consumer by more than an ordinary fetch or its own speed.
-bool withholds(const Cause& cause, NodeIndex consumer) {
-  if (cause.why == Why::kFetchWait) return !cause.advice.setting.empty();
-  if (cause.why == Why::kSlowProcess) return cause.node != consumer;
-  return cause.why != Why::kUnknown && cause.why != Why::kBusy;
-}
-
-Cause of_late_polls(const history::Reader::LatePolls& late) {
-  return {Why::kLatePolls,
-          {},
-          {"max.poll.interval.ms", Advice::Scope::kClient, late.limit.whole_ms(),
-           2 * late.longest.whole_ms()}};
 }
 
 bool is_muted(const world::World& world, std::optional<NodeIndex> broker,
@@ -136,8 +115,6 @@ Cause Blame::without_idle_advice(NodeIndex producer, Cause cause) const {
   if (idle) cause.advice = {};
   return cause;
 }
-
-// ---- producers ----------------------------------------------------------------------------------
 
 // Without internal ones, as the coordinator has stored them.
 std::vector<const checkers::PartitionState*> Blame::partitions_of_transaction(
@@ -378,221 +355,6 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
     cause.advice = {"transaction.partition.verification.enable", Advice::Scope::kBroker, 0, 1};
   }
   return cause;
-}
-
-// ---- consumers ----------------------------------------------------------------------------------
-
-// Between two attempts a real client shows nothing, and a simulated one only what it does next.
-std::optional<Cause> Blame::refused(NodeIndex client) const {
-  const auto found = clues_.refusals.find(client);
-  if (found == clues_.refusals.end()) return std::nullopt;
-  const Clues::Refusal& refusal = found->second;
-  const bool of_leader = refusal.api == protocol::ApiKey::kListOffsets;
-  const bool holds = scene_.world.application(client) == nullptr
-                         ? real_->connected(client)
-                         : !of_leader && refusal.recurring.until > scene_.world.now();
-  if (!holds) return std::nullopt;
-  const Cause cause{Why::kRefused, {}, {}, refusal.error};
-  return of_leader ? cause : in_step(cause, Cause::Step::kJoin);
-}
-
-Cause Blame::of_commit(const history::Committer& who) const {
-  const NodeIndex client(who.client);
-  if (who.kind == history::Committer::Kind::kOffsets) return of_offset_commit(client, who.key);
-  const Cause cause = of_coordinator({client, real_->commit_blocker(who)}, who.key);
-  const std::vector<PartitionRef> blocked = blocking(who.key);
-  if (blocked.empty() ||
-      (cause.why != Why::kUnknown && cause.error != ErrorCode::kConcurrentTransactions))
-    return cause;
-  return unwritable(scene_.state.find(blocked.front())).value_or(cause);
-}
-
-Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const {
-  if (scene_.world.paused(member)) return {Why::kPausedClient, member};
-  Request request{member, {}};
-  if (scene_.world.application(member) == nullptr) {
-    request.blocker =
-        real_->commit_blocker({history::Committer::Kind::kOffsets, member.value(), group});
-  } else if (const ConsumerConfig* config = consumer_config(member)) {
-    request.blocker = library(member)->read_blocker({}, scene_.world.clock(member).monotonic);
-    request.config = &config->client;
-  } else {
-    return {};
-  }
-  const Cause cause = of_coordinator(request, group);
-  // It looks for its coordinator after each refusal.
-  if (const auto refusal = clues_.refused_commits.find(member);
-      cause.why == Why::kNoMetadata && refusal != clues_.refused_commits.end() &&
-      refusal->second.in_a_row > 1)
-    return {Why::kRefused, {}, {}, refusal->second.error};
-  for (const history::Reader& reader : history_.readers()) {
-    if (reader.group != group || !reader.late_polls.lately) continue;
-    if (is_vague(cause)) return of_late_polls(reader.late_polls);
-  }
-  const checkers::GroupState* state = scene_.state.groups().find(group_ref(group));
-  // The commit queues behind the member's JoinGroup.
-  const bool joins = is_vague(cause) && state != nullptr && note::rebalances(state->state);
-  if (joins) return {Why::kRebalance};
-  const bool idle = request.config != nullptr && !library(member)->commits_offsets();
-  return idle && (cause.why == Why::kUnknown || cause.why == Why::kRetryBackoff)
-             ? Cause{Why::kNextCommit}
-             : cause;
-}
-
-std::optional<NodeIndex> Blame::owner_of(const history::Reader& reader, PartitionRef ref) const {
-  if (!reader.joins) return NodeIndex(reader.clients.front());
-  const checkers::GroupState* group = scene_.state.groups().find(group_ref(reader.group));
-  const checkers::GroupPartition* shared = group == nullptr ? nullptr : group->find(ref);
-  if (shared == nullptr || shared->owners.empty()) return std::nullopt;
-  return shared->owners.back().node;
-}
-
-Cause Blame::of_read(history::ReaderId id, PartitionRef ref) const {
-  const history::Reader& reader = history_.readers()[id];
-  const PartitionState& partition = *scene_.state.find(ref);
-  const std::optional<NodeIndex> owner = owner_of(reader, ref);
-  Cause cause = owner ? of_consumer(id, *owner, partition) : of_group(reader, partition);
-  if (owner && cause.why == Why::kNoMetadata) {
-    auto* relay = dynamic_cast<const workload::RelayApplication*>(scene_.world.application(*owner));
-    if (relay != nullptr && !relay->has_called()) return {Why::kMirrorStarting};
-  }
-  if (!reader.joins) return cause;
-  const auto could_take_over = [&](history::ClientId other) {
-    return runs(NodeIndex(other)) && !cut_off(reader, NodeIndex(other));
-  };
-  // No timer of its own helps a member that reaches no broker.
-  if (owner && cause.why == Why::kPartitioned && cut_off(reader, *owner) &&
-      std::ranges::any_of(reader.clients, could_take_over) &&
-      (cause.advice.setting.empty() || !reaches_any(*owner)))
-    cause.advice = member_timeout(reader, *owner);
-  // The rebalances, and the work on the same records once more, follow from the late polls.
-  const history::Reader::LatePolls& late = reader.late_polls;
-  const bool follows = cause.why == Why::kBusy || cause.why == Why::kRebalance ||
-                       cause.why == Why::kNoOwner || cause.why == Why::kInitialDelay ||
-                       cause.why == Why::kSlowMember;
-  return late.lately && follows ? of_late_polls(late) : cause;
-}
-
-Cause Blame::of_consumer(history::ReaderId id, NodeIndex client,
-                         const PartitionState& partition) const {
-  const history::Reader& reader = history_.readers()[id];
-  const workload::Application* application = scene_.world.application(client);
-  if (application == nullptr) {
-    const Cause cause =
-        of_fetch(id, {client, real_->read_blocker(client, partition.ref), &partition});
-    if (cause.why != Why::kNoFetch) return cause;
-    const auto commit = history_.commit_waiters().find(
-        {history::Committer::Kind::kOffsets, client.value(), reader.group});
-    if (commit != history_.commit_waiters().end() &&
-        commit->second.waited_after(scene_.world.now() - history::kStall)) {
-      return in_step(of_offset_commit(client, reader.group), Cause::Step::kCommit);
-    }
-    if (reader.joins) return of_rebalance(reader, partition);
-    const bool could = real_->could_fetch(client, partition.ref);
-    return refused(client).value_or(could ? Cause{Why::kNoFetch, leader_of(partition)} : cause);
-  }
-  const Cause down{reader.joins ? Why::kMemberDied : Why::kClientDown, client};
-  if (!scene_.state.node(client).up) {
-    const auto end = clues_.ends.find(client);
-    return end == clues_.ends.end() || end->second.orderly ? Cause{Why::kNotRunning} : down;
-  }
-  if (scene_.world.paused(client)) {
-    return reader.joins ? Cause{Why::kMemberHangs, client, member_timeout(reader, client)}
-                        : Cause{Why::kPausedClient, client};
-  }
-  const ConsumerConfig* config = consumer_config(client);
-  if (config == nullptr) return down;
-  const Request request{
-      client, library(client)->read_blocker(partition.ref, scene_.world.clock(client).monotonic),
-      &partition, &config->client};
-  if (request.blocker.kind == client::Blocker::Kind::kPosition) return {Why::kNoPosition, client};
-  const bool assigned = request.blocker.kind != client::Blocker::Kind::kAssignment;
-  const auto* member = member_application(client);
-  if (member == nullptr || member->idle())
-    return assigned ? of_assigned(id, request) : of_group(reader, partition);
-  const auto* made = member->transaction_history();
-  const bool commits = member->group_history()->commits_now();
-  const bool writes = member->history()->unended() > 0 || (made != nullptr && made->calling());
-  const bool stalled = writes && std::ranges::count(clues_.stalled, client) > 0;
-  Cause work = commits  ? in_step(of_offset_commit(client, reader.group), Cause::Step::kCommit)
-               : writes ? in_step(of_producer(client, nullptr), Cause::Step::kTransaction)
-                        : Cause{};
-  // A copier pauses after a failed transaction, and works in vain on one that has failed already.
-  if (made != nullptr && is_vague(work) &&
-      (stalled || (made->open() ? made->open()->error : made->last_error()) != ErrorCode::kNone))
-    work = in_step(of_transaction(client), Cause::Step::kTransaction);
-  // A request that takes its usual time is part of the work.
-  const bool usual = (work.why == Why::kUnknown && !stalled) || work.why == Why::kLinger;
-  if (work.why == Why::kUnderMinIsr || work.why == Why::kCorruptBatch ||
-      (!usual && !work.advice.setting.empty()))
-    return work;
-  // Work on other partitions does not interrupt a wait for records that no poll would return.
-  if (const Cause cause = assigned ? of_assigned(id, request) : Cause{}; withholds(cause, client))
-    return cause;
-  return usual ? Cause{Why::kBusy} : work;
-}
-
-// Why a simulated consumer's client has no records of a partition that is assigned to it.
-Cause Blame::of_assigned(history::ReaderId id, const Request& request) const {
-  if (request.blocker.role == client::Blocker::Role::kLeader) return of_fetch(id, request);
-  const std::string& group = history_.readers()[id].group;
-  const PartitionState* offsets = home(group::kOffsetsTopic, group);
-  if (request.blocker.error == ErrorCode::kUnstableOffsetCommit && offsets != nullptr) {
-    return open_transaction(Why::kPendingOffsets, *offsets);
-  }
-  return in_step(of_coordinator(request, group), Cause::Step::kJoin);
-}
-
-Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
-  const PartitionState& partition = *request.partition;
-  const Offset next = history_.reading(id, partition.ref)->next;
-  Cause cause = follow(request);
-  const ConsumerConfig* config = consumer_config(request.client);
-  const checkers::ReplicaState* asked =
-      cause.why == Why::kFormerLeader ? partition.replica(*request.blocker.node) : nullptr;
-  const bool follows = asked != nullptr && asked->open && !asked->leading;
-  if (follows && asked->high_watermark > next && request.blocker.error == ErrorCode::kNone) {
-    cause = {};  // it serves the reader as a leader would
-  } else if (cause.why == Why::kFormerLeader) {
-    // Such a broker answers each fetch, with nothing.
-    if (follows) cause.why = Why::kLaggingReplica;
-    cause.advice =
-        config == nullptr
-            ? Advice{}
-            : shorter("metadata.max.age.ms", Advice::Scope::kClient,
-                      std::min<std::int64_t>(config->client.metadata_max_age_ms, 12'000), 1000);
-    cause.advice.value = config == nullptr ? 0 : config->client.metadata_max_age_ms;
-    // New metadata may come from this broker, too.
-    if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
-  }
-  if (is_leader_away(cause.why) || cause.why == Why::kNoLeader || cause.why == Why::kMetadataLost)
-    return cause;
-  const checkers::TransactionLedger& ledger = scene_.state.transactions();
-  if (history_.readers()[id].read_committed && ledger.active() &&
-      ledger.stable_end(partition) <= next) {
-    return open_transaction(Why::kOpenTransaction, partition);
-  }
-  if (!is_vague(cause)) return cause;
-  // A new leader serves no more than its own high watermark.
-  const checkers::ReplicaState* leader =
-      partition.leader ? partition.replica(*partition.leader) : nullptr;
-  const bool refused = cause.error == ErrorCode::kOffsetNotAvailable;
-  if (leader != nullptr && (leader->high_watermark <= next || refused)) {
-    if (auto trouble = unwritable(&partition)) return *trouble;
-  }
-  if (cause.why != Why::kUnknown) return cause;
-  if (request.blocker.kind != client::Blocker::Kind::kResponse) {
-    return {config == nullptr ? Why::kNoFetch : Why::kUnknown};
-  }
-  // It has too little data, or the fetch is for other partitions and the next one waits behind it.
-  const bool tuned =
-      config != nullptr && (config->fetch_min_bytes > 1 || config->fetch_max_wait_ms >= 1000);
-  const std::optional<NodeIndex> holder = follows ? asked->node : leader_of(partition);
-  if (!tuned) return {Why::kFetchWait, holder};
-  Advice advice =
-      shorter("fetch.max.wait.ms", Advice::Scope::kClient, config->fetch_max_wait_ms, 100);
-  advice.other = std::min(advice.other, ConsumerConfig().fetch_max_wait_ms);
-  return {Why::kFetchWait, holder, advice};
 }
 
 }  // namespace logarium::run

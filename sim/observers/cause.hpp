@@ -176,4 +176,9 @@ struct Cause {
   bool operator==(const Cause&) const = default;
 };
 
+// Whether the client itself could say no more than that its request has not succeeded.
+[[nodiscard]] inline bool is_vague(const Cause& cause) {
+  return cause.why == Why::kUnknown || cause.why == Why::kRefused;
+}
+
 }  // namespace logarium::run
