@@ -278,6 +278,13 @@ class ImpactFinder {
 
   static void keep(Impact::Wait wait, std::vector<Impact::Wait>& list) {
     if (wait.stretches.empty()) return;
+    // With a shorter session, packet loss that keeps stalling a client fences the broker again and
+    // again, which often costs more.
+    for (Impact::Reason& one : wait.reasons) {
+      if (one.cause.why == Why::kLossyFollower && wait.stretches.size() > 1 &&
+          one.cause.advice.setting.ends_with("session.timeout.ms"))
+        one.cause.advice = {};
+    }
     sort_longest_first(wait.reasons);
     list.push_back(std::move(wait));
   }

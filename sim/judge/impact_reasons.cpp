@@ -33,8 +33,7 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   if (row_of(reason.cause.why).time == WhyRow::Time::kAdds) {
     return reason.lasted >= kStall || reason.lasted * 2 >= wait;
   }
-  // A retransmission has ended this wait. With a shorter session the broker is fenced and returns
-  // again and again, which often costs more.
+  // A retransmission has ended this wait.
   if (why == Why::kLossyFollower && advice.setting == "broker.session.timeout.ms" &&
       wait < milliseconds(advice.value) * 3 / 4)
     return false;

@@ -364,23 +364,6 @@ Cause Blame::in_step(Cause cause, Cause::Step step) {
   return cause;
 }
 
-// `state`: the producer's partition of __transaction_state.
-std::optional<Cause> Blame::failing_markers(const PartitionState* state) const {
-  const std::optional<NodeIndex> coordinator = state ? leader_of(*state) : std::nullopt;
-  if (!coordinator) return std::nullopt;
-  for (const NodeIndex broker : scene_.driver.roster().brokers) {
-    const auto error = clues_.failure(*coordinator, broker, protocol::ApiKey::kWriteTxnMarkers,
-                                      scene_.world.now());
-    if (!error) continue;
-    const bool dropped = error == protocol::ErrorCode::kNone;
-    return Cause{.why = dropped ? Why::kMarkersDropped : Why::kMarkersRefused,
-                 .node = broker,
-                 .error = *error,
-                 .peer = coordinator};
-  }
-  return std::nullopt;
-}
-
 Cause Blame::of_partition(PartitionRef ref) const {
   const PartitionState* partition = scene_.state.find(ref);
   if (partition == nullptr || partition->deleted) return {};

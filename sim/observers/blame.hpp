@@ -176,7 +176,6 @@ class Blame {
   [[nodiscard]] std::optional<Cause> flushing(NodeIndex broker, PartitionRef ref) const;
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
                                 NodeIndex follower) const;
-  [[nodiscard]] std::optional<Cause> failing_markers(const PartitionState* state) const;
   [[nodiscard]] std::optional<Cause> uninformed(const Request& request) const;
   [[nodiscard]] Cause not_ready(NodeIndex leader) const;
   [[nodiscard]] Advice replica_lag(NodeIndex leader) const;
@@ -242,6 +241,8 @@ class Blame {
   [[nodiscard]] Cause of_fetch(history::ReaderId reader, const Request& request) const;
   [[nodiscard]] std::optional<Cause> refused(NodeIndex client) const;
   [[nodiscard]] Cause of_coordinator(Request request, const std::string& key) const;
+  [[nodiscard]] std::optional<Cause> failing_markers(const std::string& transactional_id,
+                                                     const PartitionState* only = nullptr) const;
   [[nodiscard]] Cause open_transaction(Why why, const PartitionState& partition) const;
   [[nodiscard]] std::optional<Cause> unfinished_transaction(NodeIndex producer) const;
   [[nodiscard]] std::vector<const PartitionState*> partitions_of_transaction(

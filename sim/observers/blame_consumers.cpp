@@ -198,8 +198,10 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
   const checkers::ReplicaState* asked =
       cause.why == Why::kFormerLeader ? partition.replica(*request.blocker.node) : nullptr;
   const bool follows = asked != nullptr && asked->open && !asked->leading;
-  if (follows && asked->high_watermark > next && request.blocker.error == ErrorCode::kNone) {
-    cause = {};  // it serves the reader as a leader would
+  if (follows && asked->high_watermark > next) {
+    // It serves the reader as a leader would.
+    const bool fails = request.blocker.error != ErrorCode::kNone;
+    cause = fails ? or_setback(request.client, at_client(request, asked->node)) : Cause{};
   } else if (cause.why == Why::kFormerLeader) {
     // Such a broker answers each fetch, with nothing.
     if (follows) cause.why = Why::kLaggingReplica;

@@ -6,6 +6,7 @@
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/group/coordinator.hpp"
 #include "engine/server/server_node.hpp"
+#include "engine/txn/coordinator.hpp"
 #include "engine/txn/records.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
@@ -155,6 +156,28 @@ std::optional<Cause> Blame::unfinished_transaction(NodeIndex producer) const {
   return unwritable(home(group::kOffsetsTopic, member->group_id));
 }
 
+// A fault keeps a partition from getting the marker of this id's decided transaction.
+std::optional<Cause> Blame::failing_markers(const std::string& transactional_id,
+                                            const PartitionState* only) const {
+  const PartitionState* state = home(txn::kStateTopic, transactional_id);
+  const std::optional<NodeIndex> from = state ? leader_of(*state) : std::nullopt;
+  const server::ServerNode* server = from ? checkers::server_at(scene_.world, *from) : nullptr;
+  const txn::Coordinator* coordinator = server ? server->transactions() : nullptr;
+  if (coordinator == nullptr || !coordinator->shards().contains(state->ref.partition)) return {};
+  const auto* entry = coordinator->shards().at(state->ref.partition).find(transactional_id);
+  for (const TopicPartition& name : entry ? entry->unmarked : txn::Partitions{}) {
+    const metadata::Topic* topic = server->image()->topic(name.topic);
+    const auto* partition = topic ? scene_.state.find({topic->id, name.partition}) : nullptr;
+    const std::optional<NodeIndex> to = partition ? leader_of(*partition) : std::nullopt;
+    if (!to || (only != nullptr && only != partition)) continue;
+    const auto error =
+        clues_.failure(*from, *to, protocol::ApiKey::kWriteTxnMarkers, scene_.world.now());
+    const Why why = error == ErrorCode::kNone ? Why::kMarkersDropped : Why::kMarkersRefused;
+    if (error) return Cause{.why = why, .node = to, .error = *error, .peer = from};
+  }
+  return std::nullopt;
+}
+
 // A leader or group coordinator asks whether its partition is part of the transaction.
 std::optional<Cause> Blame::unverified(const Request& request,
                                        const std::string& transactional_id) const {
@@ -228,7 +251,7 @@ Cause Blame::of_producer(NodeIndex client, const PartitionState* partition) cons
       return in_step(*trouble, Cause::Step::kTransaction);
     if (auto waits = unverified(request, config.transactional_id)) return *waits;
     if (cause.error == ErrorCode::kConcurrentTransactions)
-      return failing_markers(home(txn::kStateTopic, config.transactional_id)).value_or(cause);
+      return failing_markers(config.transactional_id).value_or(cause);
   }
   return cause;
 }
@@ -333,6 +356,7 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const workload::Application* application = scene_.world.application(producer.node);
   const auto* made = application == nullptr ? nullptr : application->transaction_history();
   const std::string id = made == nullptr ? "" : made->transactional_id();
+  if (auto markers = failing_markers(id, &partition)) return *markers;
   const std::int64_t interval = coordinator_config(txn::kStateTopic, id)
                                     .transaction_abort_timed_out_transaction_cleanup_interval_ms;
   const Advice timeout =
