@@ -143,7 +143,9 @@ class ImpactFinder {
                               fmt::arg("error", cause.error == protocol::ErrorCode::kNone
                                                     ? "a failed attempt"
                                                     : protocol::name_of(cause.error)));
-    if (cause.peer && cause.why == Why::kNoLeader)
+    if (const std::string_view root = row_of(cause.why).root; cause.peer && !root.empty())
+      reason.text += "; " + fmt::format(fmt::runtime(root), fmt::arg("peer", reason.peer));
+    else if (cause.peer && cause.why == Why::kNoLeader)
       reason.text += fmt::format("; {} runs, but its heartbeats to {} fail", node, reason.peer);
     else if (cause.peer && row_of(cause.why).sentence.find("{peer}") == std::string_view::npos)
       reason.text += "; the leader is " + reason.peer;
@@ -168,6 +170,7 @@ class ImpactFinder {
                    Duration idle = {}) const {
     join_throttled(phases);
     join_cut_off(phases);
+    join_roots(phases);
     std::vector<Impact::Reason> reasons = summed_after(idle, phases);
     sort_longest_first(reasons);
     wait.stretches.push_back(

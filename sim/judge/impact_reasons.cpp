@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 namespace logarium::run {
 namespace {
@@ -165,6 +166,26 @@ void join_cut_off(std::vector<Phase>& phases) {
   for (Phase& phase : phases) {
     if (phase.cause.why == Why::kFollowerCutOff && backoff[phase.cause.node] * 2 >= kStall)
       phase.cause.why = Why::kFollowerCutOffThenTcp;
+  }
+}
+
+void join_roots(std::vector<Phase>& phases) {
+  const auto key = [](const Cause& one) {
+    return std::tuple(one.why, one.node, one.via, one.error);
+  };
+  std::map<decltype(key({})), std::pair<Duration, std::map<NodeIndex, Duration>>> times;
+  for (const auto& [from, to, cause] : phases) {
+    auto& [whole, roots] = times[key(cause)];
+    whole = whole + (to - from);
+    if (cause.peer) roots[*cause.peer] = roots[*cause.peer] + (to - from);
+  }
+  for (auto& [from, to, cause] : phases) {
+    if (row_of(cause.why).root.empty()) continue;
+    cause.peer.reset();
+    const auto& [whole, roots] = times[key(cause)];
+    for (const auto& [peer, time] : roots) {
+      if (time * 2 > whole) cause.peer = peer;
+    }
   }
 }
 

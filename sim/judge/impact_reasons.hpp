@@ -17,6 +17,8 @@ namespace logarium::run {
 void join_throttled(std::vector<CauseLog::Phase>& phases);
 // TCP's backoff prolongs a network partition, and one timeout of the leader runs through both.
 void join_cut_off(std::vector<CauseLog::Phase>& phases);
+// A root does not split its cause. It is named if it was seen for most of the time of that cause.
+void join_roots(std::vector<CauseLog::Phase>& phases);
 void sort_longest_first(std::vector<Impact::Reason>& reasons);
 
 }  // namespace logarium::run

@@ -8,6 +8,8 @@
 #include "engine/controller/controller.hpp"
 #include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
+#include "engine/zk_mode/znodes.hpp"
+#include "engine/zookeeper/node.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
 
@@ -116,6 +118,39 @@ bool Blame::loses_session(NodeIndex broker) const {
          obstacle(broker, *controller) > world::Obstacle::kDelay;
 }
 
+bool Blame::heartbeats_fail(NodeIndex broker) const {
+  const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  if (scene_.state.has_zookeeper() || !runs(broker) || !active || broker == active) return false;
+  return obstacle(broker, *active) == world::Obstacle::kPartition ||
+         clues_.failure(broker, *active, protocol::ApiKey::kBrokerHeartbeat, scene_.world.now());
+}
+
+// The controller, if it talks over a slow link to a ZooKeeper server that has dropped the broker.
+std::optional<NodeIndex> Blame::slow_controller(NodeId failed) const {
+  const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  for (const NodeIndex node : scene_.driver.roster().zookeepers) {
+    const auto* server = dynamic_cast<const zookeeper::ServerNode*>(scene_.world.node(node));
+    if (active && runs(*active) && runs(node) && server != nullptr &&
+        obstacle(*active, node) == world::Obstacle::kDelay &&
+        server->tree().find(zk_mode::znode::broker(failed)) == nullptr)
+      return active;
+  }
+  return std::nullopt;
+}
+
+// Whether the voter has no majority over fast links, and no other trouble.
+bool Blame::only_links_hinder(NodeIndex voter) const {
+  for (const auto& [to, last] : clues_.failures_of(voter)) {
+    if (clues_.failure(voter, to.first, to.second, scene_.world.now())) return false;
+  }
+  const std::vector<NodeIndex>& voters = scene_.driver.roster().controllers;
+  const auto fast = [&](NodeIndex other) {
+    const world::Obstacle found = obstacle(voter, other);
+    return runs(other) && found != world::Obstacle::kPartition && found != world::Obstacle::kDelay;
+  };
+  return !slow(voter) && 2 * std::ranges::count_if(voters, fast) <= std::ssize(voters);
+}
+
 std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) const {
   const auto linked = [this](NodeIndex a, NodeIndex b) {
     return runs(a) && runs(b) && (a == b || obstacle(a, b) != world::Obstacle::kPartition);
@@ -165,13 +200,18 @@ std::optional<Cause> Blame::without_controller(std::optional<NodeIndex> failed) 
     ++running;
     if (scene_.world.disk_busy_for(voter) > kUnusual) writing.push_back(voter);
   }
-  if (2 * running > voters.size() &&
-      std::ranges::none_of(voters, [&](NodeIndex one) { return has_majority(one, voters); }))
-    return Cause{Why::kQuorumSplit, failed};
+  if (2 * running <= voters.size()) return Cause{Why::kNoMajority, failed};
+  const auto able =
+      std::ranges::find_if(voters, [&](auto one) { return has_majority(one, voters); });
+  if (able == voters.end()) return Cause{Why::kQuorumSplit, failed};
   // Each vote is written to disk first.
-  if (2 * running > voters.size() && 2 * (running - writing.size()) <= voters.size())
+  if (2 * (running - writing.size()) <= voters.size())
     return Cause{Why::kSlowDisk, writing.front()};
-  return Cause{2 * running > voters.size() ? Why::kNoController : Why::kNoMajority, failed};
+  const bool by_links =
+      std::ranges::all_of(voters, [&](auto one) { return !runs(one) || only_links_hinder(one); });
+  return Cause{.why = Why::kNoController,
+               .node = failed,
+               .peer = by_links ? std::optional(*able) : std::nullopt};
 }
 
 // The epochs of a quorum that has lost its log start again, so each controller is asked.
@@ -209,20 +249,24 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
         !scene_.world.paused(*leader) && !config_of(leader).controlled_shutdown_enable)
       return Cause{
           Why::kLeaderDown, leader, {"controlled.shutdown.enable", Advice::Scope::kBroker, 0, 1}};
-    if (leader) {
-      return Cause{scene_.world.paused(*leader) ? Why::kLeaderPaused : Why::kLeaderDown, leader,
-                   successor ? session_timeout(leader) : Advice{}};
-    }
-    return leaderless(partition, successor);
+    if (!leader) return leaderless(partition, successor);
+    return Cause{.why = scene_.world.paused(*leader) ? Why::kLeaderPaused : Why::kLeaderDown,
+                 .node = leader,
+                 .advice = successor ? session_timeout(leader) : Advice{},
+                 .peer = successor ? slow_controller(*partition.leader) : std::nullopt};
   }
   const std::int64_t in_sync = std::popcount(partition.isr.value());
   if (!replicated || in_sync == std::ssize(partition.replicas)) return std::nullopt;
   const std::int64_t min_isr = min_isr_at(scene_.world, *leader, partition);
   if (in_sync >= min_isr) return std::nullopt;
+  std::vector<NodeIndex> fenced;  // only their heartbeats keep them out
   for (std::int64_t missing = min_isr - in_sync; const auto& follower : partition.states) {
     if (partition.in(partition.isr, follower.id)) continue;
     auto cause = corrupt_batch(partition, *leader, follower.node);
     if (cause && --missing == 0) return cause;
+    if (!is_active(follower.id) && heartbeats_fail(follower.node) &&
+        !silent(follower.node, *leader))
+      fenced.push_back(follower.node);
   }
   const bool of_transactions = scene_.state.transactions().of_coordinators(partition.ref);
   const bool of_groups = scene_.state.groups().offsets_topic() == partition.ref.topic;
@@ -232,6 +276,7 @@ std::optional<Cause> Blame::unserved(const PartitionState& partition, bool repli
               Advice{of_transactions ? "transaction.state.log.min.isr" : "min.insync.replicas",
                      of_transactions || of_groups ? Advice::Scope::kBroker : Advice::Scope::kTopic,
                      min_isr, in_sync}};
+  if (!held_back && in_sync + std::ssize(fenced) >= min_isr) cause.peer = fenced.front();
   cause.recovering = !held_back && all_replicas_run(partition);
   return cause;
 }
@@ -252,9 +297,7 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
   for (const NodeId id : partition.replicas) {
     const std::optional<NodeIndex> node = scene_.state.server_index(id);
     const bool eligible = partition.in(partition.isr, id) || partition.in(partition.elr, id);
-    if (successor || !eligible || !node || !runs(*node) || !active || node == active) continue;
-    if (obstacle(*node, *active) == world::Obstacle::kPartition ||
-        clues_.failure(*node, *active, protocol::ApiKey::kBrokerHeartbeat, scene_.world.now()))
+    if (!successor && eligible && node && heartbeats_fail(*node))
       return {.why = Why::kNoLeader, .node = node, .peer = active};
   }
   if (successor) {

@@ -91,6 +91,7 @@ struct Clues {
     Instant last;
     std::int64_t in_a_row = 0;
     protocol::ErrorCode error{};
+    std::optional<NodeId> wrong_broker = {};  // it answered NOT_COORDINATOR
   };
   std::map<NodeIndex, RefusedCommits>
       refused_commits;  // of simulated consumers, until one succeeds
@@ -105,8 +106,8 @@ struct Clues {
   struct Failure {
     Instant at;
     protocol::ErrorCode error{};
-    bool over = false;  // an ordinary response has come since
-    Recurring drops = {};
+    bool over = false;     // an ordinary response has come since
+    Recurring drops = {};  // with the earlier ones of other APIs
   };
   using Failures = std::map<std::pair<NodeIndex, protocol::ApiKey>, Failure>;  // by server and API
   std::map<NodeIndex, Failures> failures;                                      // by sender
@@ -177,6 +178,13 @@ class Blame {
   [[nodiscard]] bool can_shrink(const PartitionState& partition, NodeIndex leader,
                                 NodeIndex follower) const;
   [[nodiscard]] std::optional<Cause> uninformed(const Request& request) const;
+  [[nodiscard]] std::optional<NodeIndex> stale_broker(NodeIndex client,
+                                                      const PartitionState* partition,
+                                                      std::optional<NodeId> former) const;
+  [[nodiscard]] Cause with_cut(Cause cause, std::optional<NodeIndex> stale) const;
+  [[nodiscard]] bool only_links_hinder(NodeIndex voter) const;
+  [[nodiscard]] bool heartbeats_fail(NodeIndex broker) const;
+  [[nodiscard]] std::optional<NodeIndex> slow_controller(NodeId failed) const;
   [[nodiscard]] Cause not_ready(NodeIndex leader) const;
   [[nodiscard]] Advice replica_lag(NodeIndex leader) const;
   [[nodiscard]] std::optional<Cause> slow_follower(const PartitionState& partition,

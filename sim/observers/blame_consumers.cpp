@@ -71,7 +71,9 @@ Cause Blame::of_offset_commit(NodeIndex member, const std::string& group) const 
   if (const auto refusal = clues_.refused_commits.find(member);
       cause.why == Why::kNoMetadata && refusal != clues_.refused_commits.end() &&
       refusal->second.in_a_row > 1)
-    return {Why::kRefused, {}, {}, refusal->second.error};
+    return with_cut(
+        {Why::kRefused, {}, {}, refusal->second.error},
+        stale_broker(member, home(group::kOffsetsTopic, group), refusal->second.wrong_broker));
   for (const history::Reader& reader : history_.readers()) {
     if (reader.group != group || !reader.late_polls.lately) continue;
     if (is_vague(cause)) return of_late_polls(reader.late_polls);
@@ -204,7 +206,7 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
     cause = fails ? or_setback(request.client, at_client(request, asked->node)) : Cause{};
   } else if (cause.why == Why::kFormerLeader) {
     // Such a broker answers each fetch, with nothing.
-    if (follows) cause.why = Why::kLaggingReplica;
+    if (follows) cause = {Why::kLaggingReplica, cause.node};
     cause.advice =
         config == nullptr
             ? Advice{}

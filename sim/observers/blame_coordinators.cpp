@@ -310,7 +310,15 @@ Cause Blame::of_transaction(NodeIndex producer) const {
   const bool timed_out =
       aborted != clues_.aborted_by.end() && aborted->second == note::TransactionCause::kTimedOut;
   if (made.last_error() == ErrorCode::kNone && !timed_out) return cause;
-  if (aborted == clues_.aborted_by.end()) return {Why::kRefused, {}, {}, made.last_error()};
+  Cause refusal{Why::kRefused, {}, {}, made.last_error()};
+  // A copier's consumer may be a member at the former coordinator only.
+  if (const ConsumerConfig* member = consumer_config(producer);
+      member != nullptr && refusal.error == ErrorCode::kUnknownMemberId) {
+    const auto at = library(producer)->read_blocker({}, scene_.world.clock(producer).monotonic);
+    refusal = with_cut(
+        refusal, stale_broker(producer, home(group::kOffsetsTopic, member->group_id), at.node));
+  }
+  if (aborted == clues_.aborted_by.end()) return refusal;
   if (aborted->second == note::TransactionCause::kNewProducer) {
     // An application also aborts its own transaction when it replaces its producer. A real client's
     // id is not known.
@@ -321,7 +329,7 @@ Cause Blame::of_transaction(NodeIndex producer) const {
     };
     if (real_ != nullptr || std::ranges::any_of(scene_.driver.roster().clients, is_rival))
       return {Why::kFenced};
-    return cause.why == Why::kRefused ? cause : Cause{Why::kRefused, {}, {}, made.last_error()};
+    return cause.why == Why::kRefused ? cause : refusal;
   }
   const client::ClientNode* node = library(producer);
   if (node == nullptr) return {Why::kTransactionTimeout};

@@ -147,15 +147,33 @@ std::optional<Cause> Blame::uninformed(const Request& request) const {
     const std::optional<NodeIndex> next = scene_.state.server_index(*blocker.lookups_wait_for);
     return next ? silent(request.client, *next) : std::nullopt;
   }
+  const std::optional<NodeIndex> stale = stale_broker(request.client, partition, blocker.node);
+  return stale ? std::optional(with_cut({Why::kStaleMetadata, stale}, stale)) : std::nullopt;
+}
+
+// A broker of the client's that still takes `former` for the leader; by preference that one itself.
+std::optional<NodeIndex> Blame::stale_broker(NodeIndex client, const PartitionState* partition,
+                                             std::optional<NodeId> former) const {
+  if (partition == nullptr || !former || partition->leader == former) return std::nullopt;
+  std::optional<NodeIndex> found;
   for (const NodeIndex broker : scene_.driver.roster().brokers) {
     const server::ServerNode* server = checkers::server_at(scene_.world, broker);
     const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
     const auto* known = image == nullptr ? nullptr : image->partition(partition->ref);
-    if (known != nullptr && known->leader == blocker.node &&
-        scene_.world.connected(request.client, broker) && !silent(request.client, broker))
-      return Cause{Why::kStaleMetadata, broker};
+    if (known != nullptr && known->leader == former &&
+        (!found || scene_.world.node_id(broker) == former) &&
+        scene_.world.connected(client, broker) && !silent(client, broker))
+      found = broker;
   }
-  return std::nullopt;
+  return found;
+}
+
+Cause Blame::with_cut(Cause cause, std::optional<NodeIndex> stale) const {
+  const std::optional<NodeIndex> active = scene_.driver.watch().controller();
+  if (stale && active && stale != active &&
+      obstacle(*stale, *active) == world::Obstacle::kPartition)
+    cause.peer = stale;
+  return cause;
 }
 
 bool Blame::reaches_any(NodeIndex client) const {
@@ -194,7 +212,8 @@ std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) 
       const PartitionState* other = scene_.state.find(ref);
       if (other == nullptr || other == partition) continue;
       if (leader_of(*other) != broker) {
-        return Cause{Why::kFormerLeader, broker, timeout_of(request, broker), {}, ref};
+        return with_cut({Why::kFormerLeader, broker, timeout_of(request, broker), {}, ref},
+                        stale_broker(request.client, other, request.blocker.node));
       }
       if (auto cause = unwritable(other)) return cause;
     }
@@ -203,7 +222,9 @@ std::optional<Cause> Blame::at_broker(const Request& request, NodeIndex broker) 
     return Cause{Why::kSlowNetwork, broker};
   }
   if (partition == nullptr) return std::nullopt;
-  if (!leads && engaged) return Cause{Why::kFormerLeader, broker, timeout_of(request, broker)};
+  if (!leads && engaged)
+    return with_cut({Why::kFormerLeader, broker, timeout_of(request, broker)},
+                    stale_broker(request.client, partition, request.blocker.node));
   const checkers::ReplicaState* replica = partition->replica(*partition->leader);
   if (replica == nullptr || !partition->legitimate(*replica)) {
     const NodeIndex leader = *leader_of(*partition);

@@ -11,25 +11,32 @@ namespace {
 constexpr auto kNoWait = WhyRow::Time::kNoWait;
 constexpr auto kAdds = WhyRow::Time::kAdds;
 constexpr auto kHides = WhyRow::Time::kHides;
+constexpr auto kSlowController = "the controller, {peer}, has a slow link to ZooKeeper";
+constexpr auto kStaleBroker =
+    "{peer} has stale metadata, because a network partition separates it from the controller";
 
 constexpr WhyRow kWhyRows[] = {
     {Why::kUnknown, "unknown", "cause unknown", kHides},
     {Why::kBusy, "busy", "the application is processing other records", kNoWait},
     {Why::kNotRunning, "not running", "no consumer is running", kNoWait},
     {Why::kFirstRebalance, "first rebalance", "the group's first rebalance is delayed", kNoWait},
-    {Why::kLeaderDown, "leader down", "leader {node} is down and not replaced yet", kHides},
-    {Why::kLeaderPaused, "leader down", "leader {node} is paused and not replaced yet", kHides},
+    {Why::kLeaderDown, "leader down", "leader {node} is down and not replaced yet", kHides,
+     kSlowController},
+    {Why::kLeaderPaused, "leader down", "leader {node} is paused and not replaced yet", kHides,
+     kSlowController},
     {Why::kNoLeader, "no leader", "no replica may become leader", kHides},
     {Why::kNoMajority, "quorum without majority",
      "the controller quorum has no majority to replace {node}", kHides},
     {Why::kNoController, "no active controller", "there is no active controller to replace {node}",
-     kHides},
+     kHides,
+     "links between the controllers are slow or cut, and {peer} needs a slow one for a majority"},
     {Why::kNoCoordinator, "no coordinator", "there is no coordinator", kHides},
-    {Why::kUnderMinIsr, "under min ISR", "too few replicas are in sync", kHides},
+    {Why::kUnderMinIsr, "under min ISR", "too few replicas are in sync", kHides,
+     "{peer} runs, but its heartbeats to the controller fail"},
     {Why::kLeaderNotReady, "leader not ready", "{node} does not know yet that it leads", kHides},
     {Why::kFollower, "followers do not answer", "the leader waits for follower {node}", kHides},
     {Why::kFormerLeader, "former leader", "the client still asks {node}, which no longer leads",
-     kHides},
+     kHides, kStaleBroker},
     {Why::kLaggingReplica, "lagging replica", "the client fetches from {node}, which lags", kHides},
     {Why::kSlowDisk, "slow disk", "the disk of {node} is slow", kHides},
     {Why::kFlush, "slow disk", "appends wait for the syncs that flush.messages asks for", kHides},
@@ -48,7 +55,7 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kReconnectBackoff, "reconnect backoff",
      "the client backs off before it connects to {node}", kAdds},
     {Why::kRetryBackoff, "retry backoff", "the client backs off after {error}", kAdds},
-    {Why::kRefused, "error response", "requests fail with {error}", kHides},
+    {Why::kRefused, "error response", "requests fail with {error}", kHides, kStaleBroker},
     {Why::kOutOfSequence, "out of sequence",
      "{node} refuses the producer's oldest batch with {error}", kHides},
     {Why::kNoMetadata, "no metadata", "the client has not learned which broker to ask", kAdds},
@@ -187,7 +194,8 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kUnusedMemberId, "group rebalancing",
      "the rebalance waits for a member id that no consumer uses any more", kHides},
     {Why::kStaleMetadata, "no metadata",
-     "the client gets its metadata from {node}, which has not learned of the new leader", kHides},
+     "the client gets its metadata from {node}, which has not learned of the new leader", kHides,
+     kStaleBroker},
     {Why::kNotResumed, "reconnect backoff",
      "the client has lost its connection, and has not written to leader {node} since", kAdds},
     {Why::kNoIdBlock, "no producer id",

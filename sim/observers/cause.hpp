@@ -125,6 +125,7 @@ struct WhyRow {
   std::string_view name;      // in JSON
   std::string_view sentence;  // with {node}, {peer} and {error}
   Time time;
+  std::string_view root = {};  // what lies behind it, if the cause has a {peer}
 };
 [[nodiscard]] const WhyRow& row_of(Why why);
 
@@ -171,7 +172,7 @@ struct Cause {
   std::optional<PartitionRef> via = {};  // the partition in trouble, if it is another one
   Step step = Step::kRecords;
   bool recovering = false;  // the missing replicas run again, so it follows from what came before
-  std::optional<world::NodeIndex> peer = {};  // the other end of a link between leader and follower
+  std::optional<world::NodeIndex> peer = {};  // the other end of a link, or see WhyRow::root
 
   bool operator==(const Cause&) const = default;
 };

@@ -130,7 +130,8 @@ void CauseLog::on_producer_id(NodeIndex client, protocol::ErrorCode error, Insta
 
 // Only a success shows that the error was over: since its last failure, the consumer has waited for
 // nothing but its next commit.
-void CauseLog::on_offset_commit(const Scene& scene, NodeIndex client, const Message& response) {
+void CauseLog::on_offset_commit(const Scene& scene, NodeIndex client, NodeIndex broker,
+                                const Message& response) {
   const auto* library = dynamic_cast<const client::ClientNode*>(scene.world.node(client));
   const client::ClientSetup* setup = library == nullptr ? nullptr : library->setup();
   const auto* config = setup == nullptr ? nullptr : std::get_if<ConsumerConfig>(&setup->config);
@@ -141,12 +142,14 @@ void CauseLog::on_offset_commit(const Scene& scene, NodeIndex client, const Mess
     if (error == protocol::ErrorCode::kNone) continue;
     Clues::RefusedCommits& refused = clues_.refused_commits[client];
     refused = {now, refused.in_a_row + 1, error};
+    if (error == protocol::ErrorCode::kNotCoordinator)
+      refused.wrong_broker = scene.world.node_id(broker);
     return;
   }
   const auto entry = clues_.refused_commits.extract(client);
   const Party party{Party::Kind::kOffsetCommit, client.value()};
   if (entry.empty() || seen_.find(party) == nullptr) return;
-  const auto [last, in_a_row, error] = entry.mapped();
+  const auto [last, in_a_row, error, wrong_broker] = entry.mapped();
   // An error that lasts decides the wait, and so does an application that polls less often.
   const Duration interval = milliseconds(config->auto_commit_interval_ms);
   const bool by_interval = config->enable_auto_commit && in_a_row == 1 &&
@@ -231,7 +234,7 @@ void CauseLog::on_event(const Scene& scene, const world::EventView& event, bool 
       on_response(event.node, *message, event.time);
     if (api == protocol::ApiKey::kOffsetCommit &&
         protocol::is<protocol::OffsetCommitResponse>(*message))
-      on_offset_commit(scene, event.node, *message);
+      on_offset_commit(scene, event.node, NodeIndex(event.origin.node), *message);
     if (api == protocol::ApiKey::kInitProducerId &&
         protocol::is<protocol::InitProducerIdResponse>(*message)) {
       clues_.id_answers[event.node] = event.time;
@@ -270,9 +273,12 @@ void CauseLog::on_lost(const Scene& scene, const world::LostMessage& lost) {
   if (!lost.filtered) return;
   const bool request = lost.direction == Message::Direction::kRequest;
   const auto [sender, server] = request ? std::pair{from, to} : std::pair{to, from};
-  auto& failure = clues_.failures[sender][{server, static_cast<protocol::ApiKey>(lost.api_key)}];
-  failure = {.at = lost.time, .drops = failure.drops};
+  Clues::Failure failure{lost.time};
+  for (const auto& [other, last] : clues_.failures_of(sender)) {
+    if (other.first == server && last.drops.last > failure.drops.last) failure.drops = last.drops;
+  }
   failure.drops.happened(lost.time);
+  clues_.failures[sender][{server, static_cast<protocol::ApiKey>(lost.api_key)}] = failure;
 }
 
 void CauseLog::on_note(const Scene& scene, NodeIndex node, const Note& note) {

@@ -57,7 +57,8 @@ class CauseLog {
  private:
   void on_response(NodeIndex client, const Message& response, Instant now);
   void on_producer_id(NodeIndex client, protocol::ErrorCode error, Instant now);
-  void on_offset_commit(const Scene& scene, NodeIndex client, const Message& response);
+  void on_offset_commit(const Scene& scene, NodeIndex client, NodeIndex broker,
+                        const Message& response);
   void on_injected(const world::EventView& event, const Note& note);
   void follow_throttles(const world::EventView& event);
   void on_secured(const world::EventView& event, const Received& received);
