@@ -213,6 +213,9 @@ void ConsumerGroup::plan(const Scene& scene, Draft& draft) {
   if (draft.epoch <= target_epoch_) return;
   if (may_assign(scene)) return assign_anew(scene, draft, interest, partitions);
   MARK("group: the assignment interval delays an assignment");
+  // So far these epochs have waited for no member.
+  for (auto at = epoch_starts_.upper_bound(target_epoch_); at != epoch_starts_.end(); ++at)
+    at->second = scene.step.now();
   // The old target may have topics that the member has unsubscribed from.
   keep_topics(draft.target, interests_.topics(interest));
 }
@@ -325,6 +328,11 @@ void ConsumerGroup::remove_from(const Scene& scene, Write& write,
     leaving.push_back(members_.at(member).interest);
   }
   new_epoch(write, hash_of(interests_.partitions(scene.image, leaving, std::nullopt)));
+  if (!remaining.empty()) return;
+  // Without a timestamp, the next member of the empty group gets its assignment at once.
+  TargetEpochValue value;
+  value.assignment_epoch = epoch_ + 1;
+  write.changes.push_back(TargetEpochRecord{{id_}, value});
 }
 
 void ConsumerGroup::on_timer(const Scene& scene, GroupTimer timer, Number number) {

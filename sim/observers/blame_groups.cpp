@@ -124,10 +124,13 @@ std::optional<Cause> delayed_assignment(const Scene& scene, const checkers::Grou
   if (scene.world.now() + delay->left - group.changed <=
       milliseconds(config.consumer_heartbeat_interval_ms))
     return std::nullopt;
+  const Advice advice{"group.consumer.assignment.interval.ms", Advice::Scope::kBroker,
+                      checkers::config_in_force(scene.world, *group.coordinator)
+                          .broker.group_consumer_assignment_interval_ms,
+                      0};
+  const bool overridden = advice.value != delay->interval.whole_ms();  // by the group's config
   return Cause{delay->left > delay->interval ? Why::kAssignmentAhead : Why::kAssignmentInterval,
-               group.coordinator,
-               {"group.consumer.assignment.interval.ms", Advice::Scope::kBroker,
-                delay->interval.whole_ms(), 0}};
+               group.coordinator, overridden ? Advice{} : advice};
 }
 
 // More frequent requests for metadata do not help a client that asks such a broker.

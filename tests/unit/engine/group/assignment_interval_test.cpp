@@ -3,6 +3,7 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
 
+#include "engine/base/note_group.hpp"
 #include "tests/unit/engine/group/house.hpp"
 #include "tests/unit/engine/group/reader.hpp"
 
@@ -14,8 +15,8 @@ TEST_CASE("the next assignment waits for the interval, also at a new coordinator
   Reader a(house, "a"), b(house, "b");
   a.join();
   CHECK(a.owned() == Numbers{0});
-  a.leave();
   REQUIRE(b.join() == ErrorCode::kNone);
+  a.leave();
   CHECK(b.epoch() == 1);
   if (GENERATE(false, true)) house.fail_over();
   house.pass(milliseconds(999));
@@ -24,6 +25,17 @@ TEST_CASE("the next assignment waits for the interval, also at a new coordinator
   house.pass(milliseconds(1));
   b.beat();
   CHECK(b.epoch() == 3);
+  CHECK(b.owned() == Numbers{0});
+  CHECK(house.notes<note::RebalanceCompleted>().back().waited <= milliseconds(1));
+}
+
+TEST_CASE("the assignment interval does not apply to a group that has become empty") {
+  House house;
+  house.configure("consumer.assignment.interval.ms", "1000");
+  Reader a(house, "a"), b(house, "b");
+  a.join();
+  a.leave();
+  b.join();
   CHECK(b.owned() == Numbers{0});
 }
 
