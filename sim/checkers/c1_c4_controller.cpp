@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "engine/base/note_cluster.hpp"
+#include "engine/metadata/image.hpp"
 #include "sim/checkers/base_checker.hpp"
+#include "sim/checkers/liveness.hpp"
 #include "sim/checkers/properties.hpp"
 
 namespace logarium::checkers {
@@ -115,21 +117,30 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
       // last left need not be the one that this one had.
       findings.checked(kReassignmentComplete);
       Changes& changes = changes_[done->partition];
-      if (changes.last <= 1) {
-        check_completed(*state.find(done->partition), at, findings);
-      } else {
-        findings.excuse(kReassignmentComplete, Excuse::kUnreportedChange,
-                        {at.event, done->partition});
-      }
-      changes.added.clear();
-      changes.factor = changes.replicas.size();
+      changes.present = changes.replicas;
+      if (changes.last <= 1) return check_completed(state, at, *done, findings);
+      findings.excuse(kReassignmentComplete, Excuse::kUnreportedChange,
+                      {at.event, done->partition});
     } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
       Changes& changes = changes_[committed->partition];
       changes.last = committed->partition_epoch.value() - changes.epoch.value();
       changes.epoch = committed->partition_epoch;
-      changes.follow(*state.find(committed->partition));
+      changes.follow(state.find(committed->partition)->replicas);
     } else {
       placed_.insert(note.get<note::ReplicaPlaced>().partition);
+      moved_.insert(note.get<note::ReplicaPlaced>().partition);
+    }
+  }
+  // Notes do not show what a reassignment still adds for the one that it replaced.
+  void look(const ClusterState& state, const world::World& world, const ClusterState::At&,
+            Findings&) override {
+    if (moved_.empty()) return;
+    const metadata::ImageRef image = controllers_image(state, world);
+    for (const PartitionRef ref : std::exchange(moved_, {})) {
+      const metadata::Partition* stored = image == nullptr ? nullptr : image->partition(ref);
+      Changes& changes = changes_[ref];
+      if (stored == nullptr || stored->partition_epoch != changes.epoch) continue;
+      for (const NodeId id : stored->adding) std::erase(changes.present, id);
     }
   }
   void after_event(const ClusterState& state, const ClusterState::At& at,
@@ -146,17 +157,18 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
   }
 
  private:
-  void check_completed(const PartitionState& partition, const ClusterState::At& at,
-                       Findings& findings) const {
-    const Changes& changes = changes_.at(partition.ref);
-    const bool falls = partition.replicas.size() < changes.factor;
+  void check_completed(const ClusterState& state, const ClusterState::At& at,
+                       const note::ReassignmentCompleted& done, Findings& findings) {
+    const PartitionState& partition = *state.find(done.partition);
+    const std::vector<NodeId>& old = changes_[done.partition].present_before;
+    const bool all = partition.replicas.size() < old.size() || state.has_zookeeper();
     for (const NodeId replica : partition.replicas) {
       if (partition.in(partition.isr, replica)) continue;
-      if (!falls && std::ranges::count(changes.added, replica) == 0) continue;
+      if (!all && std::ranges::count(old, replica) > 0) continue;
       report(findings, at,
              {fmt::format("the reassignment of {} completed without {} in the ISR",
                           name_of(partition.ref), name_of(replica)),
-              fmt::format("every {} replica in the ISR", falls ? "target" : "added"),
+              fmt::format("every {} replica in the ISR", all ? "target" : "added"),
               "ISR " + members_text(partition.replicas, partition.isr)});
     }
   }
@@ -165,22 +177,20 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
     PartitionEpoch epoch;
     std::int32_t last = 0;  // so many were told at once
     std::vector<NodeId> replicas;
-    std::vector<NodeId> added;  // by the last reassignment that began
-    std::size_t factor = 0;     // when the last one ended
+    // Those that are not being added, after the last change and before it.
+    std::vector<NodeId> present, present_before;
 
-    void follow(const PartitionState& partition) {
-      if (std::ranges::equal(replicas, partition.replicas)) return;
-      const std::vector<NodeId> before =
-          std::exchange(replicas, {partition.replicas.begin(), partition.replicas.end()});
-      if (before.empty()) factor = replicas.size();
-      std::vector<NodeId> fresh = replicas;
-      std::erase_if(fresh, [&before](NodeId id) { return std::ranges::count(before, id) > 0; });
-      const bool ends = fresh.empty() && replicas.size() < before.size();
-      if (!before.empty() && !ends) added = std::move(fresh);
+    void follow(const std::vector<NodeId>& now) {
+      present_before = present;
+      if (replicas == now) return;
+      present = now;
+      if (!replicas.empty())
+        std::erase_if(present, [this](NodeId id) { return std::ranges::count(replicas, id) == 0; });
+      replicas = now;
     }
   };
   std::map<PartitionRef, Changes> changes_;
-  std::set<PartitionRef> placed_;
+  std::set<PartitionRef> placed_, moved_;  // in this event, for after_event() and look()
 };
 
 // Property C4. A broker in controlled shutdown may go when it leads nothing and every active broker

@@ -47,8 +47,9 @@ class QuietTail final : public CheckerOf<QuietTail> {
     } else if (note.is<note::ProcessStarted>()) {
       // A mirror seeks at each start. No other client is restarted after the heal.
       std::erase_if(resets_, [&at](const auto& one) { return one.first.first == at.node; });
-    } else if (note.is<note::RebalanceCompleted>()) {
-      times_[kRebalances].push_back(at.time);
+    } else if (const auto* completed = note.get_if<note::RebalanceCompleted>()) {
+      // It counts when it began. L6 judges how long it took.
+      times_[kRebalances].push_back(at.time - completed->took);
     } else {
       times_[kFenced].push_back(at.time);
     }
@@ -108,7 +109,7 @@ class QuietTail final : public CheckerOf<QuietTail> {
 
   static std::size_t since(const Times& times, Instant from) {
     std::size_t count = 0;
-    while (count < times.size() && times[times.size() - 1 - count] >= from) ++count;
+    for (std::size_t i = 0; i < times.size(); ++i) count += times[i] >= from ? 1U : 0U;
     return count;
   }
   // A consumer that resumes late may reset each of its partitions once.

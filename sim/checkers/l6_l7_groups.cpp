@@ -52,11 +52,16 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
         }
         continue;
       }
-      Instant since = home == nullptr ? Instant{0} : home->changed;
-      if (const auto delay = assignment_delay(world, group.coordinator, group.name))
-        since = std::max(since, world.now() + delay->left);
-      const Case c{state,  world,   group, members, since, GroupBounds::of(world, group.name),
-                   moment, findings};
+      const auto delay = assignment_delay(world, group.coordinator, group.name);
+      const Case c{state,
+                   world,
+                   group,
+                   members,
+                   home == nullptr ? Instant{0} : home->changed,
+                   delay ? world.now() + delay->left : Instant{0},
+                   GroupBounds::of(world, group.name),
+                   moment,
+                   findings};
       check_settled(c);
       check_lag(c);
     }
@@ -68,7 +73,8 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
     const world::World& world;
     const GroupState& group;
     const std::vector<NodeIndex>& members;
-    Instant coordinated_since;  // it has had its coordinator, and that may assign partitions
+    Instant coordinated_since;
+    Instant assignable_from;
     GroupBounds bounds;
     const Moment& moment;
     Findings& findings;
@@ -121,7 +127,7 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
 
   void check_settled(const Case& c) const {
     const Duration bound = c.bounds.rebalance;
-    const Instant since = std::max(c.group.changed, c.coordinated_since);
+    const Instant since = std::max({c.group.changed, c.coordinated_since, c.assignable_from});
     const bool stable = c.group.state == note::GroupState::kStable;
     if (!stable && overdue(c.moment, since, bound)) {
       tell(kGroupsSettle, moment_of(c.moment, c.members.front()), c.findings,
@@ -162,7 +168,8 @@ class GroupsAtWork final : public CheckerOf<GroupsAtWork> {
       if (ledger.next_visible(*records, std::max(next, Offset(0))) >= ledger.stable_end(*records))
         continue;
       const Instant since = std::max({last_progress(c.group, partition), records->changed,
-                                      last_written(*records), c.coordinated_since});
+                                      last_written(*records), c.coordinated_since,
+                                      partition.owners.empty() ? c.assignable_from : Instant{0}});
       if (!overdue(c.moment, since, c.bounds.progress)) continue;
       std::optional<Excuse> excuse = why_offsets_hang(c);
       const ReplicaState* leader = records->leader ? records->replica(*records->leader) : nullptr;

@@ -9,6 +9,16 @@
 #include "sim/checkers/names.hpp"
 
 namespace logarium::checkers {
+namespace {
+
+void rely_on(std::uint32_t replicas, std::string_view when, PartitionState& partition) {
+  auto& weakened = partition.protection.weakened;
+  const std::int64_t copies = std::max(std::popcount(replicas), 1);
+  const std::int64_t before = weakened ? weakened->copies : partition.effective_min_isr();
+  if (partition.leader_epoch.value() >= 0 && copies < before) weakened = {copies, when};
+}
+
+}  // namespace
 
 void PartitionState::follow_isr() {
   // A leader that is only elected may lack records.
@@ -22,14 +32,12 @@ void PartitionState::follow_isr() {
   for (const NodeId id : replicas) {
     if (in(isr, id) && (judged || reassigned || leader != id)) protection.add(id);
   }
+  if (reassigned && assignments.size() > 1 &&
+      std::next(assignments.rbegin())->second.size() > replicas.size())
+    rely_on(isr.value() | elr.value(), "a reassignment removed replicas", *this);
 }
 
-void PartitionState::weaken(std::string_view when) {
-  const std::int64_t copies = std::max(std::popcount(isr.value()), 1);
-  const std::int64_t before =
-      protection.weakened ? protection.weakened->copies : effective_min_isr();
-  if (leader_epoch.value() >= 0 && copies < before) protection.weakened = {copies, when};
-}
+void PartitionState::weaken(std::string_view when) { rely_on(isr.value(), when, *this); }
 
 void PartitionState::protect_from(std::uint64_t event, const ReplicaState& new_leader) {
   for (LossEvent& loss : losses) {

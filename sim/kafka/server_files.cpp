@@ -92,10 +92,12 @@ Properties kafka_properties(const Site& site, NodeIndex server) {
   const world::World& world = site.run.world();
   const scenario::Roster& roster = site.run.driver().roster();
   Properties out = scenario_properties(site.run, server);
-  // The simulator has no lower limit for this interval.
+  // The simulator has no limits for these intervals.
   const auto heartbeat = out.find("group.consumer.heartbeat.interval.ms");
   if (heartbeat != out.end())
     out.try_emplace("group.consumer.min.heartbeat.interval.ms", heartbeat->second);
+  if (out.contains("group.consumer.assignment.interval.ms"))
+    out.try_emplace("group.consumer.max.assignment.interval.ms", "2147483647");
   out.try_emplace("log.cleaner.dedupe.buffer.size", "8388608");  // the default takes 128 MiB
   out["log.dirs"] = site.data_of(server);
   add_listeners(site, server, out);

@@ -100,9 +100,10 @@ std::string waits_text(const world::World& world, const checkers::ClusterState& 
   }
   const auto delay = checkers::assignment_delay(world, found->coordinator, group);
   if (!delay || delay->left <= Duration{}) return {};
-  return fmt::format(
-      "; its assignment interval ends in {}{}", to_string(delay->left),
-      delay->left > delay->interval ? ", since the coordinator's clock is behind" : "");
+  return fmt::format("; its assignment interval ends in {}{}", to_string(delay->left),
+                     delay->left > delay->interval
+                         ? ", since the last assignment has a timestamp in the coordinator's future"
+                         : "");
 }
 
 std::string partition_missing_in(const world::World& world, const checkers::ClusterState& state,

@@ -137,12 +137,17 @@ bool Budget::allows(const Descriptor& kind, world::NodeIndex node, const Roster&
     }
     std::int64_t harmed = 0;
     bool any_lost = kind.loses_state();
+    bool any_sound = false;  // a reassignment may end with fewer eligible replicas than min ISR
     for (const NodeId replica : partition.replicas) {
       const auto copy = copies_.find({ref, replica});
       const bool is_harmed = copy != copies_.end() || doomed.contains(roster.by_id.at(replica));
       any_lost = any_lost || (copy != copies_.end() && copy->second.lost);
       harmed += is_harmed || replica == *id ? 1 : 0;
+      const bool eligible =
+          partition.in(partition.isr, replica) || partition.in(partition.elr, replica);
+      any_sound = any_sound || (eligible && !is_harmed && replica != *id);
     }
+    if (any_lost && has_elr_ && !any_sound) return false;
     if (any_lost && harmed >= min_isr(ref, partition.replicas.size(), watch)) return false;
   }
   return true;

@@ -41,6 +41,18 @@ class AssignmentInterval(Case):
         self.assertEqual(result['verdict'], 'inconclusive')
         self.assertIn('its assignment interval ends in', str(result))
 
+    def test_rebalances_that_a_healed_clock_has_delayed_do_not_count_as_new(self):
+        config = {'group.protocol': 'consumer', 'max.poll.interval.ms': 10000,
+                  'metadata.max.age.ms': 5000}
+        members = [member(group=name, name=name, count=2, config=config) for name in 'gh']
+        faults = [fault(15, 'clock step', {'target': 'brokers', 'by': '200s'}),
+                  fault(20, 'crash', ['client(g-1)', 'client(h-1)'], 2)]
+        result = run(topics=[{'name': 't', 'partitions': 2}], duration='400s', faults=faults,
+                     clients=[producer(rate='5/s'), *members],
+                     phases=[{'chaos': '30s'}, {'heal': 'all'}, {'quiesce': '370s'}])
+        self.assertEqual(result['verdict'], 'pass', result['violations'])
+        self.assertGreater(lasted(result, 'reads', 'clock of broker'), 100)
+
 
 if __name__ == '__main__':
     unittest.main()
