@@ -207,7 +207,7 @@ constexpr std::array<RuleInfo, kRuleCount> kTable = {{
      "Unless unclean elections are allowed a leader comes from the ISR or the ELR.", "KIP-966"},
     {Rule::kReassignmentNeedsTargetInIsr, "reassignment-needs-target-in-isr",
      "A reassignment completes only when the added replicas are in the ISR, and all target "
-     "replicas if the replication factor falls.",
+     "replicas if the replication factor falls or in ZooKeeper mode.",
      "KIP-455"},
     {Rule::kShutdownWaitsForMetadata, "shutdown-waits-for-metadata",
      "A controlled shutdown completes only when every active broker knows that the stopping broker "

@@ -168,7 +168,8 @@ class ReassignmentComplete final : public CheckerOf<ReassignmentComplete> {
       report(findings, at,
              {fmt::format("the reassignment of {} completed without {} in the ISR",
                           name_of(partition.ref), name_of(replica)),
-              fmt::format("every {} replica in the ISR", all ? "target" : "added"),
+              fmt::format("every {} replica in the ISR{}", all ? "target" : "added",
+                          state.has_zookeeper() ? ", as always in ZooKeeper mode" : ""),
               "ISR " + members_text(partition.replicas, partition.isr)});
     }
   }

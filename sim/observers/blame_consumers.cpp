@@ -214,7 +214,9 @@ Cause Blame::of_fetch(history::ReaderId id, const Request& request) const {
                       std::min<std::int64_t>(config->client.metadata_max_age_ms, 12'000), 1000);
     cause.advice.value = config == nullptr ? 0 : config->client.metadata_max_age_ms;
     // New metadata may come from this broker, too.
-    if (cause.why == Why::kFormerLeader && loses_session(*cause.node)) cause.advice = {};
+    if (cause.why == Why::kFormerLeader &&
+        (loses_session(*cause.node) || !is_active(*request.blocker.node)))
+      cause.advice = {};
   }
   if (is_leader_away(cause.why) || cause.why == Why::kNoLeader || cause.why == Why::kMetadataLost)
     return cause;

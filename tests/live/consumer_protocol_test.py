@@ -8,11 +8,12 @@ from serving import Server, check, logarium, main
 from wire_transactions import answered
 
 STALE_MEMBER_EPOCH = 113
+INTERVAL = 'group.consumer.assignment.interval.ms'
 
 
 def start(*arguments: str) -> Server:
     return Server('--brokers', '1', '--port', '0', '--set', 'offsets.topic.num.partitions=1',
-                  *arguments).await_ready()
+                  '--set', f'{INTERVAL}=0', *arguments).await_ready()
 
 
 def coordinator_port(server: Server) -> int:
@@ -58,6 +59,19 @@ def assignment_epochs_survive_a_restart() -> None:
             commit(port, 'bills', first, (STALE_MEMBER_EPOCH,))
 
 
+def the_assignment_interval_changes_while_the_broker_runs() -> None:
+    with start() as server:
+        port = coordinator_port(server)
+        first = join(port, 'a', [])
+        answered(port, 'IncrementalAlterConfigs', 1, Resources=[
+            {'ResourceType': 4, 'ResourceName': '',
+             'Configs': [{'Name': INTERVAL, 'Value': '3600000'}]}])
+        logarium(server.ready['bootstrap'], 'topics', 'create', 'later')
+        answered(port, 'Metadata', 1, Topics=[{'Name': 'later'}])  # until the broker has both
+        check(join(port, 'b', ['later']) == first, 'the old assignment')
+
+
 if __name__ == '__main__':
     sys.exit(main([a_member_without_topics_joins_and_is_removed_by_instance_id,
-                   assignment_epochs_survive_a_restart]))
+                   assignment_epochs_survive_a_restart,
+                   the_assignment_interval_changes_while_the_broker_runs]))

@@ -48,7 +48,7 @@ class AssignmentInterval(Case):
         faults = [fault(15, 'clock step', {'target': 'brokers', 'by': '200s'}),
                   fault(20, 'crash', ['client(g-1)', 'client(h-1)'], 2)]
         result = run(topics=[{'name': 't', 'partitions': 2}], duration='400s', faults=faults,
-                     clients=[producer(rate='5/s'), *members],
+                     clients=[producer(rate='5/s', keys={'uniform': [0, 99]}), *members],
                      phases=[{'chaos': '30s'}, {'heal': 'all'}, {'quiesce': '370s'}])
         self.assertEqual(result['verdict'], 'pass', result['violations'])
         self.assertGreater(lasted(result, 'reads', 'clock of broker'), 100)

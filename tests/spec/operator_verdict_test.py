@@ -205,7 +205,8 @@ class Groups(Case):
         members = member(count=2, static=True, name='w', config={'group.protocol': 'consumer'})
         report = text(topics=[{'name': 't', 'partitions': 2}], duration='150s',
                       clients=[producer(rate='5/s'), members], phases=[{'chaos': '100s'}],
-                      faults=[{'at': '30s', 'for': '60s', 'stop': 'client(w-1)'}])
+                      faults=[{'at': '30s', 'for': '60s', 'stop': 'client(w-1)'}],
+                      cluster={'config': {'group.consumer.assignment.interval.ms': 0}})
         row = next(line for line in report.splitlines() if 'session expired' in line)
         self.assertRegex(row, r'w-2, 0\.0\d\d s|nobody')
 

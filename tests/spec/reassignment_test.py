@@ -11,14 +11,21 @@ def move(at, *replicas):
     return fault(at, 'reassign', {'partition': 't-0', 'replicas': replicas})
 
 
-def moving(*faults, min_isr=1, **more):
-    topic = {'name': 't', 'assignment': [[1, 2, 3]], 'config': {'min.insync.replicas': min_isr}}
-    return run(cluster={'brokers': 5}, topics=[topic], clients=[producer(rate='5/s')],
-               faults=faults, duration='140s', **more)
+def moving(*faults, replicas=(1, 2, 3), min_isr=1, metadata='kraft', **more):
+    topic = {'name': 't', 'assignment': [replicas], 'config': {'min.insync.replicas': min_isr}}
+    return run(cluster={'brokers': 5, 'metadata': metadata}, topics=[topic],
+               clients=[producer(rate='5/s')], faults=faults, duration='140s', **more)
 
 
 class Reassignments(unittest.TestCase):
     SMALL_ISR = fault(1, 'crash', 'broker(5)', 35), move(3, 4, 5, 3)
+
+    def test_only_zookeeper_mode_waits_for_a_replica_that_stays(self):
+        for metadata, waits in ('kraft', False), ('zookeeper', True):
+            result = moving(fault(5, 'stop', 'broker(3)', 50), move(10, 4, 2, 3), metadata=metadata)
+            self.assertEqual(result['verdict'], 'pass', result['violations'])
+            moved = next(one for one in result['timeline'] if 'broker-4 leads' in one['what'])
+            self.assertEqual(moved['time_s'] > 55, waits)
 
     def test_a_replaced_move_leaves_no_stale_replication_factor(self):
         result = moving(fault(1, 'crash', 'broker(4)', 20), move(3, 1, 2, 4), move(6, 1, 2),
@@ -26,10 +33,9 @@ class Reassignments(unittest.TestCase):
         self.assertEqual(result['verdict'], 'pass', result['violations'])
 
     def test_a_replica_that_a_replaced_move_added_must_be_in_sync(self):
-        faults = fault(1, 'crash', 'broker(4)', 40), move(15, 4), move(20, 4, 5), move(25, 1, 4, 5)
-        down = fault(1, 'crash', 'broker(5)', 40)
-        self.assertEqual(moving(down, *faults)['verdict'], 'pass')
-        result = moving(down, *faults, rules={'off': ['reassignment-needs-target-in-isr']})
+        faults = fault(1, 'crash', 'broker(4)', 40), move(15, 4), move(20, 4, 5)
+        self.assertEqual(moving(*faults, replicas=[1])['verdict'], 'pass')
+        result = moving(*faults, replicas=[1], rules={'off': ['reassignment-needs-target-in-isr']})
         self.assertIn('every added replica', str(result['violations']))
 
     def test_a_loss_after_a_move_to_a_small_isr_names_the_move(self):

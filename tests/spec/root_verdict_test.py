@@ -136,6 +136,17 @@ class SlowControllers(Case):
                               reader=member(count=2), cluster={'metadata': 'zookeeper'}, seed=2081)
             self.assertEqual(lasted(result, 'writes', 'slow link to ZooKeeper') > 0, named)
 
+    def test_a_link_to_zookeeper_is_named_if_the_session_alone_does_not_explain_the_wait(self):
+        result = incident(latency(10, 'controller', '2s', to='zookeepers'),
+                          fault(11, 'crash', 'leader(t-0)'), seed=2081,
+                          cluster={'metadata': 'zookeeper'})
+        self.assertGreater(lasted(result, 'writes', 'slow link to ZooKeeper'), 27)
+
+    def test_fresh_metadata_is_not_advised_against_a_fenced_leader(self):
+        result = incident(latency(10, 'leader(t-0)', '10s', to='controllers'), min_isr=2)
+        self.assertGreater(lasted(result, 'reads', 'no longer leads'), 5)
+        self.assertNotIn('metadata.max.age.ms', str(result['availability']))
+
     def test_a_majority_needs_a_slow_link(self):
         result = incident(cut(10, 'controller'), latency(25, 'controller'),
                           fault(26, 'crash', 'leader(t-0)'))

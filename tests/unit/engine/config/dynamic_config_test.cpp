@@ -13,16 +13,16 @@ TEST_CASE("every default of a topic config can change while brokers run") {
 }
 
 // Whoever adds one has to see to it that all who read it go by replica::Setup.
-TEST_CASE("of a broker's own configs only those of its replica manager can change") {
+TEST_CASE("of a broker's own configs only those read from its replica manager can change") {
   std::vector<std::string> dynamic;
   for (const ConfigEntry& entry : config_entries(BrokerConfig{})) {
     if (update_mode(entry.name) != UpdateMode::kReadOnly) dynamic.push_back(entry.name);
   }
   std::sort(dynamic.begin(), dynamic.end());
-  CHECK(dynamic == std::vector<std::string>{"log.cleaner.backoff.ms",
-                                            "log.cleaner.dedupe.buffer.size",
-                                            "num.replica.fetchers", "producer.id.expiration.ms",
-                                            "transaction.partition.verification.enable"});
+  CHECK(dynamic == std::vector<std::string>{
+                       "group.consumer.assignment.interval.ms", "log.cleaner.backoff.ms",
+                       "log.cleaner.dedupe.buffer.size", "num.replica.fetchers",
+                       "producer.id.expiration.ms", "transaction.partition.verification.enable"});
 }
 
 TEST_CASE("a broker's dynamic configs go over the cluster's, and these over its file") {
