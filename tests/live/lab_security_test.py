@@ -33,16 +33,18 @@ def settings(lab, user=None, **more):
 
 
 class Shop:
-    """A producer that keeps the errors of its records and of its connections."""
+    """A producer that keeps the errors of its records and of its connections. No callback refers
+    to it, so it ends with its test, and does not reconnect to the next user of the lab's port."""
 
     def __init__(self, lab, user=None, **more):
         self.results, self.errors = [], []
         self.producer = confluent_kafka.Producer(
             settings(lab, user, client_id='shop', **more),
-            error_cb=lambda error: self.errors.append(error))
+            error_cb=self.errors.append)
 
     def send(self):
-        self.producer.produce('orders', b'v', on_delivery=lambda e, _: self.results.append(e))
+        results = self.results
+        self.producer.produce('orders', b'v', on_delivery=lambda e, _: results.append(e))
 
     def place(self):
         """The error code of one record, or None."""
