@@ -95,7 +95,12 @@ void Admin::call(Context& c, CommandId id, std::shared_ptr<const AdminCall> call
   open.deadline = c.now() + call->timeout.value_or(milliseconds(config_.default_api_timeout_ms));
   // A named broker answers for itself.
   if (!call->broker) open.parts = parts_of(*call->request);
-  for (const Part& part : open.parts) c.metadata.want(c.port, part.topic);
+  for (Part& part : open.parts) {
+    c.metadata.want(c.port, part.topic);
+    if (call->reset && call->reset->back)
+      part.argument =
+          std::max<std::int64_t>(c.step().wall().unix_ms() - call->reset->back->whole_ms(), 0);
+  }
   open.call = std::move(call);
   open_.push_back(std::move(open));
   run(c);
@@ -142,6 +147,7 @@ bool Admin::advance(Context& c, Open& open) {
   if (open.in_flight || open.retry_at > c.now()) return false;
   const auto peer = target(c, *open.call);
   if (!peer) {
+    if (open.commit != nullptr) find_coordinator(open);
     c.metadata.request_update(c.port);
     open.retry_at = c.now() + backoff_.pause(c.step().random(), 1);
     return false;
@@ -189,6 +195,11 @@ void Admin::on_reply(Context& c, const rpc::Reply& reply) {
     return;
   }
   open->in_flight = false;
+  if (open->commit != nullptr) {
+    if (advance_reset(c, *open, reply)) open_.erase(open_.begin() + (open - open_.data()));
+    run(c);
+    return;
+  }
   ErrorCode error = ErrorCode::kNetworkException;
   if (reply.outcome == rpc::Outcome::kUnsupportedVersion) error = ErrorCode::kUnsupportedVersion;
   if (reply.outcome == rpc::Outcome::kAnswered) {

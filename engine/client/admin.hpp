@@ -63,6 +63,7 @@ class Admin {
     MessageRef last;  // the last response there was
     std::optional<std::int16_t> last_version;
     std::vector<Part> parts;  // empty unless the call goes to leaders
+    MessageRef commit;        // of a reset that has its offsets; `call` is its current step
     void describe(StateVisitor& v) const;
   };
 
@@ -81,6 +82,12 @@ class Admin {
   void ask_leader(Context& c, Open& open, NodeId leader, const std::vector<std::size_t>& parts);
   void part_answered(Context& c, Open& open, const rpc::Reply& reply);
   [[nodiscard]] static MessageRef merged(const Open& open);
+
+  // admin_offsets.cpp; a result of true means that the call is over
+  bool commit_listed(Context& c, Open& open);
+  bool advance_reset(Context& c, Open& open, const rpc::Reply& reply);
+  static void find_coordinator(Open& open);
+  static void commit_at(Open& open, NodeId coordinator);
 
   AdminConfig config_;
   rpc::Backoff backoff_;

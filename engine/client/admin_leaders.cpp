@@ -53,6 +53,7 @@ std::vector<Admin::Part> Admin::parts_of(const Message& request) {
 bool Admin::advance_parts(Context& c, Open& open) {
   const auto done = [](const Part& part) { return part.done; };
   if (std::all_of(open.parts.begin(), open.parts.end(), done)) {
+    if (open.call->reset) return commit_listed(c, open);
     finish(c, open, ErrorCode::kNone, merged(open));
     return true;
   }

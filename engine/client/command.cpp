@@ -175,6 +175,8 @@ std::uint64_t AdminCall::hash() const {
   if (api != nullptr) d.add(request->hash(api->versions.max));
   d.add(timeout ? timeout->ns : -1);
   d.add(std::int64_t{broker ? broker->value() : -1});
+  if (reset) d.add(std::string_view(reset->group));
+  if (reset && reset->back) d.add(reset->back->ns);
   if (version) d.add(std::int64_t{*version});
   return d.value();
 }

@@ -290,6 +290,12 @@ struct AdminCall final : ClientCommand {
   std::optional<NodeId> broker;
   // The newest version that `request` is good for; empty: any.
   std::optional<std::int16_t> version;
+  // With ListOffsets: the offsets that it finds are committed for a group that has no members.
+  struct Reset {
+    std::string group;
+    std::optional<Duration> back;  // from the client's clock, in place of the request's times
+  };
+  std::optional<Reset> reset;
   [[nodiscard]] std::uint64_t hash() const override;
 };
 struct AdminResult final : CommandResult {

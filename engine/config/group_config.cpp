@@ -52,10 +52,11 @@ using GroupTable = ConfigTable<GroupValues, config_rows::kGroup>;
 
 struct Bounds {
   const char* what;  // "session.timeout.ms"
-  std::int64_t least, most, usual;
+  std::int64_t value, least, most, usual;
 };
 
-Result<> check(std::int64_t value, const Bounds& bounds) {
+Result<> check(const Bounds& bounds) {
+  const std::int64_t value = bounds.value;
   const auto wrong = [&](const char* relation, const char* bound, std::int64_t limit) {
     const std::string name(bounds.what);
     return Error{"config consumer." + name + " (" + std::to_string(value) + ") must be " +
@@ -92,23 +93,21 @@ Result<GroupConfig> parse_group_config(const BrokerConfig& broker, const Propert
   const Result<> unused = accept_unused(kafka_group_configs(), overrides, reader);
   if (!unused) return unused.error();
   if (const Result<> end = reader.finish(); !end) return end.error();
-  const Result<> session = check(
-      config.consumer_session_timeout_ms,
-      {"session.timeout.ms", broker.group_consumer_min_session_timeout_ms,
-       broker.group_consumer_max_session_timeout_ms, broker.group_consumer_session_timeout_ms});
-  if (!session) return session.error();
-  const Result<> interval =
-      check(config.consumer_heartbeat_interval_ms,
-            {"heartbeat.interval.ms", broker.group_consumer_min_heartbeat_interval_ms,
-             broker.group_consumer_max_heartbeat_interval_ms,
-             broker.group_consumer_heartbeat_interval_ms});
-  if (!interval) return interval.error();
-  const Result<> assignment =
-      check(config.consumer_assignment_interval_ms,
-            {"assignment.interval.ms", broker.group_consumer_min_assignment_interval_ms,
-             broker.group_consumer_max_assignment_interval_ms,
-             broker.group_consumer_assignment_interval_ms});
-  if (!assignment) return assignment.error();
+  const Bounds all[] = {
+      {"session.timeout.ms", config.consumer_session_timeout_ms,
+       broker.group_consumer_min_session_timeout_ms, broker.group_consumer_max_session_timeout_ms,
+       broker.group_consumer_session_timeout_ms},
+      {"heartbeat.interval.ms", config.consumer_heartbeat_interval_ms,
+       broker.group_consumer_min_heartbeat_interval_ms,
+       broker.group_consumer_max_heartbeat_interval_ms,
+       broker.group_consumer_heartbeat_interval_ms},
+      {"assignment.interval.ms", config.consumer_assignment_interval_ms,
+       broker.group_consumer_min_assignment_interval_ms,
+       broker.group_consumer_max_assignment_interval_ms,
+       broker.group_consumer_assignment_interval_ms}};
+  for (const Bounds& bounds : all) {
+    if (const Result<> within = check(bounds); !within) return within.error();
+  }
   if (config.consumer_session_timeout_ms <= config.consumer_heartbeat_interval_ms) {
     return Error{
         "config consumer.session.timeout.ms must be greater than "

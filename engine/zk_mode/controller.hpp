@@ -117,7 +117,8 @@ class Controller {
   void resign(Env& env);
   void give_up(Env& env, const std::string& reason);
   // controller_changes.cpp: from a decision to ZooKeeper and to the brokers
-  [[nodiscard]] controller::View view(const Env& env) const;
+  [[nodiscard]] controller::View view(const Env& env,
+                                      const metadata::ImageRef& next = nullptr) const;
   [[nodiscard]] metadata::Applied applied(const std::vector<metadata::Record>& records) const;
   void commit(Env& env, controller::Decision decision);
   void adopt(Env& env, const metadata::Applied& change, const std::set<NodeId>& greeted);

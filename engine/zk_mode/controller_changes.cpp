@@ -55,8 +55,13 @@ void emit(Env& env, const std::vector<Note>& notes) {
 
 }  // namespace
 
-controller::View Controller::view(const Env& env) const {
-  return {*term_->image, term_->index, env.options.config, env.options.rules, nullptr, true};
+controller::View Controller::view(const Env& env, const metadata::ImageRef& next) const {
+  return {next ? *next : *term_->image,
+          term_->index,
+          env.options.config,
+          env.options.rules,
+          nullptr,
+          true};
 }
 
 metadata::Applied Controller::applied(const std::vector<metadata::Record>& records) const {

@@ -238,9 +238,7 @@ void Controller::take_brokers(Env& env) {
     tasks_.push_front({Kind::kBrokers});
   }
   const metadata::ImageRef next = applied(records).next;
-  for (metadata::Record& record :
-       reconcile({*next, term_->index, env.options.config, env.options.rules, nullptr, true},
-                 term_->stopping, {})) {
+  for (metadata::Record& record : reconcile(view(env, next), term_->stopping, {})) {
     records.push_back(std::move(record));
   }
   commit(env, {std::move(records), nullptr, {}});

@@ -37,6 +37,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
     for (const auto& topic : request.topics) {
       for (const auto& one : topic.partitions) own = own || one.commit_timestamp != -1;
     }
+    if (request.generation_id_or_member_epoch < 0) reset_.insert(group_ref(request.group_id));
     if (own) own_retention_.insert(group_ref(request.group_id));
   }
   [[nodiscard]] bool watches_group_steps() const override { return true; }
@@ -169,9 +170,14 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
 
   void check_committed(const ClusterState& state, const ClusterState::At& at,
                        const note::OffsetCommitted& n, Findings& findings) {
-    // Administrators commit what they like.
-    if (n.generation.value() < 0) return;
     const GroupState& group = *state.groups().find(n.group);
+    const auto& acked = group.find(n.partition)->acked;
+    // Administrators commit what they like, and members go on from there.
+    if (n.generation.value() < 0) {
+      if (acked && n.offset < acked->offset && reset_.contains(n.group))
+        went_back_[{n.group, n.partition}] = {acked->offset, n.offset, at.event};
+      return;
+    }
     const PartitionState* records = state.find(n.partition);
     findings.checked(kCommitsRise);
     if (records != nullptr && n.offset > readable_end(*records) &&
@@ -183,7 +189,6 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
             fmt::format("at most {}", readable_end(*records).value()),
             fmt::format("{}", n.offset.value()), causes_in(group, *group.find(n.partition))});
     }
-    const auto& acked = group.find(n.partition)->acked;
     // A member may have had to go back, or been sent back. That is over when the group has stored
     // a lower offset and has come past the old position again.
     const auto back = went_back_.find({n.group, n.partition});
@@ -231,6 +236,7 @@ class GroupOffsets final : public CheckerOf<GroupOffsets> {
   std::map<std::pair<GroupRef, PartitionRef>, WentBack> went_back_;  // the last time
   std::vector<note::OffsetForgotten> expired_;                       // in this event
   std::set<GroupRef> own_retention_;
+  std::set<GroupRef> reset_;  // somebody who is no member has sent OffsetCommit
   std::set<std::tuple<GroupRef, PartitionRef, Offset>> kept_;  // positions from a deleted topic
   std::map<std::uint32_t, std::uint64_t> newest_commits_;  // that arrived: when each node sent it
   // Group, generation, topic (name or id), partition and offset of those that came after a newer

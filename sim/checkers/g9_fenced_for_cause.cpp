@@ -91,6 +91,7 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     std::uint64_t last_ended = 0;
   };
   struct Broker {
+    metadata::Image::Configs configs;
     std::map<Key, Standing> members;
     std::map<std::pair<ConnectionId, std::int32_t>, Open> open;  // by correlation id
     std::map<GroupRef, std::vector<Rebalance>> rebalances;
@@ -133,7 +134,8 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     }
   }
 
-  void hear_note(const Step& step, const Note& note) const {
+  void hear_note(const Step& step, const Note& note) {
+    if (note.is<note::MetadataApplied>()) return follow_group_configs(step);
     if (const auto* started = note.get_if<note::RebalanceStarted>()) return judge(step, *started);
     if (note.is<note::GroupCoordinatorLoaded>() || note.is<note::GroupCoordinatorUnloaded>()) {
       return doubt_all(step.broker);
@@ -186,6 +188,17 @@ class FencedForCause final : public CheckerOf<FencedForCause> {
     if (!all.empty()) since = std::min(since, all.back().began);
     std::optional<Instant>& owes = step.broker.members[key].owes_sync;
     owes = std::min(owes.value_or(since), since);
+  }
+
+  // A session keeps the timeout with which it was renewed, also if the group's config then changes.
+  void follow_group_configs(const Step& step) {
+    const server::ServerNode* server = server_at(step.world, step.event.node);
+    const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
+    if (image == nullptr || image->configs().same_object(step.broker.configs)) return;
+    step.broker.configs = image->configs();
+    for (auto& [key, terms] : terms_) {
+      if (terms.newer) terms.session = std::min(terms.session, newer_session(step, terms.group));
+    }
   }
 
   // KIP-848: the coordinator sets the session timeout.

@@ -7,6 +7,9 @@
 
 #include "engine/base/time.hpp"
 
+namespace logarium {
+struct ConsumerConfig;
+}
 namespace logarium::world {
 class World;
 }
@@ -24,6 +27,10 @@ struct GroupBounds {
   // Of the slowest of the group's clients; Kafka's defaults when it has none here.
   [[nodiscard]] static GroupBounds of(const world::World& world, std::string_view group);
 };
+
+// The longest time for which a coordinator may wait for the member's heartbeats. With KIP-848 the
+// brokers' limits on a group's own configs decide.
+[[nodiscard]] Duration longest_session(const world::World& world, const ConsumerConfig& member);
 
 // The servers' group.max.size.
 [[nodiscard]] std::int64_t group_size_max(const world::World& world);

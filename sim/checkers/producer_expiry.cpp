@@ -114,6 +114,8 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
     for (const NodeIndex producer : refusal.overtaken_after_expiry()) {
       sends.refused_after_expiry(at.event, partition->ref, producer);
     }
+  } else if (note.is<note::MetadataApplied>()) {
+    static_cast<void>(expired_until(world, at));  // it notices a new value
   } else if (note.is<note::ClockChanged>() || note.is<note::BecameLeader>() ||
              note.is<note::ReplicaOpened>()) {
     const Duration ahead{at.clocks.wall.ns - at.time.ns};
@@ -124,8 +126,8 @@ void ProducerExpiry::hear(const ClusterState& state, Sends& sends, const world::
 
 bool ProducerExpiry::may_have_expired(const world::World& world, const EventAt& at,
                                       std::int64_t timestamp_ms) const {
-  const std::optional<std::int64_t> limit_ms = expiration_ms(world, at.node);
-  return limit_ms && latest_shown(at).unix_ms() - timestamp_ms >= *limit_ms;
+  const std::optional<std::int64_t> until_ms = expired_until(world, at);
+  return until_ms && timestamp_ms <= *until_ms;
 }
 
 WallTime ProducerExpiry::latest_shown(const EventAt& at) const {
@@ -135,22 +137,26 @@ WallTime ProducerExpiry::latest_shown(const EventAt& at) const {
 }
 
 // Asked at every append, and config_in_force() copies all configs.
-std::optional<std::int64_t> ProducerExpiry::expiration_ms(const world::World& world,
-                                                          NodeIndex node) const {
+std::optional<std::int64_t> ProducerExpiry::expired_until(const world::World& world,
+                                                          const EventAt& at) const {
+  const NodeIndex node = at.node;
+  const std::int64_t now_ms = std::max<std::int64_t>(latest_shown(at).unix_ms(), 0);
   const server::ServerNode* server = server_at(world, node);
   const metadata::ImageRef image = server == nullptr ? nullptr : server->image();
   if (image == nullptr) {
     const BrokerConfig* config = broker_config_at(world, node);
-    return config == nullptr ? std::nullopt : std::optional(config->producer_id_expiration_ms);
+    return config == nullptr ? std::nullopt
+                             : std::optional(now_ms - config->producer_id_expiration_ms);
   }
   if (expirations_.size() <= node.value()) expirations_.resize(node.value() + 1);
   Expiration& known = expirations_[node.value()];
   const Incarnation incarnation = world.incarnation(node);
   if (known.incarnation != incarnation || !image->configs().same_object(known.configs)) {
     known = {incarnation, image->configs(),
-             config_in_force(world, node).broker.producer_id_expiration_ms};
+             config_in_force(world, node).broker.producer_id_expiration_ms,
+             std::max(known.expired_until_ms, known.incarnation ? now_ms - known.ms : INT64_MIN)};
   }
-  return known.ms;
+  return std::max(known.expired_until_ms, now_ms - known.ms);
 }
 
 bool ProducerExpiry::explains(PartitionRef partition, const LogEntry& entry) const {

@@ -47,10 +47,12 @@ class ProducerExpiry {
     std::optional<Incarnation> incarnation;
     metadata::Image::Configs configs;
     std::int64_t ms = 0;
+    std::int64_t expired_until_ms = INT64_MIN;  // timestamps that an earlier value let expire
   };
-  // Empty when no broker runs there.
-  [[nodiscard]] std::optional<std::int64_t> expiration_ms(const world::World& world,
-                                                          world::NodeIndex node) const;
+  // The newest timestamp that may have expired at the event's node. Empty when no broker runs
+  // there.
+  [[nodiscard]] std::optional<std::int64_t> expired_until(const world::World& world,
+                                                          const EventAt& at) const;
 
   mutable std::vector<Expiration> expirations_;  // by node
   std::set<std::tuple<PartitionRef, LeaderEpoch, Offset>> retries_;

@@ -12,7 +12,7 @@
 #include "sim/judge/judge.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/settings.hpp"
 
 namespace logarium::run {
@@ -46,9 +46,12 @@ struct Claim {
 std::vector<std::string> settings_for(const scenario::Model& resolved, const Advice& advice,
                                       std::int64_t value) {
   constexpr std::array<std::string_view, 3> kScopes = {"broker", "topic", "client"};
-  std::vector<std::string> out = {fmt::format("{}:{}={}",
-                                              kScopes[static_cast<std::size_t>(advice.scope)],
-                                              advice.setting, value_text(advice, value))};
+  std::vector<std::string> out;
+  // Only a fault sets a group's own config.
+  if (advice.scope != Advice::Scope::kGroup) {
+    out.push_back(fmt::format("{}:{}={}", kScopes[static_cast<std::size_t>(advice.scope)],
+                              advice.setting, value_text(advice, value)));
+  }
   if (!advice.bound.empty() &&
       value < scenario::config_number(resolved.cluster.config, scenario::ConfigKind::kServer,
                                       std::string(advice.bound)))
@@ -56,11 +59,14 @@ std::vector<std::string> settings_for(const scenario::Model& resolved, const Adv
   return out;
 }
 
-// A `change config` would bring the blamed value back.
+// A change of configs would bring the blamed value back.
 scenario::Model with_changed_faults(scenario::Model model, const Experiment& experiment) {
   for (scenario::Fault& fault : model.faults) {
-    auto* change = fault.action.as<scenario::faults::ChangeConfig>();
-    if (change == nullptr || !change->config.contains(experiment.setting)) continue;
+    auto* change = fault.action.as<scenario::faults::ConfigChange>();
+    if (change == nullptr) continue;
+    const bool inherits = change->kind() == scenario::ConfigKind::kTopic &&
+                          std::erase(change->deleted, experiment.setting) > 0;
+    if (!inherits && !change->config.contains(experiment.setting)) continue;
     fault.optional = true;  // the new value may leave it nothing to change
     scenario::ConfigValue& value = change->config[experiment.setting];
     if (!value.text.empty() && value.text != experiment.from) continue;
@@ -291,7 +297,9 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
     if (!other) break;
     out.push_back(*std::move(other));
     // A timeout that cannot be made short enough may still make the wait longer.
-    if (out.back().effect || !setting.ends_with(".ms") || advice.other > advice.value) continue;
+    if (out.back().effect || !setting.ends_with(".ms") || advice.other > advice.value ||
+        advice.scope == Advice::Scope::kGroup)
+      continue;
     auto longer = experiment(model, outcome, options, finish, claim, 2 * advice.value);
     if (!longer) break;
     if (longer->effect) out.push_back(*std::move(longer));
@@ -301,7 +309,9 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
 
 std::string bound_text(const std::vector<std::string>& settings) {
   constexpr std::string_view kScope = "broker:";
-  if (settings.size() < 2 || !settings.back().starts_with(kScope)) return {};
+  if (settings.empty() || !settings.back().starts_with(kScope) ||
+      (settings.size() == 1 && !settings.back().starts_with("broker:group.consumer.min.")))
+    return {};
   return fmt::format("    needs {} on the brokers\n", settings.back().substr(kScope.size()));
 }
 

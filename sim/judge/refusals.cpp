@@ -147,6 +147,7 @@ bool is_uncertain(ErrorCode error) {
 Decision decision_in(const workload::AdminApplication::Outcome& outcome) {
   Decision answer = outcome.response ? answer_in(*outcome.response) : Decision{};
   if (answer.error == ErrorCode::kNone) answer.error = outcome.error;
+  if (answer.error == ErrorCode::kUnknownMemberId) answer.message = "the group has members";
   return answer;
 }
 
@@ -172,7 +173,7 @@ std::optional<Decision> answer_to(const workload::AdminApplication& admin, Comma
 std::string words_of(const scenario::Action& action) {
   const scenario::Action::Subjects subjects = action.subjects();
   std::string object = subjects.partition.empty() ? topic_of(action) : subjects.partition;
-  if (object.empty()) object = subjects.group;
+  if (!subjects.group.empty()) object = subjects.group;
   if (const auto* quota = action.as<scenario::faults::SetQuota>())
     object = quota->client_id.empty() ? quota->user : quota->client_id;
   if (const auto* change = action.as<scenario::faults::AclChange>()) object = change->acl.user;

@@ -13,7 +13,7 @@
 #include "engine/base/printable.hpp"
 #include "engine/metadata/partition.hpp"
 #include "sim/scenario/counts.hpp"
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/target.hpp"
 
@@ -65,6 +65,9 @@ std::string why_not_action(const scenario::Action& action) {
   if (kind.layer == Layer::kClock && !of_clients) return "Kafka's servers share the real clock";
   if (is("slow node") && !of_clients) return "a JVM cannot be slowed down by a factor";
   if (is("new address")) return "a JVM keeps its address";
+  if (is("change broker config", "change group config"))
+    return "the judge follows only the configs of topics";
+  if (is("reset offsets")) return "the judge does not see who commits an offset";
   if (is("duplicate")) return "TCP never delivers a message twice";
   if (kind.layer == Layer::kTls || is("revoke credentials", "add acl", "remove acl"))
     return "the cluster has no TLS, SASL or ACLs";

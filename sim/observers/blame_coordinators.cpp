@@ -383,7 +383,13 @@ Cause Blame::open_transaction(Why why, const PartitionState& partition) const {
   const std::vector<const PartitionState*> added = partitions_of_transaction(id);
   const bool hangs =
       why == Why::kPendingOffsets ? added.empty() : std::ranges::count(added, &partition) == 0;
-  if (hangs && !config_of(leader_of(partition)).transaction_partition_verification_enable) {
+  const auto verifies = [this](std::optional<NodeIndex> node) {
+    const bool runs = node && checkers::server_at(scene_.world, *node) != nullptr;
+    return config_of(node).transaction_partition_verification_enable &&
+           (!runs || checkers::config_in_force(scene_.world, *node)
+                         .broker.transaction_partition_verification_enable);
+  };
+  if (hangs && !verifies(leader_of(partition))) {
     cause.advice = {"transaction.partition.verification.enable", Advice::Scope::kBroker, 0, 1};
   }
   return cause;

@@ -104,20 +104,62 @@ bool may_delay(const Scene& scene, const history::Reader& reader, NodeIndex memb
   return !claimed;
 }
 
-// Members learn of a rebalance from the response to their next heartbeat.
-Advice heartbeat_interval(const ConsumerConfig& config, const BrokerConfig& broker) {
-  if (!config.has_newer_protocol()) {
-    return shorter("heartbeat.interval.ms", Advice::Scope::kClient, config.heartbeat_interval_ms,
-                   100);
+// The config of a KIP-848 group, by the metadata of its coordinator, or else of any broker.
+class GroupSettings {
+ public:
+  GroupSettings(const Scene& scene, const std::string& group, const BrokerConfig& broker) {
+    const auto read_at = [&](NodeIndex node) {
+      const server::ServerNode* server = checkers::server_at(scene.world, node);
+      if (server == nullptr || server->image() == nullptr) return false;
+      own_ = server->image()->config(metadata::ResourceType::kGroup, group);
+      return true;
+    };
+    const checkers::GroupState* state = scene.state.groups().find(group_ref(group));
+    if (state == nullptr || !state->coordinator || !read_at(*state->coordinator)) {
+      for (const NodeIndex node : scene.driver.roster().brokers) {
+        if (read_at(node)) break;
+      }
+    }
+    defaults_ = group_defaults(broker);
+    values_ = own_.empty() ? defaults_ : effective_group_config(defaults_, own_);
   }
-  Advice advice = shorter("group.consumer.heartbeat.interval.ms", Advice::Scope::kBroker,
-                          broker.group_consumer_heartbeat_interval_ms, 100);
-  advice.bound = "group.consumer.min.heartbeat.interval.ms";
-  return advice;
-}
+
+  // Members learn of a rebalance from the response to their next heartbeat.
+  [[nodiscard]] Advice heartbeat_interval(const ConsumerConfig& member) const {
+    if (!member.has_newer_protocol())
+      return shorter("heartbeat.interval.ms", Advice::Scope::kClient, member.heartbeat_interval_ms,
+                     100);
+    return in_force(shorter("group.consumer.heartbeat.interval.ms", Advice::Scope::kBroker,
+                            values_.consumer_heartbeat_interval_ms, 100),
+                    "group.consumer.min.heartbeat.interval.ms");
+  }
+  [[nodiscard]] Advice session_timeout() const {
+    const std::int64_t heartbeat = std::max(values_.consumer_heartbeat_interval_ms,
+                                            own_.contains("consumer.session.timeout.ms")
+                                                ? 0
+                                                : defaults_.consumer_heartbeat_interval_ms);
+    return in_force(shorter("group.consumer.session.timeout.ms", Advice::Scope::kBroker,
+                            values_.consumer_session_timeout_ms, 2 * heartbeat),
+                    "group.consumer.min.session.timeout.ms");
+  }
+  // Names the group's own config in place of the brokers', if it has one.
+  [[nodiscard]] Advice in_force(Advice advice, std::string_view bound) const {
+    advice.bound = bound;
+    const std::string_view name = advice.setting.substr(std::string_view("group.").size());
+    if (!own_.contains(std::string(name))) return advice;
+    advice.setting = name;
+    advice.scope = Advice::Scope::kGroup;
+    return advice;
+  }
+
+ private:
+  Properties own_;
+  GroupConfig defaults_, values_;
+};
 
 // An interval that ends before the members' next heartbeats need not delay anything.
-std::optional<Cause> delayed_assignment(const Scene& scene, const checkers::GroupState& group) {
+std::optional<Cause> delayed_assignment(const Scene& scene, const checkers::GroupState& group,
+                                        const GroupSettings& settings) {
   const auto delay = checkers::assignment_delay(scene.world, group.coordinator, group.name);
   if (!delay || delay->left <= Duration{}) return std::nullopt;
   const GroupConfig config = checkers::group_config_at(scene.world, *group.coordinator, group.name);
@@ -125,12 +167,10 @@ std::optional<Cause> delayed_assignment(const Scene& scene, const checkers::Grou
       milliseconds(config.consumer_heartbeat_interval_ms))
     return std::nullopt;
   const Advice advice{"group.consumer.assignment.interval.ms", Advice::Scope::kBroker,
-                      checkers::config_in_force(scene.world, *group.coordinator)
-                          .broker.group_consumer_assignment_interval_ms,
-                      0};
-  const bool overridden = advice.value != delay->interval.whole_ms();  // by the group's config
+                      delay->interval.whole_ms(), 0};
   return Cause{delay->left > delay->interval ? Why::kAssignmentAhead : Why::kAssignmentInterval,
-               group.coordinator, overridden ? Advice{} : advice};
+               group.coordinator,
+               settings.in_force(advice, "group.consumer.min.assignment.interval.ms")};
 }
 
 // More frequent requests for metadata do not help a client that asks such a broker.
@@ -161,11 +201,7 @@ Advice Blame::member_timeout(const history::Reader& reader, NodeIndex member) co
   if (own == nullptr || std::ranges::none_of(reader.clients, could_take_over)) return {};
   if (own->has_newer_protocol()) {
     const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
-    Advice advice = shorter("group.consumer.session.timeout.ms", Advice::Scope::kBroker,
-                            broker.group_consumer_session_timeout_ms,
-                            2 * broker.group_consumer_heartbeat_interval_ms);
-    advice.bound = "group.consumer.min.session.timeout.ms";
-    return advice;
+    return GroupSettings(scene_, reader.group, broker).session_timeout();
   }
   Advice advice = shorter("session.timeout.ms", Advice::Scope::kClient, own->session_timeout_ms,
                           2 * own->heartbeat_interval_ms);
@@ -246,7 +282,8 @@ const Blame::Members& Blame::members_of(const history::Reader& reader) const {
   const auto [known, fresh] = members_.try_emplace(reader.name);
   Members& out = known->second;
   if (!fresh) return out;
-  const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
+  const GroupSettings settings(scene_, reader.group,
+                               coordinator_config(group::kOffsetsTopic, reader.group));
   std::array<std::pair<bool, std::int64_t>, 2>
       latest;  // has not rejoined yet; its heartbeat interval
   for (const history::ClientId id : reader.clients) {
@@ -263,7 +300,7 @@ const Blame::Members& Blame::members_of(const history::Reader& reader) const {
       out.working.push_back(member);
       const Instant now = scene_.world.clock(member).monotonic;
       const std::pair late(!library(member)->read_blocker({}, now).rebalance_timeout_ms,
-                           heartbeat_interval(*consumer_config(member), broker).value);
+                           settings.heartbeat_interval(*consumer_config(member)).value);
       const std::size_t protocol = consumer_config(member)->has_newer_protocol() ? 1 : 0;
       if (late >= latest[protocol]) out.awaited[protocol] = consumer_config(member);
       latest[protocol] = std::max(latest[protocol], late);
@@ -343,8 +380,9 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
   if (members.kept_out) return *members.kept_out;
   if (group == nullptr || (members.joining && group->state == note::GroupState::kEmpty))
     return {Why::kRebalance};
-  if (auto cause = delayed_assignment(scene_, *group)) return *cause;
   const BrokerConfig& broker = coordinator_config(group::kOffsetsTopic, reader.group);
+  const GroupSettings settings(scene_, reader.group, broker);
+  if (auto cause = delayed_assignment(scene_, *group, settings)) return *cause;
   const bool prepares = group->state == note::GroupState::kPreparingRebalance;
   const bool initial = prepares && group->generation.value() <= 0;
   if (initial && is_first_attempt(scene_.groups, group->ref)) return {Why::kFirstRebalance};
@@ -380,7 +418,7 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     }
     // With KIP-848 the coordinator notices it at the next heartbeat.
     if (config != nullptr && config->has_newer_protocol())
-      return {Why::kUnassigned, {}, heartbeat_interval(*config, broker)};
+      return {Why::kUnassigned, {}, settings.heartbeat_interval(*config)};
     return {Why::kUnassigned,
             {},
             config == nullptr || is_unknown_to_a_broker(scene_, partition.ref)
@@ -395,7 +433,7 @@ Cause Blame::of_rebalance(const history::Reader& reader, const PartitionState& p
     return real_->connected(owner) ? Cause{Why::kNoFetch} : Cause{Why::kMemberDied, owner};
   }
   if (config != nullptr && note::rebalances(group->state)) {
-    return {Why::kRebalance, {}, heartbeat_interval(*config, broker)};
+    return {Why::kRebalance, {}, settings.heartbeat_interval(*config)};
   }
   // Members learn their assignment a little after the group has become stable.
   const bool ownerless = group->state == note::GroupState::kStable && shared->owners.empty() &&

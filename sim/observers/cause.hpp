@@ -147,7 +147,7 @@ struct WhyRow {
 
 // A setting that decides how long a cause lasts, and a value that would change that.
 struct Advice {
-  enum class Scope : std::uint8_t { kBroker, kTopic, kClient };
+  enum class Scope : std::uint8_t { kBroker, kTopic, kClient, kGroup };
   std::string_view setting = {};  // empty: there is none
   Scope scope = Scope::kBroker;
   std::int64_t value = 0, other = 0;

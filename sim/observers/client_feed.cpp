@@ -105,7 +105,7 @@ void ClientFeed::on_event(const Scene& scene, const world::EventView& event) {
     return;
   }
   const workload::History* own = application->history();
-  if (own == nullptr) return;
+  if (own == nullptr) return follow_resets(event);
   Client& client = clients_[event.node.value()];
   if (own->begun() > client.begun) count_sent(*own, client, event.time);
   if (client.reader) {
@@ -169,6 +169,14 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
   } else if (const auto* compacted = note.get_if<note::SegmentCompacted>()) {
     if (history_.has(compacted->partition))
       history_.compacted(compacted->partition, compacted->next);
+  } else if (const auto* commit = note.get_if<note::OffsetCommitted>()) {
+    for (const auto& [id, group] : resets_) {
+      if (commit->generation >= Generation(0) || commit->group != group_ref(group)) continue;
+      for (history::ReaderId reader = 0; reader < history_.readers().size(); ++reader) {
+        if (history_.readers()[reader].group == group && history_.has(commit->partition))
+          history_.committed(reader, commit->partition, commit->offset, true);
+      }
+    }
   } else if (const auto* deleted = note.get_if<note::TopicDeleted>()) {
     const auto& all = history_.partitions();
     auto at = all.lower_bound({deleted->topic, PartitionIndex(0)});
@@ -182,6 +190,16 @@ void ClientFeed::on_server_note(const Scene& scene, const Note& note) {
   }
   history_.committed_up_to(*moved, partition.ghost_end, scene.world.now());
   skip_invisible(scene.state, *moved);
+}
+
+void ClientFeed::follow_resets(const world::EventView& event) {
+  if (const auto* given = std::get_if<CommandInput>(event.input)) {
+    const auto* call = dynamic_cast<const client::AdminCall*>(given->command.get());
+    if (call != nullptr && call->reset) resets_[given->id] = call->reset->group;
+  }
+  for (const Action& action : event.effects->actions) {
+    if (const auto* answer = std::get_if<Answer>(&action)) resets_.erase(answer->command);
+  }
 }
 
 void ClientFeed::follow_leader(const Scene& scene, PartitionRef ref) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/client/client_node.hpp"
+#include "sim/checkers/group_bounds.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/workload/relay_application.hpp"
 
@@ -31,7 +32,8 @@ Duration patience_of(const world::World& world) {
            transactional ? producer->transaction_timeout_ms : 0});
     }
     if (const auto* consumer = std::get_if<ConsumerConfig>(&node->setup()->config)) {
-      const std::int64_t member_ms = consumer->session_timeout_ms + consumer->max_poll_interval_ms;
+      const std::int64_t member_ms =
+          checkers::longest_session(world, *consumer).whole_ms() + consumer->max_poll_interval_ms;
       longest_ms = std::max({longest_ms, consumer->client.metadata_max_age_ms,
                              consumer->group_id.empty() ? 0 : member_ms});
     }

@@ -7,6 +7,7 @@
 #include "sim/scenario/faults/address.hpp"
 #include "sim/scenario/faults/admin.hpp"
 #include "sim/scenario/faults/clock.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/members.hpp"
 #include "sim/scenario/faults/network.hpp"

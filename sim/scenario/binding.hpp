@@ -62,7 +62,7 @@ enum class TextKind : std::uint8_t {
 [[nodiscard]] std::vector<std::string> property_ids();
 [[nodiscard]] std::vector<std::string> verdicts();
 
-enum class ConfigKind : std::uint8_t { kServer, kTopic, kProducer, kConsumer };
+enum class ConfigKind : std::uint8_t { kServer, kTopic, kProducer, kConsumer, kGroup };
 
 // An enum as words. With `picks`, one of several words may be drawn when the scenario is resolved.
 struct WordBound {

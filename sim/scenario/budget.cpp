@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "engine/base/note_host.hpp"
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 
 namespace logarium::scenario {
 namespace {
@@ -44,7 +44,9 @@ bool votes(world::NodeIndex node, const Roster& roster) {
 Budget::Budget(const Plan& plan)
     : keeps_(plan.model.budget == BudgetKind::kKeep),
       has_elr_(plan.model.cluster.elr && !plan.model.cluster.has_zookeeper()) {
-  const std::int64_t otherwise = min_isr_of(plan.model.cluster.config, 1);
+  std::int64_t otherwise = min_isr_of(plan.model.cluster.config, 1);
+  for (const ConfigMap* changed : faults::changed_configs(plan.model, ConfigKind::kServer))
+    otherwise = std::min(otherwise, min_isr_of(*changed, otherwise));
   // A real client may create a topic with any value. Fuzzers keep the default, or set 2.
   if (plan.model.fuzzers > 0) undeclared_min_isr_ = std::min<std::int64_t>(otherwise, 2);
   for (const Topic& topic : plan.model.topics) {
@@ -64,7 +66,8 @@ Budget::Budget(const Plan& plan)
     const auto* change = fault.action.as<faults::ChangeConfig>();
     if (change == nullptr) continue;
     std::int64_t& least = min_isr_.try_emplace(change->topic, undeclared_min_isr_).first->second;
-    least = std::min(least, min_isr_of(change->config, least));
+    least =
+        std::min(least, min_isr_of(change->config, change->deletes(kMinIsr) ? otherwise : least));
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/config/group_config.hpp"
 #include "engine/config/kafka_names.hpp"
 #include "engine/config/topic_config.hpp"
 #include "engine/config/value_text.hpp"
@@ -74,6 +75,7 @@ const std::vector<ConfigEntry>& config_table(ConfigKind kind) {
   static const std::vector<ConfigEntry> topic = config_entries(TopicConfig{});
   static const std::vector<ConfigEntry> producer = config_entries(ProducerConfig{});
   static const std::vector<ConfigEntry> consumer = config_entries(ConsumerConfig{});
+  static const std::vector<ConfigEntry> group = config_entries(GroupConfig{});
   switch (kind) {
     case ConfigKind::kServer:
       return server;
@@ -83,6 +85,8 @@ const std::vector<ConfigEntry>& config_table(ConfigKind kind) {
       return producer;
     case ConfigKind::kConsumer:
       return consumer;
+    case ConfigKind::kGroup:
+      return group;
   }
   return server;
 }
@@ -151,6 +155,17 @@ std::string misplaced(ConfigKind given_to, std::string_view name) {
   if (is_topic_key(name)) {
     return fmt::format("{} is a topic key, not a config; put it next to the topic's \"name\"",
                        name);
+  }
+  for (const ConfigEntry& row : config_table(ConfigKind::kGroup)) {
+    if (given_to != ConfigKind::kGroup && name == row.name) {
+      return fmt::format(
+          "{0} is a config of one group: set it with \"change group config\", or set group.{0} for "
+          "the brokers",
+          name);
+    }
+    if (given_to == ConfigKind::kGroup &&
+        (name == "group." + row.name || row.name == fmt::format("consumer.{}", name)))
+      return fmt::format("a group's own config is called {}", row.name);
   }
   const ConfigEntry* topic = find_topic_config(name);
   const bool servers_name = topic != nullptr && topic->name != name;

@@ -6,7 +6,7 @@
 #include "engine/server/server_node.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/scenario/driver.hpp"
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/members.hpp"
 #include "sim/scenario/faults/process.hpp"
 #include "sim/scenario/injector.hpp"
@@ -34,7 +34,11 @@ bool is_needless(const Action& action, const Hit& hit, const world::World& world
   if (operation == nullptr || !watch.controller()) return false;
   const server::ServerNode* server = checkers::server_at(world, *watch.controller());
   const metadata::ImageRef image = server == nullptr ? nullptr : server->committed_image();
-  return image != nullptr && operation->changes_nothing(*image, world);
+  if (image == nullptr) return false;
+  const auto* change = action.as<faults::ChangeBrokerConfig>();
+  return change != nullptr && !change->target.empty()
+             ? change->changes_none_of(hit.nodes, *image, world)
+             : operation->changes_nothing(*image, world);
 }
 
 std::uint64_t effects_of(const world::World& world, const Hit& hit) {

@@ -6,6 +6,7 @@
 #include "engine/group/coordinator.hpp"
 #include "engine/txn/records.hpp"
 #include "sim/scenario/config_names.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/servers.hpp"
 
 namespace logarium::scenario {
@@ -78,7 +79,11 @@ void add_offsets_topic(Model& model) {
   Topic& topic = internal_topic(
       model, {group::kOffsetsTopic, "offsets.topic.", usual.offsets_topic_num_partitions,
               usual.offsets_topic_replication_factor, usual.offsets_topic_segment_bytes});
-  const bool said = model.cluster.config.contains(std::string(kMinInsyncReplicas));
+  const auto says = [](const ConfigMap* config) {
+    return config->contains(std::string(kMinInsyncReplicas));
+  };
+  const bool said = says(&model.cluster.config) ||
+                    std::ranges::any_of(faults::changed_configs(model, ConfigKind::kServer), says);
   if (model.budget == BudgetKind::kKeep && !said && topic.replication_factor.value() > 1) {
     set_unless_given(topic, kMinInsyncReplicas, "2");
   }

@@ -18,7 +18,7 @@
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
 #include "sim/scenario/counts.hpp"
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/internal_topics.hpp"
 #include "sim/scenario/plan.hpp"
@@ -180,13 +180,17 @@ void add_unapplied_configs(const Cluster& cluster, std::vector<std::string>& out
   }
 }
 
+// Empty if it is drawn.
+std::string group_protocol_of(const Client& client) {
+  const auto given = client.config.find("group.protocol");
+  return given == client.config.end() ? "classic" : lower_case(given->second.text);
+}
+
 // Each group protocol has its own broker configs.
 void add_other_protocol(const Model& model, std::vector<std::string>& out) {
-  std::set<std::string> protocols;  // an empty one is drawn
+  std::set<std::string> protocols;
   for (const Client& client : model.clients) {
-    const auto given = client.config.find("group.protocol");
-    if (!client.group.empty())
-      protocols.insert(given == client.config.end() ? "classic" : lower_case(given->second.text));
+    if (!client.group.empty()) protocols.insert(group_protocol_of(client));
   }
   if (protocols.size() != 1 || protocols.contains("") || model.fuzzers > 0) return;
   constexpr std::string_view kClassic[] = {"group.initial.rebalance.delay.ms", "group.max.size",
@@ -404,6 +408,26 @@ std::set<std::string> unused_properties(const Model& model) {
   return out;
 }
 
+void add_unread_changes(const Model& model, std::vector<std::string>& out) {
+  for (const Fault& fault : model.faults) {
+    const auto* of_broker = fault.action.as<faults::ChangeBrokerConfig>();
+    if (of_broker != nullptr && !of_broker->target.empty() &&
+        of_broker->config.contains("unclean.leader.election.enable"))
+      out.emplace_back(
+          "elections do not use one broker's unclean.leader.election.enable; leave out \"target\"");
+    const auto* change = fault.action.as<faults::ChangeGroupConfig>();
+    if (change == nullptr) continue;
+    std::set<std::string> protocols;
+    for (const Client& client : model.clients) {
+      if (client.group == change->group) protocols.insert(group_protocol_of(client));
+    }
+    if (protocols != std::set<std::string>{"classic"}) continue;
+    out.push_back(printable(
+        fmt::format("the configs of group {} have no effect on members with group.protocol=classic",
+                    change->group)));
+  }
+}
+
 void add_flush_interval(const Model& model, std::vector<std::string>& out) {
   const auto sets = [](const ConfigMap& config, const std::string& name = "flush.ms") {
     return config.contains(name) && constant(name, {&config}) != INT64_MAX;
@@ -413,7 +437,8 @@ void add_flush_interval(const Model& model, std::vector<std::string>& out) {
     set |= sets(one.config, "log.flush.interval.ms");
   for (const Topic& topic : model.topics) set |= sets(topic.config);
   for (const Fault& fault : model.faults) {
-    if (const auto* change = fault.action.as<faults::ChangeConfig>()) set |= sets(change->config);
+    if (const auto* change = fault.action.as<faults::ConfigChange>())
+      set |= sets(change->config) || sets(change->config, "log.flush.interval.ms");
     if (const auto* create = fault.action.as<faults::CreateTopic>())
       set |= sets(create->topic.config);
   }
@@ -444,6 +469,7 @@ std::vector<std::string> notices(const Model& model, const Roster* roster) {
   add_creator_of_internal_topics(model.cluster, out);
   add_configs_of_controllers(model.cluster, out);
   add_flush_interval(model, out);
+  add_unread_changes(model, out);
   add_cuts(model, out);
   add_late_faults(model, out);
   add_empty_selections(model, out);

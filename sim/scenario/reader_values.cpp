@@ -7,6 +7,7 @@
 
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/config/group_config.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/config/value_text.hpp"
 #include "engine/protocol/api_table.hpp"
@@ -454,6 +455,7 @@ std::string config_problem(ConfigKind kind, std::string_view name, const std::st
   if (of_topic) topic.fields(reader);
   if (kind == ConfigKind::kProducer) producer.fields(reader);
   if (kind == ConfigKind::kConsumer) consumer.fields(reader);
+  if (kind == ConfigKind::kGroup) GroupConfig().fields(reader);
   const Result<> end = reader.finish();
   // Only the parse function of a config struct checks the form of a text.
   const ConfigEntry* row = of_topic ? find_topic_config(name) : find_config(kind, name);
@@ -485,6 +487,8 @@ std::string config_problem(ConfigKind kind, const Properties& properties) {
       const auto parsed = parse_producer_config(properties);
       return parsed ? "" : parsed.error().message;
     }
+    case ConfigKind::kGroup:
+      return {};  // the limits depend on the brokers, so the controller checks them
     case ConfigKind::kConsumer: {
       const auto parsed = parse_consumer_config(properties);
       return parsed ? "" : parsed.error().message;

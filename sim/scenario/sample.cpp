@@ -11,7 +11,7 @@
 #include "engine/metadata/partition.hpp"
 #include "sim/scenario/clients.hpp"
 #include "sim/scenario/config_names.hpp"
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/disk.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/faults/process.hpp"
@@ -147,9 +147,11 @@ bool any_topic_config(const Model& model, const std::string& name, const std::st
     return one.config.contains(servers_name) && in(one.config, ConfigKind::kServer, {});
   };
   const auto of_fault = [&](const Fault& fault) {
-    const auto* change = fault.action.as<faults::ChangeConfig>();
-    return change != nullptr && change->config.contains(name) &&
-           in(change->config, ConfigKind::kTopic, {});
+    const auto* change = fault.action.as<faults::ConfigChange>();
+    if (change == nullptr) return false;
+    if (change->deletes(name)) return in(model.cluster.config, ConfigKind::kServer, {});
+    return (change->config.contains(name) || change->config.contains(servers_name)) &&
+           in(change->config, change->kind(), {});
   };
   return std::ranges::any_of(all_topics(model), of_topic) ||
          std::ranges::any_of(model.cluster.per_broker, of_broker) ||
@@ -407,10 +409,10 @@ SampleLimit sample_limit(const Model& model) {
     if (!metadata::is_internal(topic->name))
       limit_by(topic->config, ConfigKind::kTopic, "segment.bytes");
   }
-  for (const Fault& fault : model.faults) {
-    const auto* change = fault.action.as<faults::ChangeConfig>();
-    if (change != nullptr) limit_by(change->config, ConfigKind::kTopic, "segment.bytes");
-  }
+  for (const ConfigMap* config : faults::changed_configs(model, ConfigKind::kTopic))
+    limit_by(*config, ConfigKind::kTopic, "segment.bytes");
+  for (const ConfigMap* config : faults::changed_configs(model, ConfigKind::kServer))
+    limit_by(*config, ConfigKind::kServer, "log.segment.bytes");
   for (const Client& client : model.clients) {
     if (client.kind == ClientKind::kProducer) {
       limit_by(client.config, ConfigKind::kProducer, "buffer.memory");

@@ -7,6 +7,7 @@
 
 #include "engine/config/broker_config.hpp"
 #include "engine/config/client_config.hpp"
+#include "engine/config/group_config.hpp"
 #include "engine/config/rules.hpp"
 #include "engine/protocol/error_code.hpp"
 #include "sim/scenario/binding.hpp"
@@ -114,8 +115,10 @@ Value config_schema(ConfigKind kind) {
   if (kind == ConfigKind::kTopic) add_rows(properties, TopicConfig{});
   if (kind == ConfigKind::kProducer) add_rows(properties, ProducerConfig{});
   if (kind == ConfigKind::kConsumer) add_rows(properties, ConsumerConfig{});
+  if (kind == ConfigKind::kGroup) add_rows(properties, GroupConfig{});
   // Servers and clients take more names than their tables have.
-  if (kind == ConfigKind::kTopic) out.put("additionalProperties", Value::of_flag(false));
+  if (kind == ConfigKind::kTopic || kind == ConfigKind::kGroup)
+    out.put("additionalProperties", Value::of_flag(false));
   return out;
 }
 
@@ -160,8 +163,8 @@ class SchemaMaker final : public Visitor {
         Value::of(member.words[static_cast<std::size_t>(member.get(member.member))]));
   }
   void config(const Field& f, ConfigMap&, ConfigKind kind) override {
-    static constexpr std::array<std::string_view, 4> kNames = {"serverConfig", "topicConfig",
-                                                               "producerConfig", "consumerConfig"};
+    static constexpr std::array<std::string_view, 5> kNames = {
+        "serverConfig", "topicConfig", "producerConfig", "consumerConfig", "groupConfig"};
     put(f, reference(kNames[static_cast<std::size_t>(kind)]));
   }
   void counts(const Field& f, std::map<std::string, std::int64_t>&) override {
@@ -251,6 +254,7 @@ Value definitions() {
   out.put("topicConfig", config_schema(ConfigKind::kTopic));
   out.put("producerConfig", config_schema(ConfigKind::kProducer));
   out.put("consumerConfig", config_schema(ConfigKind::kConsumer));
+  out.put("groupConfig", config_schema(ConfigKind::kGroup));
   Value counts = closed_object();
   const auto time = [] { return reference(unit_name(Unit::kDuration)); };
   const auto whole_seconds = [&time] { return either(reference("count"), time()); };

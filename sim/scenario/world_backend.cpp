@@ -50,9 +50,9 @@ bool WorldBackend::change_address(NodeIndex node) {
   return true;
 }
 
-bool WorldBackend::request(MessageRef request, const std::string& queue) {
-  const std::optional<CommandId> id = commands_.give(
-      world_, workload::admin_command(std::move(request)), {fault_, roster_.admin, queue});
+bool WorldBackend::call(CommandRef command, const std::string& queue) {
+  const std::optional<CommandId> id =
+      commands_.give(world_, std::move(command), {fault_, roster_.admin, queue});
   if (id) requests_.push_back(*id);
   return id.has_value();
 }

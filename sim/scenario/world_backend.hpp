@@ -102,7 +102,7 @@ class WorldBackend final : public Backend {
   }
   bool rotate_certificate(NodeIndex node) override { return world_.rotate_certificate(node); }
 
-  bool request(MessageRef request, const std::string& queue) override;
+  bool call(CommandRef command, const std::string& queue) override;
   [[nodiscard]] std::vector<MessageRef> waiting(const std::string& queue) const override;
   [[nodiscard]] std::shared_ptr<const metadata::Image> image(NodeIndex server) const override;
   [[nodiscard]] std::string secret() const override { return roster_.secret; }

@@ -7,6 +7,7 @@
 #include "engine/zk_mode/defaults.hpp"
 #include "engine/zk_mode/znodes.hpp"
 #include "engine/zookeeper/node.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/security.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/security.hpp"
@@ -61,6 +62,7 @@ void check_zookeeper(const Model& model, Findings& findings) {
     const std::string path = fmt::format("faults[{}]", i);
     if (action.as<faults::AclChange>() != nullptr) refuse(path, "ACLs");
     if (action.as<faults::RevokeCredentials>() != nullptr) refuse(path, "SCRAM");
+    if (action.as<faults::ChangeGroupConfig>() != nullptr) refuse(path, "group configs (KIP-848)");
   }
   for (std::size_t i = 0; i < model.clients.size(); ++i) {
     if (!may_be(model.clients[i].config, "group.protocol", "consumer")) continue;

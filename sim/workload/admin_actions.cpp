@@ -10,6 +10,7 @@
 #include "engine/protocol/messages/describe_cluster.hpp"
 #include "engine/protocol/messages/elect_leaders.hpp"
 #include "engine/protocol/messages/incremental_alter_configs.hpp"
+#include "engine/protocol/messages/list_offsets.hpp"
 #include "engine/protocol/messages/list_partition_reassignments.hpp"
 #include "engine/protocol/messages/metadata.hpp"
 #include "engine/protocol/messages/unregister_broker.hpp"
@@ -28,13 +29,6 @@ std::vector<std::int32_t> numbers(const std::vector<NodeId>& nodes) {
   std::vector<std::int32_t> out;
   for (const NodeId node : nodes) out.push_back(node.value());
   return out;
-}
-
-MessageRef alter_config(std::int8_t type, const std::string& resource, const std::string& name,
-                        const std::optional<std::string>& value) {
-  auto request = std::make_shared<protocol::IncrementalAlterConfigsRequest>();
-  request->resources.push_back({type, resource, {{name, value ? kSet : kDelete, value}}});
-  return request;
 }
 
 }  // namespace
@@ -117,22 +111,22 @@ MessageRef list_reassignments() {
 
 MessageRef alter_topic_config(const std::string& topic, const std::string& name,
                               const std::optional<std::string>& value) {
-  return alter_config(kTopicResource, topic, name, value);
+  return alter_configs(kTopicResource, topic, {{name, value}});
 }
 
-MessageRef set_topic_configs(const std::string& topic,
-                             const std::map<std::string, std::string>& values) {
+MessageRef alter_configs(std::int8_t type, const std::string& resource,
+                         const std::map<std::string, std::optional<std::string>>& values) {
   auto request = std::make_shared<protocol::IncrementalAlterConfigsRequest>();
-  request->resources.push_back({kTopicResource, topic, {}});
+  request->resources.push_back({type, resource, {}});
   for (const auto& [name, value] : values)
-    request->resources.back().configs.push_back({name, kSet, value});
+    request->resources.back().configs.push_back({name, value ? kSet : kDelete, value});
   return request;
 }
 
 MessageRef alter_broker_config(std::optional<NodeId> broker, const std::string& name,
                                const std::optional<std::string>& value) {
   const std::string resource = broker ? std::to_string(broker->value()) : std::string();
-  return alter_config(kBrokerResource, resource, name, value);
+  return alter_configs(kBrokerResource, resource, {{name, value}});
 }
 
 MessageRef alter_client_quotas(const QuotaOwner& owner,
@@ -157,6 +151,22 @@ MessageRef delete_records(const TopicPartition& partition, std::optional<Offset>
   request->topics.push_back(
       {partition.topic, {{partition.partition.value(), before ? before->value() : -1}}});
   return request;
+}
+
+CommandRef reset_offsets(const std::string& group, const std::string& topic,
+                         const std::vector<PartitionIndex>& partitions, LogEnd end,
+                         std::optional<Duration> back) {
+  auto request = std::make_shared<protocol::ListOffsetsRequest>();
+  request->topics.push_back({topic, {}});
+  for (const PartitionIndex index : partitions) {
+    auto& one = request->topics.back().partitions.emplace_back();
+    one.partition_index = index.value();
+    one.timestamp = end == LogEnd::kEarliest ? -2 : -1;
+  }
+  auto call = std::make_shared<client::AdminCall>();
+  call->request = std::move(request);
+  call->reset = client::AdminCall::Reset{group, back};
+  return call;
 }
 
 MessageRef unregister_broker(NodeId broker) {

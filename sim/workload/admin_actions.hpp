@@ -11,6 +11,7 @@
 #include "engine/base/ids.hpp"
 #include "engine/base/input.hpp"
 #include "engine/base/message.hpp"
+#include "engine/base/time.hpp"
 
 namespace logarium::workload {
 
@@ -47,9 +48,10 @@ struct Reassignment {
 // An empty value removes the entry.
 [[nodiscard]] MessageRef alter_topic_config(const std::string& topic, const std::string& name,
                                             const std::optional<std::string>& value);
-// All of them in one request, so that they are validated together.
-[[nodiscard]] MessageRef set_topic_configs(const std::string& topic,
-                                           const std::map<std::string, std::string>& values);
+// All in one request, so that they are validated together. `type`: Kafka's ConfigResource type.
+[[nodiscard]] MessageRef alter_configs(
+    std::int8_t type, const std::string& resource,
+    const std::map<std::string, std::optional<std::string>>& values);
 // Without a broker: the cluster-wide default.
 [[nodiscard]] MessageRef alter_broker_config(std::optional<NodeId> broker, const std::string& name,
                                              const std::optional<std::string>& value);
@@ -64,6 +66,12 @@ struct QuotaOwner {
 // Without an offset: up to the high watermark.
 [[nodiscard]] MessageRef delete_records(const TopicPartition& partition,
                                         std::optional<Offset> before);
+enum class LogEnd : std::uint8_t { kEarliest, kLatest };
+// Moves the group to an end of each partition or, with `back`, to the first record that is at most
+// so old.
+[[nodiscard]] CommandRef reset_offsets(const std::string& group, const std::string& topic,
+                                       const std::vector<PartitionIndex>& partitions, LogEnd end,
+                                       std::optional<Duration> back);
 [[nodiscard]] MessageRef unregister_broker(NodeId broker);
 [[nodiscard]] MessageRef describe_cluster();
 [[nodiscard]] MessageRef describe_topics(const std::vector<TopicSpec>& topics);

@@ -12,7 +12,7 @@
 #include "engine/config/client_config.hpp"
 #include "engine/txn/records.hpp"
 #include "sim/scenario/clients.hpp"
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/network.hpp"
 #include "sim/scenario/plan.hpp"
 #include "sim/scenario/scenario_file.hpp"
@@ -76,6 +76,8 @@ std::optional<Duration> planned_time(const scenario::Fault& fault) {
 
 void read_min_isr(const scenario::Model& model, Story& out) {
   out.default_min_isr = least_among_brokers(model, kMinIsr);
+  for (const auto* config : faults::changed_configs(model, scenario::ConfigKind::kServer))
+    out.default_min_isr = std::min(out.default_min_isr, min_isr_of(*config, out.default_min_isr));
   out.min_isr[std::string(txn::kStateTopic)] =
       least_among_brokers(model, "transaction.state.log.min.isr");
   for (const scenario::Topic& topic : model.topics) {
@@ -87,7 +89,8 @@ void read_min_isr(const scenario::Model& model, Story& out) {
           {topic, min_isr_of(config, out.default_min_isr), planned_time(fault)});
     };
     const auto* change = fault.action.as<faults::ChangeConfig>();
-    if (change != nullptr && change->config.contains(kMinIsr)) add(change->topic, change->config);
+    if (change != nullptr && (change->config.contains(kMinIsr) || change->deletes(kMinIsr)))
+      add(change->topic, change->config);
     if (const auto* create = fault.action.as<faults::CreateTopic>())
       add(create->topic.name, create->topic.config);
     // A client may auto-create the topic again.
@@ -134,6 +137,13 @@ Settings settings_of(const scenario::Model& model) {
     if (client.kind != scenario::ClientKind::kProducer) {
       add_settings<ConsumerConfig>(client.config, out, mixed);
     }
+  }
+  for (const scenario::Fault& fault : model.faults) {
+    const auto* change = fault.action.as<scenario::faults::ConfigChange>();
+    if (change == nullptr || change->kind() == scenario::ConfigKind::kTopic) continue;
+    const bool of_group = change->kind() == scenario::ConfigKind::kGroup;
+    for (const auto& [name, value] : change->config)
+      mixed.insert(of_group ? "group." + name : name);
   }
   for (const std::string& name : mixed) out.erase(name);
   return out;

@@ -112,30 +112,6 @@ bool Reassign::changes_nothing(const metadata::Image& image, const world::World&
   return now != nullptr && !now->reassigning() && std::ranges::equal(now->replicas, brokers());
 }
 
-// A topic inherits what it does not set, and brokers may differ in that.
-bool ChangeConfig::changes_nothing(const metadata::Image& image, const world::World& world) const {
-  if (image.topic(topic) == nullptr) return false;
-  const Properties& own = image.config(metadata::ResourceType::kTopic, topic);
-  Properties changes;
-  for (const auto& [name, value] : config) {
-    if (own.contains(name) && own.at(name) == value.text) continue;
-    if (std::ranges::count(config_entries(TopicConfig()), name, &ConfigEntry::name) == 0)
-      return false;
-    changes.emplace(name, value.text);
-  }
-  for (NodeIndex node(0); node.value() < world.size(); node = node.next()) {
-    const auto* setup = dynamic_cast<const server::ServerSetup*>(world.setup(node).get());
-    if (setup == nullptr) continue;
-    const Properties& of_broker =
-        image.config(metadata::ResourceType::kBroker, std::to_string(world.node_id(node).value()));
-    const TopicConfig before = effective_topic_config(
-        image.topic_config(setup->config.topic_defaults, topic), of_broker, own);
-    const Result<TopicConfig> after = parse_topic_config(before, changes);
-    if (!after || config_overrides(after.value()) != config_overrides(before)) return false;
-  }
-  return true;
-}
-
 bool DeleteRecords::changes_nothing(const metadata::Image& image, const world::World& world) const {
   const TopicPartition named = partition_of(partition);
   const metadata::Topic* topic = image.topic(named.topic);
@@ -149,6 +125,40 @@ bool DeleteRecords::changes_nothing(const metadata::Image& image, const world::W
       return leader->log_start() >= (before < 0 ? leader->log_end() : Offset(before));
   }
   return before == 0;
+}
+
+void ResetOffsets::fields(Visitor& v) {
+  static constexpr std::array<std::string_view, 2> kEnds = {"earliest", "latest"};
+  v.text({"group", "The consumer group.", Need::kRequired}, group, TextKind::kFree);
+  v.text({"topic", "All partitions of this topic."}, topic, TextKind::kTopic);
+  v.text({"partition", "One partition."}, partition, TextKind::kPartition);
+  v.word({"to", "The log start offset, or the high watermark."}, words(end, kEnds));
+  v.number({"by", "To the first record that is at most this old."}, by,
+           {Unit::kDuration, 0, seconds(86'400 * 36'500LL).ns});
+}
+
+void ResetOffsets::validate(const Validation& check) const {
+  check.names.group(group, check.path("group"), check.findings);
+  check.exclude("to", "by");
+  if (topic.empty() == partition.empty())
+    check.refuse("", R"(this needs either "topic" or "partition")");
+  const auto copies = [this](const Client& client) {
+    return client.group == group && client.kind != ClientKind::kConsumer;
+  };
+  if (std::ranges::any_of(check.model.clients, copies))
+    check.refuse("group", "it has a copier, whose outputs cannot be judged after a reset");
+}
+
+bool ResetOffsets::apply(Injection& in) const {
+  const Watch& watch = in.situation.watch;
+  const std::string name = partition.empty() ? topic : partition_of(partition).topic;
+  std::vector<PartitionIndex> chosen;
+  for (PartitionIndex index(0); watch.find(name, index.value()) != nullptr; index = index.next()) {
+    if (partition.empty() || partition_of(partition).partition == index) chosen.push_back(index);
+  }
+  const auto back = by ? std::optional(by->duration()) : std::nullopt;
+  return !chosen.empty() && in.backend.call(workload::reset_offsets(group, name, chosen, end, back),
+                                            "offsets " + group);
 }
 
 void CreateTopic::validate(const Validation& check) const {

@@ -158,25 +158,6 @@ struct CancelReassignment final : Described<CancelReassignment, AdminFault> {
   }
 };
 
-struct ChangeConfig final : Described<ChangeConfig, TopicOperation> {
-  static constexpr auto kDescriptor =
-      Descriptor("change config", "", "Changes configs of a topic.",
-                 {Layer::kAdmin, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
-  ConfigMap config;
-
-  void fields(Visitor& v) override {
-    TopicOperation::fields(v);
-    v.config({"config", "The configs to change.", Need::kRequired}, config, ConfigKind::kTopic);
-  }
-  [[nodiscard]] bool changes_nothing(const metadata::Image& image,
-                                     const world::World& world) const override;
-  bool apply(Injection& in) const override {
-    std::map<std::string, std::string> values;
-    for (const auto& [name, value] : config) values[name] = value.text;
-    return !values.empty() && in.backend.request(workload::set_topic_configs(topic, values), {});
-  }
-};
-
 struct CreateTopic final : Described<CreateTopic, AdminFault> {
   static constexpr auto kDescriptor =
       Descriptor("create topic", "", "Creates a topic.",
@@ -246,6 +227,19 @@ struct DeleteRecords final : Described<DeleteRecords, AdminFault> {
     const auto offset = before < 0 ? std::nullopt : std::optional(Offset(before));
     return in.backend.request(workload::delete_records(partition_of(partition), offset), {});
   }
+};
+
+struct ResetOffsets final : Described<ResetOffsets, AdminFault> {
+  static constexpr auto kDescriptor = Descriptor(
+      "reset offsets", "", "Resets the committed offsets of a group that has no members.",
+      {Layer::kAdmin, Span::kInstant, Harm::kNone, Fires::kWhenInjected});
+  std::string group, topic, partition;
+  workload::LogEnd end = workload::LogEnd::kEarliest;
+  std::optional<Number> by;
+
+  void fields(Visitor& v) override;
+  void validate(const Validation& check) const override;
+  bool apply(Injection& in) const override;
 };
 
 struct RemoveBroker final : Described<RemoveBroker> {

@@ -13,6 +13,7 @@
 #include "engine/base/message.hpp"
 #include "engine/security/acl.hpp"
 #include "sim/scenario/idle.hpp"
+#include "sim/workload/admin_actions.hpp"
 #include "sim/world/options.hpp"
 #include "sim/world/types.hpp"
 
@@ -93,7 +94,10 @@ class Backend {
 
   // ---- the admin API ----------------------------------------------------------------------------
   // Sends the request when all earlier ones of the queue are answered; at once without a queue.
-  virtual bool request(MessageRef request, const std::string& queue) = 0;
+  bool request(MessageRef request, const std::string& queue) {
+    return call(workload::admin_command(std::move(request)), queue);
+  }
+  virtual bool call(CommandRef command, const std::string& queue) = 0;
   // The requests of the queue that are not answered, the oldest first.
   [[nodiscard]] virtual std::vector<MessageRef> waiting(const std::string& queue) const = 0;
   // What the server has committed; null when it has nothing.

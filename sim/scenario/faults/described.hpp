@@ -103,19 +103,18 @@ struct TypeList {
 };
 
 // In the order in which the schema and the manual list them.
-using Types =
-    TypeList<struct Crash, struct PowerLoss, struct Restart, struct Stop, struct Wipe, struct Pause,
-             struct Resume, struct SlowNode, struct Cut, struct Loss, struct Latency,
-             struct Duplicate, struct Reorder, struct Bandwidth, struct Filter, struct Reset,
-             struct DiskSlow, struct DiskFull, struct DiskError, struct BitRot, struct ClockOffset,
-             struct ClockDrift, struct ClockStep, struct InjectedError, struct Expire, struct End,
-             struct Heal, struct Join, struct Leave, struct Subscribe, struct MoveLeader,
-             struct ElectLeaders, struct MoveCoordinator, struct Reassign,
-             struct CancelReassignment, struct ChangeConfig, struct CreateTopic, struct DeleteTopic,
-             struct AddPartitions, struct DeleteRecords, struct RemoveBroker, struct SetQuota,
-             struct ThrottleReplication, struct RevokeCredentials, struct AddAcl, struct RemoveAcl,
-             struct ExpireCertificate, struct RotateCertificate, struct SlowHandshake,
-             struct NewAddress>;
+using Types = TypeList<
+    struct Crash, struct PowerLoss, struct Restart, struct Stop, struct Wipe, struct Pause,
+    struct Resume, struct SlowNode, struct Cut, struct Loss, struct Latency, struct Duplicate,
+    struct Reorder, struct Bandwidth, struct Filter, struct Reset, struct DiskSlow, struct DiskFull,
+    struct DiskError, struct BitRot, struct ClockOffset, struct ClockDrift, struct ClockStep,
+    struct InjectedError, struct Expire, struct End, struct Heal, struct Join, struct Leave,
+    struct Subscribe, struct MoveLeader, struct ElectLeaders, struct MoveCoordinator,
+    struct Reassign, struct CancelReassignment, struct ChangeConfig, struct ChangeBrokerConfig,
+    struct ChangeGroupConfig, struct CreateTopic, struct DeleteTopic, struct AddPartitions,
+    struct DeleteRecords, struct ResetOffsets, struct RemoveBroker, struct SetQuota,
+    struct ThrottleReplication, struct RevokeCredentials, struct AddAcl, struct RemoveAcl,
+    struct ExpireCertificate, struct RotateCertificate, struct SlowHandshake, struct NewAddress>;
 
 using world::NodeIndex;
 using Layer = Descriptor::Layer;

@@ -4,7 +4,7 @@
 #include "engine/base/note_cluster.hpp"
 #include "engine/base/note_host.hpp"
 
-#include "sim/scenario/faults/admin.hpp"
+#include "sim/scenario/faults/config.hpp"
 #include "sim/scenario/faults/process.hpp"
 #include "tests/unit/sim/scenario/small_run.hpp"
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/client/command.hpp"
 #include "sim/scenario/faults/described.hpp"
 #include "sim/scenario/scenario_file.hpp"
 
@@ -62,7 +63,8 @@ class CallLog final : public Backend, public Schedule {
   bool expire_retention(const std::string& topic, Duration) override {
     return log("retention " + topic);
   }
-  bool request(MessageRef request, const std::string&) override {
+  bool call(CommandRef command, const std::string&) override {
+    MessageRef request = dynamic_cast<const client::AdminCall&>(*command).request;
     return log("API " + std::to_string(request->api_key()));
   }
   bool is_stopping(world::NodeIndex) const override { return false; }
