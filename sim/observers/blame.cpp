@@ -37,6 +37,13 @@ std::int64_t min_isr_at(const world::World& world, NodeIndex leader,
   return own->effective_min_isr();
 }
 
+// Null unless the node is the active controller.
+const controller::Sessions* sessions_at(const world::World& world, std::optional<NodeIndex> node) {
+  const server::ServerNode* server = node ? checkers::server_at(world, *node) : nullptr;
+  const controller::Controller* own = server == nullptr ? nullptr : server->controller();
+  return own != nullptr && own->active() ? &own->sessions() : nullptr;
+}
+
 }  // namespace
 
 void Clues::Recurring::happened(Instant now) {
@@ -121,8 +128,20 @@ bool Blame::loses_session(NodeIndex broker) const {
 bool Blame::heartbeats_fail(NodeIndex broker) const {
   const std::optional<NodeIndex> active = scene_.driver.watch().controller();
   if (scene_.state.has_zookeeper() || !runs(broker) || !active || broker == active) return false;
-  return obstacle(broker, *active) == world::Obstacle::kPartition ||
-         clues_.failure(broker, *active, protocol::ApiKey::kBrokerHeartbeat, scene_.world.now());
+  const Instant now = scene_.world.now();
+  if (obstacle(broker, *active) == world::Obstacle::kPartition ||
+      clues_.failure(broker, *active, protocol::ApiKey::kBrokerHeartbeat, now))
+    return true;
+  // A heartbeat that times out leaves no clue, except that the controller still hears nothing.
+  const Duration interval = milliseconds(config_of(broker).broker_heartbeat_interval_ms);
+  const auto healthy = [&](NodeIndex node) {
+    const std::optional<Instant> resumed = scene_.state.node(node).disturbed_until;
+    return runs(node) && !slow(node) && (!resumed || now - *resumed > interval);
+  };
+  const checkers::NodeState& own = scene_.state.node(broker);
+  const controller::Sessions* sessions = sessions_at(scene_.world, active);
+  return own.silent && own.broker_state == note::BrokerState::kRunning && sessions != nullptr &&
+         !sessions->heard_of(own.id) && healthy(broker) && healthy(*active);
 }
 
 // The controller, if it talks over a slow link to a ZooKeeper server that has dropped the broker.
@@ -307,17 +326,14 @@ Cause Blame::leaderless(const PartitionState& partition, bool successor) const {
                     std::min<std::int64_t>(interval / 2, 2000)};
     return cause;
   }
-  const server::ServerNode* server = active ? checkers::server_at(scene_.world, *active) : nullptr;
-  const controller::Controller* controller = server == nullptr ? nullptr : server->controller();
-  if (controller == nullptr || !controller->active() ||
-      config_of(active).logarium_quick_restart_enable)
-    return cause;
+  const controller::Sessions* sessions = sessions_at(scene_.world, active);
+  if (sessions == nullptr || config_of(active).logarium_quick_restart_enable) return cause;
   // KAFKA-19047: the session of a broker outlives its controlled shutdown.
   for (const NodeId id : partition.replicas) {
     const checkers::NodeState* node = scene_.state.server(id);
     const bool eligible = partition.in(partition.isr, id) || partition.in(partition.elr, id);
     if (!eligible || node == nullptr || !node->up || node->registration_changed > node->started ||
-        !controller->sessions().fenced_and_heard_lately(id, scene_.world.clock(*active).monotonic))
+        !sessions->fenced_and_heard_lately(id, scene_.world.clock(*active).monotonic))
       continue;
     cause.node = scene_.state.server_index(id);
     cause.advice = session_timeout(cause.node);

@@ -89,6 +89,18 @@ class SmallIsr(Case):
                               'min.insync.replicas')
             self.assertIn(f'{cause.get("peer")} runs, but its heartbeats', cause['text'])
 
+    def test_they_time_out_on_a_slow_link(self):
+        for by in '3s', '10s':
+            result = incident(latency(10, 'follower(t-0)[0]', by, to='controllers'), min_isr=3)
+            self.assertGreater(lasted(result, 'writes', 'its heartbeats'), 60, by)
+
+    def test_a_slow_link_does_not_explain_a_follower_that_was_away(self):
+        for kind in 'pause', 'crash':
+            result = incident(latency(5, 'brokers', '300ms', to='controllers'),
+                              fault(10, kind, 'follower(t-0)[0]', 12), min_isr=3)
+            self.assertGreater(lasted(result, 'writes', 'too few'), 1)
+            self.assertEqual(lasted(result, 'writes', 'heartbeats'), 0, kind)
+
     def test_they_are_not_named_if_the_isr_would_still_be_too_small(self):
         result = incident(self.beats('follower(t-0)[0]'),
                           fault(10, 'crash', 'follower(t-0)[1]', 30), min_isr=3)
