@@ -317,7 +317,7 @@ void add_unrest_after_loss(Outcome& outcome, const Run& run, std::vector<Reason>
 // REQUIRES: `outcome.reasons` has the doubts of a lab.
 void give_verdict(Outcome& outcome, const Run& run, const ValuesRead& values,
                   const Counter& counter) {
-  const Silence silence = silence_of(run);
+  const Silence silence = silence_of(run, outcome.impact);
   for (const Reason& some : silence.of_some) outcome.remarks.push_back(some.text());
   std::vector<Reason> little = std::exchange(outcome.reasons, {});
   for (Reason& reason : too_little(outcome, run, counter)) little.push_back(std::move(reason));

@@ -135,27 +135,32 @@ std::string error_words(std::int16_t error, const PartitionState* partition) {
   }
 }
 
-// What brokers answered to batches for the topic, and how long its partitions had no leader.
+// What brokers answered to batches for the topic.
 void add_hindrances(const Run& run, Uuid topic, std::vector<std::string>& reasons) {
   std::map<std::int16_t, const PartitionState*> refused;
-  const PartitionState* worst = nullptr;
-  Duration leaderless;
   for (const PartitionState& partition : run.suite().state().partitions()) {
     const Hindrances::OfPartition* found = run.hindrances().find(partition.ref);
     if (partition.ref.topic != topic || found == nullptr) continue;
     for (const auto& [error, batches] : found->refused) refused.emplace(error, &partition);
-    if (found->without_leader(run.world().now()) <= leaderless) continue;
-    leaderless = found->without_leader(run.world().now());
-    worst = &partition;
   }
   for (const auto& [error, partition] : refused) reasons.push_back(error_words(error, partition));
   for (const auto& [error, requests] : run.hindrances().injected()) {
     reasons.push_back(fmt::format("a fault made requests fail with {}",
                                   protocol::name_of(static_cast<ErrorCode>(error))));
   }
-  if (worst == nullptr) return;
-  reasons.push_back(fmt::format("partition {} had no leader for {}", worst->ref.partition.value(),
-                                to_string(leaderless)));
+}
+
+// The longest cause of the producers' longest wait, unless an error already stands for it.
+void add_longest_cause(const Impact& impact, const Group& group,
+                       std::vector<std::string>& reasons) {
+  const auto wait = std::ranges::find_if(impact.unacknowledged, [&group](const Impact::Wait& one) {
+    return std::ranges::count(group.nodes, NodeIndex(one.id)) > 0;
+  });
+  if (wait == impact.unacknowledged.end()) return;
+  const Impact::Reason& longest = wait->reasons.front();
+  const Cause& cause = longest.cause;
+  const bool refused = cause.error != ErrorCode::kNone || cause.why == Why::kUnderMinIsr;
+  if (!is_vague(cause) && (!refused || reasons.empty())) reasons.push_back(longest.text);
 }
 
 // Notes do not say whose login or handshake failed, so neither do these reasons.
@@ -168,7 +173,8 @@ void add_security_failures(const Run& run, std::vector<std::string>& reasons) {
   }
 }
 
-std::vector<std::string> why_unheard(const Run& run, const Group& group, const Sent& sent) {
+std::vector<std::string> why_unheard(const Run& run, const Impact& impact, const Group& group,
+                                     const Sent& sent) {
   const std::string& name = group.client->topic;
   const std::optional<Uuid> topic = run.driver().watch().topic_id(name);
   if (!topic) return {fmt::format("there was no topic {}", name)};
@@ -187,6 +193,7 @@ std::vector<std::string> why_unheard(const Run& run, const Group& group, const S
     });
     if (error != kTimedOut && !told) reasons.push_back(error_words(error, nullptr));
   }
+  add_longest_cause(impact, group, reasons);
   if (reasons.empty()) add_security_failures(run, reasons);
   if (reasons.empty() && sent.failed.contains(kTimedOut)) {
     const ProducerConfig config = config_of(*group.client);
@@ -200,14 +207,15 @@ std::vector<std::string> why_unheard(const Run& run, const Group& group, const S
   return reasons;
 }
 
-Reason no_acknowledgement(const Run& run, const Group& group, const Sent& sent) {
+Reason no_acknowledgement(const Run& run, const Impact& impact, const Group& group,
+                          const Sent& sent) {
   const std::string names = names_of(run, group);
   const std::string& topic = group.client->topic;
   if (sent.begun == 0) {
     return {fmt::format("{} sent nothing to {}", names, topic), never_sent(run, group)};
   }
   return {fmt::format("nothing that {} sent to {} was acknowledged", names, topic),
-          joined(why_unheard(run, group, sent))};
+          joined(why_unheard(run, impact, group, sent))};
 }
 
 // Transfers of which none ended as it was meant to; empty when one did.
@@ -313,7 +321,7 @@ bool wants_no_writes(const scenario::Expect& expect) {
   return limit_of(expect.at_most, "acked", 1) == 0 || limit_of(expect.at_least, "failed", 0) > 0;
 }
 
-Silence silence_of(const Run& run) {
+Silence silence_of(const Run& run, const Impact& impact) {
   Silence out;
   const scenario::Expect& expect = run.plan().model.expect;
   if (!run.driver().ready_at()) return out;
@@ -323,7 +331,7 @@ Silence silence_of(const Run& run) {
     for (const Group& group : groups_of(run, ClientKind::kProducer)) {
       const Sent sent = sent_by(run, group);
       any_heard = any_heard || sent.heard;
-      if (!sent.heard) silent.push_back(no_acknowledgement(run, group, sent));
+      if (!sent.heard) silent.push_back(no_acknowledgement(run, impact, group, sent));
     }
     for (const Group& group : groups_of(run, ClientKind::kTransfers)) {
       Reason reason = no_transfer(run, group);

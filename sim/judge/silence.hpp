@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "sim/judge/impact.hpp"
 #include "sim/judge/reason.hpp"
 #include "sim/run/run.hpp"
 
@@ -20,7 +21,7 @@ struct Silence {
 // Producers with acks=0 have written when they sent something. Consumers that begin at the end have
 // nothing to read before something new comes. Nobody is silent whom the scenario wants so: by
 // `at most` 0 acked or consumed, or by `at least` some that failed. REQUIRES: the run is over.
-[[nodiscard]] Silence silence_of(const Run& run);
+[[nodiscard]] Silence silence_of(const Run& run, const Impact& impact);
 [[nodiscard]] bool wants_no_writes(const scenario::Expect& expect);
 
 }  // namespace logarium::run

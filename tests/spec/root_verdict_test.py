@@ -5,7 +5,7 @@ $LOGARIUM."""
 import unittest
 
 from long_faults_verdict_test import COPIER, fault, incident, lasted
-from verdict_test import COMMITTED, Case, member, run
+from verdict_test import COMMITTED, Case, member, producer, run
 
 MOVE = fault(11, 'move leader', {'partition': 't-0', 'to': 'follower(t-0)[0]'})
 
@@ -171,6 +171,22 @@ class SlowControllers(Case):
                               fault(10, 'crash', 'controller'), fault(10, 'crash', 'leader(t-0)'))
             self.assertGreater(lasted(result, 'writes', 'no active controller'), 40)
             self.assertEqual(lasted(result, 'writes', 'needs a slow one'), 0, by)
+
+
+class NoAcknowledgement(Case):
+    def reason(self, *faults):
+        config = {'delivery.timeout.ms': 5000, 'request.timeout.ms': 1000, 'max.block.ms': 5000}
+        return run(topics=[{'name': 't', 'assignment': [[1]]}], faults=faults,
+                   clients=[producer(start='20s', records=1, config=config)])['reasons'][0]
+
+    def test_the_reason_is_what_the_producer_waited_for(self):
+        self.assertIn('no replica may become leader', self.reason(fault(1, 'crash', 'broker(1)')))
+
+    def test_an_outage_at_another_time_is_no_reason(self):
+        reason = self.reason(fault(1, 'crash', 'broker(1)', 12),
+                             fault(15, 'cut', {'from': 'clients', 'to': 'brokers'}))
+        self.assertIn('a network partition', reason)
+        self.assertNotIn('leader', reason)
 
 
 if __name__ == '__main__':

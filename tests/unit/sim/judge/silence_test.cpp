@@ -72,7 +72,7 @@ TEST_CASE("a run in which nothing was acknowledged is inconclusive and says why"
                    .faults = R"json({ "at": "100ms", "crash": "broker(1)" })json"});
     CHECK(outcome.verdict == Verdict::kInconclusive);
     REQUIRE(outcome.reasons.size() == 1);
-    CHECK(outcome.reasons.front().text().starts_with(nothing + "partition 0 had no leader for "));
+    CHECK(outcome.reasons.front().text() == nothing + "no replica may become leader");
   }
   SECTION("a topic that nobody created") {
     silent_for(run_quiet({.clients = R"json({ "producer": { "topic": "late", "start": "5s",
@@ -99,9 +99,10 @@ TEST_CASE("a run in which nothing was acknowledged is inconclusive and says why"
   SECTION("no broker within reach") {
     const std::string cut = R"json({ "at": "100ms", "for": "9900ms",
                                      "cut": { "from": "clients", "to": "brokers" } })json";
-    silent_for(
-        run_quiet({.clients = kImpatient, .faults = cut}),
-        nothing + "no broker answered in time: delivery.timeout.ms is 2 s, max.block.ms 1 s");
+    const Outcome outcome = run_quiet({.clients = kImpatient, .faults = cut});
+    CHECK(outcome.verdict == Verdict::kInconclusive);
+    REQUIRE(outcome.reasons.size() == 1);
+    CHECK(outcome.reasons.front().text().starts_with(nothing + "a network partition separates"));
   }
 }
 
