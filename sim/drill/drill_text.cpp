@@ -183,8 +183,8 @@ std::string settings_text(const Drill& drill, const Findings& findings) {
   std::string out;
   for (const auto& [failure, trial, where, needs] : findings.settings) {
     const std::string_view cost = trial.helps ? cost_of(trial) : "";
-    out += fmt::format("  {}={} instead of {}{}{}\n", trial.setting, trial.to, trial.from,
-                       cost.empty() ? "" : "; ", cost);
+    out += fmt::format("  {} instead of {}{}{}\n", run::tried_text(trial.setting, trial.to),
+                       trial.from, cost.empty() ? "" : "; ", cost);
     if (!where.empty()) out += "    set on " + printable(some_of(where)) + '\n';
     out += run::bound_text(trial.set);
     out += !trial.problem.empty()

@@ -307,6 +307,10 @@ std::vector<Experiment> try_advice(const scenario::Model& model, const Outcome& 
   return out;
 }
 
+std::string tried_text(const std::string& setting, const std::string& value) {
+  return setting + (value == std::to_string(INT64_MAX) ? " turned off" : "=" + value);
+}
+
 std::string bound_text(const std::vector<std::string>& settings) {
   constexpr std::string_view kScope = "broker:";
   if (settings.empty() || !settings.back().starts_with(kScope) ||

@@ -22,6 +22,8 @@ using Finisher = std::function<bool(Run&)>;
                                                  const Outcome& outcome, const RunOptions& options,
                                                  const Finisher& finish = nullptr);
 
+// "linger.ms=5", for people.
+[[nodiscard]] std::string tried_text(const std::string& setting, const std::string& value);
 // A line about the brokers' lower bound, if Experiment::settings had to lower it too.
 [[nodiscard]] std::string bound_text(const std::vector<std::string>& settings);
 // What the advised value costs in durability; empty if nothing.

@@ -5,6 +5,7 @@
 #include "engine/client/client_node.hpp"
 #include "engine/coordinator/state_topic.hpp"
 #include "engine/group/coordinator.hpp"
+#include "engine/replica/partition.hpp"
 #include "engine/server/server_node.hpp"
 #include "engine/txn/coordinator.hpp"
 #include "engine/txn/records.hpp"
@@ -27,6 +28,24 @@ bool is_muted(const world::World& world, std::optional<NodeIndex> broker,
               const ProducerConfig& config) {
   const server::ServerNode* server = broker ? checkers::server_at(world, *broker) : nullptr;
   return server != nullptr && server->queued_writes(config.client.client_id) == rpc::Queue::kMuted;
+}
+
+// Empty unless the producer refuses its own records, and no other limit would.
+Advice request_limit(const Scene& scene, const history::Writer& writer,
+                     const ProducerConfig& config, const replica::Partition* led) {
+  constexpr std::int64_t kOverheadBytes = 200;  // a key, and the headers of record and batch
+  const scenario::Model& model = scene.driver.plan().model;
+  if (led == nullptr || model.sample > 1 || writer.oversized == 0 ||
+      static_cast<ErrorCode>(writer.last_error) != ErrorCode::kMessageTooLarge)
+    return {};
+  const scenario::Client& own =
+      model.clients[scene.driver.roster().client_of.at(NodeIndex(writer.client))];
+  const std::int64_t most =
+      std::min<std::int64_t>(config.buffer_memory, led->log().identity().config->max_message_bytes);
+  if (own.kind != scenario::ClientKind::kProducer || config.batch_size > config.buffer_memory ||
+      std::max(own.value_size.value() + kOverheadBytes, config.max_request_size) >= most)
+    return {};
+  return {"max.request.size", Advice::Scope::kClient, config.max_request_size, most};
 }
 
 }  // namespace
@@ -288,7 +307,11 @@ Cause Blame::of_write(history::WriterId id, PartitionRef ref) const {
   if (const Cause more = in_transaction ? of_transaction(client) : Cause{};
       more.why != Why::kUnknown)
     return more;
-  return {Why::kRefused, {}, {}, static_cast<ErrorCode>(writer.last_error)};
+  Advice advice;
+  if (const client::ClientNode* node = library(client); node != nullptr && leader)
+    advice = request_limit(scene_, writer, *node->setup()->producer_config(),
+                           checkers::partition_at(scene_.world, ref, *leader));
+  return {Why::kRefused, {}, advice, static_cast<ErrorCode>(writer.last_error)};
 }
 
 Cause Blame::of_buffer(NodeIndex producer) const {

@@ -231,7 +231,7 @@ std::string experiments_text(const Outcome& outcome) {
   if (outcome.experiments->empty()) out += "  no wait has a setting to try\n";
   for (const Experiment& one : *outcome.experiments) {
     const std::string after = one.after == Duration{} ? "at most 1 s" : brief(one.after);
-    out += fmt::format("  with {}={}: {}\n", one.setting, one.to,
+    out += fmt::format("  with {}: {}\n", tried_text(one.setting, one.to),
                        !one.problem.empty()
                            ? "cannot be tried: " + one.problem
                            : fmt::format("{}{} wait {}{} instead of {}",

@@ -47,6 +47,21 @@ class Limits(Case):
                            clients=[producer(**{'value size': '10KB'})])
         self.assert_decides(result, 'longest_write', 'flush.messages')
 
+    def test_flush_messages_is_turned_off_in_words(self):
+        topic = {'name': 't', 'assignment': [[1]], 'config': {'flush.messages': 1}}
+        done = call(['run'], {'topics': [topic], 'disk': {'sync latency': '20ms'},
+                              'clients': [producer(**{'value size': '10KB'})]}, '--explain')
+        self.assertIn('with flush.messages turned off:', done.stdout)
+
+    def test_max_request_size_is_tried_if_no_other_limit_refuses_the_records(self):
+        def refused(topic, own):
+            config = {'max.request.size': 9000, **own}
+            return explained(topics=[{'name': 't', 'config': topic}],
+                             clients=[producer(rate='5/s', config=config, **{'value size': 30000})])
+        for topic, own in ({'max.message.bytes': 20000}, {}), ({}, {'buffer.memory': 20000}):
+            self.wait(refused(topic, own), 'without_writes', 19, 21, 'MESSAGE_TOO_LARGE')
+        self.assert_decides(refused({}, {}), 'without_writes', 'max.request.size')
+
     def test_max_message_bytes_is_tried_where_it_is_too_low(self):
         large = {'name': 'u', 'config': {'max.message.bytes': 5000000}}
         for own, shared in ({'max.message.bytes': 9000}, {}), ({}, {'message.max.bytes': 9000}):

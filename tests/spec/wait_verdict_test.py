@@ -133,7 +133,7 @@ class RefusedRecords(Case):
         result = run(clients=[large, producer()], **phases(20, 20),
                      expect={'at most': {'seconds without acks': 2}})
         self.assertFalse(result['as_expected'])
-        self.wait(result, 'without_acks', 19, 20.5, 'MESSAGE_TOO_LARGE')
+        self.wait(result, 'without_acks', 19, 20.5, 'MESSAGE_TOO_LARGE', 'max.request.size')
         self.assertEqual(result['availability']['without_writes'], [])
 
     def test_one_that_refuses_some_is_not(self):
