@@ -49,6 +49,12 @@ class Overlaps(Case):
                          during(15, 25, **{'remove acl': DENY}))
         self.assertAlmostEqual(result['counts']['failed'], 50, delta=2)
 
+    def test_overlapping_removals_have_an_effect_only_if_the_acl_exists(self):
+        removals = [during(at, at + 5, label=f'at{at}', **{'remove acl': DENY}) for at in (5, 7)]
+        for added_at, without_effect in (2, 0), (20, 2):
+            result = secured(*removals, during(added_at, 25, **{'add acl': DENY}))
+            self.assertEqual(len(idle(result)), without_effect)
+
     def test_credentials_return_when_the_last_fault_ends(self):
         revoke = {'revoke credentials': 'p'}
         result = secured(during(10, 20, **revoke), during(15, 30, **revoke))

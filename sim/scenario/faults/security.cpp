@@ -223,7 +223,15 @@ void AclChange::undo(Injection& in) const {
     const std::optional<Schedule::Active> other = newest_change(in, one);
     if (!other) return in.hit.acls_before.contains(one) == adds();
     if (static_cast<const AclChange*>(other->fault)->adds() != adds()) return false;
-    in.schedule.continues(*other);
+    const auto opposes = [&](const Schedule::Active& older) {
+      const auto* change = dynamic_cast<const AclChange*>(older.fault);
+      return change != nullptr && change->adds() != adds() &&
+             std::ranges::count(acls_of(change->acl), one) > 0;
+    };
+    // The other fault has an effect only if the ACL would change without it.
+    if (in.hit.acls_before.contains(one) != adds() ||
+        std::ranges::any_of(in.schedule.others({}), opposes))
+      in.schedule.continues(*other);
     return true;
   });
   if (!acls.empty()) in.backend.request(change_of(acls, !adds()), kPermissions);
