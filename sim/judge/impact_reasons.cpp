@@ -198,11 +198,10 @@ void join_roots(std::vector<Phase>& phases) {
   for (auto& [from, to, cause] : phases) {
     if (row_of(cause.why).root.empty()) continue;
     cause.peer.reset();
-    // The session timeout is named only while it makes up two thirds.
-    const bool follows_session = cause.why == Why::kLeaderDown || cause.why == Why::kLeaderPaused;
     const auto& [whole, roots] = times[key(cause)];
     for (const auto& [peer, time] : roots) {
-      if (time * (follows_session ? 3 : 2) > whole) cause.peer = peer;
+      // This root shows only after the leader's session, which is named while it is two thirds.
+      if (time * (is_leader_away(cause.why) ? 3 : 2) > whole) cause.peer = peer;
     }
   }
 }

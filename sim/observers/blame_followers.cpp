@@ -5,6 +5,7 @@
 #include "sim/checkers/liveness.hpp"
 #include "sim/observers/blame.hpp"
 #include "sim/observers/corrupt_batch.hpp"
+#include "sim/observers/replication_throttle.hpp"
 
 namespace logarium::run {
 namespace {

@@ -4,11 +4,10 @@
 
 #include "engine/log/paths.hpp"
 #include "engine/log/prefix_length.hpp"
-#include "engine/replica/manager.hpp"
 #include "engine/replica/partition.hpp"
-#include "engine/server/server_node.hpp"
 #include "sim/checkers/foreign_server.hpp"
 #include "sim/checkers/liveness.hpp"
+#include "sim/observers/replication_throttle.hpp"
 
 namespace logarium::run {
 namespace {
@@ -28,16 +27,6 @@ bool is_read_for(Offset offset, const log::Log& log, const world::Disk::Rot& rot
 }
 
 }  // namespace
-
-bool is_throttled(const world::World& world, PartitionRef ref, world::NodeIndex leader,
-                  world::NodeIndex follower) {
-  const auto throttles = [&](world::NodeIndex node) {
-    const server::ServerNode* server = checkers::server_at(world, node);
-    const replica::Manager* replicas = server == nullptr ? nullptr : server->replicas();
-    return replicas != nullptr && replicas->throttles(ref, world.clock(node).monotonic);
-  };
-  return throttles(leader) || throttles(follower);
-}
 
 bool stops_at_corrupt_batch(const world::World& world, const checkers::PartitionState& partition,
                             world::NodeIndex follower) {

@@ -1,13 +1,11 @@
 #pragma once
-// Followers that cannot copy their leader's log because of bit rot in it, or a throttle.
+// Followers that cannot copy their leader's log because of bit rot in it.
 
 #include "sim/checkers/cluster_state.hpp"
 #include "sim/world/world.hpp"
 
 namespace logarium::run {
 
-[[nodiscard]] bool is_throttled(const world::World& world, PartitionRef ref,
-                                world::NodeIndex leader, world::NodeIndex follower);
 // Whether the follower runs, lags and has stopped where a bit flipped in the leader's segment. The
 // place is as exact as the segment's index, so other causes of a lag come first.
 [[nodiscard]] bool stops_at_corrupt_batch(const world::World& world,
