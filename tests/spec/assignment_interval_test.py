@@ -36,6 +36,26 @@ class AssignmentInterval(Case):
         self.assertAlmostEqual(lasted(result, 'reads', 'clock of broker'), 26, delta=1)
         self.assertNotIn('clock', str(handover(step, config={INTERVAL: 0})['availability']))
 
+    def test_the_clock_of_a_client_plays_no_part(self):
+        step = fault(12, 'clock step', {'target': 'client(second-1)', 'by': '-30s'})
+        self.assertEqual(handover(step)['availability']['without_reads'], [])
+        result = handover(step, config={INTERVAL: 9500})
+        self.assertAlmostEqual(lasted(result, 'reads', 'delays the next'), 5.5, delta=0.6)
+        self.assertNotIn('clock', str(result['availability']))
+
+    def test_a_clock_that_goes_forward_ends_the_interval(self):
+        step = fault(12, 'clock step', {'target': 'coordinator(g)', 'by': '30s'})
+        result = handover(step, config={INTERVAL: 9500})
+        self.assertEqual((result['availability']['without_reads'], result['experiments']), ([], []))
+
+    def test_it_is_no_cause_while_the_successor_cannot_take_over(self):
+        beats = {'from': 'client(second-1)', 'api': 'ConsumerGroupHeartbeat'}
+        for kind, what, why in (('pause', 'client(second-1)', 'member hangs'),
+                                ('filter', beats, 'messages dropped')):
+            result = handover(fault(14, kind, what, 20), config={INTERVAL: 9500})
+            self.wait(result, 'without_reads', 18.5, 20.5, why)
+            self.assertNotIn('assignment', str((result['availability'], result['experiments'])))
+
     def test_a_delay_beyond_the_run_is_named_and_violates_nothing(self):
         result = handover(config={INTERVAL: 3_600_000})
         self.assertEqual(result['verdict'], 'inconclusive')
