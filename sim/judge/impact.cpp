@@ -151,6 +151,10 @@ class ImpactFinder {
       reason.text += "; the leader is " + reason.peer;
     if (cause.why == Why::kMemberDied && cause.error != protocol::ErrorCode::kNone)
       reason.text += fmt::format("; its next process gets {}", protocol::name_of(cause.error));
+    if (cause.why == Why::kMemberStopped)
+      reason.text += cause.error == protocol::ErrorCode::kNone
+                         ? ", and keeps its place as a static member"
+                         : fmt::format(" after {}", protocol::name_of(cause.error));
     if (cause.why == Why::kNoLeader && cause.node && !cause.peer)
       reason.text +=
           fmt::format("; {} has restarted and waits for its old session to expire", node);

@@ -10,6 +10,8 @@ namespace {
 using history::kStall;
 using Phase = CauseLog::Phase;
 
+bool is_member_gone(Why why) { return why == Why::kMemberDied || why == Why::kMemberStopped; }
+
 // Equal apart from the advice and, unless they are the point, the last error and broker.
 bool same_cause(const Cause& a, const Cause& b) {
   return a.why == b.why && a.node == b.node && a.peer == b.peer && a.via == b.via &&
@@ -63,8 +65,8 @@ bool setting_decides(const Impact::Reason& reason, Duration wait) {
   const Duration late = advice.setting == "transaction.timeout.ms" ? seconds(11) : kStall;
   // A crash loop can cost two sessions, and a slow follower may catch up once before it leaves the
   // ISR. A client may retry once at a leader that does not know of its successor.
-  const bool twice = why == Why::kFormerLeader || why == Why::kMemberDied ||
-                     why == Why::kSlowDisk || why == Why::kSlowProcess;
+  const bool twice = why == Why::kFormerLeader || is_member_gone(why) || why == Why::kSlowDisk ||
+                     why == Why::kSlowProcess;
   return reason.lasted >= std::min(least, timeout * 3 / 4) &&
          reason.lasted <= timeout * (twice ? 6 : 3) / 2 + late;
 }
@@ -112,7 +114,7 @@ std::vector<Impact::Reason> summed(const std::vector<Phase>& phases) {
     const bool is_hidden = hidden[i] > std::min(kStall, out[i].lasted / 2);
     // A dead member's session runs from its death, but matters only once somebody could take over.
     const bool applied = advised[i] * 2 >= out[i].lasted ||
-                         (out[i].cause.why == Why::kMemberDied && advised[i] > kStall * 4);
+                         (is_member_gone(out[i].cause.why) && advised[i] > kStall * 4);
     if (is_hidden || !applied || !setting_decides(out[i], phases.back().to - phases.front().from))
       out[i].cause.advice = {};
   }

@@ -104,6 +104,21 @@ bool may_delay(const Scene& scene, const history::Reader& reader, NodeIndex memb
   return !claimed;
 }
 
+// Whether a static member has stopped gracefully. With KIP-848 its coordinator must know that.
+bool is_stopped_static(const Scene& scene, const history::Reader& reader, NodeIndex member,
+                       const Clues::End& end) {
+  const auto* setup = dynamic_cast<const client::ClientSetup*>(scene.world.setup(member).get());
+  const auto* own = setup == nullptr ? nullptr : std::get_if<ConsumerConfig>(&setup->config);
+  if (!end.orderly || own == nullptr || own->group_instance_id.empty()) return false;
+  const auto* coordinator = coordinator_of(scene, scene.state.groups().find(end.group));
+  const auto* newer = coordinator == nullptr ? nullptr : coordinator->consumer_group(reader.group);
+  return !own->has_newer_protocol() || newer == nullptr ||
+         std::ranges::any_of(newer->members(), [&end](const auto& one) {
+           return member_ref(one.first) == end.member &&
+                  one.second.reading.epoch == group::kLeavesForAWhile;
+         });
+}
+
 // The config of a KIP-848 group, by the metadata of its coordinator, or else of any broker.
 class GroupSettings {
  public:
@@ -239,6 +254,8 @@ std::optional<Cause> Blame::cut_off(const history::Reader& reader, NodeIndex mem
 // What keeps one member from taking part in its group.
 std::optional<Cause> Blame::of_member(const history::Reader& reader, NodeIndex member) const {
   if (holds_place(reader, member)) {
+    if (is_stopped_static(scene_, reader, member, clues_.ends.at(member)))
+      return Cause{Why::kMemberStopped, member, member_timeout(reader, member)};
     constexpr ErrorCode kUnreleased = ErrorCode::kUnreleasedInstanceId;
     const auto* next = scene_.state.node(member).up ? member_application(member) : nullptr;
     const bool refused = next != nullptr && next->group_error() == kUnreleased;
@@ -365,7 +382,8 @@ Cause Blame::of_group(const history::Reader& reader, const PartitionState& parti
     if (member == last) return cause;
   }
   for (const auto& [member, cause] : members_of(reader).held_up) {
-    const bool absent = cause.why == Why::kMemberDied || cause.why == Why::kMemberHangs;
+    const bool absent = cause.why == Why::kMemberDied || cause.why == Why::kMemberStopped ||
+                        cause.why == Why::kMemberHangs;
     if (!(stable && absent) && may_delay(scene_, reader, member, partition.ref)) return cause;
   }
   return of_rebalance(reader, partition);

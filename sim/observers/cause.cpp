@@ -81,7 +81,7 @@ constexpr WhyRow kWhyRows[] = {
     {Why::kSlowMember, "group rebalancing", "the rebalance waits until {node} polls again", kHides},
     {Why::kMemberDied, "member died", "{node} is gone, and no member has taken over", kHides},
     {Why::kMemberHangs, "member hangs", "{node} is paused, and no member has taken over", kHides},
-    {Why::kMemberStopped, "member stopped", "{node} has stopped after {error}", kHides},
+    {Why::kMemberStopped, "member stopped", "{node} has stopped", kHides},
     {Why::kLatePolls, "late polls", "members poll too late and leave the group before they commit",
      kHides},
     {Why::kUnassigned, "partition not assigned", "the group has not noticed the partition yet",

@@ -189,5 +189,16 @@ class NoAcknowledgement(Case):
         self.assertNotIn('leader', reason)
 
 
+class StaticMembers(Case):
+    def test_only_one_that_crashes_has_died(self):
+        for kind, why in ('crash', 'member died'), ('stop', 'member stopped'):
+            for protocol, prefix in ('classic', ''), ('consumer', 'group.consumer.'):
+                members = member(count=2, static=True, config={'group.protocol': protocol})
+                result = run(topics=[{'name': 't', 'partitions': 2}], duration='120s',
+                             clients=[producer(keys={'uniform': [0, 99]}), members],
+                             faults=[fault(20, kind, 'client(consumer-1)')])
+                self.wait(result, 'without_reads', 39, 60, why, prefix + 'session.timeout.ms')
+
+
 if __name__ == '__main__':
     unittest.main()
