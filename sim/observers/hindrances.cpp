@@ -30,13 +30,6 @@ void Hindrances::on_event(const world::EventView& event) {
       const bool produce =
           injected->api_key == static_cast<std::int16_t>(protocol::ApiKey::kProduce);
       if (produce) ++injected_[injected->error];
-    } else if (const auto* committed = note.get_if<note::PartitionCommitted>()) {
-      const bool leads = committed->leader.value() >= 0;
-      if (leads && find(committed->partition) == nullptr) continue;
-      OfPartition& one = partitions_[committed->partition];
-      if (!leads && !one.leaderless_since) one.leaderless_since = event.time;
-      if (leads) one.leaderless = one.without_leader(event.time);
-      if (leads) one.leaderless_since.reset();
     }
   }
 }

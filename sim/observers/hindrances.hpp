@@ -5,10 +5,8 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 
 #include "engine/base/ids.hpp"
-#include "engine/base/time.hpp"
 #include "sim/world/types.hpp"
 
 namespace logarium::run {
@@ -17,12 +15,6 @@ class Hindrances {
  public:
   struct OfPartition {
     std::map<std::int16_t, std::uint64_t> refused;  // batches, by the error that a broker answered
-    std::optional<Instant> leaderless_since;        // while it has no leader
-    Duration leaderless;                            // before that, all times together
-    // REQUIRES: `now` is not earlier than the last event.
-    [[nodiscard]] Duration without_leader(Instant now) const {
-      return leaderless + (leaderless_since ? now - *leaderless_since : Duration{});
-    }
   };
 
   void on_event(const world::EventView& event);
