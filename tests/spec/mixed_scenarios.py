@@ -422,3 +422,46 @@ def small_fetches(mix):
     for kind, one in mix.clients:
         if kind == 'consumer':
             one.setdefault('config', {})['max.partition.fetch.bytes'] = 200
+
+
+@addition
+def broker_configs(mix):
+    mix.set([], {})
+    mix.config['producer.id.expiration.check.interval.ms'] = 1000
+    ranges = {'log.roll.ms': [200, 5000], 'log.index.interval.bytes': [1, 5000],
+              'log.flush.interval.messages': [1, 100], 'log.cleaner.backoff.ms': [100, 5000],
+              'log.cleaner.min.compaction.lag.ms': [10, 10000], 'num.replica.fetchers': [1, 4],
+              'log.segment.delete.delay.ms': [1, 5000], 'producer.id.expiration.ms': [3000, 20000],
+              'group.consumer.assignment.interval.ms': [1, 5000]}
+    if all(kind != 'transfers' for kind, _ in mix.clients):
+        ranges['log.retention.ms'] = [500, 20000]
+    for name in mix.draw.sample(sorted(ranges), 4):
+        where = mix.draw.choice([{}, {'target': BROKER}])
+        mix.fault('change broker config', where | {'config': {name: {'log uniform': ranges[name]}}})
+        mix.fault('change broker config', where | {'delete': name}, '8s')
+
+
+@addition
+def group_configs(mix):
+    if mix.has_zookeeper():
+        return
+    mix.config |= {'group.consumer.min.session.timeout.ms': 1000,
+                   'group.consumer.min.heartbeat.interval.ms': 100}
+    config = {'consumer.session.timeout.ms': {'log uniform': [3000, 15000]},
+              'consumer.heartbeat.interval.ms': {'log uniform': [200, 1500]},
+              'consumer.assignment.interval.ms': {'log uniform': [1, 4000]}}
+    for group in mix.groups:
+        mix.fault('change group config', {'group': group, 'config': config})
+        mix.fault('change group config', {'group': group, 'delete': list(config)}, '10s')
+
+
+@addition
+def offset_resets(mix):
+    copied = {one['group'] for kind, one in mix.clients if kind == 'copier'}
+    topics = {one['group']: one['topics'] for kind, one in mix.clients
+              if kind == 'consumer' and 'group' in one and one['group'] not in copied}
+    for group, names in topics.items():
+        topic = names if isinstance(names, str) else names[0]
+        mix.fault('leave', f'members({group})', '8s', '6s')
+        for where in mix.draw.sample([{'to': 'earliest'}, {'to': 'latest'}, {'by': '3s'}], 2):
+            mix.fault('reset offsets', {'group': group, 'topic': topic} | where, '2s')

@@ -1,0 +1,61 @@
+#!/usr/bin/env python3
+"""The fault `reset offsets`. Finds the program in $LOGARIUM."""
+
+import unittest
+
+from long_faults_verdict_test import fault
+from verdict_test import Case, call, copier, member, producer, reader_in, run
+
+
+def reset(where, *faults, how='leave', partitions=1, **reader):
+    """Ten records a second. The group is away from 15 s to 35 s, and is reset at 20 s."""
+    where = {'group': 'g'} | ({} if 'partition' in where else {'topic': 't'}) | where
+    return run(topics=[{'name': 't', 'partitions': partitions}],
+               clients=[producer(rate='10/s', keys={'uniform': [0, 999]}), member(**reader)],
+               faults=[fault(15, how, 'members(g)', 20), fault(20, 'reset offsets', where),
+                       *faults])
+
+
+class OffsetReset(Case):
+    def counts(self, result, twice, skipped, delta=2):
+        self.assertEqual(result['verdict'], 'pass', result['violations'])
+        self.assertAlmostEqual(result['counts']['delivered twice'], twice, delta=delta)
+        self.assertAlmostEqual(result['counts']['skipped'], skipped, delta=delta)
+        self.assertEqual('offsets reset' in str(reader_in(result)), skipped > 0)
+
+    def test_records_between_the_two_offsets_are_repeated_or_skipped(self):
+        for protocol in ('classic', 'consumer'):
+            for where, twice, skipped in (({}, 150, 0), ({'to': 'latest'}, 0, 50),
+                                          ({'by': '8s'}, 30, 0), ({'by': '1s'}, 0, 40),
+                                          ({'by': '0s'}, 0, 50), ({'by': '365d'}, 150, 0)):
+                with self.subTest(protocol=protocol, **where):
+                    self.counts(reset(where, config={'group.protocol': protocol}), twice, skipped)
+
+    def test_one_partition_or_all(self):
+        self.counts(reset({}, partitions=2), 150, 0)
+        self.counts(reset({'partition': 't-1'}, partitions=2), 75, 0, delta=20)
+
+    def test_commits_below_the_former_offset_violate_nothing(self):
+        self.counts(reset({}, commit='after processing', config={'max.poll.records': 10}), 150, 0)
+
+    def test_it_waits_for_the_next_coordinator(self):
+        self.counts(reset({}, fault(19, 'crash', 'coordinator(g)')), 150, 0)
+
+    def test_it_is_refused_while_a_session_lasts(self):
+        for result in (reset({'to': 'latest'}, how='crash'), reset({'to': 'latest'}, static=True)):
+            self.assertEqual(result['counts']['skipped'], 0)
+            self.assertIn('the group has members', str(result))
+            self.assertEqual(len(result['faults_without_effect']), 1)
+
+    def test_mistakes_are_named(self):
+        for where, words in (({'group': 'g'}, 'either "topic" or "partition"'),
+                             ({'group': 'g', 'topic': 't', 'to': 'latest', 'by': '1s'}, 'together'),
+                             ({'group': 'app', 'topic': 'in'}, 'it has a copier')):
+            done = call(['scenario', 'validate'], {
+                'topics': [{'name': name} for name in ('t', 'in', 'out')],
+                'clients': [member(), copier()], 'faults': [fault(1, 'reset offsets', where)]})
+            self.assertIn(words, done.stdout + done.stderr)
+
+
+if __name__ == '__main__':
+    unittest.main()
