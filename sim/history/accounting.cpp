@@ -210,7 +210,7 @@ class Matcher {
       if (owners_[i] == nullptr || owners_[i]->outcome != Outcome::kAcked) unacked += size_of(one);
       const bool follows = !runs.empty() && runs.back().range.next == one.range.from &&
                            runs.back().range.epoch == one.range.epoch &&
-                           runs.back().kind == one.kind;
+                           runs.back().kind == one.kind && runs.back().keyless == one.keyless;
       if (follows) {
         runs.back().range.next = one.range.next;
       } else {
@@ -295,7 +295,7 @@ class FateFinder {
         fate = &out_.aborted;
       } else if (state == Deliveries::State::kUndelivered) {
         std::tie(state, end) = of_group.at({rest.epoch, rest.from, end});
-        fate = state == Deliveries::State::kUndelivered  ? &undelivered(rest.from, end)
+        fate = state == Deliveries::State::kUndelivered  ? &undelivered(run, rest.from, end)
                : below(rest.from, reading_.reached, end) ? &out_.before_start
                                                          : &out_.pending;
       } else if (state == Deliveries::State::kAbandoned) {
@@ -331,6 +331,15 @@ class FateFinder {
     return out_.skipped_by[static_cast<std::size_t>(why)];
   }
 
+  // Compaction leaves no newer value of a record without a key, so it counts like retention.
+  std::int64_t& compacted_away(const Stored& run, Offset offset, Offset& end) {
+    if (!run.keyless) return out_.compacted;
+    const Offset gone_at_start = std::min(reading_.compacted_at_first, reading_.end_when_wanted);
+    if (reading_.first_position <= log_.start && below(offset, gone_at_start, end))
+      return out_.before_start;
+    return skipped(Skip::kKeyless, offset);
+  }
+
   // A commit stands although its reader fetches from an earlier position again.
   bool is_committed_past(Offset offset, Offset& end) const {
     if (partition_.truncated || !below(offset, reading_.last_commit, end) || compacted(offset, end))
@@ -342,7 +351,7 @@ class FateFinder {
   }
 
   // The column of the record at `offset`; `end` is lowered to where another may apply.
-  std::int64_t& undelivered(Offset offset, Offset& end) {
+  std::int64_t& undelivered(const Stored& run, Offset offset, Offset& end) {
     const bool wanted = reading_.wanted || reading_.awaits_successor;
     const Offset first = wanted ? std::min(log_.start, reading_.end_when_wanted) : log_.start;
     if (below(offset, reading_.start.value_or(first), end)) return out_.before_start;
@@ -350,6 +359,8 @@ class FateFinder {
       if (is_committed_past(offset, end)) return skipped(Skip::kCommittedEarly, offset);
       if ((wanted || furthest_of_group_) && below(offset, log_.start, end))
         return skipped(Skip::kOutOfRange, offset);
+      if ((wanted || furthest_of_group_) && run.keyless && compacted(offset, end))
+        return compacted_away(run, offset, end);
       return partition_.deleted ? out_.deleted : out_.pending;
     }
     // The newest jump counts: a reader may have gone back since an older one.
@@ -357,10 +368,10 @@ class FateFinder {
       if (!below(offset, jump->from, end) && below(offset, jump->to, end)) {
         // A commit passes what compaction removed before it was read.
         const bool gap = jump->why == Skip::kCommittedEarly && compacted(offset, end);
-        return gap ? out_.compacted : skipped(jump->why, offset);
+        return gap ? compacted_away(run, offset, end) : skipped(jump->why, offset);
       }
     }
-    if (compacted(offset, end)) return out_.compacted;
+    if (compacted(offset, end)) return compacted_away(run, offset, end);
     // It can only have missed what stands in the place of dropped records.
     Offset dropped = end;
     for (const Stored& one : log_.dropped) dropped = std::min(dropped, one.range.from);

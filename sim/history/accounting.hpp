@@ -31,6 +31,7 @@ struct Stored {
   // Then also its writer's process, and the order in which that sent it first.
   std::uint32_t process = 0;
   std::uint64_t order = 0;
+  bool keyless = false;  // known to have no keys; it matters only below Log::compacted_below
 };
 
 struct Log {

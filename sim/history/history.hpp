@@ -124,10 +124,11 @@ enum class Skip : std::uint8_t {
   kDeletedTopic,  // the group committed an offset of the topic that had this name before
   kOffsetsReset,  // by a tool
   kRecreated,     // the reader kept its position from the topic that had this name before
+  kKeyless,       // compaction removed a record without a key, which has no newer value
   kUnknown,
   kNewStart,  // no skip: another consumer with the same client.id began there, or read up to there
 };
-inline constexpr std::size_t kSkipReasons = 11;
+inline constexpr std::size_t kSkipReasons = 12;
 
 // One reader in one partition.
 struct Reading {

@@ -77,6 +77,20 @@ class CopiedInputs {
     return kNone;
   }
 
+  const history::Log& log_of(PartitionRef ref) {
+    const auto [log, fresh] = logs_.try_emplace(ref);
+    if (fresh) log->second = read_back(state_, run_.clients(), ref, {});
+    return log->second;
+  }
+  // Compaction leaves no newer value of such an input.
+  bool compacted_without_key(const checkers::PartitionState& partition, Offset offset) {
+    if (offset >= partition.compacted_below) return false;
+    const std::vector<history::Stored>& stored = log_of(partition.ref).stored;
+    const auto at = std::ranges::partition_point(
+        stored, [offset](const auto& one) { return one.range.next <= offset; });
+    return at != stored.end() && at->range.from <= offset && at->keyless;
+  }
+
   void add_outputs(const workload::Application& copier, const UidSet& seen) {
     const workload::History& own = *copier.history();
     const workload::TransactionHistory* transactions = copier.transaction_history();
@@ -113,14 +127,15 @@ class CopiedInputs {
       const Offset position = position_in(partition);
       const bool in_hand = poll.poll == own.polls().back().poll &&
                            std::ranges::count(copier.group_history()->abandoned(), poll.poll) == 0;
+      const bool destroyed = compacted_without_key(partition, poll.from);
       for (std::uint32_t i = 0; i < poll.records; ++i) {
         const workload::Uid uid = own.uids()[poll.first_uid + i];
         Input& input = inputs_[uid];
-        input.passed |= partition.deleted || poll.from + i < passed;
+        input.passed |= destroyed || partition.deleted || poll.from + i < passed;
         input.behind |= poll.from + i < position;
         input.in_hand |= in_hand;
-        input.superseded = retries && input.outputs == 0 && !input.copied && !partition.deleted &&
-                           poll.from >= partition.ghost_start &&
+        input.superseded = retries && !destroyed && input.outputs == 0 && !input.copied &&
+                           !partition.deleted && poll.from >= partition.ghost_start &&
                            checkers::compaction_removed(run_.world(), partition, poll.from, uid);
       }
       Offset& reached = reached_[ref];
@@ -133,6 +148,7 @@ class CopiedInputs {
 
   Fate fate_of(const checkers::PartitionState& partition, const history::Reading& reading,
                Offset offset) {
+    if (compacted_without_key(partition, offset)) return Fate::kLost;
     const bool removed = offset < partition.ghost_start;
     const bool passed =
         removed || offset < std::max(reached_[partition.ref], position_in(partition));
@@ -211,7 +227,8 @@ class CopiedInputs {
   const checkers::GroupState* group_;
   std::map<workload::Uid, Input> inputs_;
   std::map<PartitionRef, Offset> reached_;
-  bool outputs_removed_ = false;  // before an auditor read them
+  std::map<PartitionRef, history::Log> logs_;  // of compacted partitions
+  bool outputs_removed_ = false;               // before an auditor read them
 };
 
 }  // namespace

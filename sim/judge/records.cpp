@@ -218,6 +218,8 @@ std::string_view to_string(history::Skip reason) {
       return "seek";
     case Skip::kTruncation:
       return "log truncated";
+    case Skip::kKeyless:
+      return "no key in a compacted topic";
     case Skip::kUnknown:
     case Skip::kNewStart:
       break;

@@ -426,6 +426,7 @@ bool Fates::split(const checkers::PartitionState& partition, const checkers::Log
         if (fate == nullptr) return;
         out.push_back(
             {{whole.range.epoch, record.offset, record.offset + 1}, fate->identity, whole.kind});
+        out.back().keyless = !record.key;
       });
   return out.size() > before;
 }

@@ -80,6 +80,9 @@ ClientFeed::ClientFeed(const world::World& world, const scenario::Driver& driver
     Client& client = clients_[node.value()];
     if (model.kind != scenario::ClientKind::kConsumer) {
       client.writer = history_.add_writer(node.value(), model.topic);
+      if (!model.keys && model.kind != scenario::ClientKind::kTransfers &&
+          model.part != scenario::ClientPart::kMirror)
+        client.keys_from = model.topics;
     }
     // An application that makes transfers reads only to restore its balances.
     if (model.kind != scenario::ClientKind::kConsumer && model.group.empty()) continue;
@@ -224,6 +227,23 @@ void ClientFeed::skip_invisible(const checkers::ClusterState& state, PartitionRe
 }
 
 // ---- producers ----------------------------------------------------------------------------------
+
+std::set<history::WriterId> ClientFeed::keyless_writers() const {
+  std::set<history::WriterId> found;
+  const auto has_keys = [&](const std::string& topic) {
+    for (history::WriterId id = 0; id < history_.writers().size(); ++id) {
+      if (history_.writers()[id].topic == topic && !found.contains(id)) return true;
+    }
+    return false;
+  };
+  for (bool grew = true; std::exchange(grew, false);) {
+    for (const Client& client : clients_) {
+      if (client.keys_from && std::ranges::none_of(*client.keys_from, has_keys))
+        grew |= found.insert(*client.writer).second;
+    }
+  }
+  return found;
+}
 
 // An application numbers its records without gaps.
 void ClientFeed::count_sent(const workload::History& own, Client& client, Instant now) {

@@ -41,6 +41,8 @@ class ClientFeed {
   [[nodiscard]] std::optional<history::WriterId> writer_of(NodeIndex client) const {
     return client.value() < clients_.size() ? clients_[client.value()].writer : std::nullopt;
   }
+  // Simulated producers without keys, and copiers that have only their records as inputs.
+  [[nodiscard]] std::set<history::WriterId> keyless_writers() const;
   // Ends the waits for markers and aborted records in the partition.
   void skip_invisible(const checkers::ClusterState& state, PartitionRef ref);
 
@@ -48,6 +50,8 @@ class ClientFeed {
   struct Client {
     std::optional<history::WriterId> writer;
     std::optional<history::ReaderId> reader;
+    // Empty if it makes keys; else the topics from which it copies them.
+    std::optional<std::vector<std::string>> keys_from;
     std::uint64_t begun = 0;  // records that the history knows of
     std::size_t polls = 0, abandoned = 0;
     std::vector<std::pair<PartitionRef, history::Range>> last_poll;

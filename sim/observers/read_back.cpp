@@ -56,6 +56,8 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
   if (partition == nullptr) return log;
   log.start = partition->ghost_start;
   log.compacted_below = partition->compacted_below;
+  std::set<history::WriterId> keyless;
+  if (log.compacted_below > Offset(0)) keyless = feed.keyless_writers();
   const auto add = [&](const checkers::LogEntry& entry, Kind kind,
                        std::vector<history::Stored>& to) {
     history::Stored whole{{entry.leader_epoch, entry.base, entry.next}, entry.content, kind};
@@ -67,6 +69,7 @@ history::Log read_back(const checkers::ClusterState& state, const ClientFeed& fe
     if (sent == checkers::kNoContent) return;  // a marker
     const checkers::SentBatch batch = state.sends().at(ref, sent);
     whole.writer = feed.writer_of(batch.producer);
+    whole.keyless = whole.writer && keyless.contains(*whole.writer);
     whole.process = static_cast<std::uint32_t>(batch.life.value());
     whole.order = batch.order;
     std::uint64_t part = entry.content;
